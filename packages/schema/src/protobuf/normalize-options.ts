@@ -1,5 +1,5 @@
 import type { ProtoOption, ProtoOptionValue } from './proto-file.js';
-import type { TypeTable } from './type-table.js';
+import type { ExtensionEntry, TypeTable } from './type-table.js';
 
 /** Normalizes the options of an element: full names of extensions, messages instead of paths, sorted, values of one extension merged. */
 export function normalizedOptions(options: readonly ProtoOption[], table: TypeTable, scope: string): ProtoOption[] {
@@ -12,7 +12,10 @@ export function normalizedOptions(options: readonly ProtoOption[], table: TypeTa
     if (previous !== undefined && isOneValue) previous.values.push(option.value);
     else groups.push({ option, values: [option.value] });
   }
-  return groups.map(({ option, values }) => ({ ...option, value: normalizedValue(mergedValues(values), table, scope) }));
+  return groups.map(({ option, values }) => {
+    const declared = option.isParenthesized ? table.findExtension(`.${option.name}`, '') : undefined;
+    return { ...option, value: normalizedValue(mergedValues(values, declared, table, scope), table, scope) };
+  });
 }
 
 function withFullName(option: ProtoOption, table: TypeTable, scope: string): ProtoOption {
@@ -39,24 +42,43 @@ function isSingular(fullName: string, table: TypeTable): boolean {
   return field !== undefined && field.label !== 'repeated';
 }
 
-/** Merges messages and joins lists. For other values, the last one counts. */
-function mergedValues(values: readonly ProtoOptionValue[]): ProtoOptionValue {
+type DeclaredField = Pick<ExtensionEntry, 'field' | 'scope'>;
+
+/** A repeated field keeps all of its values. For another field, messages are merged, and of other values the last one counts. */
+function mergedValues(
+  values: readonly ProtoOptionValue[],
+  declared: DeclaredField | undefined,
+  table: TypeTable,
+  scope: string,
+): ProtoOptionValue {
   const [first] = values;
   const last = values.at(-1);
   if (first === undefined || last === undefined || values.length === 1) return first ?? { kind: 'list', values: [] };
+  if (declared?.field.label === 'repeated' || declared?.field.type.startsWith('map<'))
+    return { kind: 'list', values: values.flatMap(valuesOf) };
   const maps = values.filter((value) => value.kind === 'map');
   if (maps.length === values.length) {
     const members = new Map<string, ProtoOptionValue[]>();
     for (const { entries } of maps) {
-      for (const [key, value] of entries) {
+      for (const [name, value] of entries) {
+        const key = entryName(name, table, scope);
         const known = members.get(key);
         if (known === undefined) members.set(key, [value]);
         else known.push(value);
       }
     }
-    return { kind: 'map', entries: new Map([...members].map(([key, list]) => [key, mergedValues(list)])) };
+    const merged = [...members].map(([key, list]) => [key, mergedValues(list, memberOf(declared, key, table), table, scope)] as const);
+    return { kind: 'map', entries: new Map(merged) };
   }
   return values.some((value) => value.kind === 'list') ? { kind: 'list', values: values.flatMap(valuesOf) } : last;
+}
+
+function memberOf(parent: DeclaredField | undefined, key: string, table: TypeTable): DeclaredField | undefined {
+  if (key.startsWith('[')) return table.findExtension(`.${key.slice(1, -1)}`, '');
+  const entry = parent && table.find(parent.field.type, parent.scope);
+  if (entry?.type.kind !== 'message') return undefined;
+  const field = [entry.type, ...entry.type.oneofs].flatMap(({ fields }) => fields).find(({ name }) => name === key);
+  return field && { field, scope: entry.fullName };
 }
 
 function valuesOf(value: ProtoOptionValue): readonly ProtoOptionValue[] {

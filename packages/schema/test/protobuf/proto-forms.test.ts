@@ -180,3 +180,23 @@ test('a descriptor with default JSON names equals the schema without them', () =
   expect(proto(text.formattedString('serialized')).normalize().canonicalString).toBe(text.normalize().canonicalString);
   expect(() => proto('AAAA')).toThrow(/neither a .proto file nor a file descriptor/);
 });
+
+test.each([
+  ['(rules).tag = "a", (rules).tag = "b"', '(rules) = { tag: ["a", "b"] }'],
+  ['(rules).check = { id: "a" }, (rules).check = { id: "b" }', '(rules) = { check: [{ id: "a" }, { id: "b" }] }'],
+  ['(rules).inner.tag = "a", (rules).inner.id = "c", (rules).inner.tag = "a"', '(rules) = { inner: { id: "c", tag: ["a", "a"] } }'],
+  ['(rules).(more) = 1, (rules).(shop.more) = 2', '(rules) = { [shop.more]: [1, 2] }'],
+  ['(rules).sizes = { key: "a" }, (rules).sizes = { key: "b" }', '(rules) = { sizes: [{ key: "a" }, { key: "b" }] }'],
+  ['(confluent.field_meta).tags = "PII", (confluent.field_meta).tags = "PCI"', '(confluent.field_meta) = { tags: ["PII", "PCI"] }'],
+])('normalizing keeps all values of a repeated field: %s', (paths, message) => {
+  const normalized = (options) =>
+    proto(`package shop; import "google/protobuf/descriptor.proto"; import "confluent/meta.proto";
+      message Order { optional int32 count = 1 [${options}]; }
+      message Rules {
+        optional string id = 1; repeated string tag = 2; repeated Rules check = 3; map<string, int32> sizes = 4;
+        oneof kind { Rules inner = 5; } extensions 100 to 200;
+      }
+      extend Rules { repeated int32 more = 100; }
+      extend google.protobuf.FieldOptions { optional Rules rules = 50001; }`).normalize().canonicalString;
+  expect(normalized(paths)).toBe(normalized(message));
+});
