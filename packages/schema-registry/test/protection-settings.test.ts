@@ -9,6 +9,7 @@ import { interInstance } from '../src/settings/inter-instance.js';
 import { loadSettings, parseListener } from '../src/settings/load-settings.js';
 import { ensureCompactionLag } from '../src/store/compaction-lag.js';
 import { RegistryStory, refusal } from './registry-story.js';
+import { TestServer } from './test-server.js';
 
 const load = (properties) => loadSettings({ properties: { 'kafkastore.bootstrap.servers': '127.0.0.1:1', ...properties } });
 
@@ -114,4 +115,23 @@ test('warns if the registry may not set the compaction lag', async () => {
   expect(warn.mock.calls).toEqual([
     [expect.stringContaining('Set min.compaction.lag.ms=2592000000'), { topic: 't', reason: 'not authorized' }],
   ]);
+});
+
+test('warns about a users file without a method, and about quotes in it', async () => {
+  const platform = nodePlatform({ log: { level: 'silent' } });
+  const warn = vi.spyOn(platform.logger, 'warn');
+  await authenticationOf(load({ 'millrace.authentication.users.file': 'users', 'authentication.roles': '**' }), [], platform);
+  Users.parse('ci: "secret, admins"\nops: secret, "a,b"', (message) => platform.logger.warn(message));
+  expect(warn.mock.calls).toEqual([
+    [expect.stringContaining('Set authentication.method=BASIC')],
+    [expect.stringContaining('line 1: user ci: quotes')],
+  ]);
+});
+
+test('the role ** accepts every valid password', async () => {
+  const registry = await TestServer.start({ authenticator: { users: Users.parse('ci: secret'), roles: ['**'] } });
+  const statusOf = async (login) =>
+    (await registry.request('GET', '/subjects', undefined, { authorization: `Basic ${btoa(login)}` })).status;
+  expect([await statusOf('ci:secret'), await statusOf('ci:wrong')]).toEqual([200, 401]);
+  await registry.stop();
 });

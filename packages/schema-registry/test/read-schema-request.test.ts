@@ -52,3 +52,35 @@ test("enableAt accepts only the values that Confluent's registry can read", asyn
   });
   expect((await enabled('CLIENT')).json).toMatchObject({ ruleSet: { enableAt: 'CLIENT' } });
 });
+
+test.each([
+  [{ schema: 'syntax = "proto3"; message A {}' }, 42201, '"schemaType": "PROTOBUF"'],
+  [{ schema: '// An order\nmessage A {}' }, 42201, '"schemaType": "PROTOBUF"'],
+  [{ schema: '{"type":"object"}' }, 42201, '"schemaType": "JSON"'],
+  [{ schema: '{"type":"record","name":"A","fields":[]}', schemaType: 'PROTOBUF' }, 42201, '"schemaType": "AVRO"'],
+  [{ schema: '{}', schemaType: 'json-schema' }, 42201, '"schemaType": "JSON"'],
+  [{ schema: { type: 'string' } }, 400, 'jq -Rs'],
+  ['{"schema":"{"type":"string"}"}', 400, 'jq -Rs'],
+  ['body.json', 400, '@body.json'],
+  ["'{schema:int}'", 400, '@body.json'],
+])('gives a hint for the body %j', async (body, code, hint) => {
+  for (const path of ['/subjects/hints/versions', '/compatibility/subjects/hints/versions'])
+    expect((await registry.request('POST', path, body)).json).toEqual({ error_code: code, message: expect.stringContaining(hint) });
+});
+
+test('takes numbers and booleans as strings', async () => {
+  await registry.request('POST', '/subjects/hash/versions', { schema: '{"type":"fixed","name":"Hash","size":4}' });
+  const body = { schema: '["Hash"]', references: [{ name: 'Hash', subject: 'hash', version: '1' }] };
+  expect((await registry.request('POST', '/subjects/hashes/versions', body)).json).toMatchObject({ references: [{ version: 1 }] });
+  expect((await registry.request('PUT', '/config/hashes', { normalize: 'false' })).json).toEqual({ normalize: false });
+});
+
+test('reads a body with a byte order mark or in UTF-16, and refuses ISO-8859-1', async () => {
+  const body = { schemaType: 'JSON', schema: '{"default":"Zürich"}' };
+  const text = JSON.stringify(body);
+  const post = async (payload) => (await registry.server.inject({ method: 'POST', url: '/subjects/city/versions', payload })).json();
+  for (const marked of [text, `\uFEFF${text}`])
+    for (const bytes of [Buffer.from(marked), Buffer.from(marked, 'utf16le'), Buffer.from(marked, 'utf16le').swap16()])
+      expect(await post(bytes)).toMatchObject(body);
+  expect(await post(Buffer.from(text, 'latin1'))).toEqual({ error_code: 400, message: expect.stringContaining('Save the file as UTF-8') });
+});

@@ -319,7 +319,7 @@ describe('a log that fails', () => {
     log.failNext = { error: new RecordTooLargeError('1 MB'), isWritten: false };
     expect((await registry.request('POST', '/subjects/s/versions', { schema: '"long"' })).json).toEqual({
       error_code: 42209,
-      message: 'Register operation failed because schema is too large',
+      message: expect.stringMatching(/^Register operation failed because schema is too large \(1 MB\).*kafkastore.max.request.size/),
     });
     expect((await registry.request('POST', '/subjects/s/versions', { schema: '"long"' })).json).toMatchObject({ id: 2, version: 2 });
     await registry.stop();

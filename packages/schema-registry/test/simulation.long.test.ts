@@ -3,7 +3,7 @@ import { seeds } from '@millrace/tests/settings/seeds.js';
 import { runSeed } from './simulated-registries.js';
 
 test('registries lose nothing under crashes and partitions', async () => {
-  const all = seeds({ short: 150, full: 2_000 });
+  const all = seeds({ ci: 40, short: 150, full: 2_000, failedOnce: [67] });
   const sum = { acknowledged: 0, failed: 0, crashes: 0, cuts: 0, leaders: 0 };
   for (const seed of all) {
     const outcome = await runSeed(seed).catch((error: Error) => {

@@ -4,6 +4,7 @@ import { httpError } from '../http/errors.js';
 import type { TokenRoles } from './bearer-tokens.js';
 import { certificateName, type InstanceKeys } from './instance-keys.js';
 import { allPermissions, CALLER_ROLES_HEADER, limitedTo, permissionsOf, type Grant, type Permissions } from './permissions.js';
+import { isAnyRole } from './role-lists.js';
 import type { Users } from './users.js';
 
 export interface AuthenticatorOptions {
@@ -78,7 +79,7 @@ export class Authenticator {
   async #login(checked: Promise<ReadonlySet<string> | null>): Promise<Permissions | null> {
     const roles = await checked;
     if (roles === null) return null;
-    if (!this.#options.roles.some((role) => role === '*' || roles.has(role))) throw httpError(403);
+    if (!this.#options.roles.some((role) => isAnyRole(role) || roles.has(role))) throw httpError(403);
     return this.#granted(roles);
   }
 

@@ -18,3 +18,8 @@ export function unquoted(role: string): string {
 export function parseRoles(text: string): string[] {
   return listItems(text).map(unquoted);
 }
+
+/** `**` is Jetty's name for any authenticated user. */
+export function isAnyRole(role: string): boolean {
+  return role === '*' || role === '**';
+}

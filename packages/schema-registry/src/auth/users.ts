@@ -23,13 +23,15 @@ export class Users {
   }
 
   /** @throws PropertiesError, TypeError naming the wrong line */
-  static parse(text: string): Users {
+  static parse(text: string, warn?: (message: string) => void): Users {
     const users = parseProperties(text).map(({ key, value, line }): [string, User] => {
       const [first = '', ...rest] = value.split(',');
       const password = first.trim();
       if (password === '') throw new TypeError(`line ${line}: user ${key} has no password; expected name: password, role, …`);
       // Taken for plain text, the hash itself would be the password.
       if (/^(CRYPT|OBF):/.test(password)) throw new TypeError(`line ${line}: user ${key}: CRYPT and OBF are not supported; use SCRYPT`);
+      if (/^(["']).*\1/.test(value))
+        warn?.(`line ${line}: user ${key}: quotes are a part of the password. If you did not mean that, write name: password, role, …`);
       return [key, { password, roles: new Set(parseRoles(rest.join(','))) }];
     });
     return new Users(new Map(users));

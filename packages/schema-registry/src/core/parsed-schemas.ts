@@ -47,13 +47,13 @@ export class ParsedSchemas {
   }
 
   #ofAnySize(draft: SchemaDraft, options: ParseOptions): AnySchema {
-    if (!schemaTypes.has(draft.schemaType)) throw invalidSchema(`Invalid schema type ${draft.schemaType}`);
+    if (!schemaTypes.has(draft.schemaType)) throw invalidSchema(`Invalid schema type ${draft.schemaType}${spellingHint(draft.schemaType)}`);
     try {
       return this.#parse(draft, options, options.isNew ? 'new' : 'old');
     } catch (error) {
       if (!(error instanceof SchemaError)) throw error;
       throw invalidSchema(
-        `Invalid schema ${draftText(draft, options.subject)} with refs [${draft.references.map(referenceText).join(', ')}] of type ${draft.schemaType}, details: ${error.message}`,
+        `Invalid schema ${draftText(draft, options.subject)} with refs [${draft.references.map(referenceText).join(', ')}] of type ${draft.schemaType}, details: ${error.message}${typeHint(draft)}`,
         error,
       );
     }
@@ -86,6 +86,23 @@ export class ParsedSchemas {
     if (stored === undefined || (isNew && stored.deleted)) return undefined;
     return { schema: stored.content.schema, references: stored.content.references, version: stored.version };
   }
+}
+
+/** These choose only the hint for a schema that is invalid anyway. */
+const signsOfTypes = Object.entries({
+  PROTOBUF: /^[^{"]*\b(?:syntax|edition|package|import|message)\b/,
+  AVRO: /"type"\s*:\s*"(?:record|enum|fixed|map)"/,
+  JSON: /"(?:\$schema|\$ref|properties|oneOf|anyOf|allOf)"\s*:|"type"\s*:\s*"(?:object|integer|number)"/,
+});
+
+function typeHint({ schema, schemaType }: SchemaDraft): string {
+  const type = signsOfTypes.find(([, sign]) => sign.test(schema))?.[0] ?? schemaType;
+  return type === schemaType ? '' : `. The schema was read as ${schemaType}, but looks like ${type}: send it with "schemaType": "${type}"`;
+}
+
+function spellingHint(given: string): string {
+  const type = allSchemaTypes.find((name) => given.toUpperCase().startsWith(name.slice(0, 4)));
+  return type === undefined ? '' : `. Write "schemaType": "${type}"`;
 }
 
 /** The form in which Confluent's messages show a schema. */

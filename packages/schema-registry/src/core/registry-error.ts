@@ -85,7 +85,11 @@ export const referenceToSubject = (subject: string): RegistryError =>
   new RegistryError(42206, `One or more references exist to the schema ${subject}.`);
 export const invalidSubject = (subject: string): RegistryError =>
   new RegistryError(42208, `The specified subject '${subject}' is not a valid.`);
-export const schemaTooLarge = (): RegistryError => new RegistryError(42209, 'Register operation failed because schema is too large');
+export const schemaTooLarge = (reason: string): RegistryError =>
+  new RegistryError(
+    42209,
+    `Register operation failed because schema is too large (${reason}). Split it with references, or raise kafkastore.max.request.size and max.message.bytes of the registry's topic`,
+  );
 export const invalidRuleSet = (message: string): RegistryError => new RegistryError(42210, message);
 export const contextNotEmpty = (context: string): RegistryError =>
   new RegistryError(42211, `The specified context '${context}' is not empty.`);

@@ -81,6 +81,11 @@ export class RegistryState {
     return this.#sortedContexts;
   }
 
+  /** Includes deleted contexts, because their IDs stay used. */
+  get contextIndexes(): Iterable<ContextIndex> {
+    return this.#contexts.values();
+  }
+
   context(name: string): ContextIndex | undefined {
     return this.#contexts.get(name);
   }

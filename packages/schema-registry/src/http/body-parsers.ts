@@ -1,5 +1,6 @@
 /** Reads request bodies as JSON, whatever media type they have, and keeps their bytes for forwarding. */
 import type { Readable } from 'node:stream';
+import { decodeText, TextFileError } from '@millrace/text/decode-text';
 import { hasMoreJsonValues } from '@millrace/text/internal';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { RegistryError } from '../core/registry-error.js';
@@ -88,11 +89,27 @@ class Bodies {
 
 function parsed(bytes: Buffer): RequestBody | undefined {
   if (bytes.length === 0) return undefined;
-  if (hasMoreJsonValues(bytes, MAX_VALUES)) throw badBody(`The request body has more than ${MAX_VALUES} values`);
+  const text = decodedBody(bytes);
+  // The values are counted in UTF-8, because a byte of UTF-16 can look like a quote.
+  if (text.length > MAX_VALUES && hasMoreJsonValues(Buffer.from(text), MAX_VALUES))
+    throw badBody(`The request body has more than ${MAX_VALUES} values`);
   try {
-    return { bytes, value: JSON.parse(bytes.toString('utf8')) as unknown };
+    return { bytes, value: JSON.parse(text) as unknown };
   } catch (error) {
-    const isSchemaFile = /^[ \t]*(?:syntax|edition|message|protocol|record)\b/m.test(bytes.toString('utf8', 0, 4096));
-    throw badBody(`The request body is not valid JSON: ${(error as Error).message}${isSchemaFile ? `. ${WRAPPING_HINT}` : ''}`);
+    throw badBody(`The request body is not valid JSON: ${(error as Error).message}${hintFor(text.slice(0, 4096))}`);
   }
+}
+
+function decodedBody(bytes: Buffer): string {
+  try {
+    return decodeText(bytes, 'The request body', 'verbatim');
+  } catch (error) {
+    throw error instanceof TextFileError ? badBody(error.message) : error;
+  }
+}
+
+function hintFor(start: string): string {
+  if (/^[ \t]*(?:syntax|edition|message|protocol|record)\b|"schema"\s*:\s*"\{\s*"/m.test(start)) return `. ${WRAPPING_HINT}`;
+  // These are a bare file name, and JSON whose quotes a shell of Windows has changed.
+  return /^(?:\S+\.json$|'|\{\s*\w)/.test(start) ? '. Save the body in a file, and send it with curl --data-binary @body.json' : '';
 }

@@ -9,7 +9,7 @@ const schemaKeywords = ['type', '$schema', '$ref', 'properties', 'oneOf', 'anyOf
 
 /** Reads the body of a registration, lookup or compatibility test. Unknown members are ignored. @throws TypeError */
 export function readSchemaRequest(members: JsonMembers): SchemaRequest {
-  const schema = members.optionalString('schema');
+  const schema = members.optionalString('schema', `. ${WRAPPING_HINT}`);
   const schemaType = members.optionalString('schemaType');
   const references = readReferences(members);
   const metadata = readMetadata(members, 'metadata');

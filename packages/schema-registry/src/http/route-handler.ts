@@ -21,6 +21,8 @@ export interface Service {
   readonly cache: ResponseCache;
 }
 
+const SCHEMA_NOT_FOUND = 40403;
+
 /** The login is checked before the body is read, so that only users can make the registry hold one. */
 export function routeHandlers(route: Route, service: Service): { onRequest: onRequestHookHandler[]; handler: RouteHandlerMethod } {
   const { authenticator } = service;
@@ -40,11 +42,21 @@ export function routeHandlers(route: Route, service: Service): { onRequest: onRe
     const type = negotiatedType(request.headers.accept);
     if (type === undefined) throw httpError(406);
     const permissions = needsLogin ? granted.get(request)! : route.access === 'none' ? null : allPermissions;
-    const result = handle(route, service, permissions, request);
+    const result = handleUpToDate(route, service, permissions, request);
     if (result instanceof Promise) result.then((late) => send(reply, type, late)).catch((error: Error) => void reply.send(error));
     else send(reply, type, result);
   };
   return { onRequest: needsLogin ? [logIn] : [], handler };
+}
+
+/** Readers skip a record whose ID is unknown. So an instance denies an ID only after it has read what another one may just have written. */
+function handleUpToDate(route: Route, service: Service, permissions: Permissions | null, request: FastifyRequest): unknown {
+  try {
+    return handle(route, service, permissions, request);
+  } catch (error) {
+    if (!(error instanceof RegistryError && error.code === SCHEMA_NOT_FOUND && route.path.startsWith('/schemas/'))) throw error;
+    return service.node.store.catchUp().then(() => handle(route, service, permissions, request));
+  }
 }
 
 function handle(route: Route, { node, settings, cache }: Service, permissions: Permissions | null, request: FastifyRequest): unknown {

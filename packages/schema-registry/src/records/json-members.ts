@@ -21,15 +21,18 @@ export class JsonMembers {
     return this.optionalString(name) ?? this.#missing(name);
   }
 
-  optionalString(name: string): string | undefined {
-    return this.#optional(name, (value) => typeof value === 'string', 'a string') as string | undefined;
+  optionalString(name: string, hint: string = ''): string | undefined {
+    return this.#optional(name, (value) => typeof value === 'string', `a string${hint}`) as string | undefined;
   }
 
   integer(name: string): number {
     return this.optionalInteger(name) ?? this.#missing(name);
   }
 
+  /** Like Jackson, it also takes digits in a string. */
   optionalInteger(name: string): number | undefined {
+    const given = this.#value(name);
+    if (typeof given === 'string' && given === String(Number(given) | 0)) return Number(given);
     return this.#optional(name, (value) => typeof value === 'number' && value === (value | 0), 'a 32-bit integer') as number | undefined;
   }
 
@@ -42,6 +45,8 @@ export class JsonMembers {
   }
 
   optionalBoolean(name: string): boolean | undefined {
+    const given = this.#value(name);
+    if (given === 'true' || given === 'false') return given === 'true';
     return this.#optional(name, (value) => typeof value === 'boolean', 'true or false') as boolean | undefined;
   }
 

@@ -7,7 +7,7 @@ import { Authenticator } from '../auth/authenticator.js';
 import type { TokenRoles } from '../auth/bearer-tokens.js';
 import { InstanceKeys } from '../auth/instance-keys.js';
 import { parseGrant, type Grant } from '../auth/permissions.js';
-import { listItems, parseRoles } from '../auth/role-lists.js';
+import { isAnyRole, listItems, parseRoles } from '../auth/role-lists.js';
 import { Users } from '../auth/users.js';
 import type { HttpListener, LoadedSettings } from './load-settings.js';
 import { clientAuthentication } from './tls-files.js';
@@ -28,7 +28,11 @@ export async function authenticationOf(
 ): Promise<Authentication> {
   const { logger } = platform;
   const usersFile = settings.stringOrNull('millrace.authentication.users.file');
-  const users = settings.string('authentication.method') === 'BASIC' && usersFile !== null ? usersOf(usersFile) : null;
+  const users = settings.string('authentication.method') === 'BASIC' && usersFile !== null ? usersOf(usersFile, logger) : null;
+  if (usersFile && users === null)
+    logger.warn(
+      'millrace.authentication.users.file has no effect, so no request needs a password. Set authentication.method=BASIC to require one.',
+    );
   const tokens = await tokensOf(settings, listeners, platform);
   const usesCertificates = isCertificateIdentity(settings);
   const instanceKeys = usesCertificates ? new InstanceKeys() : undefined;
@@ -44,7 +48,7 @@ export async function authenticationOf(
   });
   if (authenticator.isOpenWithoutCertificate) warnIfCertificatesAreOptional(settings, listeners, logger);
   if (users !== null || tokens !== undefined) warnIfCertificatesReplaceLogins(settings, logger);
-  else if (!roles.includes('*')) logger.warn('authentication.roles has no effect, because it applies only to passwords and tokens.');
+  else if (!roles.some(isAnyRole)) logger.warn('authentication.roles has no effect, because it applies only to passwords and tokens.');
   return { authenticator, instanceKeys };
 }
 
@@ -108,9 +112,9 @@ async function tokensOf(
   }
 }
 
-function usersOf(file: string): Users {
+function usersOf(file: string, logger: Logger): Users {
   try {
-    return Users.parse(decodeText(readFileSync(file), file, 'properties'));
+    return Users.parse(decodeText(readFileSync(file), file, 'properties'), (message) => logger.warn(`${file}, ${message}`));
   } catch (error) {
     throw new TypeError(`millrace.authentication.users.file: ${file}: ${(error as Error).message}`, { cause: error });
   }

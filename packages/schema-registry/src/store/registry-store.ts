@@ -52,6 +52,9 @@ export class RegistryStore {
   /** Offsets of our own records that readers ignore. */
   readonly #void = new Set<number>();
   #startMs = 0;
+  #lastCatchUp: Promise<unknown> = Promise.resolve();
+  /** It has not started yet, so its end offset will cover all who wait for it. */
+  #nextCatchUp: Promise<void> | null = null;
 
   constructor(options: RegistryStoreOptions) {
     this.#options = options;
@@ -101,6 +104,22 @@ export class RegistryStore {
     if (!(await this.#progress.reach(end, timeoutMs))) {
       throw storeFailed(`read the log only up to offset ${this.position} of ${end} within ${timeoutMs} ms`);
     }
+  }
+
+  /** Like `reachEnd`, with one request to the broker at a time. @throws RegistryError 50001 after `kafkastore.timeout.ms` */
+  catchUp(): Promise<void> {
+    const { platform, timeoutMs } = this.#options;
+    const caughtUp = (this.#nextCatchUp ??= this.#lastCatchUp.then(() => {
+      this.#nextCatchUp = null;
+      return this.reachEnd(timeoutMs);
+    }));
+    this.#lastCatchUp = caughtUp.catch(() => {});
+    return new Promise((resolve, reject) => {
+      const fail = (cause?: unknown): void =>
+        reject(storeFailed('This instance lacks the schema, and cannot read the newest schemas from the Kafka store', cause));
+      const timer = platform.timers.schedule(timeoutMs, () => fail(), { keepAlive: false });
+      void caughtUp.then(resolve, fail).finally(() => timer.cancel());
+    });
   }
 
   /** Called after the election. Claims the log at once, so that it is repaired before the first write. */
@@ -291,7 +310,7 @@ export class RegistryStore {
       this.#logger.warn('a schema is too large; to allow it, raise kafkastore.max.request.size and max.message.bytes of the topic', {
         error: error.message,
       });
-      return schemaTooLarge();
+      return schemaTooLarge(error.message);
     }
     if (error instanceof LogTimeoutError) return storeTimedOut(operation.timesOut);
     this.#logger.warn('a write failed', { operation: operation.timesOut, error: error instanceof Error ? error.message : String(error) });

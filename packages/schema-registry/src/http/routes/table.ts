@@ -8,6 +8,7 @@ import { dekRegistryRoutes } from './dek-registry.js';
 import { exporterRoutes } from './exporters.js';
 import { modeRoutes } from './mode.js';
 import { schemaRoutes } from './schemas.js';
+import { scopeRoutes } from './scopes.js';
 import { serverRoutes } from './server-metadata.js';
 import { subjectRoutes } from './subjects.js';
 import { versionRoutes } from './versions.js';
@@ -21,6 +22,7 @@ export const routes: readonly Route[] = [
   ...configRoutes,
   ...modeRoutes,
   ...contextRoutes,
+  ...scopeRoutes,
   ...associationRoutes,
   ...exporterRoutes,
   ...dekRegistryRoutes,
