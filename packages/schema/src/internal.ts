@@ -1,7 +1,7 @@
 /** What only other packages of Millrace use. Any release may change it. */
 export { equivalenceKey } from './equivalence-key.js';
 export { bundledJsonSchema } from './json-schema/bundle-schema.js';
-export { untranslatedValueCheck } from './json-schema/validate/json-data.js';
+export { formatlessValueCheck, untranslatedValueCheck } from './json-schema/validate/json-data.js';
 export { jsonDefaults, type FillDefaults } from './json-schema/validate/json-defaults.js';
 export * from './qualified-subject.js';
 export { referencesWithin, resolverWithin } from './schema-reference.js';

@@ -11,7 +11,7 @@ import { migrationsBetween, type Migration } from './migrations.js';
 import { PreparedSchemas } from './prepared-schemas.js';
 import { ReaderSchema, type ReaderSchemaOptions } from './reader-schema.js';
 import { parseRegistered, schemaBytes, schemaKey } from './references.js';
-import { RegistryError, undefinedIfNotFound } from './registry/registry-error.js';
+import { isUnknownId, RegistryError, undefinedIfNotFound } from './registry/registry-error.js';
 import type { RegisteredSchema, SubjectVersion } from './registry/registry-api.js';
 import { RuleError } from './rules/rule-context.js';
 import { isRejectedByRule } from './rules/rule-failures.js';
@@ -310,11 +310,9 @@ export class RegistryDeserializer<T> implements Deserializer<T> {
 class NoSchemaId extends Error {}
 class OtherFormat extends TypeError {}
 
-const SCHEMA_NOT_FOUND = 40403;
-
 /** Of the registry's errors, only an unknown schema ID comes from the record. A missing subject or a proxy's 404 hits all records. */
 function isBadRecord(error: unknown): boolean {
-  if (error instanceof RegistryError) return error.errorCode === SCHEMA_NOT_FOUND && /\/schemas\/(?:ids|guids)\//.test(error.url);
+  if (error instanceof RegistryError) return isUnknownId(error);
   return error instanceof NoSchemaId || error instanceof OtherFormat || reasonOf(error) === 'DATA' || isRejectedByRule(error);
 }
 

@@ -236,3 +236,18 @@ test('a value nested too deep to compare is refused', async () => {
     jsonDeserializer({ registry: registry.client() }).deserialize('t', Buffer.concat([Buffer.of(0, 0, 0, 0, 1), payload])),
   ).rejects.toMatchObject({ reason: 'DATA', message: expect.stringContaining('nested more than 500 deep') as string });
 });
+
+test('reads a record that violates only a format with one warning, unless validate is set', async () => {
+  const registry = new FakeRegistry().client();
+  const schema = { type: 'object', properties: { at: { type: 'string', format: 'date-time' }, count: { type: 'integer' } } };
+  const value = { at: '2026-01-31T12:00:00.123456' };
+  const unchecked = jsonSerializer({ registry, schema, validate: false });
+  const bytes = await unchecked.serialize('t', value);
+  const warnings = [];
+  const reader = jsonDeserializer({ registry, onWarning: (message) => warnings.push(message) });
+  expect([await reader.deserialize('t', bytes), reader.deserialize('t', bytes)]).toEqual([value, value]);
+  expect(warnings).toEqual([expect.stringMatching(/format .* \$\.at.*validate: true/)]);
+  expect(() => reader.deserialize('t', unchecked.serialize('t', { ...value, count: 'x' }))).toThrow('at $.count');
+  await expect(jsonDeserializer({ registry, validate: true }).deserialize('t', bytes)).rejects.toThrow('the format date-time');
+  await expect(jsonSerializer({ registry, schema }).serialize('t', value)).rejects.toThrow('the format date-time');
+});

@@ -194,3 +194,29 @@ describe('the cache', () => {
     expect(registry.requests).toEqual([1, 2, 3, 2].map((id) => `GET /schemas/ids/${id}`));
   });
 });
+
+describe('with two instances', () => {
+  const urls = ['http://one', 'http://two'];
+  const unknown = { status: 404, body: { error_code: 40403, message: 'Schema 7 not found' } };
+  const election = [{ status: 500, body: { error_code: 50003, message: 'Error while forwarding' } }, new Error('refused')];
+
+  test('requests an unknown ID from each of them once', async () => {
+    const lagging = scripted([unknown, { status: 200, body: { schema: '"int"' } }], { urls });
+    expect(await lagging.client.schemaById(7)).toMatchObject({ schema: '"int"' });
+    const { client, asked } = scripted([unknown, new Error('refused')], { urls });
+    await expect(client.schemaById(7)).rejects.toMatchObject({ errorCode: 40403 });
+    expect(asked).toHaveLength(2);
+  });
+
+  test('outlasts the session of a dead leader, unless maxRetries is set', async () => {
+    const responses = () => [...Array(5).fill(election).flat(), { status: 200, body: { id: 7 } }];
+    const { client, pauses } = scripted(responses(), { urls });
+    expect(await client.register('s', { schema: '"int"' })).toMatchObject({ id: 7 });
+    expect(pauses.reduce((sum, ms) => sum + ms)).toBeGreaterThan(15_000);
+    await expect(scripted(responses(), { urls, maxRetries: 3 }).client.register('s', { schema: '"int"' })).rejects.toThrow('forwarding');
+  });
+});
+
+test('explains a bare % in the password of a URL', () => {
+  expect(() => new SchemaRegistryClient({ urls: 'http://ci:100%@127.0.0.1' })).toThrow('write it as %25');
+});

@@ -1,6 +1,6 @@
 /** JSON with a schema: text in UTF-8, checked when written and when read. */
 import { jsonValueCheck, type JsonCheck, type JsonSchema } from '@millrace/schema';
-import { equivalenceKey, jsonDefaults, untranslatedValueCheck, type FillDefaults } from '@millrace/schema/internal';
+import { equivalenceKey, formatlessValueCheck, jsonDefaults, untranslatedValueCheck, type FillDefaults } from '@millrace/schema/internal';
 import type { Codec, Decode, SchemaFormat } from '../codec.js';
 import type { Conversion } from '../reader-schema.js';
 import { plainToCel } from '../rules/cel-values.js';
@@ -11,7 +11,7 @@ import { checkWritten, parsedJson, valueToValidate, writtenJson, type InexactNum
 import { JsonFields } from './map-json-fields.js';
 
 export interface JsonValueOptions {
-  /** Check values against the schema when they are written and read. Default: true. */
+  /** Check values against the schema when they are written and read. Default: true, but a reader only warns about a `format`. */
   validate?: boolean;
   /**
    * `linear` skips patterns with look-around or back references, and warns. `native` runs them as RegExp, which may take exponential
@@ -29,7 +29,7 @@ const noIndexes: Uint8Array = new Uint8Array(0);
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: false });
 
 export function jsonFormat(
-  { validate = true, patterns = 'linear', inexactNumbers = 'refuse' }: JsonValueOptions,
+  { validate, patterns = 'linear', inexactNumbers = 'refuse' }: JsonValueOptions,
   warn: Warn | undefined,
 ): SchemaFormat<unknown> {
   if (inexactNumbers !== 'refuse' && inexactNumbers !== 'keep' && inexactNumbers !== 'round')
@@ -39,8 +39,9 @@ export function jsonFormat(
   return {
     schemaType: 'JSON',
     compile: (schema: JsonSchema) => {
-      const check = validate ? jsonValueCheck(schema, { patterns, onSkippedPattern }) : undefined;
-      const checks = check && { write: check, read: readingCheck(check, schema, patterns, warn) };
+      const check = validate === undefined || validate ? jsonValueCheck(schema, { patterns, onSkippedPattern }) : undefined;
+      const strict = check && readingCheck(check, schema, patterns, warn);
+      const checks = strict && { write: check, read: validate ? strict : withAnyFormat(strict, schema, patterns, warn) };
       return new JsonCodec(schema, checks, defaultsOf(schema, { patterns, inexactNumbers }), inexactNumbers);
     },
   };
@@ -56,6 +57,23 @@ function readingCheck(check: JsonCheck, schema: JsonSchema, patterns: 'linear' |
     if (!hasWarned)
       warn?.(`a record violates a pattern of its schema at ${problem.place}; it is read because Millrace 0.3 accepts such values`);
     hasWarned = true;
+    return undefined;
+  };
+}
+
+/** Confluent's clients write such records by default, for example with a date-time of Python that has no time zone. */
+function withAnyFormat(strict: JsonCheck, schema: JsonSchema, patterns: 'linear' | 'native', warn: Warn | undefined): JsonCheck {
+  let formatless: JsonCheck | undefined;
+  let hasWarned = false;
+  return (value) => {
+    if (hasWarned && formatless!(value) === undefined) return undefined;
+    const problem = strict(value);
+    if (problem === undefined) return undefined;
+    formatless ??= formatlessValueCheck(schema, { patterns });
+    const other = formatless(value);
+    if (other !== undefined) return other;
+    hasWarned = true;
+    warn?.(`a record violates a format of its schema at ${problem.place}, and is read anyway. To reject such records, set validate: true`);
     return undefined;
   };
 }

@@ -5,6 +5,7 @@
 import type { SchemaType } from '@millrace/schema';
 import { contextOf, DEFAULT_CONTEXT } from '@millrace/schema/internal';
 import { BoundedCache } from './bounded-cache.js';
+import { httpOfClients } from './client-http.js';
 import { DekRegistry } from './dek-registry.js';
 import { RegistryError, undefinedIfNotFound } from './registry-error.js';
 import { RegistryHttp } from './registry-http.js';
@@ -41,6 +42,7 @@ export class SchemaRegistryClient implements SchemaRegistry {
       new BoundedCache<V>({ ...bounded, ttlMs }, ({ schema }) => schema.length);
     this.latestTtlMs = settings.latestTtlMs;
     this.#http = new RegistryHttp(settings);
+    httpOfClients.set(this, this.#http);
     this.deks = new DekRegistry(this.#http, bounded);
     this.#registered = ofSchemas();
     this.#found = ofSchemas();

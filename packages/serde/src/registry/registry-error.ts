@@ -33,3 +33,9 @@ export function undefinedIfNotFound(error: unknown): undefined {
   if (error instanceof RegistryError && error.isNotFound) return undefined;
   throw error;
 }
+
+const SCHEMA_NOT_FOUND = 40403;
+
+export function isUnknownId({ errorCode, url }: RegistryError): boolean {
+  return errorCode === SCHEMA_NOT_FOUND && /\/schemas\/(?:ids|guids)\//.test(url);
+}

@@ -1,7 +1,7 @@
 /** Sends requests to the registry. Tries all URLs in turn, and tries again with increasing pauses. */
 import { NetworkError } from '@millrace/platform';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
-import { RegistryError } from './registry-error.js';
+import { isUnknownId, RegistryError } from './registry-error.js';
 import type { FetchResponse, RegistryAuth, RegistrySettings } from './registry-options.js';
 
 export interface RegistryRequest {
@@ -14,6 +14,8 @@ export interface RegistryRequest {
 
 const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json';
 const retried: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504]);
+/** The error codes of an instance that cannot reach the leader, or knows none. */
+const lacksLeader: ReadonlySet<number> = new Set([50003, 50004]);
 
 export class RegistryHttp {
   readonly #settings: RegistrySettings;
@@ -26,20 +28,25 @@ export class RegistryHttp {
 
   /** Returns the JSON of the response; undefined if it has no content. */
   async call(request: RegistryRequest): Promise<unknown> {
-    const { maxRetries, urls } = this.#settings;
+    const { maxRetries, maxElectionRetries = maxRetries, urls } = this.#settings;
     for (let round = 0; ; round++) {
-      let failure: RegistryError | undefined;
+      const failures: RegistryError[] = [];
+      const first = this.#first;
       for (let turn = 0; turn < urls.length; turn++) {
-        const index = (this.#first + turn) % urls.length;
+        const index = (first + turn) % urls.length;
         const outcome = await this.#attempt(urls[index] ?? '', request);
         if (!(outcome instanceof RegistryError)) {
           this.#first = index;
           return outcome.json;
         }
-        if (outcome.status !== 0 && !retried.has(outcome.status)) throw outcome;
-        failure = outcome;
+        // A follower of Confluent's registry denies an ID that it has not read yet, so the other instances get the request too.
+        if (outcome.status !== 0 && !retried.has(outcome.status) && !isUnknownId(outcome)) throw outcome;
+        failures.push(outcome);
       }
-      if (failure !== undefined && round >= maxRetries) throw failure;
+      const denial = failures.find(isUnknownId);
+      if (denial !== undefined) throw denial;
+      const election = failures.find(({ errorCode }) => lacksLeader.has(errorCode));
+      if (round >= (election === undefined ? maxRetries : maxElectionRetries)) throw election ?? failures.at(-1)!;
       await this.#pause(round);
     }
   }

@@ -33,7 +33,7 @@ export interface SchemaRegistryOptions extends HttpOptions {
   headers?: Readonly<Record<string, string>>;
   /** The limit for a whole request. Default: 60000 plus the two other timeouts. */
   requestTimeoutMs?: number;
-  /** How often all URLs are tried again after 408, 429, 5xx or a failed connection. Default: 3. */
+  /** How often all URLs are tried again after 408, 429, 5xx or a failed connection. Default: 3, and 5 while the leader changes. */
   maxRetries?: number;
   /** The first pause between retries. It doubles up to `retryMaxWaitMs`, with some randomness. Default: 1000. */
   retryWaitMs?: number;
@@ -54,6 +54,7 @@ export interface RegistrySettings {
   readonly headers: Readonly<Record<string, string>>;
   readonly requestTimeoutMs: number;
   readonly maxRetries: number;
+  readonly maxElectionRetries?: number;
   readonly retryWaitMs: number;
   readonly retryMaxWaitMs: number;
   readonly cacheSize: number;
@@ -107,6 +108,8 @@ export function registrySettings(options: SchemaRegistryOptions): RegistrySettin
     headers: options.headers ?? {},
     requestTimeoutMs: atLeast('requestTimeoutMs', options.requestTimeoutMs ?? requestLimitMs(60_000, options), 1),
     maxRetries: atLeast('maxRetries', options.maxRetries ?? 3, 0),
+    // Five pauses take at least 15 seconds. The session of a dead leader lasts 10, and the others notice its end within 3.
+    maxElectionRetries: options.maxRetries ?? 5,
     retryWaitMs: atLeast('retryWaitMs', options.retryWaitMs ?? 1_000, 0),
     retryMaxWaitMs: atLeast('retryMaxWaitMs', options.retryMaxWaitMs ?? 20_000, 0),
     cacheSize: atLeast('cacheSize', options.cacheSize ?? 1_000, 1),
@@ -136,8 +139,16 @@ function registryUrl(text: string): { base: string; auth: RegistryAuth | undefin
     throw new TypeError(`urls: expected a URL such as http://localhost:8081, got ${valueText(text)}`);
   }
   if (url.protocol !== 'http:' && url.protocol !== 'https:') throw new TypeError(`urls: expected http or https, got ${valueText(text)}`);
-  const auth = url.username === '' ? undefined : { username: decodeURIComponent(url.username), password: decodeURIComponent(url.password) };
+  const auth = url.username === '' ? undefined : { username: percentDecoded(url.username), password: percentDecoded(url.password) };
   return { base: `${url.origin}${url.pathname.replace(/\/+$/, '')}`, auth };
+}
+
+function percentDecoded(credential: string): string {
+  try {
+    return decodeURIComponent(credential);
+  } catch {
+    throw new TypeError('urls: the user name or password in the URL has a % that starts no escape; write it as %25');
+  }
 }
 
 function atLeast(name: string, value: number, minimum: number): number {

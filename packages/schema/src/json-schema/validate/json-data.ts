@@ -54,6 +54,11 @@ export function untranslatedValueCheck(schema: JsonSchema, options: JsonCheckOpt
   return valueCheckOf(new JsonCompiler(schema, options, untranslatedPatternFinds));
 }
 
+/** The check of Confluent's Python and JavaScript clients, to which `format` is only an annotation. */
+export function formatlessValueCheck(schema: JsonSchema, options: JsonCheckOptions): JsonCheck {
+  return valueCheckOf(new JsonCompiler(schema, options, patternFinds, false));
+}
+
 function valueCheckOf(compiler: JsonCompiler): JsonCheck {
   const check = compiler.check(compiler.root);
   return (value) => {
@@ -89,9 +94,16 @@ export class JsonCompiler {
   readonly #checks = new Map<JsonObject, Check>();
   /** Whether a schema needs to know which members were checked. */
   readonly #tracks: boolean;
+  readonly #checksFormats: boolean;
   #patternWork = 0;
 
-  constructor(schema: JsonSchema, { patterns = 'linear', onSkippedPattern }: JsonCheckOptions, finds: PatternFinder = patternFinds) {
+  constructor(
+    schema: JsonSchema,
+    { patterns = 'linear', onSkippedPattern }: JsonCheckOptions,
+    finds: PatternFinder = patternFinds,
+    checksFormats: boolean = true,
+  ) {
+    this.#checksFormats = checksFormats;
     const { documents, main } = schemaDocuments(schema.root, schema.referenced);
     this.#documents = documents;
     this.root = { json: main.root, document: main };
@@ -139,7 +151,10 @@ export class JsonCompiler {
 
   /** Most schemas only constrain the value itself, and need no count of steps. */
   #leaf(json: JsonObject, { document }: Target): Check {
-    const checks = scalarChecks({ json, finds: this.finds, child: () => () => undefined }, document.dialect);
+    const checks = scalarChecks(
+      { json, finds: this.finds, checksFormats: this.#checksFormats, child: () => () => undefined },
+      document.dialect,
+    );
     const [only] = checks;
     const check: Check =
       checks.length === 1 && only !== undefined
@@ -154,7 +169,7 @@ export class JsonCompiler {
     const child = (inner: JsonValue) => this.check({ json: inner, document: target.document });
     const references = this.referenced(json, target).map((referenced) => passedOn(this.check(referenced)));
     if (json.has('$ref') && !isModern(dialect)) return references;
-    const maker = { json, child, finds: this.finds };
+    const maker = { json, child, finds: this.finds, checksFormats: this.#checksFormats };
     return [
       ...references,
       ...scalarChecks(maker, dialect),

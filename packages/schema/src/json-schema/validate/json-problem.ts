@@ -43,6 +43,7 @@ export type PatternFinder = (pattern: string, text: string) => boolean | undefin
 export interface CheckMaker {
   readonly json: JsonObject;
   readonly finds: PatternFinder;
+  readonly checksFormats: boolean;
   /** The check of a schema inside the one that is being compiled. */
   child(json: JsonValue): Check;
 }

@@ -65,7 +65,7 @@ function keysOf(value: JsonValue): [string, string] {
   return [valueKey(exact(value)), valueKey(toPlainValue(value))];
 }
 
-function textChecks({ json, finds }: CheckMaker, dialect: Dialect): Check[] {
+function textChecks({ json, finds, checksFormats }: CheckMaker, dialect: Dialect): Check[] {
   const checks: Check[] = [];
   const minimum = limitOf(json.get('minLength'));
   const maximum = limitOf(json.get('maxLength'));
@@ -78,7 +78,8 @@ function textChecks({ json, finds }: CheckMaker, dialect: Dialect): Check[] {
   if (minimum !== undefined) add((value) => lengthOf(value) < minimum, `at least ${minimum} characters`);
   if (maximum !== undefined) add((value) => lengthOf(value) > maximum, `at most ${maximum} characters`);
   if (typeof pattern === 'string') add((value) => finds(pattern, value) === false, `a match of the pattern ${pattern}`);
-  if (typeof format === 'string' && !isModern(dialect)) add((value) => !matchesFormat(format, value), `the format ${format}`);
+  if (checksFormats && typeof format === 'string' && !isModern(dialect))
+    add((value) => !matchesFormat(format, value), `the format ${format}`);
   return checks;
 }
 
