@@ -6,7 +6,7 @@ import { Evolution } from './schema-evolution.js';
 const registry = await startRegistryUnderTest();
 afterAll(() => registry.stop());
 
-test.each(seeds({ short: 30, full: 600 }))('reads what the registry calls compatible, seed %i', async (seed) => {
+test.each(seeds({ short: 30, full: 600, failedOnce: [233] }))('reads what the registry calls compatible, seed %i', async (seed) => {
   const { problems, reads } = await new Evolution(registry.url, seed).run();
   expect(problems).toEqual([]);
   expect(reads).toBeGreaterThan(0);

@@ -1,17 +1,11 @@
 /** Registers or looks up the application's schema. A registry compares texts, so other spellings of the schema are searched here. */
 import { SchemaError, type AnySchema } from '@millrace/schema';
 import { equivalenceKey } from '@millrace/schema/internal';
-import type { OwnSchema } from './own-schema.js';
+import type { FindOptions, OwnSchema } from './own-schema.js';
 import { parseRegistered } from './references.js';
 import type { RegisteredSchema, SchemaRegistry, SchemaToRegister, SubjectVersion } from './registry/registry-api.js';
 import { RegistryError, undefinedIfNotFound } from './registry/registry-error.js';
 import { contentOf } from './registry/schema-content.js';
-import type { SchemaContract } from './serde-options.js';
-
-export interface FindOptions extends Pick<SchemaContract, 'metadata' | 'ruleSet'> {
-  readonly isRegistering: boolean;
-  readonly normalize: boolean;
-}
 
 /** Each version costs a request. An older one is found only by its exact text. */
 export const MAX_SEARCHED_VERSIONS = 100;

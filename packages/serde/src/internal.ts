@@ -19,3 +19,5 @@ export { convertedSchema, type ConvertedSchema } from './json/converted-schema.j
 export { looseKey, withoutLibraryPatterns } from './json/stable-schema.js';
 export { plannedSchema } from './json/planned-schema.js';
 export { isStandardSchema } from './json/standard-schema.js';
+export { formatChanges } from './json/format-changes.js';
+export { httpOf } from './registry/client-http.js';

@@ -7,6 +7,11 @@ import { contentOf } from './registry/schema-content.js';
 import type { SchemaContract, SerializerOptions } from './serde-options.js';
 import { contextPrefixOf, topicNameStrategy } from './subject-name.js';
 
+export interface FindOptions extends Pick<SchemaContract, 'metadata' | 'ruleSet'> {
+  readonly isRegistering: boolean;
+  readonly normalize: boolean;
+}
+
 export interface OwnSchema {
   readonly parsed: AnySchema;
   readonly recordName: string | undefined;
@@ -24,6 +29,8 @@ export interface OwnSchema {
   readonly textsAfter?: (latest: string) => readonly string[];
   /** Whether a registered schema can read this one's data although their texts are not compatible. */
   readonly isReadableBy?: (registered: AnySchema) => boolean;
+  /** Takes the place of `findSchema` for a serializer that registers its schema. */
+  readonly registerIn?: (subject: string, options: FindOptions) => Promise<RegisteredSchema>;
   /** May register imported files in the context of the subject. */
   toRegister(subject: string): Promise<SchemaToRegister>;
 }

@@ -15,7 +15,7 @@ export async function chooseSchema(
 ): Promise<RegisteredSchema> {
   const { normalize = false, metadata, ruleSet } = options;
   const find = { normalize, isRegistering: isAutoRegistering(options), ...(metadata && { metadata }), ...(ruleSet && { ruleSet }) };
-  if (find.isRegistering) return findSchema(registry, subject, needOwn(own, 'autoRegister'), find);
+  if (find.isRegistering) return own?.registerIn?.(subject, find) ?? findSchema(registry, subject, needOwn(own, 'autoRegister'), find);
   if (options.useSchemaId !== undefined) return registry.schemaById(options.useSchemaId, subject);
   if (options.useLatestWithMetadata !== undefined) return existing(registry.latestWithMetadata(subject, options.useLatestWithMetadata));
   if (options.useLatestVersion === true) return existing(registry.latestVersion(subject));

@@ -70,12 +70,15 @@ export class FakeRegistry {
         `Schema ${part} not found`,
       );
     if (root === 'dek-registry') return this.#keys(path.slice(3), query, init.method, sent);
+    if (root === 'config') return { status: 200, body: { compatibilityLevel: this.level } };
     if (root !== 'subjects' || name === undefined) return { status: 404, body: { error_code: 404, message: 'HTTP 404 Not Found' } };
     const versions = this.stored.filter(({ subject }) => subject === name);
     if (part === 'versions' && init.method === 'POST' && !this.#accepts(versions, sent as unknown as SchemaToRegister))
       return { status: 409, body: { error_code: 409, message: 'Schema being registered is incompatible with an earlier schema' } };
     if (part === 'versions' && init.method === 'POST')
       return { status: 200, body: this.register(name, sent as unknown as SchemaToRegister) };
+    if (part === 'versions' && last === undefined)
+      return found(versions.length === 0 ? undefined : versions.map(({ version }) => version), 40401, `Subject '${name}' not found.`);
     if (part === 'versions')
       return found(
         last === 'latest' ? versions.at(-1) : versions.find(({ version }) => version === Number(last)),

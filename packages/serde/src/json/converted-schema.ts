@@ -2,7 +2,8 @@
 import { valueText } from '@millrace/config/internal/options';
 import { hasMembers } from '@millrace/serialization/internal';
 import { messageOf } from '../serde-error.js';
-import { inputOptions, LibraryHooks } from './library-hooks.js';
+import { closedObjects } from './closed-objects.js';
+import { inputOptions, LibraryHooks, strippingOptions } from './library-hooks.js';
 import { CONVERTERS } from './schema-text.js';
 import { stableSchema, withoutDefaultsAfter, withoutLibraryPatterns, type IsOwnPattern } from './stable-schema.js';
 import type { StandardOptions, StandardSchema } from './standard-schema.js';
@@ -16,6 +17,8 @@ export interface ConvertedSchema {
   readonly libraryText: string;
   /** For a subject that rejects `text`: the forms without defaults that require what its version does, without and with the library's patterns. */
   readonly textsAfter: (registered: string) => string[];
+  /** One of these texts with its stripping objects closed, as far as the subject's `earlier` version allows. */
+  readonly closed: (form: string, earlier?: string) => string;
   readonly describesInput: boolean;
   readonly isOwnPattern: IsOwnPattern;
 }
@@ -61,7 +64,12 @@ export function convertedSchema(schema: StandardSchema, draft?: JsonSchemaDraft,
       JSON.stringify(withoutDefaultsAfter(form, JSON.parse(registered), isOwnPattern)),
     );
   const text = JSON.stringify(stableSchema(hooked, isOwnPattern));
-  return { text, libraryText: JSON.stringify(json), textsAfter, describesInput, isOwnPattern };
+  let stripping: unknown;
+  const closed = (form: string, earlier?: string): string => {
+    stripping ??= sideOf(jsonSchema, 'output', tried, strippingOptions(vendor));
+    return JSON.stringify(closedObjects(JSON.parse(form), stripping, earlier === undefined ? undefined : JSON.parse(earlier)));
+  };
+  return { text, libraryText: JSON.stringify(json), textsAfter, closed, describesInput, isOwnPattern };
 }
 
 /** ArkType names defaults only on the input side. They show which of the properties that the output requires are optional. */

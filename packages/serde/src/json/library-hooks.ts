@@ -75,6 +75,20 @@ export function inputOptions(vendor: string): object | undefined {
   return vendor === 'zod' ? { override: widenToInput } : undefined;
 }
 
+/** The `libraryOptions` with which the output side closes each object that strips members, and says nothing about a transformed value. */
+export function strippingOptions(vendor: string): object | undefined {
+  if (vendor === 'zod') return { unrepresentable: 'any', override: widenToInput };
+  if (vendor === 'arktype') return { fallback: () => ({}) };
+  if (vendor !== 'valibot') return undefined;
+  return {
+    errorMode: 'ignore',
+    overrideAction: ({ valibotAction }: { valibotAction: { readonly kind: string } }) =>
+      valibotAction.kind === 'transformation' ? {} : undefined,
+    overrideSchema: ({ valibotSchema, jsonSchema }: { valibotSchema: { readonly type: string }; jsonSchema: SchemaObject }) =>
+      valibotSchema.type === 'object' ? { ...jsonSchema, additionalProperties: false } : undefined,
+  };
+}
+
 /** Even on the input side, zod describes a value as it is after a coercion, `preprocess`, `catch`, or a check such as `trim`. */
 function widenToInput({ zodSchema, jsonSchema }: ZodContext): void {
   const { def } = zodSchema._zod;

@@ -1,11 +1,12 @@
 /** The text that a serializer would write with in a subject. The serializer's own search finds it, in a dry run. */
-import { findSchema, INCOMPATIBLE } from '../find-schema.js';
-import type { RegisteredSchema, SchemaRegistry, SchemaToRegister } from '../registry/registry-api.js';
+import { INCOMPATIBLE } from '../find-schema.js';
+import type { RegisteredSchema, SchemaToRegister } from '../registry/registry-api.js';
 import type { SchemaRegistryClient } from '../registry/registry-client.js';
 import { RegistryError, undefinedIfNotFound } from '../registry/registry-error.js';
 import { emitWarning, type Warn } from '../warnings.js';
 import type { ConvertedSchema } from './converted-schema.js';
 import { ownConverted } from './standard-contract.js';
+import type { ListingRegistry } from './standard-version.js';
 
 export type PlannedSchema = { readonly text: string } | { readonly reasons: readonly string[] };
 
@@ -15,6 +16,7 @@ export async function plannedSchema(
   subject: string,
   converted: ConvertedSchema,
   onWarning: Warn = emitWarning,
+  part?: 'key' | 'value',
 ): Promise<PlannedSchema> {
   let reasons: readonly string[] | undefined;
   const register = async (_subject: string, sent: SchemaToRegister): Promise<RegisteredSchema> => {
@@ -25,7 +27,9 @@ export async function plannedSchema(
     if (reasons === undefined || messages.length < reasons.length) reasons = messages;
     throw new RegistryError('the schema is not compatible', { status: INCOMPATIBLE, errorCode: INCOMPATIBLE, url: '' });
   };
-  const registry: SchemaRegistry = {
+  const registry: ListingRegistry = {
+    config: client.config.bind(client),
+    versions: client.versions.bind(client),
     register,
     lookup: client.lookup.bind(client),
     schemaById: client.schemaById.bind(client),
@@ -35,12 +39,12 @@ export async function plannedSchema(
     version: client.version.bind(client),
     latestTtlMs: client.latestTtlMs,
   };
-  const own = (await ownConverted(converted, { registry, onWarning }).schemaFor('', ''))!;
+  const own = (await ownConverted(converted, { registry, onWarning, ...(part && { part }) }).schemaFor('', ''))!;
   try {
-    const { schema } = await findSchema(registry, subject, own, { isRegistering: true, normalize: false });
+    const { schema } = await own.registerIn!(subject, { isRegistering: true, normalize: false });
     return { text: schema };
   } catch (error) {
-    if (reasons === undefined || !(error instanceof RegistryError) || error.status !== INCOMPATIBLE) throw error;
-    return { reasons };
+    if (!(error instanceof RegistryError) || error.status !== INCOMPATIBLE) throw error;
+    return { reasons: reasons ?? [error.message] };
   }
 }

@@ -38,7 +38,7 @@ export function withoutDefaultsAfter(schema: unknown, registered: unknown, isOwn
       for (const name of Object.keys(node)) if (isTupleLength(node, name)) delete node[name];
     return node;
   };
-  return aligned(withoutDefaults(schema), schema, registered);
+  return aligned(withoutDefaults(mapped(schema, withDefaultOfBranch)), schema, registered);
 }
 
 /**
@@ -76,7 +76,7 @@ export function patternsOf(node: SchemaObject): string[] {
 }
 
 /** Calls `change` for each schema object, inner ones first. */
-function mapped(schema: unknown, change: (node: SchemaObject) => SchemaObject): unknown {
+export function mapped(schema: unknown, change: (node: SchemaObject) => SchemaObject): unknown {
   if (Array.isArray(schema)) return schema.map((item) => mapped(item, change));
   if (!hasMembers(schema)) return schema;
   const members = Object.entries(schema).map(([keyword, member]): [string, unknown] => {
@@ -105,6 +105,11 @@ function withoutDefaults(schema: unknown): unknown {
     stripped.add(node);
     return node;
   });
+}
+
+/** zod prints the default of `.default('x').nullable()` inside of the union, although the whole property may be missing. */
+function withDefaultOfBranch(node: SchemaObject): SchemaObject {
+  return listOf(node['anyOf']).some((branch) => memberOf(branch, 'default') !== undefined) ? { default: null, ...node } : node;
 }
 
 /** Drops the library's patterns, or puts `standIn` in their place. */
@@ -168,6 +173,6 @@ function listOf(value: unknown): readonly unknown[] {
   return Array.isArray(value) ? value : [];
 }
 
-function memberOf(value: unknown, name: string): unknown {
+export function memberOf(value: unknown, name: string): unknown {
   return hasMembers(value) && Object.hasOwn(value, name) ? value[name] : undefined;
 }

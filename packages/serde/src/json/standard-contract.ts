@@ -4,15 +4,22 @@ import { ownText, type OwnSchema, type OwnSchemas } from '../own-schema.js';
 import { warnOf, type SchemaContract, type SerializerOptions } from '../serde-options.js';
 import type { ConvertedSchema } from './converted-schema.js';
 import { looseKey, withoutLibraryPatterns } from './stable-schema.js';
+import { StandardVersion } from './standard-version.js';
 
 export function ownConverted(converted: ConvertedSchema | undefined, options: SerializerOptions & SchemaContract): OwnSchemas<unknown> {
   const stable = ownText('JSON', converted?.text, options);
   if (converted === undefined) return stable;
-  const { text, libraryText, textsAfter, isOwnPattern } = converted;
+  const { text, libraryText, textsAfter, closed, isOwnPattern } = converted;
   const printed = ownText('JSON', libraryText === text ? undefined : libraryText, options);
   const keyOf = (schema: string): string => looseKey(JSON.parse(schema), isOwnPattern);
+  // The key ignores this format beside a pattern, but no version of zod prints it less often than `text` has it.
+  const dateTimesIn = (schema: string): number => schema.split('"format":"date-time"').length;
   const isSame = ({ canonicalString }: AnySchema): boolean =>
-    [text, libraryText, ...textsAfter(canonicalString)].map(keyOf).includes(keyOf(canonicalString));
+    dateTimesIn(canonicalString) >= dateTimesIn(text) &&
+    [text, libraryText, ...textsAfter(canonicalString)]
+      .flatMap((form) => (options.part === 'key' ? [form] : [form, closed(form, canonicalString)]))
+      .map(keyOf)
+      .includes(keyOf(canonicalString));
   // The schema ID is a part of a key's bytes, so a new version would move keys to other partitions. Values get a new version, because
   // another pattern may also mean that the application has widened a format.
   const keepsSpellingIn = (subject: string): boolean => options.part === 'key' || subject.endsWith('-key');
@@ -21,7 +28,7 @@ export function ownConverted(converted: ConvertedSchema | undefined, options: Se
     return (version) =>
       warnOf(options)(
         `subject ${subject} has this schema in another spelling as version ${version}. If it is for keys, a new version moves them to ` +
-          "other partitions: delete that version, or do not register it, and set part: 'key' on the serializer. For values, set part: 'value'",
+          "other partitions: delete that version, or do not register it, and set part: 'key' on the serializer, or --part key on `schema export`. For values, set part: 'value'",
       );
   };
   return {
@@ -35,9 +42,10 @@ export function ownConverted(converted: ConvertedSchema | undefined, options: Se
         if (registered.referenced.size > 0) return false;
         // Each value is still checked against the patterns of the registered schema.
         const schema = JSON.stringify(withoutLibraryPatterns(JSON.parse(registered.canonicalString), isOwnPattern));
-        return canRead(parseSchema('JSON', { schema }), own.parsed);
+        const written = options.references === undefined ? parseSchema('JSON', { schema: closed(text, schema) }) : own.parsed;
+        return canRead(parseSchema('JSON', { schema }), written);
       };
-      return {
+      const found: OwnSchema = {
         ...own,
         ...(alternative && { alternative }),
         textsAfter,
@@ -45,7 +53,9 @@ export function ownConverted(converted: ConvertedSchema | undefined, options: Se
         spellingWarningIn,
         isReadableBy,
         isSameAs: async (registered) => isSame(registered),
+        registerIn: (subject, find) => new StandardVersion(subject, found, converted, options, find).register(),
       };
+      return found;
     },
   };
 }

@@ -1,0 +1,39 @@
+/** A registry accepts a new property only in a closed object. An object that strips unknown members can be closed, because no record has any. */
+import { hasMembers } from '@millrace/serialization/internal';
+import { mapped, memberOf, type SchemaObject } from './stable-schema.js';
+
+/** A part of `allOf` does not name all members, and a definition may also be used below a transformation. So both stay open. */
+const walked = ['items', 'prefixItems', 'additionalProperties', 'anyOf', 'oneOf'];
+
+/**
+ * Closes the objects that are closed in `output`, the schema's output side. An object that is open in the `earlier` version stays open,
+ * because the records of that version may have any member. A new object follows the one that contains it.
+ */
+export function closedObjects(schema: unknown, output: unknown, earlier: unknown, mayClose: boolean = earlier === undefined): unknown {
+  if (Array.isArray(schema) && Array.isArray(output))
+    return schema.map((item, index) => closedObjects(item, output[index], Array.isArray(earlier) ? earlier[index] : undefined, mayClose));
+  if (!hasMembers(schema) || !hasMembers(output)) return schema;
+  const isClosing = hasMembers(earlier) && 'properties' in earlier ? earlier['additionalProperties'] === false : mayClose;
+  const node: SchemaObject = { ...schema };
+  for (const keyword of walked)
+    if (keyword in node) node[keyword] = closedObjects(node[keyword], output[keyword], memberOf(earlier, keyword), isClosing);
+  const { properties } = schema;
+  const made = output['properties'];
+  if (!hasMembers(properties) || !hasMembers(made)) return node;
+  const known = memberOf(earlier, 'properties');
+  node['properties'] = Object.fromEntries(
+    Object.entries(properties).map(([name, one]) => [name, closedObjects(one, memberOf(made, name), memberOf(known, name), isClosing)]),
+  );
+  const strips = output['additionalProperties'] === false && Object.keys(made).every((name) => Object.hasOwn(properties, name));
+  if (isClosing && strips) node['additionalProperties'] ??= false;
+  return node;
+}
+
+export function hasOpenObject(text: string): boolean {
+  let isFound = false;
+  mapped(JSON.parse(text), (node) => {
+    isFound ||= 'properties' in node && !('additionalProperties' in node);
+    return node;
+  });
+  return isFound;
+}

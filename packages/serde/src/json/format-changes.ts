@@ -1,0 +1,37 @@
+/** A registry ignores `format`, but a reader with zod, Valibot or ArkType enforces it. */
+import { checkCompatibility, parseSchema, type AnySchema, type CompatibilityLevel } from '@millrace/schema';
+import { mapped, type SchemaObject } from './stable-schema.js';
+
+/** The reasons why a reader would reject records for their formats. Empty if the registry's own check finds a difference. */
+export function formatChanges(schema: AnySchema, earlier: AnySchema, level: CompatibilityLevel): string[] {
+  const pair = [schema, earlier];
+  const texts = pair.flatMap(({ canonicalString, referenced }) => [canonicalString, ...referenced.values()]);
+  if (pair.some(({ schemaType }) => schemaType !== 'JSON') || !texts.some((text) => text.includes('"format"'))) return [];
+  if (!checkCompatibility(schema, [{ schema: earlier, version: 0 }], level).isCompatible) return [];
+  const { differences } = checkCompatibility(
+    withFormatsAsPatterns(schema),
+    [{ schema: withFormatsAsPatterns(earlier), version: 0 }],
+    level,
+  );
+  return differences.map(({ path, direction }) => {
+    const [reader, writer] = direction === 'BACKWARD' ? ['new', 'old'] : ['old', 'new'];
+    return `the ${reader} schema requires a format at ${path.replace(/\/pattern$/, '')} that ${writer} records may not have`;
+  });
+}
+
+/** The check compares patterns by their text, through unions and references. So it can compare the names of formats in their place. */
+function withFormatsAsPatterns({ canonicalString, referenced }: AnySchema): AnySchema {
+  const rewritten = (text: string): string => JSON.stringify(mapped(JSON.parse(text), formatAsPattern));
+  return parseSchema('JSON', {
+    schema: rewritten(canonicalString),
+    references: [...referenced.keys()].map((name) => ({ name, subject: name, version: 1 })),
+    resolve: ({ name }) => ({ schema: rewritten(referenced.get(name)!), references: [], version: 1 }),
+  });
+}
+
+function formatAsPattern({ pattern, ...node }: SchemaObject): SchemaObject {
+  const { format } = node;
+  // Only some versions of zod give these patterns a name.
+  if (typeof format !== 'string' || (pattern !== undefined && /^(?:starts_with|ends_with|includes|time)$/.test(format))) return node;
+  return { ...node, pattern: format.replaceAll(/\W/g, '-') };
+}

@@ -1,0 +1,136 @@
+/** The rules for a new version of a Standard Schema: its objects are closed, and its formats are compared. Existing versions stay in use. */
+import { compatibilityLevel, type CompatibilityLevel } from '@millrace/schema';
+import { findSchema, INCOMPATIBLE, undefinedIfUnusable } from '../find-schema.js';
+import type { FindOptions, OwnSchema } from '../own-schema.js';
+import { parseRegistered } from '../references.js';
+import type { RegisteredSchema, SchemaRegistry } from '../registry/registry-api.js';
+import type { SchemaRegistryClient } from '../registry/registry-client.js';
+import { RegistryError } from '../registry/registry-error.js';
+import { warnOf, type SerializerOptions } from '../serde-options.js';
+import type { Warn } from '../warnings.js';
+import { hasOpenObject } from './closed-objects.js';
+import type { ConvertedSchema } from './converted-schema.js';
+import { formatChanges } from './format-changes.js';
+
+/** An application's own implementation of a registry may lack these methods. */
+export type ListingRegistry = SchemaRegistry & Partial<Pick<SchemaRegistryClient, 'config' | 'versions'>>;
+
+const SUBJECT_NOT_FOUND = 40401;
+
+export class StandardVersion {
+  readonly #subject: string;
+  readonly #own: OwnSchema;
+  readonly #converted: ConvertedSchema;
+  readonly #find: FindOptions;
+  readonly #registry: ListingRegistry;
+  readonly #warn: Warn;
+  readonly #part: string | undefined;
+
+  constructor(subject: string, own: OwnSchema, converted: ConvertedSchema, options: SerializerOptions, find: FindOptions) {
+    this.#subject = subject;
+    this.#own = own;
+    this.#converted = converted;
+    this.#find = find;
+    this.#registry = options.registry;
+    this.#warn = warnOf(options);
+    this.#part = options.part ?? /-(key|value)$/.exec(subject)?.[1];
+  }
+
+  async register(): Promise<RegisteredSchema> {
+    const versions = await liveVersions(this.#registry, this.#subject);
+    if (versions === undefined) return this.#registerAsPrinted();
+    const { text, libraryText } = this.#converted;
+    for (const form of versions.length === 0 ? [] : new Set([libraryText, text, this.#closed(text)]))
+      if ((await this.#send('lookup', form).catch(undefinedIfUnusable)) !== undefined) return this.#send('register', form);
+
+    const config = await this.#registry.config?.(this.#subject, { defaultToGlobal: true }).catch(undefinedIfUnusable);
+    const level = compatibilityLevel(config?.compatibilityLevel ?? '');
+    const change = await this.#formatChange(versions, level ?? 'BACKWARD').catch(undefinedIfUnusable);
+    if (change !== undefined) {
+      const lookup = { ...this.#find, isRegistering: false };
+      const respelled = await findSchema(this.#registry, this.#subject, this.#own, lookup).catch(undefinedIfUnusable);
+      if (respelled !== undefined) return respelled;
+      const message = `${change}. Use a new field. If all records fit, register the schema with \`millrace schema export <module>\` and \`schema register\``;
+      // Without the level, or with groups, the versions that were compared may be the wrong ones.
+      if (level === undefined || config?.compatibilityGroup !== undefined) this.#warn(message);
+      else throw new RegistryError(message, { status: INCOMPATIBLE, errorCode: INCOMPATIBLE, url: '' });
+    }
+    // At the forward levels, it is an open object that takes new properties.
+    if (level?.startsWith('FORWARD') === true || this.#part === 'key') return this.#registerAsPrinted();
+    const latest = versions.at(-1);
+    return latest === undefined ? this.#registerFirst(level) : this.#registerAfter(latest);
+  }
+
+  async #registerFirst(level: CompatibilityLevel | undefined): Promise<RegisteredSchema> {
+    const schema = this.#closed(this.#converted.text);
+    const registered = await this.#send('register', schema);
+    if (this.#converted.describesInput && level !== 'NONE' && hasOpenObject(schema))
+      this.#warnOfOpenObject(
+        `${this.#part === undefined ? "set part: 'value', or " : ''}use a strict object such as z.strictObject() from the first version on`,
+      );
+    return registered;
+  }
+
+  async #registerAfter(version: number): Promise<RegisteredSchema> {
+    const { text, textsAfter } = this.#converted;
+    const latest = await this.#registry.version(this.#subject, version).catch(undefinedIfUnusable);
+    if (latest?.schemaType !== 'JSON' || this.#closed(text, latest.schema) === text) return this.#registerAsPrinted();
+    for (const form of new Set([text, ...textsAfter(latest.schema)])) {
+      const registered = await this.#send('register', this.#closed(form, latest.schema)).catch(undefinedIfUnusable);
+      if (registered !== undefined) return registered;
+    }
+    const registered = await this.#registerAsPrinted();
+    if (hasOpenObject(registered.schema)) this.#warnOfOpenObject('delete this version, and keep a removed property as an optional one');
+    return registered;
+  }
+
+  #registerAsPrinted(): Promise<RegisteredSchema> {
+    return findSchema(this.#registry, this.#subject, this.#own, this.#find).catch(explainRequired);
+  }
+
+  /** Compares each text that the registry might accept. */
+  async #formatChange(versions: readonly number[], level: CompatibilityLevel): Promise<string | undefined> {
+    const { text, textsAfter } = this.#converted;
+    const content = await this.#own.toRegister(this.#subject);
+    for (const version of level.endsWith('_TRANSITIVE') ? versions.toReversed() : versions.slice(-1)) {
+      const stored = await this.#registry.version(this.#subject, version);
+      if (stored.schemaType !== 'JSON') continue;
+      const earlier = await parseRegistered(this.#registry, stored);
+      for (const schema of new Set([text, ...textsAfter(stored.schema)].flatMap((form) => [form, this.#closed(form, stored.schema)]))) {
+        const parsed = await parseRegistered(this.#registry, { ...content, schema, schemaType: 'JSON', subject: this.#subject });
+        const changes = formatChanges(parsed, earlier, level);
+        if (changes.length > 0) return `compared with version ${version} of subject ${this.#subject}, ${changes.join(', and ')}`;
+      }
+    }
+    return undefined;
+  }
+
+  /** The schema ID is a part of a key's bytes, so keys keep the text that other topics have. */
+  #closed(form: string, earlier?: string): string {
+    return this.#part === 'value' ? this.#converted.closed(form, earlier) : form;
+  }
+
+  async #send(method: 'lookup' | 'register', schema: string): Promise<RegisteredSchema> {
+    const content = await this.#own.toRegister(this.#subject);
+    return this.#registry[method](this.#subject, { ...content, schema }, { normalize: this.#find.normalize });
+  }
+
+  #warnOfOpenObject(advice: string): void {
+    this.#warn(`subject ${this.#subject} gets an open object, to which no later version can add a property. To avoid that, ${advice}`);
+  }
+}
+
+/** Undefined if the client may not read the subject. */
+async function liveVersions(registry: ListingRegistry, subject: string): Promise<number[] | undefined> {
+  const versions = await registry
+    .versions?.(subject)
+    .catch((error: unknown) => (error instanceof RegistryError && error.errorCode === SUBJECT_NOT_FOUND ? [] : undefinedIfUnusable(error)));
+  return Array.isArray(versions) ? versions : undefined;
+}
+
+function explainRequired(error: unknown): never {
+  if (!(error instanceof RegistryError) || !error.message.includes('REQUIRED_ATTRIBUTE_ADDED')) throw error;
+  const { message, status, errorCode, url } = error;
+  const advice = 'A property with a default is registered as optional, so keep its default, and give a new property one';
+  throw new RegistryError(`${message}. ${advice}`, { status, errorCode, url, cause: error });
+}

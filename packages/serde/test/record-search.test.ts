@@ -1,0 +1,53 @@
+import { readFileSync } from 'node:fs';
+import { expect, test } from 'vitest';
+import { z } from 'zod';
+import * as serde from '@millrace/serde';
+import { FakeRegistry } from './fake-registry.js';
+import { searchedRecords } from './searched-records.js';
+
+async function written(schema, value, options = {}) {
+  const warnings = [];
+  const onWarning = (message) => warnings.push(message);
+  const serializer = serde.jsonSerializer({ registry: new FakeRegistry().client(), schema, onWarning, ...options });
+  const record = JSON.parse(String((await serializer.serialize('t', value)).subarray(5)));
+  return { record, warnings };
+}
+
+test('writes the recorded bytes', async () => {
+  const recorded = JSON.parse(readFileSync(new URL('released/searched-records.json', import.meta.url), 'utf8'));
+  expect(await searchedRecords(serde, () => new FakeRegistry().client())).toEqual(recorded);
+});
+
+const date = z.string().transform((text) => new Date(text));
+const codec = z.codec(z.string(), z.date(), { decode: (text) => new Date(text), encode: (made) => made.toISOString() });
+const local = '2026-03-01T00:30:00.123456+02:00';
+const utc = '2026-02-28T22:30:00.123Z';
+const asGiven = /at \$\.at\S* into a Date.*writes: 'output'/;
+const changed = /changes the value at \$\.at.*writes: 'input'/;
+
+test.each([
+  ['a parsed date', date, local, {}, local, asGiven],
+  ['a day', codec, '2026-03-01', {}, '2026-03-01', asGiven],
+  ['a list of dates', z.array(date), [utc, local], {}, [utc, local], asGiven],
+  ['a date in UTC', date, utc, {}, utc, undefined],
+  ['a declared output', date, local, { writes: 'output' }, utc, undefined],
+  ['a declared input', date, local, { writes: 'input' }, local, undefined],
+  ['what may be a key', date, local, { subjectName: () => 's' }, utc, changed],
+  ['a masked date', z.string().transform((text) => new Date(text.slice(0, 4))), local, {}, '2026-01-01T00:00:00.000Z', changed],
+  ['a changed string', z.string().transform((text) => text.toLowerCase()), 'Ab', {}, 'ab', changed],
+])('warns where releases write different texts: %s', async (_name, at, given, options, expected, warning) => {
+  for (const others of [{ unit: 'kg' }, { secret: 'x' }]) {
+    expect(await written(z.object({ at, unit: z.string().default('kg') }), { at: given, ...others }, options)).toEqual({
+      record: { at: expected, unit: 'kg' },
+      warnings: warning === undefined ? [] : [expect.stringMatching(warning)],
+    });
+  }
+});
+
+const line = z.union([z.object({ pin: z.number() }), z.object({ count: z.number() })]);
+const total = z.array(line).transform((lines) => lines.reduce((sum, { count }) => sum + count, 0));
+
+test.each([{}, { writes: 'input' }, { part: 'key' }])('strips members that need hundreds of trials, with %j', async (options) => {
+  const lines = Array.from({ length: 105 }, () => ({ count: 1, pin: 'SECRET' }));
+  expect((await written(total, lines, options)).record).toEqual(lines.map(() => ({ count: 1 })));
+});

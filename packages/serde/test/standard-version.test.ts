@@ -1,0 +1,58 @@
+import { expect, test, vi } from 'vitest';
+import { z } from 'zod';
+import { jsonSerializer } from '@millrace/serde';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
+import { FakeRegistry } from './fake-registry.js';
+
+const dated = z.object({ at: z.string().transform((text) => new Date(text)) });
+const noted = dated.extend({ note: z.string().optional() });
+
+function subjectAt(level) {
+  const fake = Object.assign(new FakeRegistry(), { level });
+  const onWarning = vi.fn();
+  const deploy = (schema, options = {}) => jsonSerializer({ registry: fake.client(), schema, onWarning, ...options }).prepare('t');
+  return { fake, deploy, onWarning, closings: () => fake.stored.map(({ schema }) => JSON.parse(schema).additionalProperties === false) };
+}
+
+test.each([
+  ['BACKWARD', [true, true]],
+  ['FORWARD', [false, false]],
+])('adds a field beside a transformation at level %s', async (level, expected) => {
+  const { deploy, closings, onWarning } = subjectAt(level);
+  for (const schema of [dated, noted, dated]) await deploy(schema);
+  await deploy(noted, { useLatestVersion: true });
+  if (level === 'BACKWARD') await deploy(dated, { useLatestVersion: true });
+  expect([closings(), onWarning.mock.calls]).toEqual([expected, []]);
+});
+
+test('leaves an existing subject and the schemas of keys open', async () => {
+  const { fake, deploy, closings } = subjectAt('NONE');
+  fake.register('t-value', { schemaType: 'JSON', schema: JSON.stringify(z.toJSONSchema(dated, { io: 'input' })) });
+  for (const schema of [dated, noted]) await deploy(schema);
+  await deploy(dated, { part: 'key' });
+  expect(closings()).toEqual([false, false, false]);
+});
+
+test.each([
+  [[dated.transform((one) => ({ ...one, count: 1 }))], 'z.strictObject()'],
+  [[noted, dated], 'keep a removed property'],
+])('warns if a subject gets an open object (%#)', async (schemas, advice) => {
+  const { deploy, onWarning } = subjectAt('BACKWARD');
+  for (const schema of schemas) await deploy(schema);
+  expect(onWarning.mock.calls).toEqual([[expect.stringContaining(advice)]]);
+});
+
+test('refuses a narrower format, unless the subject has that version or no level', async () => {
+  const { fake, deploy } = subjectAt('BACKWARD');
+  for (const id of [z.uuid(), z.string(), z.uuid()]) await deploy(z.object({ id }));
+  await expect(deploy(z.object({ id: z.email() }))).rejects.toThrow('requires a format at #/properties/id');
+  fake.level = 'NONE';
+  await deploy(z.object({ id: z.email() }));
+  expect(fake.stored).toHaveLength(3);
+});
+
+knownBug('refuses a narrower format that has no name of its own', 'instead of rejecting', async () => {
+  const { deploy } = subjectAt('BACKWARD');
+  await deploy(z.iso.datetime({ offset: true }));
+  await expect(deploy(z.iso.datetime())).rejects.toThrow('requires a format');
+});
