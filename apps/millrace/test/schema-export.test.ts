@@ -99,11 +99,12 @@ describe('with a subject', () => {
     return subject;
   }
 
-  const exportedFor = (subject, source) => exported(`exports.user = ${source};`, '--subject', subject, '--url', server.url);
+  const exportedFor = (subject, source, ...flags) =>
+    exported(`exports.user = ${source};`, '--subject', subject, '--url', server.url, ...flags);
 
-  async function run(action, subject, file) {
+  async function run(action, subject, file, ...flags) {
     const io = fakeIo({ files: { 'user.json': JSON.stringify(file) } });
-    const code = await runSchema([action, subject, 'user.json', '--url', server.url], io);
+    const code = await runSchema([action, subject, 'user.json', '--url', server.url, ...flags], io);
     return { code, printed: io.printed(), errors: io.complaints.join('\n') };
   }
 
@@ -138,18 +139,18 @@ describe('with a subject', () => {
     expect(bytes.readInt32BE(1)).toBe((await registry.version(subject, 2)).id);
   });
 
-  async function versionAfterUpdate(subject) {
+  async function versionAfterUpdate(subject, ...flags) {
     const printed = schemaOf('z.email()')['~standard'].jsonSchema.output({ target: 'draft-2020-12' });
     await registry.register(subject, { schemaType: 'JSON', schema: JSON.stringify({ ...printed, pattern: '^.+@.+$' }) });
-    return (await run('register', subject, await exportedFor(subject, 'z.email()'))).printed;
+    return (await run('register', subject, await exportedFor(subject, 'z.email()', ...flags))).printed;
   }
 
   test('keeps the version of keys after an update of the library', async () => {
     expect(await versionAfterUpdate('riders-key')).toContain('version 1,');
   });
 
-  test.fails('keeps the version of keys in a subject with a custom name', async () => {
-    expect(await versionAfterUpdate('rider-ids')).toContain('version 1,');
+  test('keeps the version of keys in a subject with a custom name', async () => {
+    expect(await versionAfterUpdate('rider-ids', '--part', 'key')).toContain('version 1,');
   });
 
   test.each([
@@ -165,6 +166,35 @@ describe('with a subject', () => {
       printed: expect.stringContaining('version 2,'),
       errors: warns ? expect.stringContaining('other partitions') : '',
     });
+  });
+
+  test('finds a narrower format, which the registry accepts', async () => {
+    await run('register', 'codes-value', await exportedFor('codes-value', 'z.string()'));
+    const reason = 'the new schema requires a format';
+    await expect(exportedFor('codes-value', 'z.uuid()')).rejects.toThrow(reason);
+    const file = await exported('exports.code = z.uuid();');
+    expect(await run('check', 'codes-value', file)).toMatchObject({ code: 0, errors: expect.stringContaining(reason) });
+    expect(await run('check', 'codes-value', file, '--strict')).toMatchObject({ code: 1, printed: expect.stringContaining(reason) });
+    await run('register', 'codes-value', file);
+    expect(await exportedFor('codes-value', 'z.uuid()')).toEqual(file);
+  });
+
+  test('finds a narrower format in an imported file', async () => {
+    const order = '{"type":"object","properties":{"id":{"$ref":"id.json"}}}';
+    const io = fakeIo({
+      files: {
+        'old/order.json': order,
+        'new/order.json': order,
+        'old/id.json': '{"type":"string"}',
+        'new/id.json': '{"type":"string","format":"uuid"}',
+      },
+    });
+    expect(await runSchema(['check', 'new', '--against', 'old', '--strict'], io)).toBe(1);
+    expect(io.printed()).toMatch(/order.json: not compatible\n.*requires a format at #\/properties\/id/);
+  });
+
+  test('closes an object with a transformed field for a new subject', async () => {
+    expect(await exportedFor('days-value', 'z.object({ at: z.string().transform(Date) })')).toMatchObject({ additionalProperties: false });
   });
 
   test('exports the plain form for a new subject, and registers nothing', async () => {

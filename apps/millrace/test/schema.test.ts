@@ -184,6 +184,7 @@ describe('millrace schema', () => {
     [['register', 's', 'empty.avsc'], 'empty.avsc, line 1: expected a schema, but the file is empty'],
     [['register', 's', 'one.avsc', '--reference', 'x'], '--reference x: expected name=subject:version'],
     [['register', 's', 'one.avsc', '--type', 'XML'], 'Allowed choices are AVRO, JSON, PROTOBUF'],
+    [['register', 's', 'paid.proto'], 'add --reference <name>=<subject>:<version>'],
     [['import', 'one.avsc'], 'one.avsc:1: expected a line of `millrace schema export`'],
     [['import', 'paid.proto'], 'paid.proto:1: expected JSON'],
     [['list', '--user', 'x'], '--user: expected name:password'],

@@ -1,8 +1,9 @@
 /** `millrace schema check`. A schema is called compatible only after it has been compared with another one. */
 import { checkCompatibility, type AnySchema } from '@millrace/schema';
+import { formatChanges } from '@millrace/serde/internal';
 import { printJson } from '../../cli/output.js';
 import { ToolError } from '../../cli/tool.js';
-import { checkSubject, compared, uncompared, type Verdict } from './check-subject.js';
+import { checkSubject, compared, uncompared, withFormatChanges, type Verdict } from './check-subject.js';
 import { exportAdvice } from './export-advice.js';
 import { localSchemas, stemOf, type LocalSchema } from './local-schemas.js';
 import { argument, naming, schemaOfFile, type SchemaCall } from './schema-call.js';
@@ -52,7 +53,7 @@ async function checkFile(call: SchemaCall, subject: string, file: string): Promi
 }
 
 /** Undefined leaves the verdict to the registry, which also explains an invalid schema. */
-function withImports({ io, flags }: SchemaCall, file: string): AnySchema | undefined {
+export function withImports({ io, flags }: SchemaCall, file: string): AnySchema | undefined {
   if (flags.reference !== undefined) return undefined;
   try {
     return localSchemas(io, file, flags).find(({ isWholeFile }) => isWholeFile)?.parsed;
@@ -103,11 +104,10 @@ function againstFiles(
   const verdicts = schemas.flatMap((schema): FileVerdict[] => {
     const old = pairs.get(schema);
     if (old === undefined) return schema.isPart ? [] : [{ file: schema.label, ...uncompared(`it is not in ${path}`) }];
+    const { level = 'BACKWARD' } = flags;
+    const verdict = compared(checkCompatibility(schema.parsed, [{ schema: old.parsed, version: 1 }], level));
     return [
-      {
-        file: schema.label,
-        ...compared(checkCompatibility(schema.parsed, [{ schema: old.parsed, version: 1 }], flags.level ?? 'BACKWARD')),
-      },
+      { file: schema.label, ...withFormatChanges({ io, flags }, schema.label, verdict, formatChanges(schema.parsed, old.parsed, level)) },
     ];
   });
   const removed = [...left].filter(({ isPart }) => !isPart).map(({ label }) => ({ file: label, ...uncompared(`it is only in ${path}`) }));

@@ -1,6 +1,6 @@
 /** Compares a schema with the versions of a subject. A registry also responds "compatible" if it had nothing to compare. */
 import { checkCompatibility, compatibilityLevel, type AnySchema, type CompatibilityResult } from '@millrace/schema';
-import { parseRegistered } from '@millrace/serde/internal';
+import { formatChanges, parseRegistered } from '@millrace/serde/internal';
 import { RegistryError, type SchemaToRegister } from '@millrace/serde/registry';
 import { ToolError } from '../../cli/tool.js';
 import { versionOf, type SchemaCall } from './schema-call.js';
@@ -20,9 +20,22 @@ export function uncompared(reason: string): Verdict {
   return { isCompatible: true, isCompared: false, messages: [reason] };
 }
 
+/** A registry accepts these changes, and not every reader checks formats. So only `--strict` fails for them. */
+export function withFormatChanges(
+  { flags, io }: Pick<SchemaCall, 'flags' | 'io'>,
+  name: string,
+  verdict: Verdict,
+  changes: readonly string[],
+): Verdict {
+  if (changes.length === 0 || !verdict.isCompatible) return verdict;
+  if (flags.strict) return { ...verdict, isCompatible: false, messages: changes };
+  for (const change of changes) io.err(`Warning: ${name}: ${change}. With --strict, the check fails for this.`);
+  return verdict;
+}
+
 /** @param local the schema with the imports from its directory, if they were found */
 export async function checkSubject(
-  { client, flags }: SchemaCall,
+  { client, flags, io }: SchemaCall,
   subject: string,
   given: SchemaToRegister,
   local: AnySchema | undefined,
@@ -44,22 +57,28 @@ export async function checkSubject(
   if (level === 'NONE') return uncompared('the compatibility level is NONE');
   const group = config.compatibilityGroup;
   const accepted = { isCompatible: true, isCompared: true, messages: [] };
-  if (!isCheckedHere && group === undefined) return accepted;
+  const needsVersions = isCheckedHere || group !== undefined;
+  if (!needsVersions && given.schemaType !== 'JSON') return accepted;
   const previous = [];
   for (const number of version === 'all' ? all.toReversed() : [version === 'latest' ? all.at(-1)! : version]) {
-    const stored = await client.version(subject, number);
+    const stored = await client.version(subject, number).catch(needsVersions ? undefined : unless(403));
+    if (stored === null) return accepted;
     if (group !== undefined && stored.metadata?.properties?.[group] !== undefined) continue;
     previous.unshift({ schema: await parseRegistered(client, stored), version: number });
     if (level?.endsWith('_TRANSITIVE') !== true) break;
   }
   if (previous.length === 0) return uncompared(`all versions belong to a compatibility group (${group}), and a file does not`);
-  if (!isCheckedHere) return accepted;
+  const json =
+    given.schemaType === 'JSON' ? (local ?? (await parseRegistered(client, { ...given, schemaType: 'JSON', subject }))) : undefined;
+  const changes = [...new Set(json && previous.flatMap(({ schema }) => formatChanges(json, schema, level ?? 'BACKWARD')))];
+  if (!isCheckedHere) return withFormatChanges({ flags, io }, subject, accepted, changes);
   if (level === undefined)
     throw new ToolError(`${subject}: checking a schema with imports needs permission to read the compatibility level`);
-  return compared(checkCompatibility(local, previous, level, { policy: config.compatibilityPolicy === 'LENIENT' ? 'LENIENT' : 'STRICT' }));
+  const policy = config.compatibilityPolicy === 'LENIENT' ? 'LENIENT' : 'STRICT';
+  return withFormatChanges({ flags, io }, subject, compared(checkCompatibility(local, previous, level, { policy })), changes);
 }
 
-function unless(...statuses: number[]): (error: unknown) => null {
+export function unless(...statuses: number[]): (error: unknown) => null {
   return (error) => {
     if (error instanceof RegistryError && statuses.includes(error.status)) return null;
     throw error;

@@ -9,6 +9,7 @@ import { writeOut, type SchemaCall } from './schema-call.js';
 
 export async function exportModule(call: SchemaCall, path: string): Promise<number> {
   const { flags, io } = call;
+  if (flags.part !== undefined && flags.subject === undefined) throw new ToolError('Option --part needs --subject.');
   const schema = chosenExport(await loaded(call, path), path, flags.name);
   let converted: ConvertedSchema;
   try {
@@ -17,13 +18,22 @@ export async function exportModule(call: SchemaCall, path: string): Promise<numb
     throw new ToolError(`${path}: ${oneLine(error).replace(/^schema: |, or set useLatestVersion/g, '')}`);
   }
   const text = flags.subject === undefined ? converted.text : await textInSubject(call, flags.subject, converted, path);
+  if (flags.subject === undefined && converted.closed(text) !== text)
+    io.err(
+      'Warning: the schema has an open object, to which no later version can add a property. With --subject, it is closed if the subject allows that.',
+    );
   writeOut(call, `${JSON.stringify(JSON.parse(text), null, 2)}\n`);
   if (flags.out !== undefined) io.out(`Schema written to ${flags.out}`);
   return 0;
 }
 
-async function textInSubject({ client, io }: SchemaCall, subject: string, converted: ConvertedSchema, path: string): Promise<string> {
-  const planned = await plannedSchema(client, subject, converted, (message) => io.err(`Warning: ${message}`));
+async function textInSubject(
+  { client, flags, io }: SchemaCall,
+  subject: string,
+  converted: ConvertedSchema,
+  path: string,
+): Promise<string> {
+  const planned = await plannedSchema(client, subject, converted, (message) => io.err(`Warning: ${message}`), flags.part);
   if ('text' in planned) return planned.text;
   throw new ToolError(`${path}: the schema is not compatible with subject ${subject}: ${planned.reasons.join('; ')}`);
 }

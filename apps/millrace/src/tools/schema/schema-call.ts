@@ -31,6 +31,7 @@ export interface SchemaFlags extends HttpFlags {
   allowNew?: true;
   strict?: true;
   exclude?: readonly string[];
+  part?: 'key' | 'value';
   draft?: '7' | '2020-12';
   writes?: 'input' | 'output';
 }

@@ -80,7 +80,7 @@ const actions: Readonly<Record<string, Action>> = {
         )
         .addOption(excludeOption())
         .option('--allow-new', 'let a directory pass although files have no subject, or nothing was compared')
-        .option('--strict', 'fail if a schema was not compared, for example because its subject does not exist')
+        .option('--strict', 'fail if a schema was not compared, for example because its subject does not exist, or if it narrows a format')
         .option('--normalize', 'compare the normalized form of the schema')
         .option('--json', 'print JSON'),
     load: async () => (await import('./check-schemas.js')).checkSchemas,
@@ -126,6 +126,12 @@ const actions: Readonly<Record<string, Action>> = {
         .option('--name <export>', 'the schema to use, if the module exports several')
         .addOption(new Option('--draft <draft>', 'the draft of JSON Schema for a module (default: 2020-12)').choices(['7', '2020-12']))
         .addOption(new Option('--writes <side>', "the serializer's option writes, for a module").choices(['input', 'output']))
+        .addOption(
+          new Option('--part <part>', "the serializer's option part, if --subject does not end in -key or -value").choices([
+            'key',
+            'value',
+          ]),
+        )
         .option('--subject <subject>', "print a module's schema in the form that a serializer would use in this subject of the registry")
         .option('--prefix <prefix>', 'only subjects with this prefix')
         .option('--out <file>', 'write to this file'),
@@ -135,7 +141,7 @@ const actions: Readonly<Record<string, Action>> = {
     usage: '<file>',
     summary: 'import schemas that `export` wrote, with the same IDs and versions',
     declare: (command) => command,
-    load: async () => (await import('./transfer-schemas.js')).importSchemas,
+    load: async () => (await import('./import-schemas.js')).importSchemas,
   },
 };
 

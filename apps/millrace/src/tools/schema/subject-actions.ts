@@ -13,6 +13,7 @@ export async function registerSchema(call: SchemaCall): Promise<number> {
   const { id, version: returned } = await call.client
     .register(subject, schema, { normalize })
     .catch(naming(argument(call, 1, 'file')))
+    .catch((error: unknown) => explainImports(call, error))
     .catch(advising(subject));
   // Registries before 8.0 return only the ID.
   const version = returned ?? (await call.client.lookup(subject, schema, { normalize })).version;
@@ -21,6 +22,16 @@ export async function registerSchema(call: SchemaCall): Promise<number> {
   const warning = await respellingWarning(call.client, subject, version, schema);
   if (warning !== undefined) call.io.err(warning);
   return 0;
+}
+
+/** `schema check` finds imports in the file's directory, which a registry cannot see. */
+async function explainImports(call: SchemaCall, error: unknown): Promise<never> {
+  if (!(error instanceof ToolError)) throw error;
+  const { withImports } = await import('./check-schemas.js');
+  if (withImports(call, argument(call, 1, 'file')) === undefined) throw error;
+  throw new ToolError(
+    `${error.message.replace(/\.$/, '')}. Register each file that it imports, and add --reference <name>=<subject>:<version> for it. The name is the full name of an Avro type, or the path in an import or $ref.`,
+  );
 }
 
 function advising(subject: string): (error: unknown) => never {
