@@ -37,6 +37,7 @@ export const requestOptions = {
   'oauth2.client.id': { type: 'STRING', default: null, doc: 'The OAuth client ID.' },
   'oauth2.client.secret': { type: 'PASSWORD', default: null, doc: 'The OAuth client secret.' },
   'oauth2.client.scope': { type: 'STRING', default: null, importance: 'LOW', doc: 'The scope of the token.' },
+  'oauth2.client.audience': { type: 'STRING', default: null, importance: 'LOW', doc: 'The audience of the token, which Auth0 needs.' },
   'http.timeout': { type: 'INT', default: 30, check: '[1,...]', importance: 'LOW', doc: 'The limit for a whole request, in seconds.' },
   'http.max.response.bytes': {
     type: 'INT',
@@ -123,6 +124,7 @@ export class Requests {
     const scope = options['oauth2.client.scope'];
     const url = options['oauth2.access.token.url']!;
     const form = new URLSearchParams({ grant_type: 'client_credentials', ...(scope !== null && { scope }) });
+    if (options['oauth2.client.audience']) form.set('audience', options['oauth2.client.audience']);
     const body = await this.#fetch(
       { url, method: 'POST', body: Buffer.from(form.toString()), contentType: 'application/x-www-form-urlencoded' },
       { authorization: `Basic ${login}` },
@@ -163,7 +165,11 @@ export class Requests {
     }
     const problem = `${what} returned ${response.status}: ${bytes.toString('utf8', 0, MAX_SHOWN)}`;
     const isTemporary = response.status >= 500 || [408, 421, 423, 425, 429].includes(response.status);
-    if (isTemporary) return this.#later(problem, response.headers.get('retry-after'));
+    const retryAfter = response.headers.get('retry-after');
+    // GitHub reports a rate limit with 403 and one of these headers.
+    if (isTemporary || (response.status === 403 && retryAfter !== null)) return this.#later(problem, retryAfter);
+    if (response.status === 403 && response.headers.get('x-ratelimit-remaining') === '0')
+      return this.#later(problem, String(LONGEST_WAIT_MS / 1_000));
     if ([401, 402, 403, 407].includes(response.status)) throw new LoginError(problem);
     // Skipping would drop all records.
     if (response.status < 400) throw new Error(`${problem.trim()} Redirects are not followed: change the URL`);

@@ -167,6 +167,25 @@ test('a token is used until the target refuses it', async () => {
   ]);
 });
 
+test('the request for a token has the audience', async () => {
+  const config = { 'oauth2.access.token.url': `${url}/token`, 'oauth2.client.id': 'me', 'oauth2.client.secret': 'secret' };
+  const { sink } = await open({ 'http.authorization.type': 'oauth2', 'oauth2.client.audience': 'urn:a&b', ...config });
+  replies.push({ body: '{"access_token": "a"}' });
+  await sink.put([record(1)]);
+  expect(received[0].body).toBe('grant_type=client_credentials&audience=urn%3Aa%26b');
+});
+
+test.each([
+  [{ 'retry-after': '1' }, 'RetriableError', [1_000]],
+  [{ 'x-ratelimit-remaining': '0' }, 'RetriableError', [60_000]],
+  [{ 'x-ratelimit-remaining': '9' }, 'Error', []],
+])('status 403 with %j gives %s', async (headers, name, expected) => {
+  const { sink, waits } = await open({});
+  replies.push({ status: 403, headers });
+  await expect(sink.put([record(1)])).rejects.toMatchObject({ name });
+  expect(waits).toEqual(expected);
+});
+
 test('the task ends if the server of tokens refuses its secret, and skips no record', async () => {
   const config = { 'oauth2.access.token.url': `${url}/token`, 'oauth2.client.id': 'me', 'oauth2.client.secret': 'wrong' };
   const { sink, skipped } = await open({ 'http.authorization.type': 'oauth2', ...config });
