@@ -14,6 +14,9 @@ interface Entry {
   readonly missing: readonly string[];
 }
 
+const LOST_VALUES =
+  'an update loses each value that neither its record nor the stored _source has. Set REPLICA IDENTITY FULL for the table, and take a snapshot.';
+
 export class BulkSink implements SinkTask {
   readonly #server: Server;
   readonly #context: Context;
@@ -76,7 +79,11 @@ export class BulkSink implements SinkTask {
     const { index, id } = action;
     const missing: string[] = [];
     // An update keeps the fields that it leaves out.
-    if (isUpsert(this.#context.options)) return this.#add({ ...action, document: withStoredFields(document, null, missing) }, missing);
+    if (isUpsert(this.#context.options)) {
+      // The server rebuilds the document from its _source.
+      if (await this.#indexes.filtersSource(index)) this.#context.reportUndelivered?.(`large values in ${index}`, LOST_VALUES);
+      return this.#add({ ...action, document: withStoredFields(document, null, missing) }, missing);
+    }
     if (this.#batch.some((entry) => entry.action.id === id)) await this.#send(this.#takeBatch());
     const waiting = this.#conflicts.find(action);
     const stored = waiting === undefined ? await this.#server.document(index, id) : waiting.document;
@@ -126,6 +133,9 @@ export class BulkSink implements SinkTask {
   async #settle({ action, lines, missing }: Entry, outcome: Outcome): Promise<void> {
     const { options: given, logger } = this.#context;
     const { record, index } = action;
+    // The server has the document, so this does not fail the task.
+    if (outcome.failure_store === 'used')
+      return this.#reject(record, `The data stream ${index} has put the document into its failure store`, 'warn');
     // For an update, a conflict means that another client wrote at the same time.
     if (outcome.error === undefined || (isConflict(outcome) && !isUpsert(given))) {
       const [, version] = /.*current version \[(\d+)\] is higher/s.exec(outcome.error?.reason ?? '') ?? [];
@@ -137,6 +147,8 @@ export class BulkSink implements SinkTask {
           offset: record.offset,
           fields: missing.join(', '),
         });
+      else if (missing.length > 0 && outcome.result === 'updated' && !isUpsert(given))
+        this.#context.reportUndelivered?.(`large values in ${index}`, LOST_VALUES);
       this.#done.add(record);
       return;
     }

@@ -13,6 +13,7 @@ export class Indexes {
   readonly #prepared = new Set<string>();
   /** The last index of each schema, so that most records need no mapping. */
   readonly #lastIndex = new WeakMap<Schema, string>();
+  readonly #filtersSource = new Map<string, boolean>();
 
   constructor(server: Server, context: Context) {
     this.#server = server;
@@ -33,6 +34,18 @@ export class Indexes {
       this.#prepared.add(pair);
     }
     if (schema !== null) this.#lastIndex.set(schema, index);
+  }
+
+  /** Whether the mapping keeps fields out of `_source`. False if the user may not read it. */
+  async filtersSource(index: string): Promise<boolean> {
+    if (!this.#filtersSource.has(index)) {
+      const { body } = await this.#server.request('GET', `/${encodeURIComponent(index)}/_mapping`);
+      const indexes = Object.values((body ?? {}) as Record<string, { readonly mappings?: { readonly _source?: object } }>);
+      const rules = indexes.flatMap(({ mappings }) => Object.keys(mappings?.['_source'] ?? {}));
+      if (this.#filtersSource.size === MAX_PREPARED) this.#filtersSource.clear();
+      this.#filtersSource.set(index, rules.includes('excludes') || rules.includes('includes'));
+    }
+    return this.#filtersSource.get(index)!;
   }
 
   async #create(index: string): Promise<void> {

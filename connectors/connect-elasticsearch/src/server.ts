@@ -19,6 +19,8 @@ export interface Outcome {
   readonly error?: ServerError;
   /** Such as `created` or `updated`. */
   readonly result?: string;
+  /** `used` if a data stream has refused the document and kept it aside, which it reports as a success. */
+  readonly failure_store?: string;
 }
 
 interface DriverError extends Error {

@@ -1,4 +1,5 @@
 import { expect, test, vi } from 'vitest';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { Conflicts } from '../src/conflicts.js';
 
 /** Three redelivered documents of this size wait for their newer records. Returns those that are written anyway. */
@@ -16,6 +17,6 @@ test('warns once if it writes documents that newer records may have replaced', a
   expect(await writtenOf(9)).toEqual({ ids: ['0', '1'], warnings: [expect.stringContaining('16 MiB')] });
 });
 
-test.fails('a redelivered record does not revert its document, however many wait', async () => {
+knownBug('a redelivered record does not revert its document, however many wait', "expected [ '0', '1' ] to deeply equal []", async () => {
   expect((await writtenOf(9)).ids).toEqual([]);
 });

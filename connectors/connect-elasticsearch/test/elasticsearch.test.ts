@@ -1,6 +1,7 @@
 /** What the server of elasticsearch.long.test.ts cannot show: TLS, logins, and failures of chosen actions. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer as createPlainServer } from 'node:http';
 import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import type { Config } from '@millrace/connect';
@@ -109,4 +110,41 @@ test.each<[Config, string]>([
   [{ 'elastic.https.ssl.truststore.location': '/missing' }, 'elastic.https.ssl.truststore.location=/missing'],
 ])('names the wrong option of %j', async (config, message) => {
   await expect(openSink(elasticsearchSink, { 'connection.url': 'https://127.0.0.1', ...config })).rejects.toThrow(message);
+});
+
+/** The server has this outcome for each action, and keeps the field `text` out of `_source`. */
+async function openWith(outcome: object, config: Config) {
+  const bodies = {
+    '/_bulk': { items: [{ index: outcome }] },
+    '/t/_mget': { docs: [{ _source: { n: 0 } }] },
+    '/t/_mapping': { t: { mappings: { _source: { excludes: ['text'] } } } },
+  };
+  const server = createPlainServer((request, response) => {
+    request.resume();
+    response.setHeader('content-type', 'application/json').end(JSON.stringify(bodies[request.url]));
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const reports: string[] = [];
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+  const context = { reportUndelivered: (subject) => reports.push(subject) };
+  return { ...(await openSink(elasticsearchSink, { 'connection.url': url, ...config }, Infinity, new Map(), context)), reports };
+}
+
+test.each([
+  ['none', 0],
+  ['all', 1],
+])('reports a document in the failure store with errors.tolerance=%s', async (tolerance, deadLetters) => {
+  const { task, skipped, warnings } = await openWith(
+    { status: 201, result: 'created', failure_store: 'used' },
+    { 'errors.tolerance': tolerance },
+  );
+  await task.put(records.slice(0, 1));
+  expect([skipped.length, warnings]).toEqual([deadLetters, [expect.stringContaining('failure store')]]);
+});
+
+test.each(['insert', 'upsert'])('reports an unchanged value that _source lacks with write.method=%s', async (method) => {
+  const { task, reports } = await openWith({ status: 200, result: 'updated' }, { 'write.method': method });
+  await task.put([{ ...records[0], value: { n: 1, text: '__debezium_unavailable_value' } }]);
+  expect(reports).toEqual(['large values in t']);
 });
