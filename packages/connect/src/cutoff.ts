@@ -5,6 +5,7 @@
 import type { ConnectHeader } from './connector.js';
 import { schemaOf } from './data/schema.js';
 import { textOf } from './data/text.js';
+import { DataError } from './errors.js';
 
 export interface Cutoff {
   /** The offsets mean nothing in a mirrored or recreated topic. */
@@ -18,6 +19,14 @@ const format = /^topic=(\S+) offsets=(\d+(?:,\d+)*)$/;
 
 export function cutoffHeader({ topicId, offsets }: Cutoff): ConnectHeader {
   return { key: HEADER, schema: schemaOf('string'), value: `topic=${topicId} offsets=${offsets.join()}` };
+}
+
+/** Explains why a record has no key, if it is a truncate event. Otherwise it returns the error unchanged. */
+export function explainTruncation(error: Error, headers: readonly ConnectHeader[] = []): Error {
+  if (!/no key|without (?:a )?key/i.test(error.message) || !headers.some(({ key }) => key === HEADER)) return error;
+  const filter = `transforms=cut, transforms.cut.type=Filter, transforms.cut.predicate=cut, predicates=cut, predicates.cut.type=HasHeaderKey and predicates.cut.name=${HEADER}`;
+  const remedy = `To drop such events and keep the truncated rows, give this connector ${filter}`;
+  return new DataError(`${error.message}. It is the truncate event of a table. ${remedy}`, { cause: error });
 }
 
 /** Null if the record has none. @throws Error if the header is malformed */

@@ -5,6 +5,7 @@ import { partitionKey, type OffsetToCommit, type TopicPartition } from '@millrac
 import { TimeSlice } from '@millrace/network-client/internal';
 import { sleep } from '@millrace/platform/internal/waiting';
 import type { SinkConnector, SinkRecord, SinkTask as OpenedSink } from '../connector.js';
+import { explainTruncation } from '../cutoff.js';
 import { isRetriable } from '../errors.js';
 import { sinkOptions } from '../options/connector-options.js';
 import { readOptions, type Config, type OptionsOf } from '../options/option.js';
@@ -173,7 +174,7 @@ export class SinkTask implements Task {
 
   async #skip(record: SinkRecord, error: Error): Promise<void> {
     Object.assign(this.#errors.progress, { stage: 'TASK_PUT', className: this.#connector.name });
-    await this.#errors.skip(this.#originals.get(record)!, error);
+    await this.#errors.skip(this.#originals.get(record)!, explainTruncation(error, record.headers));
   }
 
   async #convert(record: ConsumerRecord): Promise<SinkRecord | null> {

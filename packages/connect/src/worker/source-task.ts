@@ -12,6 +12,7 @@ import { ConfigError } from '../errors.js';
 import { sourceOptions } from '../options/connector-options.js';
 import { readOptions, type Config } from '../options/option.js';
 import { ConnectorOffsets } from '../store/connector-offsets.js';
+import { explainTruncation } from '../cutoff.js';
 import { connectorClientOptions } from './client-options.js';
 import { connectRecordOf, Conversion, type EncodedRecord } from './conversion.js';
 import { RecordErrors } from './record-errors.js';
@@ -392,7 +393,7 @@ export class SourceTask implements Task {
       if (this.#stopping.signal.aborted) throw error;
       this.#errors.progress.stage = 'KAFKA_PRODUCE';
       this.#errors.progress.className = 'Producer';
-      await this.#errors.skip(record, error);
+      await this.#errors.skip(record, explainTruncation(error, record.headers));
       this.#drop(record, settle);
     } catch (failure) {
       this.#fail(failure as Error);

@@ -4,7 +4,7 @@ import { dataObject, schemaOf, type Data, type Schema, type SchemaAndValue } fro
 import { ConfigError, DataError } from '../../errors.js';
 import type { OptionsOf } from '../../options/option.js';
 import { requireObject, schemaCache, schemaVariants, structValues, transformation, withFields } from '../parts.js';
-import type { Transform, TransformationPlugin } from '../transformation.js';
+import type { Transform, TransformationPlugin, TransformServices } from '../transformation.js';
 import { DEBEZIUM, envelopeOf, findMember, requireMember, typedMember, withValue, type Typed } from './envelope.js';
 
 const options = {
@@ -51,19 +51,19 @@ const modes: Readonly<Record<string, Deletes>> = {
 };
 
 export const extractNewRecordState: readonly TransformationPlugin[] = ['ExtractNewRecordState', 'UnwrapFromEnvelope'].map((name) =>
-  transformation(DEBEZIUM + name, options, (given, { config }) => {
+  transformation(DEBEZIUM + name, options, (given, { config, logger }) => {
     // A configuration with an older option was written for the defaults of the other older ones.
     const isOlder =
       name === 'UnwrapFromEnvelope' || ['drop.tombstones', 'delete.handling.mode', 'drop.deletes'].some((one) => one in config);
     if (!isOlder || 'delete.tombstone.handling.mode' in config)
-      return unwrap(given, modes[given['delete.tombstone.handling.mode'].toLowerCase()]!);
+      return unwrap(given, modes[given['delete.tombstone.handling.mode'].toLowerCase()]!, logger);
     const mode = given['delete.handling.mode'].toLowerCase();
     const become = mode === 'rewrite' ? 'old row' : mode === 'drop' && given['drop.deletes'] ? 'nothing' : 'null row';
-    return unwrap(given, { become, keepsTombstones: !given['drop.tombstones'] });
+    return unwrap(given, { become, keepsTombstones: !given['drop.tombstones'] }, logger);
   }),
 );
 
-function unwrap(given: Options, { become, keepsTombstones }: Deletes): Transform {
+function unwrap(given: Options, { become, keepsTombstones }: Deletes, logger: TransformServices['logger']): Transform {
   const headers = [
     ...given['add.headers'].map((text) => referenceOf('add.headers', text, given['add.headers.prefix'])),
     ...(given['operation.header'] ? [{ struct: null, field: 'op', name: '__debezium-operation' }] : []),
@@ -80,6 +80,8 @@ function unwrap(given: Options, { become, keepsTombstones }: Deletes): Transform
     const after = requireMember(envelope, 'after');
     const isDelete = after.value === null;
     const row = isDelete ? requireMember(envelope, 'before') : after;
+    if (row.value === null && findMember(envelope, 'op')?.value === 't')
+      logger?.warn('ExtractNewRecordState drops a truncate event, so copies keep the rows', { topic: record.topic });
     // A truncation has neither row.
     if (row.value === null || (isDelete && become === 'nothing')) return null;
     const newRow = isDelete ? null : rowOf(envelope, row, false);
