@@ -104,18 +104,36 @@ async function open(server: ServerUrl, { user, password }: Login): Promise<Conne
     if (server.parameters.has('sessionvariables')) await run(client, `SET ${server.parameters.get('sessionvariables')}`, []);
     await run(client, SESSION, []);
     const [version, maxBytes] = (await run(client, 'SELECT VERSION(), @@max_allowed_packet', [])).rows[0]!;
+    const isMariadb = String(version).includes('MariaDB');
+    // MySQL converts a parameter to the type that its column had when the statement was prepared, even after ALTER TABLE. Only the locks
+    // of a transaction rule that out, so no statement outlives one.
+    const prepared = new Set<string>();
+    let isInTransaction = false;
+    const beforeStatement = (sql: string): void => {
+      if (isMariadb) return;
+      if (!isInTransaction) {
+        for (const earlier of prepared) client.unprepare(earlier);
+        prepared.clear();
+      }
+      if (['BEGIN', 'COMMIT', 'ROLLBACK'].includes(sql)) isInTransaction = sql === 'BEGIN';
+      prepared.add(sql);
+    };
     return {
       // With the usual collations, the keys 'a', 'A' and 'a ' would be one row.
-      tableOptions: `ENGINE InnoDB COLLATE ${String(version).includes('MariaDB') ? 'utf8mb4_nopad_bin' : 'utf8mb4_0900_bin'}`,
+      tableOptions: `ENGINE InnoDB COLLATE ${isMariadb ? 'utf8mb4_nopad_bin' : 'utf8mb4_0900_bin'}`,
       async query(sql, parameters = []) {
         checkSize(sql, parameters, Number(maxBytes));
+        beforeStatement(sql);
         return run(client, sql, parameters).catch((error: NodeJS.ErrnoException) => {
           throw error.code === 'ER_SUBQUERY_NO_1_ROW' && sql.includes(FAILURE)
             ? new Error('a row with another key has the same values in a unique index')
             : error;
         });
       },
-      stream: (sql, parameters, maxRows) => stream(client, sql, parameters, maxRows),
+      stream(sql, parameters, maxRows) {
+        beforeStatement(sql);
+        return stream(client, sql, parameters, maxRows);
+      },
       close: async () => client.destroy(),
     };
   } catch (error) {
