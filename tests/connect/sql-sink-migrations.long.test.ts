@@ -2,6 +2,7 @@
 import { decimalSchema, schemaOf } from '@millrace/connect';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
+import { knownBug } from '../settings/known-bug.js';
 import { seeds } from '../settings/seeds.js';
 import { missingMariadb } from './mariadb-server.js';
 import { openSink } from './opened-sink.js';
@@ -119,7 +120,7 @@ function testMigrations(start: () => Promise<Database>): void {
   });
 
   test('follows the deletes and updates of a table without a key', async () => {
-    const sink = await driveSink(database, 'links', { 'pk.mode': 'record_value', 'pk.fields': 'a,b' });
+    const sink = await driveSink(database, 'links', { 'pk.mode': 'record_value', 'pk.fields': 'a,b', 'delete.enabled': 'true' });
     const change = (op, before, after) => ({ ...record(0, { op, before, after, source: {} }), key: null });
     await sink.put(...[1, 2, 3].map((b) => change('c', null, { a: 1, b, note: 'old' })));
     const changes = () => [
@@ -135,7 +136,13 @@ function testMigrations(start: () => Promise<Database>): void {
   });
 
   test('follows a table that gets a key, also after a restart, and warns of the deletes that it skips', async () => {
-    const config = { 'connection.url': database.url, 'table.name.format': 'pairs', 'pk.mode': 'record_value', 'pk.fields': 'a,b' };
+    const config = {
+      'connection.url': database.url,
+      'table.name.format': 'pairs',
+      'pk.mode': 'record_value',
+      'pk.fields': 'a,b',
+      'delete.enabled': 'true',
+    };
     const notes = new Map();
     const change = (key, op, before, after) => ({ ...record(0, { op, before, after, source: {} }), key });
     const first = await openSink(database.sink, config, Infinity, notes);
@@ -161,7 +168,7 @@ function testMigrations(start: () => Promise<Database>): void {
   });
 
   test('has a remedy that works if the deletes of a table have only its new key', async () => {
-    const sink = await driveSink(database, 'tags', { 'pk.mode': 'record_value', 'pk.fields': 'a,b' });
+    const sink = await driveSink(database, 'tags', { 'pk.mode': 'record_value', 'pk.fields': 'a,b', 'delete.enabled': 'true' });
     const change = (offset, key, op, before, after) => ({ ...record(0, { op, before, after, source: {} }), key, offset });
     const rest = () => [
       change(4, { id: 2 }, 'd', { id: 2, a: null, b: null }, null),
@@ -248,10 +255,42 @@ function testMigrations(start: () => Promise<Database>): void {
 
   test('lengthens a varchar for a change event, in the key and in a unique index too', async () => {
     await sql(database, 'CREATE TABLE slugs (id varchar(255) PRIMARY KEY, email varchar(5) UNIQUE, bio varchar(5))');
-    const sink = await driveSink(database, 'slugs');
+    const sink = await driveSink(database, 'slugs', { 'auto.lengthen': 'true' });
     const row = { id: 'i'.repeat(300), email: 'e'.repeat(100), bio: 'b'.repeat(20_000) };
     await sink.put(event('c', row.id, row));
     expect([sink.skipped, await sql(database, 'SELECT * FROM slugs')]).toEqual([[], [Object.values(row).join('|')]]);
+  });
+
+  test('lengthens the key of a table that it has created', async () => {
+    const sink = await driveSink(database, 'own_slugs');
+    for (const id of ['i', 'i'.repeat(300)]) await sink.put(event('c', id, { id }));
+    expect([sink.skipped, await sql(database, 'SELECT length(id) FROM own_slugs ORDER BY 1')]).toEqual([[], ['1', '300']]);
+  });
+
+  test('keeps the rows of an archive with pk.mode=record_value, and names the option that deletes them', async () => {
+    const reports = [];
+    const config = { 'connection.url': database.url, 'table.name.format': 'archive', 'pk.mode': 'record_value', 'pk.fields': 'a' };
+    const sink = await openSink(database.sink, config, Infinity, new Map(), { reportUndelivered: (_, reason) => reports.push(reason) });
+    const change = (op, before, after) => ({ ...record(0, { op, before, after, source: {} }), key: null });
+    await sink.task.put([change('c', null, { a: 1 }), change('u', { a: 1 }, { a: 2 }), change('d', { a: 2 }, null)]);
+    expect((await sql(database, 'SELECT a FROM archive ORDER BY a')).map(Number)).toEqual([1, 2]);
+    expect(reports).toEqual([expect.stringContaining('Set delete.enabled=true')]);
+  });
+
+  test.each([
+    ['all', false],
+    ['none', true],
+  ])('with table.errors.tolerance=%s, a missing table fails a tolerant task: %s', async (tolerance, fails) => {
+    const errors = [];
+    const config = {
+      'connection.url': database.url,
+      'table.name.format': 'absent',
+      'auto.create': 'false',
+      'table.errors.tolerance': tolerance,
+    };
+    const sink = await openSink(database.sink, config, Infinity, new Map(), { skip: async (_, error) => void errors.push(error) });
+    await sink.task.put([typedRecord(1, { n: [int, 1] })]);
+    expect(errors.map(({ cause }) => cause?.isOfTable === true)).toEqual([fails]);
   });
 
   testTruncations(() => database);
@@ -291,6 +330,13 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
       /no key. Remedy: add `\S+:\S+` to keyless.pk.fields/,
     ];
     expect(sink.skipped).toEqual(errors.map((error) => expect.stringMatching(error)));
+  });
+
+  test('keeps the length of a column that the user has created', async () => {
+    await sql(database, 'CREATE TABLE countries (id varchar(2) PRIMARY KEY, code varchar(2))');
+    const sink = await driveSink(database, 'countries');
+    await sink.put(event('c', 'a', { id: 'a', code: 'abc' }), event('c', 'abc', { id: 'abc', code: 'a' }));
+    expect(sink.skipped).toEqual(Array(2).fill(expect.stringContaining('or set auto.lengthen=true')));
   });
 
   test('widens the elements of an array', async () => {
@@ -344,7 +390,7 @@ describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () =
   test('recommends no double for a float that became a decimal', () => checkMigrations(database, 122));
 
   // Release 0.4 has stored no field types, so the sink takes the column for one that was narrower from the start.
-  test.fails('widens a column of 0.4 whose first record follows a migration', async () => {
+  knownBug('widens a column of 0.4 whose first record follows a migration', "expected [ '0.00' ]", async () => {
     await sql(database, 'CREATE TABLE prices (id int PRIMARY KEY, price decimal(65,2))');
     const sink = await driveSink(database, 'prices');
     await sink.put(typedRecord(1, { price: [decimalSchema(4), '0.0049'] }));

@@ -83,6 +83,26 @@ export function testTruncations(databaseOf: () => Database): void {
     expect([sink.skipped, await sql(database, `SELECT ${field} FROM rekeyed_${field}`)]).toEqual([[], []]);
   });
 
+  test('lets a TRUNCATE statement cascade, but not the truncate event of a snapshot', async () => {
+    const { database, open, ids } = setUp('owners');
+    await sql(
+      database,
+      'CREATE TABLE owners (id int PRIMARY KEY)',
+      'CREATE TABLE pets (id int, FOREIGN KEY (id) REFERENCES owners (id) ON DELETE CASCADE)',
+      'INSERT INTO owners VALUES (1)',
+      'INSERT INTO pets VALUES (1)',
+    );
+    const sink = await open();
+    const ofSnapshot = truncate(0, [0, 0]);
+    await sink.task.put([{ ...ofSnapshot, value: { ...ofSnapshot.value, source: { snapshot: 'incremental' } } }]);
+    expect([sink.skipped, await sql(database, 'SELECT id FROM pets')]).toEqual([
+      [expect.stringMatching(/drop the foreign key of \S*pets/)],
+      ['1'],
+    ]);
+    await sink.task.put([truncate(0, [1, 0])]);
+    expect(await ids()).toEqual([]);
+  });
+
   test('writes the records of a topic that was created again', async () => {
     const { layout, open, ids } = setUp('recreated');
     const sink = await open();

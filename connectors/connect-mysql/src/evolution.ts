@@ -54,6 +54,10 @@ export const evolution: Evolution = {
     release: `DO RELEASE_LOCK(${LOCK})`,
     abort: `DO RELEASE_LOCK(${LOCK})`,
   }),
+  cascadingTables: `SELECT CONCAT(${quoting('constraint_schema')}, '.', ${quoting('table_name')}) FROM information_schema.referential_constraints
+    WHERE delete_rule IN ('CASCADE', 'SET NULL') AND (constraint_schema <> unique_constraint_schema OR table_name <> referenced_table_name)
+      AND ? IN (CONCAT(${quoting('unique_constraint_schema')}, '.', ${quoting('referenced_table_name')}),
+        IF(unique_constraint_schema = DATABASE(), ${quoting('referenced_table_name')}, NULL))`,
   requiredColumnOf(error) {
     const { code, message } = error as NodeJS.ErrnoException;
     return code === 'ER_BAD_NULL_ERROR' || code === 'ER_NO_DEFAULT_FOR_FIELD' ? (/ '(.*)' /s.exec(message)?.[1] ?? null) : null;
@@ -64,6 +68,11 @@ export const evolution: Evolution = {
 
 export function quoted(...names: readonly string[]): string {
   return names.map((name) => `\`${name.replaceAll('`', '``')}\``).join('.');
+}
+
+/** The same as an expression in SQL. */
+function quoting(column: string): string {
+  return `CONCAT('\`', REPLACE(${column}, '\`', '\`\`'), '\`')`;
 }
 
 function capacityOf(type: string): Capacity {

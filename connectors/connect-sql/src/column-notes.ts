@@ -30,6 +30,7 @@ const MAX_ENTRIES = 100_000;
 const KEYLESS_PREFIX = 'keyless:';
 const KEY_PREFIX = 'key:';
 const CUTOFF_PREFIX = 'cutoff:';
+const CREATED_PREFIX = 'created:';
 const TOPIC_PREFIX = 'topic:';
 
 export class ColumnNotes {
@@ -90,7 +91,15 @@ export class ColumnNotes {
     this.#set(TOPIC_PREFIX + table, { firstTopic: topic });
   }
 
-  /** Whether the topic has had change events without a key. */
+  wasCreated(table: string): boolean {
+    return this.#get(CREATED_PREFIX + table) !== null;
+  }
+
+  setCreated(table: string): void {
+    this.#set(CREATED_PREFIX + table, { isCreated: true });
+  }
+
+  /** Whether the topic has had change events without a key while the sink applied their deletes. */
   wasKeyless(topic: string): boolean {
     return this.#get(KEYLESS_PREFIX + topic) !== null;
   }
@@ -127,6 +136,11 @@ export class ColumnNotes {
   warnOfSkippedDelete(topic: string): void {
     const remedy = 'set pk.mode=record_key to apply them, or delete.enabled=false to keep the rows';
     this.#warnOnce(topic, 'pk.mode=record_value skips the deletes of a table that has a key', { topic, remedy });
+  }
+
+  warnOfAppliedDelete(topic: string): void {
+    const remedy = 'set delete.enabled=false to keep the rows, or true to end this warning';
+    this.#warnOnce(topic, 'pk.mode=record_value continues to apply the deletes of a table without a key', { topic, remedy });
   }
 
   warnOfNewKey(topic: string, fields: readonly string[]): void {

@@ -71,14 +71,23 @@ export class ColumnReview {
     const [field, cell] = refused;
     const isKey = this.#isKey(field, change);
     let reason = '';
-    // Schemas lack the length of text. A change event has a value that its own table holds, so that length was raised.
+    const { settings, notes } = this.#target;
     const isText = this.#table.columnOf(field)!.definition!.capacity.kind === 'text';
-    if (isText && this.#target.settings['auto.evolve'] && eventOf(change.origin) !== null) {
+    const canLengthen = isText && settings['auto.evolve'] && eventOf(change.origin) !== null;
+    // Schemas lack the length of text, so a long value is no sign of a migration. The sink itself limits only the keys that it creates.
+    if (canLengthen && isKey) await notes.refresh();
+    const lengthens = canLengthen && (settings['auto.lengthen'] || (isKey && notes.wasCreated(this.#table.name)));
+    if (lengthens) {
       reason = await this.#table.alter(() => this.#lengthening(field, cell, isKey));
       if (this.#fit(field, cell) === 'exact') return null;
     }
     const remedy = isKey && reason.includes('key was too long') ? SHARE_INDEX : await this.#remedy(field, cell, isKey);
-    return this.#errorOf(field, failure.message + reason, remedy, false);
+    return this.#errorOf(
+      field,
+      failure.message + reason,
+      canLengthen && !lengthens ? `${remedy}, or set auto.lengthen=true` : remedy,
+      false,
+    );
   }
 
   /** Types of one kind differ between databases at their ends, such as `infinity`, NaN and a time of 100 hours. */
@@ -171,9 +180,11 @@ export class ColumnReview {
     }
     const { type } = this.#table.columnOf(field)!.definition!;
     const problem = `the field changed from ${note.fieldType} to ${typeTextOf(cell.schema!)}, and the type ${type} does not hold its value${reason}`;
-    const canEvolve = !settings['auto.evolve'] && this.#widerType(field, cell, isKey) !== null;
-    const remedy = await this.#remedy(field, cell, isKey);
-    throw this.#errorOf(field, problem, canEvolve ? `${remedy}, or set ${settings.terms.evolve}` : remedy, true);
+    let remedy = await this.#remedy(field, cell, isKey);
+    if (this.#widerType(field, cell, isKey) === null)
+      remedy += `. If the table is empty, or you can convert its values, give the column the type ${this.#target.dialect.columnType(modelOf(cell, settings), isKey)} instead`;
+    else if (!settings['auto.evolve']) remedy += `, or set ${settings.terms.evolve}`;
+    throw this.#errorOf(field, problem, remedy, true);
   }
 
   /** The sink waits for the refusal, because a default or a trigger may fill the column. */

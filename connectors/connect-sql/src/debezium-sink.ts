@@ -53,6 +53,8 @@ const options = {
     doc: 'Multiplied by `flush.max.retries`, the time for which the sink retries.',
   },
   'text.nul.replacement': sinkOptions['text.nul.replacement'],
+  'auto.lengthen': sinkOptions['auto.lengthen'],
+  'table.errors.tolerance': sinkOptions['table.errors.tolerance'],
   'merge.enabled': sinkOptions['merge.enabled'],
   'offsets.table': sinkOptions['offsets.table'],
 } as const;

@@ -32,7 +32,7 @@ const noCells: Cells = new Map();
 
 /**
  * Null if there is nothing to write.
- * @param wasKeyless whether the topic has had events without a key. Its table may have got one since, which the copy does not use.
+ * @param wasKeyless whether the sink follows the deletes of this topic as those of a table without a key. Its table may have got one since, which the copy does not use.
  * @throws Error if the record has no key or no fields
  */
 export function changeOf(record: SinkRecord, settings: SinkSettings, wasKeyless: boolean): RowChange | null {
@@ -46,7 +46,7 @@ export function changeOf(record: SinkRecord, settings: SinkSettings, wasKeyless:
     if (cells === null && declaredKeysOf(record, settings).length > 0) return null;
   }
   // The events of a table without a key have the whole old row, which is all that shows which row was deleted or updated.
-  const isFoundByOldRow = hasKeyInValue(settings) && (record.key === null || wasKeyless);
+  const isFoundByOldRow = hasKeyInValue(settings) && wasKeyless;
   if (cells === null) return deletion(record, settings, isFoundByOldRow);
   return written(record, cells, keyOf(record, cells, settings), settings, isFoundByOldRow);
 }

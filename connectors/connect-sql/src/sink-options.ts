@@ -45,13 +45,24 @@ export const sinkOptions = {
   'delete.enabled': {
     type: 'BOOLEAN',
     default: true,
-    doc: 'Whether a tombstone or a delete event deletes its row. It needs the key mode `record_key`, or `record_value` for the events of a table that has or had no key (in the Debezium class, any `record_*` mode; in the Confluent class, only `record_key`). Without deletes, such a record is skipped, or is an error in the Confluent class.',
+    doc: 'Whether a tombstone or a delete event deletes its row. It needs the key mode `record_key`, or any `record_*` mode in the Debezium class. If you set it yourself, the classes of Millrace also delete with `record_value`, for a table that has or had no key. Without deletes, such a record is skipped, or is an error in the Confluent class.',
   },
   'auto.create': { type: 'BOOLEAN', default: true, doc: 'Whether missing tables are created.' },
   'auto.evolve': {
     type: 'BOOLEAN',
     default: true,
     doc: 'Whether missing columns are added, and columns are widened or lose NOT NULL after a migration.',
+  },
+  'auto.lengthen': {
+    type: 'BOOLEAN',
+    default: false,
+    doc: 'Whether a sink that evolves tables lengthens any `varchar` for a longer value in a change event. Otherwise it lengthens only the keys of tables that it has created.',
+  },
+  'table.errors.tolerance': {
+    type: 'STRING',
+    default: 'all',
+    check: '[all, none]',
+    doc: 'With `none`, a missing table, column or key fails the task despite `errors.tolerance=all`, unless it has a dead-letter topic.',
   },
   'text.nul.replacement': {
     type: 'STRING',
@@ -127,6 +138,8 @@ export interface SinkSettings extends SinkOptions {
   readonly flavor: 'millrace' | 'confluent' | 'debezium';
   /** The options that errors recommend. */
   readonly terms: Readonly<Record<'keyMode' | 'keyFields' | 'create' | 'evolve', string>>;
+  /** Whether the user has set `delete.enabled=true`. Its default must not purge an archive with `pk.mode=record_value`. */
+  readonly deletesByValue: boolean;
   readonly calendar: Calendar;
   readonly dateCalendar: Calendar;
   isWritten(topic: string, field: string): boolean;
@@ -141,6 +154,7 @@ export function settingsOf(options: SinkOptions, flavor: SinkSettings['flavor'])
     'quote.sql.identifiers': options['quote.sql.identifiers'].toLowerCase(),
     'timestamp.precision.mode': options['timestamp.precision.mode'].toLowerCase(),
     flavor,
+    deletesByValue: false,
     terms: { keyMode: 'pk.mode', keyFields: 'pk.fields', create: 'auto.create=true', evolve: 'auto.evolve=true' },
     calendar: new Calendar(zone, system),
     dateCalendar: new Calendar(options['date.timezone'].toUpperCase() === 'UTC' ? 'UTC' : zone, system),

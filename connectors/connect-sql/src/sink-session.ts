@@ -9,6 +9,7 @@ import { checkTopic } from './table-topics.js';
 import { isInterruption, tableOf, TargetTable, type Target } from './target-table.js';
 
 const MAX_KNOWN_TABLES = 1_000;
+const KEPT_REASON = 'pk.mode=record_value skips them. Set delete.enabled=true to apply later ones, or false to keep the rows.';
 export const SKIPPED_REASON = 'keyless.skip.topics leaves out its records until the source table has a primary key. Remove the entry then.';
 
 export type Outcome =
@@ -135,6 +136,7 @@ export class SinkSession {
       if ((await this.#offsets?.covers(connection, origin)) !== true) await table.cutoffs.truncate(origin, cutoff);
       return true;
     }
+    await table.cutoffs.refuseCascades(origin);
     if (partitionCount === 1) return false;
     const problem = `a truncate event does not say which records of the other partitions of ${topic} precede it`;
     if (cutoff !== null) {
@@ -193,13 +195,17 @@ export class SinkSession {
     const event = hasKeyInValue(settings) ? eventOf(record) : null;
     if (event === null) return changeOf(record, settings, false);
     // The event of a TRUNCATE never has a key.
-    if (record.key === null && ['r', 'c', 'u', 'd'].includes(event['op'] as string)) notes.setKeyless(record.topic);
+    if (settings.deletesByValue && record.key === null && ['r', 'c', 'u', 'd'].includes(event['op'] as string))
+      notes.setKeyless(record.topic);
     const wasKeyless = notes.wasKeyless(record.topic);
     const otherKey = wasKeyless && settings['delete.enabled'] ? otherKeyOf(record, settings) : null;
     if (otherKey !== null) notes.warnOfNewKey(record.topic, otherKey);
     const change = changeOf(record, settings, wasKeyless);
-    if (change === null && event['op'] === 'd' && settings['delete.enabled']) notes.warnOfSkippedDelete(record.topic);
-    return change;
+    if (change?.row === null && wasKeyless && !settings.deletesByValue) notes.warnOfAppliedDelete(record.topic);
+    if (change !== null || event['op'] !== 'd' || !settings['delete.enabled']) return change;
+    if (record.key === null) this.#target.report(`deletes in ${record.topic}`, KEPT_REASON);
+    else notes.warnOfSkippedDelete(record.topic);
+    return null;
   }
 
   #changesOf(step: Step, onExcluded?: (table: TargetTable, topic: string) => void): TableChange[] {

@@ -45,7 +45,8 @@ function sinkOf(name: string, dialects: readonly Dialect[], flavor: 'millrace' |
     unsupported: otherSinkOptions,
     check: (options) => keyProblems(settingsOf(options, flavor)),
     open(context) {
-      const settings = settingsOf(context.options, flavor);
+      const deletesByValue = context.options['delete.enabled'] && context.config['delete.enabled'] !== undefined;
+      const settings = { ...settingsOf(context.options, flavor), deletesByValue };
       const [problem] = keyProblems(settings);
       if (problem !== undefined) throw new ConfigError(problem.message);
       return new Writer(dialectOf(dialects, settings['connection.url']), settings, context);

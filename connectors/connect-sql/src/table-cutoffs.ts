@@ -2,10 +2,11 @@
  * Applies truncate events that come in every partition of a topic. The first task that reads one empties the table and notes its cutoff.
  * From then on all tasks leave out the records below the cutoff, which lag or are redelivered.
  */
-import type { SinkRecord, TopicLayout } from '@millrace/connect';
+import { isDataObject, type SinkRecord, type TopicLayout } from '@millrace/connect';
 import type { Cutoff } from '@millrace/connect/internal';
 import type { CutoffNote } from './column-notes.js';
 import { topicOf } from './key-changes.js';
+import { eventOf } from './row-changes.js';
 import type { Target, TargetTable } from './target-table.js';
 
 export class TableCutoffs {
@@ -64,6 +65,7 @@ export class TableCutoffs {
     try {
       await this.#table.underLock(async () => {
         if (!(await isDue())) return;
+        await this.refuseCascades(record);
         await notes.setCutoff(name, topic, { ...cutoff, isPending: true });
         const wait = dialect.evolution?.waitForWriters?.(name);
         if (wait !== undefined) await connection.query(wait);
@@ -76,6 +78,20 @@ export class TableCutoffs {
     await this.#table.underLock(async () => {
       if (await isDue()) await notes.setCutoff(name, topic, { ...cutoff, isPending: false });
     });
+  }
+
+  /** A TRUNCATE statement has emptied the dependent tables in the source too. A snapshot refills only its own table. @throws TableError */
+  async refuseCascades(truncation: SinkRecord): Promise<void> {
+    const { connection, dialect } = this.#target;
+    const source = eventOf(truncation)?.['source'];
+    const query = dialect.evolution?.cascadingTables;
+    if (query === undefined || !isDataObject(source) || source['snapshot'] !== 'incremental') return;
+    for (const child of (await connection.query(query, [this.#table.name])).rows.map(String)) {
+      if ((await connection.query(`SELECT 1 FROM ${child} LIMIT 1`)).rows.length === 0) continue;
+      const problem = `emptying it for a snapshot would also change the rows of ${child}, which the source does not send again`;
+      const remedy = `drop the foreign key of ${child} to this table, and restart the task. Add it again when the copy has caught up`;
+      throw this.#table.errorOf({ problem, remedy }, true);
+    }
   }
 
   #noteOf(topic: string): CutoffNote | null {

@@ -131,6 +131,11 @@ export class TargetTable {
   async explain(change: TableChange, failure: Error): Promise<Error | null> {
     await this.describe();
     if (failure instanceof TableError) return failure;
+    if (/^schema ".*" does not exist/.test(failure.message))
+      return this.errorOf(
+        { problem: failure.message, remedy: 'create the schema, leave the topic out, or change table.name.format' },
+        false,
+      );
     const review = this.exists ? this.#review : null;
     const explained = review === null ? failure : ((await this.key?.explain(change, failure)) ?? (await review.explain(change, failure)));
     if (explained === null || !this.#refusesDeclaredKey(change, failure, explained)) return explained;
@@ -199,6 +204,7 @@ export class TargetTable {
     } catch (error) {
       if (isInterruption(error, dialect)) throw error;
       reason = `. The sink could not change the column: ${(error as Error).message}`;
+      if (/\bview\b/.test(reason)) reason += '. Drop the view before you apply the remedy, and create it again afterwards';
     }
     await this.describe();
     return reason;
@@ -232,6 +238,7 @@ export class TargetTable {
     if (key.size > 0 && (isJava || settings['insert.mode'] !== 'insert'))
       parts.push(`PRIMARY KEY (${Array.from(key.keys(), (name) => dialect.quoted(this.#nameOf(name))).join(', ')})`);
     await this.#define(`CREATE TABLE ${this.name} (${parts.join(', ')}) ${connection.tableOptions ?? ''}`, () => this.exists);
+    if (this.#review !== null) this.#target.notes.setCreated(this.name);
   }
 
   #definition(name: string, cell: Cell, key: Cells): string {

@@ -37,6 +37,7 @@ export class Writer implements SinkTask {
   #held = new Map<SinkRecord, number>();
   /** Shrinks after each interruption, because a statement that is too large would time out every time. */
   #maxSteps = Infinity;
+  #lastSkippedTable = '';
   #session: SinkSession | null = null;
 
   constructor(dialect: Dialect, settings: SinkSettings, context: Context) {
@@ -185,7 +186,14 @@ export class Writer implements SinkTask {
       // The record is valid, so it may only be passed over if a dead letter keeps it.
       if (!config['errors.deadletterqueue.topic.name']) throw new Error(message, { cause: failure });
     }
-    await this.#context.skip(record, new Error(message, { cause: failure }));
+    const skipsTable = failure instanceof TableError && this.#settings['table.errors.tolerance'] === 'all';
+    // The worker tolerates no error that a TableError has caused.
+    await this.#context.skip(record, new Error(message, skipsTable ? {} : { cause: failure }));
+    if (!skipsTable || config['errors.deadletterqueue.topic.name']) return;
+    const reason = 'They are skipped until you remove the cause and rewind the sink (table.errors.tolerance=none fails the task instead)';
+    // Some messages have the offset of the record, and each new text is written to the status topic.
+    if (table !== this.#lastSkippedTable) this.#context.reportUndelivered?.(`records for ${table}`, `${reason}: ${failure.message}`);
+    this.#lastSkippedTable = table;
   }
 
   #tableOf(record: SinkRecord): string {

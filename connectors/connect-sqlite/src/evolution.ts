@@ -49,6 +49,9 @@ export const evolution: Evolution = {
   },
   allowNulls: async (_connection, table, column) => [`ALTER TABLE ${table} ALTER COLUMN ${quoted(column)} DROP NOT NULL`],
   lock: () => ({ take: ['BEGIN IMMEDIATE'], release: 'COMMIT', abort: 'ROLLBACK' }),
+  cascadingTables: `SELECT printf('"%w"', s.name) FROM sqlite_schema s, pragma_foreign_key_list(s.name) k, pragma_foreign_keys
+    WHERE foreign_keys AND s.type = 'table' AND s.name <> k."table" COLLATE NOCASE AND k.on_delete NOT IN ('NO ACTION', 'RESTRICT')
+      AND ? COLLATE NOCASE IN (printf('"%w"', k."table"), printf('"main"."%w"', k."table"))`,
   requiredColumnOf: (error) => /NOT NULL constraint failed: .*\.(.*)$/s.exec((error as Error).message)?.[1] ?? null,
   isValueError: (error) => (error as Error).message.includes('U+0000'),
 };
