@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { dateSchema, decimalSchema, schemaOf, structOf, timeSchema, timestampSchema, type Config } from '@millrace/connect';
 import { s3Sink } from '../src/index.js';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { openSink, readmeConfigs, recordsOf } from '@millrace/tests/connect/opened-sink.js';
 import { startS3, type S3Server } from '@millrace/tests/connect/s3-server.js';
 
@@ -293,7 +294,7 @@ test('compares each uncompressed line with those of a longer file', async () => 
   expect(await write(501)).toEqual([]);
 });
 
-test.fails('compares each record with those of a longer compressed file', async () => {
+knownBug('compares each record with those of a longer compressed file', 'instead of rejecting', async () => {
   const write = writerOfNumbers('compressed', 'gzip');
   await write(1_000);
   await expect(write(501, 500)).rejects.toThrow('has other records');
