@@ -7,16 +7,22 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, test } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
-import { seeds } from '../settings/seeds.js';
+import { isCiList, seeds } from '../settings/seeds.js';
 import { missingServer } from './binlog-server.js';
 import { startMysql, startPostgres } from './pipeline/databases.js';
 import { missRename } from './pipeline/missed-rename.js';
+import { readers, Shop } from './pipeline/other-readers.js';
 import { Pipeline, startServices } from './pipeline/pipeline.js';
+import { followRecipe } from './pipeline/recipe.js';
 import { missingPostgres } from './postgres-server.js';
 
 const missing = missingPostgres ?? missingServer('mariadb') ?? missingServer('mysql');
 /** The targets of each source, which the seeds take in turn. */
-const targets = { postgres: ['postgres', 'mariadb'], mariadb: ['mariadb', 'postgres'], mysql: ['mysql', 'postgres'] };
+const targets = {
+  postgres: ['postgres', 'mariadb'],
+  mariadb: ['mariadb', 'postgres'],
+  ...(!isCiList() && { mysql: ['mysql', 'postgres'] }),
+};
 
 describe.skipIf(missing !== null)(titled('a copy stays equal through migrations', missing), () => {
   const servers = {};
@@ -27,7 +33,7 @@ describe.skipIf(missing !== null)(titled('a copy stays equal through migrations'
     // Initializing a server blocks the event loop, which would use up the timeouts of a starting broker.
     servers.postgres = await startPostgres();
     servers.mariadb = await startMysql('mariadb');
-    servers.mysql = await startMysql('mysql');
+    if (!isCiList()) servers.mysql = await startMysql('mysql');
     directory = mkdtempSync(join(tmpdir(), 'millrace-pipeline-'));
     services = await startServices(join(directory, 'offsets'));
   });
@@ -42,8 +48,19 @@ describe.skipIf(missing !== null)(titled('a copy stays equal through migrations'
     missRename(services, servers[source], `${source}_renamed`),
   );
 
+  test('copies the tables of Prisma and Drizzle with the recipe of the guide', () =>
+    followRecipe(services, servers.postgres, servers.mariadb));
+
+  for (const source of ['postgres', 'mariadb'])
+    for (const seed of seeds({ ci: source === 'postgres' ? 5 : 1, short: 5, full: 100 })) {
+      const reader = readers[seed % readers.length];
+      const target = seed % 4 === 2 && !isCiList() ? 'mysql' : 'postgres';
+      test(`serves other readers of ${source}, with a copy in ${target}: ${reader}, seed ${seed}`, () =>
+        new Shop(services, source, seed).run(reader, servers[source], servers[target]));
+    }
+
   for (const [source, choices] of Object.entries(targets))
-    for (const seed of seeds({ short: 5, full: 100 })) {
+    for (const seed of seeds({ ci: 1, short: 5, full: 100, failedOnce: [97] })) {
       const target = choices[Math.floor(seed / 2) % 2];
       test(`from ${source} to ${target}, seed ${seed}`, () => new Pipeline(services, source, seed).run(servers[source], servers[target]));
     }

@@ -83,13 +83,17 @@ withEachServer('the actions of foreign keys in', (stack) => {
         expect(performance.now() - startMs).toBeGreaterThanOrEqual(5_000);
       });
 
-    test('fails for a large table until its limit is raised, also after the action is removed', async () => {
+    test('names a large table until its limit is raised, also after the action is removed', async () => {
       const capture = await start('ON DELETE CASCADE', { ...repairing, 'cascade.snapshot.max.rows': '0' });
       await stack.sql('DELETE FROM users WHERE id = 1');
       const failure = /shop.posts: a foreign key with ON DELETE CASCADE on \(author\) .* Remedy: set cascade.snapshot.max.rows=2 /;
-      await expect(capture.until(() => false)).rejects.toThrow(failure);
+      const untilNamed = () => capture.until(() => capture.warnings.splice(0).some((warning) => failure.test(warning)));
+      await untilNamed();
+      await capture.stop();
       await stack.sql('ALTER TABLE posts DROP FOREIGN KEY written; ALTER TABLE posts ADD FOREIGN KEY (author) REFERENCES users (id)');
-      expect(String(await capture.start())).toMatch(failure);
+      void capture.start();
+      await untilNamed();
+      await capture.stop();
       void capture.start({ 'cascade.snapshot.max.rows': '2' });
       expect(await eventsAfter(capture, 'DO 0')).toEqual(['users d1', 'posts t', 'posts r2']);
       expect(await eventsAfter(capture, 'DELETE FROM posts; DELETE FROM users WHERE id = 2')).toEqual(['posts d2', 'users d2']);
@@ -101,6 +105,12 @@ withEachServer('the actions of foreign keys in', (stack) => {
       await stack.sql('ALTER TABLE posts DROP FOREIGN KEY written; ALTER TABLE posts ADD FOREIGN KEY (author) REFERENCES users (id)');
       void capture.start();
       expect(await eventsAfter(capture, 'DO 0')).toEqual(['posts t', 'posts r1', 'posts r2']);
+    });
+
+    test('reads nothing again in the copy mode unless a limit asks for it', async () => {
+      const capture = await start('ON DELETE CASCADE', { 'keep.copies.equal': 'true' });
+      expect(await eventsAfter(capture, 'DELETE FROM users WHERE id = 1')).toEqual(['users d1']);
+      expect(capture.warnings).toEqual([expect.stringMatching(/shop.posts has a foreign key.*cascade.snapshot.max.rows/)]);
     });
 
     test('only warns by default, and of an action for updates only when a key changes', async () => {

@@ -10,7 +10,9 @@ import { scan } from './scan.js';
 /** The server cuts longer names. */
 const MAX_NAME_BYTES = 63;
 /** The types of extensions have no fixed OID. The parameters are arrays with the type, the table and the number of each column. */
-const COLUMN_DETAILS = `SELECT typname, attnotnull FROM unnest($1::oid[], $2::oid[], $3::int2[]) WITH ORDINALITY c (type, relation, number, place)
+const COLUMN_DETAILS = `SELECT typname, attnotnull AND NOT EXISTS (SELECT FROM pg_constraint
+    WHERE conrelid = attrelid AND contype = 'n' AND conkey[1] = attnum AND NOT convalidated)
+  FROM unnest($1::oid[], $2::oid[], $3::int2[]) WITH ORDINALITY c (type, relation, number, place)
   LEFT JOIN pg_type t ON t.oid = c.type LEFT JOIN pg_attribute ON attrelid = c.relation AND attnum = c.number ORDER BY place`;
 
 /** For URLs such as `jdbc:postgresql://localhost:5432/shop`. */

@@ -80,7 +80,7 @@ export async function startMysql(flavor: Flavor): Promise<Server> {
       'database.server.id': String(1_000 + (seed % 1_000_000)),
       'database.include.list': schema,
       'table.exclude.list': '.*[.]hidden_.*',
-      ...(seed % 3 === 0 && { 'cascade.snapshot.max.rows': '2' }),
+      'cascade.snapshot.max.rows': seed % 3 === 0 ? '2' : '1000',
       'include.schema.changes': 'false',
       'schema.history.internal.kafka.bootstrap.servers': bootstrapServers,
       'schema.history.internal.kafka.topic': `${schema}-history`,

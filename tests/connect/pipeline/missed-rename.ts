@@ -19,7 +19,11 @@ export async function missRename({ worker, bootstrapServers }, server: Server, n
   const rowsOf = (table: string) => expect.poll(() => database.query(`SELECT id FROM ${name}_copy.${table}`), { timeout: 90_000 });
   const status = () => expect.poll(() => call('GET', 'source/status'), { timeout: 90_000 });
   await database.query('CREATE TABLE a (id int PRIMARY KEY); INSERT INTO a VALUES (1)');
-  await call('PUT', 'source/config', { ...server.source(name, 0, bootstrapServers), 'topic.prefix': 'db' });
+  await call('PUT', 'source/config', {
+    ...server.source(name, 0, bootstrapServers),
+    'topic.prefix': 'db',
+    'snapshot.altered.tables': 'true',
+  });
   await call('PUT', 'sink/config', { ...sink, topics: `db.${name}.a`, 'consumer.override.metadata.max.age.ms': '200' });
   await rowsOf('a').toHaveLength(1);
 

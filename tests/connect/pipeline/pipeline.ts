@@ -5,12 +5,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { Admin } from '@millrace/admin';
 import { startBroker } from '@millrace/broker';
 import { startWorker } from '@millrace/connect';
+import { httpSink } from '@millrace/connect-http';
 import { debeziumMariadbSource, debeziumMysqlSource, mysqlSink } from '@millrace/connect-mysql';
 import { debeziumPostgresSource, postgresCdcSource, postgresSink } from '@millrace/connect-postgres';
 import { avroConverter } from '@millrace/connect-schema-registry';
 import { seededRandom } from '@millrace/platform/simulated';
 import { startRegistry } from '@millrace/schema-registry';
 import { expect, onTestFinished } from 'vitest';
+import { expectLoggedErrors } from '../../settings/logged-errors.js';
 import { request } from '../requests.js';
 import { storyOf, type Story, type Table } from './application.js';
 import { comparable, type Database, type Server } from './databases.js';
@@ -21,8 +23,8 @@ const POLL_MS = 60;
 const PATIENCE_MS = 90_000;
 
 /** The settings of the guide for the worker, the source and the sink. */
-const [guideWorker, guideSource, guideSink] = Array.from(
-  readFileSync(new URL('../../../docs/guides/change-data-capture.md', import.meta.url), 'utf8').matchAll(/```properties\s([^`]*)```/g),
+export const [guideWorker, guideSource, guideSink] = Array.from(
+  readFileSync(new URL('../../../docs/guides/copy-a-database.md', import.meta.url), 'utf8').matchAll(/```properties\s([^`]*)```/g),
   ([, block]) =>
     Object.fromEntries(
       block
@@ -57,6 +59,7 @@ export async function startServices(offsetsFile: string) {
       debeziumPostgresSource,
       debeziumMysqlSource,
       debeziumMariadbSource,
+      httpSink,
       unsteady(postgresSink),
       unsteady(mysqlSink),
     ],
@@ -90,6 +93,7 @@ export class Pipeline {
 
   async run(from: Server, to: Server): Promise<void> {
     const name = this.#name;
+    expectLoggedErrors(/^a (?:record|task has) failed .*Remedy: /s);
     this.#source = await from.open();
     this.#target = await to.open();
     this.#story = storyOf(this.#seed, this.#source.dialect);
@@ -125,7 +129,7 @@ export class Pipeline {
       ...from.source(name, this.#seed, bootstrapServers),
       ...converters,
       'topic.prefix': 'db',
-      'unlogged.changes.handling.mode': guideSource['unlogged.changes.handling.mode'],
+      'keep.copies.equal': guideSource['keep.copies.equal'],
       ...(this.#seed % 2 === 0 && { 'column.optional': guideSource['column.optional'] }),
     });
     const byPattern = { ...to.sink(`${name}_copy`, guideSink['table.name.format']), 'topics.regex': `db\\.${name}\\.table_.*` };
@@ -175,8 +179,9 @@ export class Pipeline {
   async #repair(connector: string): Promise<void> {
     const { tasks } = JSON.parse(await this.#call('GET', `/${connector}/status`));
     const failed = tasks?.find(({ state }) => state === 'FAILED');
-    if (failed === undefined) return;
-    const error = failed.trace.split('\n    at ')[0];
+    // A table that is too large to read after each cascade does not stop the others.
+    const error = failed?.trace.split('\n    at ')[0] ?? /.*Remedy: set cascade.*/.exec(tasks?.[0]?.trace ?? '')?.[0];
+    if (error === undefined) return;
     const config = this.#configs.get(connector);
     // The shadow table of a swap stands for its table.
     const words = error

@@ -7,6 +7,7 @@ import type { SourcePosition } from '@millrace/connect';
 import {
   fullName,
   gapRemedyOf,
+  resumeOptions,
   reconnecting,
   StartAgain,
   truncateAfterGap,
@@ -43,6 +44,7 @@ export class Capture {
 
   async *read(): Batches {
     const { context, setup } = this.#task;
+    resumeOptions(this.#task, null);
     const isOutage = (error: unknown): boolean => isTemporary(error) || (error instanceof KafkaError && error.retriable);
     for await (const records of reconnecting(
       context,

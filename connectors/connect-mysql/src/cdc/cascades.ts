@@ -111,7 +111,7 @@ export class Cascades {
   async onDdl(statement: Statement, tables: readonly TableChange[]): Promise<void> {
     if (this.#session.server.logsCascades) return;
     const { dropped, mayAdd } = foreignKeyChangesOf(statement);
-    for (const change of this.#session.setup.keepsCopiesEqual ? tables : []) {
+    for (const change of this.#session.setup.repairsCascades ? tables : []) {
       if (this.#isAhead) this.#doubt(change, dropped);
       // The keys show the new name of a parent a moment before the log has it. Otherwise no key refers to that name yet.
       else if (isRename(change)) this.onUnknownWrite(change.name);
@@ -123,7 +123,7 @@ export class Cascades {
     this.#setKeys([...this.#keys.values()].flat().filter((key) => !isDropped(key)));
     this.#isOutdated ||= mayAdd;
     // The next write reads the keys, so a migration needs one query for all its statements. Only a warning must not wait for that.
-    if (!this.#session.setup.keepsCopiesEqual) await this.load();
+    if (!this.#session.setup.repairsCascades) await this.load();
   }
 
   /** The keys were read after this DDL, so the changes in front of it were compared with keys that lacked what it drops or renames. */

@@ -41,8 +41,8 @@ const missing = [1049, 1146];
 const denied = [1044, 1142];
 
 export function describe(session: Session, name: TableName, definition: Table): Described {
-  const { setup, envelope, catalog } = session;
-  const { options, filters, masks } = setup;
+  const { setup, catalog } = session;
+  const { options, filters } = setup;
   if (attributeOf(definition, 'versioned') !== null)
     throw new Error(`${fullName(name)} has system versioning, so the log shows its deletes as updates. Put it in table.exclude.list.`);
   const columns = definition.columns.map((column) => capturedColumn(column, options));
@@ -58,17 +58,7 @@ export function describe(session: Session, name: TableName, definition: Table): 
     ? formerTablesOf(catalog, name)
     : [];
   const key = [name, ...keyed].map((one) => filters.keyOf(one, names)).find(Boolean) ?? definition.primaryKeyColumnNames;
-  const rules = {
-    options,
-    filters,
-    masks,
-    envelope,
-    hasKeylessTombstones: true,
-    warn: (message: string) => setup.warn(message),
-    awaitsTruncate: (table: string) => session.progress.incremental.awaitsTruncate(table),
-    noteSchema: setup.noteSchema,
-  };
-  return { name, definition, key, table: new CapturedTable({ name, aliases: [], formerNames, columns, key }, rules) };
+  return { name, definition, key, table: new CapturedTable({ name, aliases: [], formerNames, columns, key }, session) };
 }
 
 export async function readDefinitions(session: Session, client: Client): Promise<Definitions> {

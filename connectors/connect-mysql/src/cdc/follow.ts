@@ -1,13 +1,13 @@
 /** Follows the binary log, and does the periodic work between transactions: heartbeats and the chunks of incremental snapshots. */
 import type { SourceRecord } from '@millrace/connect';
-import { heartbeat, reportMissedRenames, SignalTopic, type Batches } from '@millrace/connect-sql/internal';
+import { reportMissedRenames, SignalTopic, type Batches } from '@millrace/connect-sql/internal';
 import { eventsOf, type Event } from '../binlog/events.js';
 import { GtidSet } from '../binlog/gtids.js';
 import { LogStream } from '../binlog/log-stream.js';
 import { ServerError } from '../wire/packets.js';
 import { Gap, type Place } from './progress.js';
 import type { Session } from './session.js';
-import { SignalledSnapshots } from './signalled-snapshots.js';
+import { MysqlSnapshots } from './signalled-snapshots.js';
 import { Transactions } from './transactions.js';
 
 const CANNOT_READ_LOG = 1236;
@@ -25,9 +25,10 @@ export async function* follow(session: Session, until: Place | null): Batches {
   await session.cascades.load();
   const silenceMs = Number(options['connect.keep.alive.interval.ms']);
   const client = await session.connect(silenceMs);
-  const snapshots = new SignalledSnapshots(session);
+  const snapshots = new MysqlSnapshots(session);
   const transactions = new Transactions(session, snapshots);
-  const chores = new Chores(session);
+  const { clock } = session.context.platform;
+  let renamesAtMs = 0;
   const { records } = transactions;
   const take = (): SourceRecord[] => transactions.takeBatch();
   const topic = until === null ? new SignalTopic(session.setup, session.context, progress.signals) : null;
@@ -55,7 +56,11 @@ export async function* follow(session: Session, until: Place | null): Batches {
         isEnding = isDone();
       }
       await session.cascades.repair();
-      records.push(...(await chores.run()));
+      if (clock.monotonic() >= renamesAtMs) {
+        reportMissedRenames(session, session.catalog.vacated);
+        renamesAtMs = clock.monotonic() + RENAMES_INTERVAL_MS;
+      }
+      records.push(...(session.isHeartbeatDue ? await session.heartbeat() : session.newCheckpoint()));
       while (records.length > 0) yield take();
       while (until === null && !isEnding && progress.incremental.due !== null) {
         await snapshots.openChunk(progress.incremental.due);
@@ -81,37 +86,4 @@ function explained(error: unknown, { setup }: Session): unknown {
       `database.server.id=${setup.options['database.server.id']}: another reader of the log has the same ID. Give each its own.`,
     );
   return new Gap(`the server cannot send the log from the stored offset (${error.message})`);
-}
-
-class Chores {
-  readonly #session: Session;
-  #heartbeatAt: number;
-  #renamesAt = 0;
-  #lastOffset = '';
-
-  constructor(session: Session) {
-    this.#session = session;
-    this.#heartbeatAt = session.setup.options['heartbeat.interval.ms'] === 0 ? Infinity : 0;
-  }
-
-  /** Returns a heartbeat if one is due. Otherwise it lets the offset advance past changes without records, before the server purges them. */
-  async run(): Promise<SourceRecord[]> {
-    const session = this.#session;
-    const [{ options }, { clock }] = [session.setup, session.context.platform];
-    if (clock.monotonic() >= this.#renamesAt) {
-      reportMissedRenames(session, session.catalog.vacated);
-      this.#renamesAt = clock.monotonic() + RENAMES_INTERVAL_MS;
-    }
-    if (clock.monotonic() >= this.#heartbeatAt) {
-      if (options['heartbeat.action.query']) await session.client.query(options['heartbeat.action.query']);
-      // The heartbeats of the server come at this interval too, and one may be a little early.
-      this.#heartbeatAt = clock.monotonic() + 0.9 * options['heartbeat.interval.ms'];
-      return session.records([heartbeat(options, Math.floor(clock.now()))]);
-    }
-    const record = session.checkpoint();
-    const text = Object.values(record.sourceOffset!).join();
-    if (text === this.#lastOffset) return [];
-    this.#lastOffset = text;
-    return [record];
-  }
 }

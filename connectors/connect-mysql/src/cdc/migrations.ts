@@ -97,6 +97,8 @@ function unloggedDeletes({ setup, catalog }: Session, { name, table, sources = [
   if (key.join() !== keyOf(earlier).join()) return [`its key has changed to (${key.join(', ')})`];
   return sources.flatMap((source, index) => {
     const column = table.columns[index]!;
+    const old = earlier.columns.find((one) => one.name === source.oldName);
+    if (old?.name === column.name && !source.isComputed && keepsKeys(old, column)) return [];
     return key.length === 0 || key.includes(column.name) ? (causeOf(catalog, name, column, source) ?? []) : [];
   });
 }
@@ -121,6 +123,13 @@ function causeOf(catalog: Catalog, table: TableName, column: Column, { oldName, 
   if (oldName !== name) return `the column ${oldName} was renamed to ${name}`;
   const old = catalog.tableOf(table)!.columns.find((one) => one.name === name)!;
   return isComputed || !keepsValues(old, column) ? `the values of the column ${name} were converted` : null;
+}
+
+/** Only a session without the strict SQL mode could change a value by giving it another sign or character set. */
+function keepsKeys(old: Column, column: Column): boolean {
+  const integers: readonly string[] = widening[0];
+  if (integers.includes(kindOf(old))) return !old.optional && integers.indexOf(kindOf(column)) >= integers.indexOf(kindOf(old));
+  return kindOf(old) === 'text' && keepsValues({ ...old, charsetName: column.charsetName }, column);
 }
 
 /** Whether each old value stays as it is, whatever the SQL mode. */

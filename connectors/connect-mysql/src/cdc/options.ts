@@ -1,7 +1,14 @@
 /** The options of change data capture, with Debezium's names and defaults. */
 import { crc32 } from 'node:zlib';
 import type { Config, OptionRow, OptionsOf, OptionTable } from '@millrace/connect';
-import { captureOptions, choiceIn, inAnyCase, withSmallChoices, type CaptureOptions } from '@millrace/connect-sql/internal';
+import {
+  captureOptions,
+  choiceIn,
+  hasOlderCopyMode,
+  inAnyCase,
+  withSmallChoices,
+  type CaptureOptions,
+} from '@millrace/connect-sql/internal';
 
 const connectionOptions = {
   'database.hostname': { type: 'STRING', check: 'non-empty string', importance: 'HIGH', doc: 'The host of the server.' },
@@ -118,9 +125,10 @@ const mysqlOptions = {
   },
   'cascade.snapshot.max.rows': {
     type: 'INT',
-    default: 100_000,
-    check: '[0,...]',
-    doc: 'With `keep.copies.equal=true`: the largest table that the task reads again when a foreign key may have changed its rows. A larger one fails the task.',
+    default: null,
+    fallback: (config: Config): string | undefined => (hasOlderCopyMode(config) ? '100000' : undefined),
+    validate: (value: unknown): string | null => (Number(value) < 0 ? 'expected at least 0' : null),
+    doc: 'If it is set, the copy mode reads a table of up to this many rows again whenever a foreign key may have changed it. The status names a larger one. `unlogged.changes.handling.mode=fail` sets it to 100,000.',
   },
   'decimal.handling.mode': {
     type: 'STRING',

@@ -2,9 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import type { OptionTable, SourceContext, SourcePosition, SourceRecord } from '@millrace/connect';
+import type { SourceRecord } from '@millrace/connect';
 import type { TableName } from '@millrace/connect-sql';
-import { withOffsets, type Change } from '@millrace/connect-sql/internal';
+import { CaptureSession, type CaptureTask, type Change } from '@millrace/connect-sql/internal';
 import { readTls } from '@millrace/key-stores';
 import { Charsets } from '../binlog/charsets.js';
 import type { Catalog } from '../ddl/catalog.js';
@@ -17,21 +17,13 @@ import type { Progress } from './progress.js';
 import { describeServer, type Server } from './server.js';
 import type { Setup } from './setup.js';
 
-export interface Task {
-  readonly context: SourceContext<OptionTable>;
-  readonly setup: Setup;
-  readonly envelope: MysqlEnvelope;
-  readonly partition: SourcePosition;
-}
+export type Task = CaptureTask<Setup, MysqlEnvelope>;
 
 /** The server must wait while Kafka is slow, and while the log is quiet. This is the most that all systems allow. */
 const PATIENCE_SECONDS = 2_147_483;
 
-export class Session {
-  readonly context: Task['context'];
-  readonly setup: Setup;
-  readonly envelope: MysqlEnvelope;
-  readonly partition: SourcePosition;
+export class Session extends CaptureSession<Task> {
+  readonly hasKeylessTombstones = true;
   readonly history: HistoryTopic;
   readonly cascades: Cascades;
   /** `open` sets the next three. The other two come from the offset and the history, or from a snapshot. */
@@ -46,17 +38,11 @@ export class Session {
   /** Records whose offset does not count them yet, because their change has a further record. */
   readonly #unfinished = new WeakSet<SourceRecord>();
 
-  constructor({ context, setup, envelope, partition }: Task) {
-    this.context = context;
-    this.setup = setup;
-    this.envelope = envelope;
-    this.partition = partition;
+  constructor(task: Task) {
+    super(task);
+    const { context, setup } = task;
     this.history = new HistoryTopic(setup.options['schema.history.internal.kafka.topic'], setup.historyClients, context);
     this.cascades = new Cascades(this);
-  }
-
-  get nowMicros(): number {
-    return Math.floor(this.context.platform.clock.now()) * 1_000;
   }
 
   async open(): Promise<void> {
@@ -101,13 +87,7 @@ export class Session {
     this.history.close();
   };
 
-  /** @param advance notes in the progress that the changes are done */
-  records(changes: readonly Change[], advance: () => void = () => {}): SourceRecord[] {
-    return withOffsets(changes, this.partition, this.progress.offset, advance);
-  }
-
-  /** The same for records that `takeBatch` must not separate. */
-  joinedRecords(changes: readonly Change[], advance: () => void): SourceRecord[] {
+  override joinedRecords(changes: readonly Change[], advance: () => void): SourceRecord[] {
     const records = this.records(changes, advance);
     for (let index = 0; index < records.length - 1; index++) this.#unfinished.add(records[index]!);
     return records;
@@ -118,11 +98,6 @@ export class Session {
     let count = this.setup.options['max.batch.size'];
     while (count < records.length && this.#unfinished.has(records[count - 1]!)) count++;
     return records.splice(0, count);
-  }
-
-  /** Stores the progress without a record in a topic. */
-  checkpoint(): SourceRecord {
-    return { topic: '', isOffsetOnly: true, sourcePartition: this.partition, sourceOffset: this.progress.offset() };
   }
 }
 

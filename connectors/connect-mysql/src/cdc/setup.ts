@@ -30,6 +30,11 @@ export class Setup extends CaptureSetup<CdcOptions> {
       );
   }
 
+  /** Whether a table is read again when a foreign key may have changed its rows. */
+  get repairsCascades(): boolean {
+    return this.keepsCopiesEqual && this.options['cascade.snapshot.max.rows'] !== null;
+  }
+
   captures(name: TableName): boolean {
     const { filters } = this;
     return (

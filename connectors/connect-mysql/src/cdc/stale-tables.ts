@@ -1,5 +1,5 @@
 /**
- * The captured tables whose rows a foreign key may have changed. With `keep.copies.equal=true` they wait in the offset until
+ * The captured tables whose rows a foreign key may have changed. With `cascade.snapshot.max.rows`, they wait in the offset until
  * they are read again. Otherwise the status only names them.
  */
 import type { TableName } from '@millrace/connect-sql';
@@ -31,7 +31,7 @@ export class StaleTables {
 
   /** Applications delete rows, but seldom change a key. So only the actions for deletes get a warning before they run. */
   onKeys(keys: readonly ForeignKey[]): void {
-    if (this.#session.setup.keepsCopiesEqual) return;
+    if (this.#session.setup.repairsCascades) return;
     const children = new Set(keys.map(({ child }) => fullName(child)));
     for (const table of this.#warned) {
       if (children.has(table)) continue;
@@ -44,12 +44,13 @@ export class StaleTables {
   onAction({ child, columns }: ForeignKey, action: string): void {
     if (!isFollowed(this.#session, child)) return;
     const cause = `a foreign key with ${action} on (${columns.join(', ')})`;
-    if (this.#session.setup.keepsCopiesEqual)
+    if (this.#session.setup.repairsCascades)
       return this.#add({ name: child, cause, truncates: action === 'ON DELETE CASCADE' || this.#mayIdentify(child, columns) });
     if (this.#warned.has(fullName(child))) return;
     this.#warned.add(fullName(child));
     const problem = `${fullName(child)} has ${cause}. The server does not log the rows that this changes, so no record shows them`;
-    this.#report(fullName(child), `${problem}. With keep.copies.equal=true, the task reads the table again after each such change.`);
+    const remedy = `Give the copy the same foreign key. Or set keep.copies.equal=true and ${LIMIT}, to read the table again after each such change`;
+    this.#report(fullName(child), `${problem}. ${remedy}.`);
   }
 
   /** Nobody knows the actions of this key. */
@@ -57,41 +58,45 @@ export class StaleTables {
     if (isFollowed(this.#session, name)) this.#add({ name, cause: `the dropped constraint ${key}`, truncates: true, isOnce: true });
   }
 
-  /** Starts the snapshots that are due. @throws Error if a table is too large */
+  /** Starts the snapshots that are due. */
   async refresh(): Promise<void> {
     const { progress, context } = this.#session;
     const nowMs = context.platform.clock.monotonic();
     for (const [table, untilMs] of this.#pausedUntilMs) if (untilMs <= nowMs) this.#pausedUntilMs.delete(table);
     for (const stale of progress.work.stale ?? []) {
       const table = fullName(stale.name);
+      if (this.#pausedUntilMs.get(table) === Infinity) continue;
       const reason = `${table}: ${stale.cause} may have changed rows. Its copies are out of date or incomplete until a snapshot has read it.`;
       this.#report(table, reason);
       // A snapshot that started again for each delete would never end.
-      if (!this.#session.setup.keepsCopiesEqual || this.#isBeingRead(table)) continue;
+      if (!this.#session.setup.repairsCascades || this.#isBeingRead(table)) continue;
       if (stale.isPlanned) {
         this.#replace(stale, null);
         this.#report(table, null);
-      } else if (!this.#pausedUntilMs.has(table)) {
-        await this.#start(stale, nowMs);
+      } else if (!this.#pausedUntilMs.has(table) && (await this.#start(stale, nowMs))) {
         this.#replace(stale, { ...stale, isPlanned: true });
       }
     }
-    if (!this.#session.setup.keepsCopiesEqual && progress.work.stale !== undefined) progress.setWork({ stale: [] });
+    if (!this.#session.setup.repairsCascades && progress.work.stale !== undefined) progress.setWork({ stale: [] });
   }
 
-  async #start({ name, cause, truncates, isOnce }: StaleTable, nowMs: number): Promise<void> {
+  /** False if the table is too large. It stays in the offset for a task with a higher limit. */
+  async #start({ name, cause, truncates, isOnce }: StaleTable, nowMs: number): Promise<boolean> {
     const { setup } = this.#session;
     const table = fullName(name);
     const rows = setup.captures(name) ? await this.#countRows(name) : null;
-    if (rows === null) return;
+    if (rows === null) return true;
     const causes = [`${cause} may have changed rows`];
-    if (isOnce !== true && rows > setup.options[LIMIT])
-      throw new Error(
-        `${table}: ${causes[0]}, which the server does not log. The table has ${rows} rows, too many to read it again each time (${LIMIT}=${setup.options[LIMIT]}). ` +
-          `Remedy: set ${LIMIT}=${2 * rows} to read it again. To end these snapshots, remove the action and let the application change the rows, or use MySQL 9.6 or later.`,
-      );
+    if (isOnce !== true && rows > setup.options[LIMIT]!) {
+      const message = `${table}: ${causes[0]}, which the server does not log. Its copies are out of date, because ${rows} rows are too many to read each time. Remedy: set ${LIMIT}=${2 * rows} to read it again. To end these snapshots, let the application change the rows, or use MySQL 9.6 or later.`;
+      setup.warn(message);
+      this.#report(table, message);
+      this.#pausedUntilMs.set(table, Infinity);
+      return false;
+    }
     refreshTable(this.#session, { table, causes, hasKey: this.#keyOf(name).length > 0, truncates });
     this.#pausedUntilMs.set(table, nowMs + PAUSE_MS + rows * PAUSE_PER_ROW_MS);
+    return true;
   }
 
   /** Null if the table is gone. If it was renamed, that DDL gives it a snapshot. */

@@ -19,7 +19,7 @@ import { LoggedTables, type LoggedTable } from './logged-tables.js';
 import { Prepared } from './prepared.js';
 import { Gap, positionOf, type Position } from './progress.js';
 import type { Session } from './session.js';
-import type { SignalledSnapshots } from './signalled-snapshots.js';
+import type { MysqlSnapshots } from './signalled-snapshots.js';
 
 class Transaction {
   readonly group: Group;
@@ -54,7 +54,7 @@ export class Transactions {
   /** The caller adds its own, and takes them. */
   readonly records: SourceRecord[] = [];
   readonly #session: Session;
-  readonly #snapshots: SignalledSnapshots;
+  readonly #snapshots: MysqlSnapshots;
   readonly #tables: LoggedTables;
   readonly #groups: Groups;
   readonly #prepared: Prepared;
@@ -65,7 +65,7 @@ export class Transactions {
   #file = '';
   #fileSeconds: number | null = null;
 
-  constructor(session: Session, snapshots: SignalledSnapshots) {
+  constructor(session: Session, snapshots: MysqlSnapshots) {
     this.#session = session;
     this.#snapshots = snapshots;
     this.#tables = new LoggedTables(session);

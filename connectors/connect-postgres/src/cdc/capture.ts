@@ -3,16 +3,16 @@
  * later changes. So a snapshot never needs a new slot, and no change that waits in the slot is lost.
  */
 import type { SourcePosition } from '@millrace/connect';
-import { fullName, gapRemedyOf, reconnecting, truncateAfterGap } from '@millrace/connect-sql/internal';
+import { fullName, gapRemedyOf, resumeOptions, reconnecting, truncateAfterGap } from '@millrace/connect-sql/internal';
 import { isTemporary } from '../connection.js';
 import { follow } from './follow.js';
 import { trackProtectedColumns } from './former-names.js';
 import { trackMigrations, trackUnseenMigrations } from './migrations.js';
 import type { Format } from './options.js';
-import { positionOf, Progress } from './progress.js';
+import { positionOf, Progress, wasCopyMode } from './progress.js';
 import { adoptTables, planSnapshot, publishTables, trackTables } from './publication.js';
 import { Session, type Batches, type Task } from './session.js';
-import { createSlot, findSlot, gapOf, identifyCaughtUpLog, type Slot, type Snapshot } from './slot.js';
+import { createSlot, enableFailover, findSlot, gapOf, identifyCaughtUpLog, type Slot, type Snapshot } from './slot.js';
 import { readSnapshot } from './snapshot.js';
 import { warnOfUnusedPatterns } from './unused-patterns.js';
 
@@ -29,6 +29,7 @@ export class Capture {
 
   async *read(): Batches {
     const { context, setup } = this.#task;
+    resumeOptions(this.#task, wasCopyMode(context.offsetOf(this.#task.partition) ?? {}));
     const open = (): Session => new Session(this.#task);
     for await (const records of reconnecting(context, setup.options, isTemporary, open, (session, onConnected) =>
       this.#run(session, onConnected),
@@ -102,6 +103,7 @@ export class Capture {
       await session.client.query('SELECT pg_drop_replication_slot($1)', [setup.slot]);
       return null;
     }
+    if (slot?.hasFailover === false) await enableFailover(session);
     progress.advanceTo(slot?.confirmed ?? 0n);
     return slot;
   }

@@ -175,14 +175,9 @@ async function describe(
   sighted: readonly SightedColumn[],
   parents: readonly TableName[] = [],
 ): Promise<Described> {
-  const {
-    setup,
-    selection,
-    envelope,
-    server,
-    progress: { format },
-  } = session;
-  const { options, filters, masks, isDebezium } = setup;
+  const { setup, selection, server } = session;
+  const { format } = session.progress;
+  const { options, filters, isDebezium } = setup;
   const names = attributes.map((attribute) => attribute.name);
   const indexes = format === 1 ? [keys.identity, keys.primary] : [keys.primary, keys.identity, isDebezium ? keys.unique : []];
   const index = indexes.find((columns) => columns.length > 0 && columns.every((column) => names.includes(column))) ?? [];
@@ -208,18 +203,8 @@ async function describe(
       );
     return column ?? [];
   });
-  const rules = {
-    options,
-    filters,
-    masks,
-    envelope,
-    hasKeylessTombstones: isDebezium,
-    warn: (message: string) => setup.warn(message),
-    awaitsTruncate: session.progress.incremental.awaitsTruncate,
-    noteSchema: setup.noteSchema,
-  };
   return {
-    table: new CapturedTable({ name, aliases: selection.ancestorsOf(name.oid), formerNames, columns, key }, rules),
+    table: new CapturedTable({ name, aliases: selection.ancestorsOf(name.oid), formerNames, columns, key }, session),
     keys,
     key,
     unlogged: attributes.flatMap((one) => (one.isGenerated ? one.name : [])),

@@ -1,6 +1,6 @@
 /** Follows the slot, and does the periodic work between transactions: heartbeats, new tables and the chunks of incremental snapshots. */
 import type { SourceRecord } from '@millrace/connect';
-import { heartbeat, maxBytesOf, reportMissedRenames, SignalTopic } from '@millrace/connect-sql/internal';
+import { maxBytesOf, reportMissedRenames, SignalTopic } from '@millrace/connect-sql/internal';
 import { trackProtectedColumns } from './former-names.js';
 import { trackMigrations } from './migrations.js';
 import { later } from './progress.js';
@@ -8,7 +8,7 @@ import { publishTables, trackTables } from './publication.js';
 import { ReplicationStream, type Received } from './replication-stream.js';
 import { Selection } from './selection.js';
 import { StartAgain, type Batches, type Session } from './session.js';
-import { SignalledSnapshots } from './signalled-snapshots.js';
+import { PostgresSnapshots } from './signalled-snapshots.js';
 import { findSlot } from './slot.js';
 import { Transactions } from './transactions.js';
 
@@ -20,12 +20,8 @@ const MAX_DROPPED_TABLES = 1_000;
  * @param stored returns the place of the stored offset
  */
 export async function* follow(session: Session, until: bigint | null, stored: () => bigint): Batches {
-  const {
-    context: { platform },
-    setup,
-    progress,
-    server,
-  } = session;
+  const { setup, progress, server } = session;
+  const { platform } = session.context;
   const { options } = setup;
   const slot = await findSlot(session);
   if (slot === null || slot.confirmed > progress.position.lsn) throw new StartAgain('the slot has changed');
@@ -38,9 +34,11 @@ export async function* follow(session: Session, until: bigint | null, stored: ()
     hasMessages: setup.messages !== null && server.version >= 140_000,
     flushed: () => (options['lsn.flush.mode'] === 'manual' ? 0n : later(slot.confirmed, stored())),
   });
-  const snapshots = new SignalledSnapshots(session);
+  const snapshots = new PostgresSnapshots(session);
   const transactions = new Transactions(session, snapshots);
-  const chores = new Chores(session);
+  let catalogAtMs = 0;
+  // Debezium's offset stays until its open transaction has been read.
+  const checkpoint = (): SourceRecord[] => (progress.takenOver === null ? session.newCheckpoint() : []);
   const topic = until === null ? new SignalTopic(setup, session.context, progress.signals, () => stream.sendStatus()) : null;
   try {
     for (let isDone = false; !isDone;) {
@@ -57,15 +55,21 @@ export async function* follow(session: Session, until: bigint | null, stored: ()
         if (transactions.isOpen || until !== null) continue;
         for (const record of snapshots.closeChunk()) records.push(record);
         for (const { fields, position } of topic!.take()) {
-          if (fields !== null) await snapshots.onSignal(fields);
+          if (fields !== null) await snapshots.receive(fields);
           progress.signals = position;
-          records.push(...chores.checkpoint());
+          records.push(...checkpoint());
         }
-        if (chores.areDue) records.push(...(await chores.run()));
+        if (platform.clock.monotonic() >= catalogAtMs) {
+          await trackCatalog(session);
+          // The responses that wake the task come at this interval too, and one may be a little early.
+          catalogAtMs = platform.clock.monotonic() + 0.9 * options['status.update.interval.ms'];
+          records.push(...checkpoint());
+        }
+        if (session.isHeartbeatDue && progress.takenOver === null) records.push(...(await session.heartbeat()));
         isDone = progress.tables.hasPending || transactions.size > session.selection.tables.size + MAX_DROPPED_TABLES;
         if (isDone) break;
       }
-      if (records.length > 0) yield [...records, ...chores.checkpoint()];
+      if (records.length > 0) yield [...records, ...checkpoint()];
       if (until !== null || isDone || progress.incremental.due === null) continue;
       await snapshots.openChunk(progress.incremental.due);
       stream.sendStatus();
@@ -81,49 +85,12 @@ function isBeyond({ message, lsn }: Received, limit: bigint): boolean {
   return message.tag === 'keepalive' ? lsn >= limit : lsn > limit;
 }
 
-class Chores {
-  readonly #session: Session;
-  #heartbeatAt: number;
-  #catalogAt = 0;
-  #lastOffset = '';
-
-  constructor(session: Session) {
-    this.#session = session;
-    this.#heartbeatAt = session.setup.options['heartbeat.interval.ms'] === 0 ? Infinity : 0;
-  }
-
-  get areDue(): boolean {
-    return this.#session.context.platform.clock.monotonic() >= Math.min(this.#heartbeatAt, this.#catalogAt);
-  }
-
-  async run(): Promise<SourceRecord[]> {
-    const session = this.#session;
-    const { client, setup, progress } = session;
-    const [{ options }, { clock }] = [setup, session.context.platform];
-    // The responses that wake the task come at these intervals too, and one may be a little early.
-    const after = (ms: number): number => clock.monotonic() + 0.9 * ms;
-    if (clock.monotonic() >= this.#catalogAt) {
-      session.selection = await Selection.read(client, setup);
-      await trackProtectedColumns(session, false);
-      trackTables(session);
-      await publishTables(session, false, true);
-      trackTables(session);
-      await trackMigrations(session);
-      reportMissedRenames(session, progress.shapes.vacated);
-      this.#catalogAt = after(options['status.update.interval.ms']);
-    }
-    if (clock.monotonic() < this.#heartbeatAt) return this.checkpoint();
-    if (options['heartbeat.action.query']) await client.query(options['heartbeat.action.query']);
-    this.#heartbeatAt = after(options['heartbeat.interval.ms']);
-    return progress.takenOver === null ? session.records([heartbeat(options, Math.floor(clock.now()))]) : [];
-  }
-
-  /** Lets the slot advance past changes without records. Debezium's offset stays until its open transaction has been read. */
-  checkpoint(): SourceRecord[] {
-    const record = this.#session.checkpoint();
-    const text = Object.values(record.sourceOffset!).join();
-    if (text === this.#lastOffset || this.#session.progress.takenOver !== null) return [];
-    this.#lastOffset = text;
-    return [record];
-  }
+async function trackCatalog(session: Session): Promise<void> {
+  session.selection = await Selection.read(session.client, session.setup);
+  await trackProtectedColumns(session, false);
+  trackTables(session);
+  await publishTables(session, false, true);
+  trackTables(session);
+  await trackMigrations(session);
+  reportMissedRenames(session, session.progress.shapes.vacated);
 }

@@ -5,6 +5,7 @@ import { isTemporary } from '../connection.js';
 import { findAttributes } from './catalog.js';
 import type { Described } from './describe.js';
 import type { Relation } from './pgoutput.js';
+import { checkReadable } from './row-security.js';
 import { sourceOf } from './rows.js';
 import { Selection } from './selection.js';
 import type { Session } from './session.js';
@@ -53,6 +54,7 @@ export async function withValues(
     ];
     const text = `SELECT ${list.join(', ')} FROM ${sourceOf(table)} WHERE ${conditions.join(' AND ')}`;
     const [found = []] = (await client.query<(string | null)[]>({ text, values: key.map((name) => row[name]), rowMode: 'array' })).rows;
+    if (nullsIfGone && found.length === 0) await checkReadable(session, table);
     const values = Object.fromEntries(
       wanted.flatMap(({ name, typeOid }, index) => (found[2 * index + 1] === String(typeOid) ? [[name, found[2 * index]]] : [])),
     );

@@ -4,6 +4,7 @@ import { quoted } from '@millrace/connect-sql';
 import { fullName } from '@millrace/connect-sql/internal';
 import { select, type Table } from './catalog.js';
 import { describeTable, type Described } from './describe.js';
+import { checkReadable } from './row-security.js';
 import { sourceOf } from './rows.js';
 import { Selection } from './selection.js';
 import { StartAgain, type Session } from './session.js';
@@ -26,6 +27,7 @@ export async function lockTable(client: Client, table: Table): Promise<void> {
 }
 
 export async function describeLocked(session: Session, client: Client, table: Table): Promise<LockedTable> {
+  await checkReadable(session, table);
   const { condition, hasColumn } = (await mayBeLimited(client, table))
     ? (await Selection.read(client, session.setup, table.oid)).limitsOf(table)
     : { condition: null, hasColumn: () => true };

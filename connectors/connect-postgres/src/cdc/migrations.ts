@@ -4,8 +4,10 @@ import { endOfLog, findKeys, select, type Table } from './catalog.js';
 import { generatedRemedy, readsGenerated } from './generated-columns.js';
 import type { Relation } from './pgoutput.js';
 import { awaitsAllRows, forgetShapes } from './reused-names.js';
+import { checkReadable } from './row-security.js';
 import type { Session } from './session.js';
 import {
+  hasWiderKey,
   keyNamesOf,
   misnamedColumn,
   successorOf,
@@ -26,9 +28,8 @@ interface Stamp {
   readonly enums: string | null;
   /** The index that gives records their key, and the transaction that has created it. */
   readonly index: { readonly columns: readonly number[]; readonly xid: number } | null;
-  /** The files of its partitions, and of those that were tables of their own. Null if it has none. */
+  /** The files of its partitions. Null if it has none. */
   readonly partitions: readonly number[] | null;
-  readonly attached: readonly number[] | null;
 }
 
 interface Columns {
@@ -65,6 +66,7 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
     const { columns: defined, versions } = columns.get(oid)!;
     const key = stamp.index?.columns ?? [];
     const identifiers = identifiersOf(session, table, defined, key);
+    const leaves = selection.leavesOf(table).map((leaf) => leaf.oid);
     const found: Shape = {
       name,
       files,
@@ -74,7 +76,7 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
       key,
       keyVersion: [...new Set(versions.filter((_version, index) => identifiers.includes(defined[index]!.name!)))].join(),
       hadIdentity: last?.hadIdentity === true || selection.hasIdentity(table),
-      ...(setup.keepsCopiesEqual && table.isPartitioned && { partitions: stamp.partitions ?? [] }),
+      ...(setup.keepsCopiesEqual && table.isPartitioned && { partitions: stamp.partitions ?? [], leaves }),
       ...(setup.keepsCopiesEqual && !hasGeneratedKey(session, table, defined, key) && { readsGenerated: true }),
     };
     // A renamed table gets a snapshot for its new topic anyway.
@@ -85,8 +87,7 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
     // A table often loses its key for one statement of a migration, and would need a blocking snapshot then.
     const hasNewKey = key.length > 0 && (earlier.key ?? key).join() !== key.join() && !setup.filters.choosesKey(table);
     if (hasNewKey) causes.push(`its key has changed to (${keyNamesOf(today, key).join(', ')})`);
-    const hasAttached = stamp.attached?.some((file) => earlier.partitions?.includes(file) === false);
-    if (hasAttached === true) causes.push('a partition was attached');
+    if (await hasAttachedRows(session, earlier, found)) causes.push('a partition was attached');
     const lostKeys = setup.keepsCopiesEqual && last !== undefined ? unloggedDeletes(session, table, last, found) : [];
     await refresh(session, table, [...new Set([...causes, ...lostKeys])], lostKeys.length > 0);
     shapes.set(oid, { ...today, formerKeys: await formerKeysOf(session, last, stamp) });
@@ -118,10 +119,29 @@ function warnOfOmittedColumns(session: Session, table: Table, columns: readonly 
 function unloggedDeletes(session: Session, table: Table, earlier: Shape, found: Shape): string[] {
   const key = found.key!;
   const files = new Set(found.partitions);
-  if (earlier.partitions?.some((file) => !files.has(file)) === true) return ['a partition was dropped, detached, truncated or rewritten'];
+  const lostFiles = earlier.partitions?.filter((file) => !files.has(file)) ?? [];
+  // ALTER TABLE gives all partitions new files, and keeps their rows.
+  const isAltered = earlier.version !== found.version && lostFiles.length === earlier.leaves?.length;
+  const keepsPartitions = isAltered && earlier.leaves!.every((oid) => found.leaves?.includes(oid));
+  if (lostFiles.length > 0 && !keepsPartitions) return ['a partition was dropped, detached, truncated or rewritten'];
   if ((earlier.key ?? key).join() !== key.join() && !session.setup.filters.choosesKey(table))
     return [`its key has changed to (${keyNamesOf(found, key).join(', ')})`];
-  return unloggedKeyChanges(earlier, successorOf(earlier, found), identifiersOf(session, table, found.columns, key));
+  const identifiers = identifiersOf(session, table, found.columns, key);
+  const causes = unloggedKeyChanges(earlier, successorOf(earlier, found), identifiers);
+  if (causes.length === 0 && earlier.files !== found.files && (lostFiles.length > 0 || hasWiderKey(earlier, found, identifiers)))
+    session.setup.warn(
+      `${found.name} was rewritten, and gets no truncate event. If the migration has also changed keys with USING, or truncated a partition, empty the copies and signal a snapshot.`,
+    );
+  return causes;
+}
+
+/** ATTACH PARTITION updates each column in the catalog. So only a table that was created as a partition has one from its first command. */
+async function hasAttachedRows({ client }: Session, earlier: Shape, { leaves }: Shape): Promise<boolean> {
+  if (earlier.partitions === undefined || leaves === undefined) return false;
+  const query = `SELECT 1 FROM pg_class c WHERE CASE WHEN oid = ANY ($1) AND relfilenode <> ALL ($2) THEN pg_relation_size(oid) > 0 END
+    AND NOT EXISTS (SELECT FROM pg_attribute a JOIN pg_attribute born USING (attrelid)
+      WHERE attrelid = c.oid AND a.attnum > 0 AND born.attname = 'ctid' AND a.xmin = born.xmin AND a.cmin = born.cmin)`;
+  return (await client.query(query, [leaves, earlier.partitions])).rows.length > 0;
 }
 
 /** The columns that identify a row in a copy. Without a key, these are all. */
@@ -210,6 +230,7 @@ async function refresh(session: Session, table: Table, causes: readonly string[]
   const { client, setup } = session;
   const truncates = hasLostKeys && setup.keepsCopiesEqual;
   if (causes.length === 0 || (awaitsAllRows(session, table) && !truncates)) return;
+  if (truncates) await checkReadable(session, table);
   const { primary, identity } = await findKeys(client, table.oid);
   const hasKey = primary.length > 0 || identity.length > 0 || setup.filters.choosesKey(table);
   refreshTable(session, { table: fullName(table), causes, hasKey, truncates });
@@ -224,9 +245,7 @@ function findStamps(session: Session, tables: readonly Table[]): Promise<Stamp[]
        (SELECT json_build_object('columns', indkey[0:indnkeyatts - 1], 'xid', xmin::text::int8) FROM pg_index
         WHERE indrelid = root AND (indisprimary OR indisreplident OR ($3 AND indisunique AND indisvalid AND indexprs IS NULL))
         ORDER BY indisprimary DESC, indisreplident DESC, indexrelid::regclass::text COLLATE "C" LIMIT 1) AS index,
-       array_agg(relfilenode::int8 ORDER BY oid) FILTER (WHERE leaf <> root) AS partitions,
-       array_agg(relfilenode::int8 ORDER BY oid) FILTER (WHERE leaf <> root AND NOT EXISTS (SELECT FROM pg_inherits h, pg_attribute born
-         WHERE inhrelid = leaf AND attrelid = leaf AND attname = 'ctid' AND h.xmin = born.xmin)) AS attached
+       array_agg(relfilenode::int8 ORDER BY oid) FILTER (WHERE leaf <> root) AS partitions
      FROM ${LEAVES} JOIN pg_class ON oid = leaf GROUP BY root`,
     [...leavesOf(session, tables), session.setup.isDebezium],
   );

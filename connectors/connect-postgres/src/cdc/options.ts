@@ -14,7 +14,7 @@ const postgresOptions = {
       value === null || /^[a-z0-9_]{1,63}$/.test(value as string) ? null : 'expected up to 63 small letters, digits and underscores',
     doc: 'The replication slot, created if it is missing. Each connector needs its own. Default: `millrace_<name of the connector>_<hash>`.',
   },
-  'slot.failover': { type: 'BOOLEAN', default: false, doc: 'Creates a slot that standbys copy. Needs PostgreSQL 17.' },
+  'slot.failover': { type: 'BOOLEAN', default: false, doc: 'Lets standbys copy the slot, also one that exists. Needs PostgreSQL 17.' },
   'slot.max.retries': {
     type: 'INT',
     default: 0,

@@ -152,6 +152,14 @@ export class Progress {
   }
 }
 
+/** Null if the offset does not show it. Those of Debezium and of releases without the copy mode have no shapes. */
+export function wasCopyMode(offset: SourcePosition): boolean | null {
+  if (!('table_shapes' in offset)) return 'tables_followed' in offset || 'ts_usec' in offset ? false : null;
+  const shapes = new TableShapes(String(offset['table_shapes']));
+  const plain = shapes.oids.map((oid) => shapes.of(oid)!).find(({ key, columns }) => key && !columns.some((one) => one.isGenerated));
+  return plain === undefined ? null : plain.readsGenerated === true;
+}
+
 function isInSnapshot(offset: SourcePosition): boolean {
   return (
     /^(?:true|initial|blocking)$/i.test(String(offset['snapshot'])) &&

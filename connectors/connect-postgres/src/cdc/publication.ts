@@ -211,15 +211,20 @@ function statementOf({ selection, setup, server }: Session, isStart: boolean): s
 
 async function setIdentities(session: Session, isStart: boolean): Promise<void> {
   const { client, setup, selection } = session;
-  for (const captured of isStart ? selection.captured : []) {
+  // The copy mode must not wait for a restart to publish a new table.
+  const tables = isStart ? selection.captured : selection.missing.filter((table) => setup.keepsCopiesEqual && table.isOwned);
+  for (const captured of tables) {
     const wanted = setup.identities.find(({ matches }) => matches(fullName(captured)));
     if (wanted === undefined) continue;
     const { kind, index } = wanted;
     for (const { schema, table, identity, identityIndex } of new Set([captured, ...(index === null ? selection.leavesOf(captured) : [])]))
       if (!kind.startsWith(identity) || (index !== null && index !== identityIndex))
-        await client.query(
-          `ALTER TABLE ${quoted(schema, table)} REPLICA IDENTITY ${index === null ? kind : `USING INDEX ${quoted(index)}`}`,
-        );
+        await client
+          .query(`ALTER TABLE ${quoted(schema, table)} REPLICA IDENTITY ${index === null ? kind : `USING INDEX ${quoted(index)}`}`)
+          .catch((error: Error) => {
+            if (isStart) throw error;
+            setup.warn(`Cannot set the replica identity of ${schema}.${table}: ${error.message}`);
+          });
   }
   if (isStart && setup.identities.length > 0) session.selection = await Selection.read(client, setup);
 }

@@ -57,7 +57,7 @@ export class ReplicationStream {
     if (options['slot.stream.params'] === 'origin=none') parameters.push("origin 'none'");
     client.query(`START_REPLICATION SLOT ${quoted(slot)} LOGICAL ${lsnText(from)} (${parameters.join(', ')})`).then(
       () => this.#end(new Error('Connection terminated')),
-      (error: Error) => this.#end(error),
+      (error: Error) => this.#end(explained(error, slot)),
     );
   }
 
@@ -109,4 +109,10 @@ export class ReplicationStream {
       () => this.#tick(),
     );
   }
+}
+
+function explained(error: Error & { readonly code?: string }, slot: string): Error {
+  if (error.code !== '42704' || error.message.includes('slot "')) return error;
+  const remedy = `Return to the earlier publication.name. If that publication was dropped, as by a restore, run \`SELECT pg_drop_replication_slot('${slot}')\` and set snapshot.mode=when_needed`;
+  return new Error(`${error.message}: a slot cannot read changes that are older than its publication. ${remedy}.`, { cause: error });
 }

@@ -1,6 +1,5 @@
 /** The connections of a task, and what it knows while they last. After an error, a new session starts at the last offset that the worker got. */
-import type { OptionTable, SourceContext, SourcePosition, SourceRecord } from '@millrace/connect';
-import { withOffsets, type Change } from '@millrace/connect-sql/internal';
+import { CaptureSession, type CaptureTask } from '@millrace/connect-sql/internal';
 import type { Client } from 'pg';
 import { connect } from '../connection.js';
 import { select } from './catalog.js';
@@ -11,18 +10,14 @@ import type { Setup } from './setup.js';
 
 export { StartAgain, type Batches } from '@millrace/connect-sql/internal';
 
-export interface Task {
-  readonly context: SourceContext<OptionTable>;
-  readonly setup: Setup;
-  readonly envelope: PostgresEnvelope;
-  readonly partition: SourcePosition;
-}
+export type Task = CaptureTask<Setup, PostgresEnvelope>;
 
-export class Session {
-  readonly context: Task['context'];
-  readonly setup: Setup;
-  readonly envelope: PostgresEnvelope;
-  readonly partition: SourcePosition;
+/** Older servers lack these settings, and would refuse a connection that names them. */
+const NO_TIMEOUTS = `SELECT set_config(name, '0', false) FROM unnest('{idle_session_timeout,transaction_timeout}'::text[]) name
+  WHERE current_setting(name, true) <> '0'`;
+
+export class Session extends CaptureSession<Task> {
+  readonly hasKeylessTombstones: boolean = this.setup.isDebezium;
   /** `open` sets the next three, and the check of the slot the fourth. */
   client!: Client;
   server!: { readonly version: number; readonly moneyScale: number; readonly isStandby: boolean };
@@ -35,13 +30,6 @@ export class Session {
   readonly #clients = new Set<Client>();
   #isClosed = false;
 
-  constructor({ context, setup, envelope, partition }: Task) {
-    this.context = context;
-    this.setup = setup;
-    this.envelope = envelope;
-    this.partition = partition;
-  }
-
   async open(): Promise<void> {
     this.context.signal.addEventListener('abort', this.close);
     this.client = await this.connect('queries');
@@ -49,7 +37,6 @@ export class Session {
     this.client.on('end', this.close);
     const query = `SELECT current_setting('server_version_num')::int AS version, scale(0::money::numeric) AS "moneyScale", pg_is_in_recovery() AS "isStandby"`;
     this.server = (await select<Session['server']>(this.client, query))[0]!;
-    if (this.server.version >= 140_000) await this.client.query('SET idle_session_timeout = 0');
     await this.setup.choosePublication(this.client);
     this.selection = await Selection.read(this.client, this.setup);
   }
@@ -74,6 +61,7 @@ export class Session {
     this.#clients.add(client);
     client.on('end', () => this.#clients.delete(client));
     if (this.#isClosed || this.context.signal.aborted) this.close();
+    else await client.query(NO_TIMEOUTS);
     return client;
   }
 
@@ -83,17 +71,4 @@ export class Session {
     for (const client of this.#clients) client.end().catch(() => {});
     this.#clients.clear();
   };
-
-  /**
-   * Gives the changes their offsets. Only the last one says that they are done.
-   * @param advance notes in the progress that they are
-   */
-  records(changes: readonly Change[], advance: () => void = () => {}): SourceRecord[] {
-    return withOffsets(changes, this.partition, () => this.progress.offset(), advance);
-  }
-
-  /** Stores the progress without a record in a topic. */
-  checkpoint(): SourceRecord {
-    return { topic: '', isOffsetOnly: true, sourcePartition: this.partition, sourceOffset: this.progress.offset() };
-  }
 }

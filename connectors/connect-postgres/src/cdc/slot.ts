@@ -14,6 +14,7 @@ export interface Slot {
   readonly restart: bigint;
   /** Whether the server has removed what the slot needs. */
   readonly isLost: boolean;
+  readonly hasFailover: boolean;
 }
 
 export interface ServerLog {
@@ -38,7 +39,8 @@ export async function findSlot({ client, setup, context }: Session): Promise<Slo
   const advice = 'Each connector needs its own slot: choose another name, or remove the setting.';
   for (let waitedMs = 0; ; waitedMs += POLL_MS) {
     const [slot] = await select<
-      Record<'database' | 'plugin' | 'reader' | 'confirmed_flush_lsn' | 'restart_lsn' | 'wal_status', string | null> & { active: boolean }
+      Record<'database' | 'plugin' | 'reader' | 'confirmed_flush_lsn' | 'restart_lsn' | 'wal_status', string | null> &
+        Record<'active' | 'failover', boolean | undefined>
     >(
       client,
       'SELECT s.*, a.application_name AS reader FROM pg_replication_slots s LEFT JOIN pg_stat_activity a ON a.pid = s.active_pid WHERE slot_name = $1',
@@ -58,6 +60,7 @@ export async function findSlot({ client, setup, context }: Session): Promise<Slo
         confirmed: parseLsn(slot.confirmed_flush_lsn ?? '0/0'),
         restart: parseLsn(slot.restart_lsn ?? '0/0'),
         isLost: slot.wal_status === 'lost',
+        hasFailover: slot.failover === true,
       };
     if (slot.reader !== null && slot.reader !== setup.reader && waitedMs >= options['slot.max.retries'] * options['slot.retry.delay.ms'])
       throw new Error(`slot.name=${name}: the slot is in use by '${slot.reader}'. ${advice}`);
@@ -116,13 +119,25 @@ export function gapOf({ setup }: Session, { identity, position, foreignLsn }: Pr
   return null;
 }
 
+function usesFailover({ setup, server }: Session): boolean {
+  if (!setup.options['slot.failover']) return false;
+  const isPossible = server.version >= 170_000 && !server.isStandby;
+  if (!isPossible) setup.warn('slot.failover needs a primary with PostgreSQL 17 or later. Standbys will not have this slot.');
+  return isPossible;
+}
+
+/** Applies `slot.failover` to a slot that was created without it. */
+export async function enableFailover(session: Session): Promise<void> {
+  if (!usesFailover(session)) return;
+  const replication = await session.connect('replication');
+  await replication.query(`ALTER_REPLICATION_SLOT ${quoted(session.setup.slot)} (FAILOVER)`);
+  await replication.end();
+}
+
 /** Creates the slot of the connector, or one that ends with its connection, for the snapshot that comes with it. */
 export async function createSlot(session: Session, kind: 'lasting' | 'temporary'): Promise<Snapshot> {
-  const { setup, server, context } = session;
-  const wantsFailover = kind === 'lasting' && setup.options['slot.failover'];
-  const hasFailover = wantsFailover && server.version >= 170_000 && !server.isStandby;
-  if (wantsFailover && !hasFailover)
-    setup.warn('slot.failover needs a primary with PostgreSQL 17 or later. Standbys will not have this slot.');
+  const { setup, context } = session;
+  const hasFailover = kind === 'lasting' && usesFailover(session);
   const name =
     kind === 'lasting'
       ? quoted(setup.slot)

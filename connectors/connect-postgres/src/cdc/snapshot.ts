@@ -28,7 +28,7 @@ export async function* readSnapshot(session: Session, { client, lsn }: Snapshot,
   await client.query('SET LOCAL enable_sort = off');
   if (setup.options['snapshot.locking.mode'] === 'shared') for (const table of tables) await lock(session, client, table);
   const [next] = await select<{ xid: number }>(client, 'SELECT txid_snapshot_xmax(txid_current_snapshot()) AS xid');
-  progress.committedMicros = Math.floor(context.platform.clock.now()) * 1_000;
+  progress.committedMicros = session.nowMicros;
   const moment = {
     lsn,
     lastCommit: progress.lastCommit,

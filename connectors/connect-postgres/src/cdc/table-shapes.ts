@@ -32,8 +32,9 @@ export interface Shape {
   readonly key?: readonly number[];
   /** Changes with the definition of a column that identifies rows. */
   readonly keyVersion?: string;
-  /** The files of its partitions, if it is partitioned. */
+  /** The files and the OIDs of its partitions, if it is partitioned. */
   readonly partitions?: readonly number[];
+  readonly leaves?: readonly number[];
   /** Whether it has had a replica identity since it was published. */
   readonly hadIdentity?: boolean;
   /** Whether its generated columns are read from the table. */
@@ -58,6 +59,7 @@ interface Stored {
 /** An offset must fit into a record. */
 const MAX_STORED_BYTES = 192 << 10;
 const MAX_FORMER_NAMES = 1_600;
+const widening = /^(?:smallint|integer) to (?:integer|bigint)$|^character varying[(\d)]* to text$/;
 
 export class TableShapes {
   readonly #byOid: Map<number, Shape>;
@@ -159,8 +161,19 @@ export function unreadGenerated(earlier: Shape, today: Shape, isCaptured: (colum
 
 /** Says which values of the columns that identify rows may have changed, so that the topic has keys which the table lacks. */
 export function unloggedKeyChanges(earlier: Shape, today: Shape, identifiers: readonly string[]): string[] {
-  const forKey = (shape: Shape): Shape => ({ ...shape, version: shape.keyVersion ?? '' });
+  // A wider type explains the new version of the key.
+  const isWidened = hasWiderKey(earlier, today, identifiers);
+  const forKey = (shape: Shape): Shape => ({ ...shape, version: isWidened ? '' : (shape.keyVersion ?? '') });
   return unloggedChanges(forKey(earlier), forKey(today), (column) => identifiers.includes(column));
+}
+
+/** Whether columns that identify rows have new types, and each holds all values of its old one. */
+export function hasWiderKey(earlier: Shape, today: Shape, identifiers: readonly string[]): boolean {
+  const changes = today.columns.flatMap(({ name, type }, index) => {
+    const old = earlier.columns[index]?.type;
+    return type !== null && type !== old && identifiers.includes(name!) ? `${old} to ${type}` : [];
+  });
+  return changes.length > 0 && changes.every((change) => widening.test(change));
 }
 
 export function keyNamesOf({ columns }: Pick<Shape, 'columns'>, key: readonly number[]): string[] {

@@ -13,9 +13,10 @@ import { isAfter, type Place, type Position } from './progress.js';
 import { trackName, trackTables } from './publication.js';
 import type { Received } from './replication-stream.js';
 import { trackLoggedName } from './reused-names.js';
+import { checkReadable } from './row-security.js';
 import { Selection } from './selection.js';
 import type { Session } from './session.js';
-import type { SignalledSnapshots } from './signalled-snapshots.js';
+import type { PostgresSnapshots } from './signalled-snapshots.js';
 import type { FormerKey } from './table-shapes.js';
 import { waitUntilVisible } from './visibility.js';
 
@@ -42,13 +43,13 @@ export class Transactions {
   /** The size of the rows that were completed from their tables. The caller resets it. */
   bytesRead = 0;
   readonly #session: Session;
-  readonly #snapshots: SignalledSnapshots;
+  readonly #snapshots: PostgresSnapshots;
   readonly #relations = new Map<number, Known>();
   /** The server sends the names of a table's types in front of its description. */
   readonly #typeNames = new Map<number, string>();
   #open: Open | null = null;
 
-  constructor(session: Session, snapshots: SignalledSnapshots) {
+  constructor(session: Session, snapshots: PostgresSnapshots) {
     this.#session = session;
     this.#snapshots = snapshots;
   }
@@ -173,7 +174,7 @@ export class Transactions {
     const { former } = known;
     if (former !== null && formerKeyOf(session, former.oid, this.#open!.place.xid) !== former.key) await this.#learn(known.relation);
     const { relation, described, hasSignals } = this.#relations.get(message.oid)!;
-    if (hasSignals && message.tag === 'INSERT' && this.#isNew(1)) await this.#snapshots.onSignal(message.after!);
+    if (hasSignals && message.tag === 'INSERT' && this.#isNew(1)) await this.#snapshots.receive(message.after!);
     // Changes that were passed on already still count in the numbers of their transaction.
     if (described === null || (this.#open!.counts === null && !this.#isNew(Infinity))) return [];
     const before = message.before && rowOf(relation, message.before, message.isKeyOnly);
@@ -250,6 +251,9 @@ export class Transactions {
       );
       if (formerKeyOf(session, target.oid, this.#open!.place.xid) !== formerKey) return this.#learn(relation);
     }
+    // A change of a policy brings a new description too.
+    if (target !== null && (described!.generated !== null || progress.incremental.awaitsTruncate(fullName(target))))
+      await checkReadable(session, target);
     this.#typeNames.clear();
     const former = formerKey && { oid: target!.oid, key: formerKey };
     this.#relations.set(relation.oid, { relation, described, former, hasSignals: fullName(relation) === setup.signalTable });

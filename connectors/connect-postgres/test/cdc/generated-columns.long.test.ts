@@ -82,7 +82,7 @@ describe.skipIf(missingPostgres !== null)(titled('generated columns', missingPos
       const { sql, capture, rowOf } = await started(TABLE, { 'unlogged.changes.handling.mode': 'warn' });
       await sql('UPDATE t SET n = 4');
       expect(await rowOf('t u1')).toEqual({ id: 1, n: 4 });
-      expect(capture.warnings.join()).toContain('Set unlogged.changes.handling.mode=fail');
+      expect(capture.warnings.join()).toContain('Set keep.copies.equal=true');
       await capture.stop();
       void capture.start({ 'unlogged.changes.handling.mode': 'fail' });
       await capture.until(() => capture.events.at(-1) === 't r1');

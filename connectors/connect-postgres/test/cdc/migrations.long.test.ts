@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { titled } from '@millrace/tests/compatibility/foreign-programs.js';
 import { missingPostgres, PostgresServer } from '@millrace/tests/connect/postgres-server.js';
 import { knownBug } from '@millrace/tests/settings/known-bug.js';
-import { debeziumPostgresSource, postgresCdcSource } from '../../src/index.js';
+import { debeziumPostgresSource, postgresCdcSource, postgresDialect } from '../../src/index.js';
 import { newDatabase, RunningCapture } from './running-capture.js';
 
 const TABLE = `CREATE TYPE role AS ENUM ('a'); CREATE TABLE t (id int PRIMARY KEY, n int, s varchar(5), roles role[]);
@@ -102,6 +102,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
       [['ALTER TABLE t RENAME TO u', 'DELETE FROM u WHERE id = 11', 'ALTER TABLE u RENAME TO t'], [12], true],
       [['DROP TABLE t', create(3), 'DROP TABLE t', create(4)], [4], true],
       [['TRUNCATE t', 'INSERT INTO t VALUES (5)'], [5], true],
+      [['ALTER TABLE t ALTER id TYPE bigint'], [5], false],
     ]);
   });
 
@@ -148,8 +149,95 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
       [['ALTER TABLE t DETACH PARTITION t1'], [2, 3], true],
       [['TRUNCATE t2'], [3], true],
       [['ALTER TABLE t ATTACH PARTITION t1 FOR VALUES IN (1)'], [1, 3], false],
-      [['DROP TABLE t1, t2, t3'], [], true],
+      [['CREATE TABLE t4 (LIKE t); INSERT INTO t4 VALUES (4); ALTER TABLE t ATTACH PARTITION t4 FOR VALUES IN (4)'], [1, 3, 4], false],
+      [['ALTER TABLE t ADD n serial'], [1, 3, 4], false],
+      [['DROP TABLE t1, t2, t3, t4'], [], true],
     ]);
+  });
+
+  test('reads nothing again for a partition that is created, or attached while it is empty', async () => {
+    const definitions = 'CREATE TABLE t (id int PRIMARY KEY, at date DEFAULT now()) PARTITION BY LIST (id)';
+    const { capture, migrate } = await started(definitions, strict, postgresCdcSource);
+    await migrate('CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1); INSERT INTO t VALUES (1)');
+    await migrate('CREATE TABLE t2 (LIKE t); ALTER TABLE t ATTACH PARTITION t2 FOR VALUES IN (2)');
+    await capture.until(() => isIdle(capture));
+    expect(capture.events).toEqual(['t c1', 'marks c1', 'marks c2']);
+  });
+
+  const asReader = (user: string, more: string, options = {}) =>
+    started(
+      `${TABLE}; CREATE ROLE ${user} LOGIN REPLICATION PASSWORD 'made-up'; GRANT SELECT ON t TO ${user};
+       ALTER DEFAULT PRIVILEGES GRANT SELECT ON TABLES TO ${user}; CREATE PUBLICATION dbz_publication FOR ALL TABLES; ${more}`,
+      { ...options, 'database.user': user, 'database.password': 'made-up' },
+    );
+  const SECURED = 'ALTER TABLE t ENABLE ROW LEVEL SECURITY';
+
+  test.each([
+    ['unlisted', '', true],
+    ['tenant', 'CREATE POLICY p ON t USING (n = 2); CREATE POLICY q ON t TO postgres USING (true)', true],
+    ['limited', 'CREATE POLICY p ON t USING (true); CREATE POLICY q ON t AS RESTRICTIVE USING (n = 2)', true],
+    ['trusted', 'CREATE POLICY p ON t USING (n = 2); CREATE POLICY q ON t TO trusted USING (true)', false],
+  ])('reports a snapshot only if row-level security filters it: %s', async (user, policies, isFiltered) => {
+    const { capture } = await asReader(user, `${SECURED}; ${policies}`);
+    expect([capture.events, capture.warnings]).toEqual(isFiltered ? [[], [expect.stringContaining('BYPASSRLS')]] : [['t r1'], []]);
+  });
+
+  test.each([
+    ['filtered', SECURED, 'BYPASSRLS', 'ALTER ROLE filtered BYPASSRLS'],
+    ['denied', 'REVOKE SELECT ON t FROM denied', 'grant SELECT', 'GRANT SELECT ON t TO denied'],
+  ])('sends no truncate event until it can read the whole table: %s', async (user, obstacle, message, remedy) => {
+    const running = await asReader(user, '', strict);
+    await running.sql(`${obstacle}; ALTER TABLE t ALTER id TYPE int USING id + 10; INSERT INTO t VALUES (2)`);
+    await expect(running.capture.until(() => false)).rejects.toThrow(message);
+    expect(running.capture.events).toEqual(['t r1']);
+    await expectCopies(running, [[[remedy], [2, 11], true]]);
+  });
+
+  test.each([
+    [{}, strict, [], undefined, ['Keys keep the partitions']],
+    [{}, strict, ['ordered_partitions'], undefined, ['Keys keep the partitions']],
+    [{}, strict, ['ordered_partitions', 'table_shapes'], undefined, ['Keys keep the partitions']],
+    [strict, {}, ['ordered_partitions'], 'key', []],
+    [strict, { 'keep.copies.equal': 'false' }, ['ordered_partitions'], 'key', []],
+    [{}, { 'ordered.partitions': 'true' }, [], 'key', ['moves keys to other partitions']],
+    [{ 'column.exclude.list': 'public.t.n' }, { 'column.exclude.list': '' }, [], undefined, ['lists of columns have changed']],
+  ])('follows a change of options from %j to %j, with an offset that lacks %j', async (first, next, members, routing, warnings) => {
+    const { capture, migrate } = await started(TABLE, first);
+    await capture.stop();
+    for (const member of members) delete capture.offset[member];
+    Object.assign(capture.config, next);
+    expect(await migrate()).toEqual(warnings.map((warning) => expect.stringContaining(warning)));
+    expect(capture.records.at(-1).routing).toBe(routing);
+  });
+
+  test('applies slot.failover to an existing slot, or says that the server cannot', async () => {
+    const { sql, config, capture, migrate } = await started(TABLE);
+    capture.config['slot.failover'] = 'true';
+    const warnings = await migrate();
+    const [slot] = await sql(`SELECT * FROM pg_replication_slots WHERE slot_name = '${config['slot.name']}'`);
+    expect([slot.failover, warnings]).toEqual('failover' in slot ? [true, []] : [undefined, [expect.stringContaining('PostgreSQL 17')]]);
+  });
+
+  test('polls a column as optional while its NOT NULL is not validated', async () => {
+    const { name, sql } = await newDatabase(server, 'CREATE TABLE t (id int NOT NULL, n int); INSERT INTO t VALUES (1, NULL)');
+    const [{ server_version_num: version }] = await sql('SHOW server_version_num');
+    await sql(`ALTER TABLE t ADD CONSTRAINT filled ${version >= 180_000 ? 'NOT NULL n' : 'CHECK (n IS NOT NULL)'} NOT VALID`);
+    const connection = await postgresDialect.connect({ url: server.options(name)['connection.url'], isReadOnly: true });
+    const columns = await connection.describe('SELECT * FROM t').finally(() => connection.close());
+    expect(columns.map(({ isRequired }) => isRequired)).toEqual([true, false]);
+  });
+
+  test('clears the timeouts of its sessions', async () => {
+    const timeouts = "FROM pg_settings WHERE name IN ('idle_session_timeout', 'transaction_timeout')";
+    const { capture } = await started(
+      `${TABLE}; DO $$ DECLARE one text; BEGIN FOR one IN SELECT name ${timeouts} LOOP
+         EXECUTE format('ALTER DATABASE %I SET %I = 900000', current_database(), one); END LOOP; END $$`,
+      {
+        'snapshot.select.statement.overrides': 'public.t',
+        'snapshot.select.statement.overrides.public.t': `SELECT count(*) AS id ${timeouts} AND setting <> '0'`,
+      },
+    );
+    expect(capture.events).toEqual(['t r0']);
   });
 
   test('takes a table out of the publication while it lacks its key', async () => {

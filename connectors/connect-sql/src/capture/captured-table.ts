@@ -12,11 +12,11 @@ import {
 } from '@millrace/connect';
 import type { TableName } from '../table-filter.js';
 import { UnfitValue, type CapturedColumn, type Row } from './columns.js';
-import { fullName, type Filters } from './filters.js';
-import type { Masks } from './masks.js';
+import { fullName } from './filters.js';
 import { fieldName, schemaName, topicName } from './names.js';
 import type { CaptureOptions } from './options.js';
 import { placeholderOf } from './placeholders.js';
+import type { CaptureSetup } from './setup.js';
 
 /** A record without its place in the source. */
 export type Change = Omit<SourceRecord, 'sourcePartition' | 'sourceOffset'>;
@@ -31,18 +31,13 @@ export interface Envelope<Moment> {
   valueOf(table: TableName, op: Operation, before: Data, after: Data, moment: Moment): DataObject;
 }
 
+/** The parts of a session that records need. */
 export interface TableRules<Moment> {
-  readonly options: CaptureOptions;
-  readonly filters: Filters;
-  readonly masks: Masks;
+  readonly setup: CaptureSetup<CaptureOptions>;
   readonly envelope: Envelope<Moment>;
   /** Whether a table without a key gets tombstones too. */
   readonly hasKeylessTombstones: boolean;
-  warn(message: string): void;
-  /** Whether a truncate event and all rows of the table will follow. */
-  awaitsTruncate(table: string): boolean;
-  /** Gets the schema of rows before the first record that has it. */
-  noteSchema(table: string, row: Schema): void;
+  readonly progress: { readonly incremental: { awaitsTruncate(table: string): boolean } };
 }
 
 export interface TableShape {
@@ -74,7 +69,7 @@ export class CapturedTable<Moment> {
 
   /** @throws ConfigError */
   constructor({ name, aliases, formerNames = () => [], columns, key }: TableShape, rules: TableRules<Moment>) {
-    const { options, filters, masks } = rules;
+    const { options, filters, masks } = rules.setup;
     this.name = name;
     this.#rules = rules;
     this.#topic = topicName(options, options['topic.prefix'], name.schema, name.table);
@@ -85,13 +80,13 @@ export class CapturedTable<Moment> {
       field: fieldName(options, column.name),
       placeholder: column.forNull ?? placeholderOf(column.schema, options['unavailable.value.placeholder']),
     });
-    const isHidden = (column: string): boolean => hides(rules, [...namesOf(column), ...formerNames(column)]);
+    const isHidden = (column: string): boolean => hides(rules.setup, [...namesOf(column), ...formerNames(column)]);
     this.members = (options['column.optional'] ? columns.map(asOptional) : columns).flatMap((column) => {
       const [own, others] = [namesOf(column.name), formerNames(column.name)];
       if (!filters.columns.has(...own)) return [];
       const origin = others.find(filters.columns.excludes) ?? (masks.hides(own) ? undefined : others.find((one) => masks.hides([one])));
       if (origin === undefined) return memberOf(masks.apply(tables, column));
-      rules.warn(`${own[0]} inherits the exclusion or mask of ${origin}.`);
+      rules.setup.warn(`${own[0]} inherits the exclusion or mask of ${origin}.`);
       const masked = filters.columns.excludes(origin) ? null : masks.inherit(origin, column);
       return masked === null ? [] : memberOf(masked);
     });
@@ -101,7 +96,7 @@ export class CapturedTable<Moment> {
       throw new ConfigError(`Two columns of ${fullName(name)} get the same name: set field.name.adjustment.mode=avro_unicode`);
     for (const column of key)
       if (isHidden(column))
-        rules.warn(
+        rules.setup.warn(
           `${namesOf(column)[0]} is masked or excluded in values, but keys still have it. Choose another key with message.key.columns.`,
         );
     const keyColumns = key.flatMap((wanted) => columns.filter((column) => column.name === wanted));
@@ -134,13 +129,16 @@ export class CapturedTable<Moment> {
   changes(op: Operation, before: Row | null, after: Row | null, moment: Moment): Change[] {
     const isFirst = !this.#hasRecords;
     this.#hasRecords = true;
-    if (!isFirst || op === 't' || !this.#rules.awaitsTruncate(fullName(this.name))) return this.#changes(op, before, after, moment);
-    return [this.#change('t', null, null, moment, null), ...this.#changes(op, before, after, moment)];
+    if (!isFirst || op === 't' || !this.#rules.progress.incremental.awaitsTruncate(fullName(this.name)))
+      return this.#changes(op, before, after, moment);
+    // By this mark, a sink tells the event from that of a TRUNCATE statement.
+    const truncation = this.#change('t', null, null, { ...moment, snapshot: 'incremental' }, null);
+    return [truncation, ...this.#changes(op, before, after, moment)];
   }
 
   /** An update of the key deletes one row and creates another. Deletes end with a tombstone. */
   #changes(op: Operation, before: Row | null, after: Row | null, moment: Moment): Change[] {
-    const { options } = this.#rules;
+    const { options } = this.#rules.setup;
     const isSkipped = (one: Operation): boolean => options['skipped.operations'].includes(one);
     if (op === 'u' && this.changesKey(before, after!)) {
       if (isSkipped('u')) return [];
@@ -166,12 +164,12 @@ export class CapturedTable<Moment> {
 
   #delete(row: Row, moment: Moment, header: ConnectHeader | null): Change[] {
     const change = this.#change('d', row, null, moment, header);
-    const hasTombstone = this.#rules.options['tombstones.on.delete'] && (change.key !== null || this.#rules.hasKeylessTombstones);
+    const hasTombstone = this.#rules.setup.options['tombstones.on.delete'] && (change.key !== null || this.#rules.hasKeylessTombstones);
     return hasTombstone ? [change, { ...change, valueSchema: null, value: null }] : [change];
   }
 
   #change(op: Operation, oldRow: Row | null, newRow: Row | null, moment: Moment, header: ConnectHeader | null): Change {
-    const { envelope } = this.#rules;
+    const { envelope, setup } = this.#rules;
     const before = oldRow && this.#read(oldRow, this.#row, 'forUnlogged');
     const after = newRow && this.#read(newRow, this.#row, 'placeholder');
     const row = this.#row.schemaFor(before, after);
@@ -179,13 +177,14 @@ export class CapturedTable<Moment> {
     if (valueSchema === undefined) {
       valueSchema = envelope.schemaOf(this.#named('Envelope'), row);
       this.#envelopes.set(row, valueSchema);
-      this.#rules.noteSchema(fullName(this.name), row);
+      this.#rules.setup.noteSchema(fullName(this.name), row);
     }
     const { keySchema, key } = this.#keyOf(newRow ?? oldRow);
     const headers = header === null ? envelope.headers : [header, ...envelope.headers];
     const value = envelope.valueOf(this.name, op, before, after, moment);
     const change = { topic: this.#topic, keySchema, key, valueSchema, value, headers };
-    return this.#rules.options['ordered.partitions'] ? { ...change, routing: op === 't' ? 'all' : 'key' } : change;
+    const isRouted = setup.ordersKeys || (key === null && setup.options['ordered.partitions']);
+    return isRouted ? { ...change, routing: op === 't' ? 'all' : 'key' } : change;
   }
 
   #keyOf(row: Row | null): { readonly keySchema: Schema | null; readonly key: Data } {
@@ -197,7 +196,7 @@ export class CapturedTable<Moment> {
 
   /** A key with made-up values would delete another row in a copy. The logged columns identify the right one. */
   #loggedKeyOf(row: Row): Struct {
-    this.#rules.warn(
+    this.#rules.setup.warn(
       `The database does not log the key of deleted rows of ${fullName(this.name)}, so deletes have the logged columns as their key. Log whole rows, or name these columns in message.key.columns.`,
     );
     return (this.#loggedKey ??= new Struct(
@@ -220,24 +219,24 @@ export class CapturedTable<Moment> {
     try {
       return member.read(text);
     } catch (error) {
-      const mode = this.#rules.options['event.converting.failure.handling.mode'];
+      const mode = this.#rules.setup.options['event.converting.failure.handling.mode'];
       const message = `${fullName(this.name)}.${member.name}: ${(error as Error).message}`;
       if (!(error instanceof UnfitValue)) throw new DataError(message);
       const substitute = error.substitute === null ? 'null' : 'a substitute';
       if (mode === 'fail')
         throw new DataError(`${message} To get ${substitute} in its place, set event.converting.failure.handling.mode=warn.`);
-      if (mode === 'warn') this.#rules.warn(`${message} Records have ${substitute} in its place.`);
+      if (mode === 'warn') this.#rules.setup.warn(`${message} Records have ${substitute} in its place.`);
       return error.substitute;
     }
   }
 
   #named(kind: string): string {
-    return schemaName(this.#rules.options, `${this.#topic}.${kind}`);
+    return schemaName(this.#rules.setup.options, `${this.#topic}.${kind}`);
   }
 }
 
 /** Whether an exclusion or a mask matches one of the full names of a column. */
-export function hides({ filters, masks }: Pick<TableRules<never>, 'filters' | 'masks'>, names: readonly string[]): boolean {
+export function hides({ filters, masks }: CaptureSetup<CaptureOptions>, names: readonly string[]): boolean {
   return masks.hides(names) || names.some(filters.columns.excludes);
 }
 

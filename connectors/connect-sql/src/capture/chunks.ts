@@ -47,6 +47,10 @@ function chunkOrder(job: SnapshotJob, indexes: readonly (readonly string[])[], k
   return { identity, order, keyOf };
 }
 
+export function emptyChunk(rest: SnapshotJob | null): Chunk {
+  return { rows: [], order: rest?.order ?? [], identity: [], hasTies: false, rest };
+}
+
 /** Requests fewer rows after a chunk that has reached the limit in bytes. */
 export class ChunkReader {
   readonly #options: CaptureOptions;
@@ -59,7 +63,7 @@ export class ChunkReader {
 
   /** @throws Error if the table cannot be read completely in this order */
   async next(job: SnapshotJob, { table, indexes, key, unlogged = [], query }: ChunkSource): Promise<Chunk> {
-    if (job.truncates === true) return { rows: [], order: [], identity: [], hasTies: false, rest: { ...job, truncates: false } };
+    if (job.truncates === true) return emptyChunk({ ...job, truncates: false });
     const { identity, order, keyOf } = chunkOrder(job, indexes, key);
     const [isUnique, types] = [indexes.includes(identity), table.typesOf(order)];
     // After a change of the key's columns or types, the stored bounds would skip rows.

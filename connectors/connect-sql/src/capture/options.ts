@@ -87,7 +87,7 @@ export const captureOptions = {
     type: 'BOOLEAN',
     default: false,
     fallback: (config: Config): Text => (keepsCopiesEqual(config) ? 'true' : undefined),
-    doc: 'Keeps the order that a copy needs in topics with several partitions: keys are partitioned by their values, records without a key go to partition 0, and truncate events to every partition. On with `keep.copies.equal`.',
+    doc: 'Keeps the order that a copy needs in topics with several partitions: keys are partitioned by their values, records without a key go to partition 0, and truncate events to every partition. On with `keep.copies.equal`. Unless it is set, a connector with a stored offset keeps the partitions of its keys.',
   },
   'skip.messages.without.change': {
     type: 'BOOLEAN',

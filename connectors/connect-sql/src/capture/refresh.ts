@@ -46,7 +46,7 @@ export interface Reporter {
 }
 
 /** Shows a reason in the status of the task, or removes it if it is null. A context without a status gets a warning. */
-export function reportUndelivered({ context, setup }: Reporter, subject: string, reason: string | null): void {
+export function reportUndelivered({ context, setup }: Omit<Reporter, 'progress'>, subject: string, reason: string | null): void {
   if (context.reportUndelivered !== undefined) context.reportUndelivered(subject, reason);
   else if (reason !== null) setup.warn(reason);
 }

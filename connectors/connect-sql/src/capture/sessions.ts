@@ -1,8 +1,11 @@
 /** A task is a series of sessions with its database. After an interruption, the next one starts at the last offset that the worker got. */
-import type { OptionTable, SourcePosition, SourceRecord, TaskContext } from '@millrace/connect';
+import type { OptionTable, SourceContext, SourcePosition, SourceRecord, TaskContext } from '@millrace/connect';
 import { backoffMs } from '@millrace/platform/internal/waiting';
 import type { Change } from './captured-table.js';
+import type { IncrementalSnapshot } from './incremental-snapshot.js';
+import { heartbeat } from './metadata-records.js';
 import type { CaptureOptions } from './options.js';
+import type { CaptureSetup } from './setup.js';
 
 export type Batches = AsyncGenerator<readonly SourceRecord[], void>;
 
@@ -42,24 +45,86 @@ export async function* reconnecting<Session extends { close(): void }>(
   }
 }
 
-/** Only the last of the changes gets the offset from after `advance`, so that a restart in between repeats all of them. */
-export function withOffsets(
-  changes: readonly Change[],
-  sourcePartition: SourcePosition,
-  offset: () => SourcePosition,
-  advance: () => void,
-): SourceRecord[] {
-  const before = changes.length > 1 ? offset() : null;
-  advance();
-  return changes.map(({ topic, keySchema = null, key = null, valueSchema = null, value = null, headers = [], routing }, index) => ({
-    topic,
-    keySchema,
-    key,
-    valueSchema,
-    value,
-    headers,
-    ...(routing !== undefined && { routing }),
-    sourcePartition,
-    sourceOffset: index < changes.length - 1 ? before : offset(),
-  }));
+export interface CaptureTask<Setup = CaptureSetup<CaptureOptions>, Envelope = unknown> {
+  readonly context: SourceContext<OptionTable>;
+  readonly setup: Setup;
+  readonly envelope: Envelope;
+  readonly partition: SourcePosition;
+}
+
+/** The part of a session that gives records their offsets. */
+export abstract class CaptureSession<Task extends CaptureTask = CaptureTask> {
+  readonly context: Task['context'];
+  readonly setup: Task['setup'];
+  readonly envelope: Task['envelope'];
+  readonly partition: SourcePosition;
+  abstract readonly client: { query(sql: string): Promise<unknown> };
+  abstract readonly progress: { readonly incremental: IncrementalSnapshot; offset(): SourcePosition };
+  #heartbeatAtMs: number;
+  #lastCheckpoint = '';
+
+  constructor({ context, setup, envelope, partition }: Task) {
+    this.context = context;
+    this.setup = setup;
+    this.envelope = envelope;
+    this.partition = partition;
+    this.#heartbeatAtMs = setup.options['heartbeat.interval.ms'] === 0 ? Infinity : 0;
+  }
+
+  get nowMicros(): number {
+    return Math.floor(this.context.platform.clock.now()) * 1_000;
+  }
+
+  get isHeartbeatDue(): boolean {
+    return this.context.platform.clock.monotonic() >= this.#heartbeatAtMs;
+  }
+
+  /** Only the last of the changes gets the offset from after `advance`, so that a restart in between repeats all of them. */
+  records(changes: readonly Change[], advance: () => void = () => {}): SourceRecord[] {
+    const before = changes.length > 1 ? this.#offset() : null;
+    advance();
+    return changes.map(({ topic, keySchema = null, key = null, valueSchema = null, value = null, headers = [], routing }, index) => ({
+      topic,
+      keySchema,
+      key,
+      valueSchema,
+      value,
+      headers,
+      ...(routing !== undefined && { routing }),
+      sourcePartition: this.partition,
+      sourceOffset: index < changes.length - 1 ? before : this.#offset(),
+    }));
+  }
+
+  /** The same for records that must stay in one batch. A session that divides batches overrides it. */
+  joinedRecords(changes: readonly Change[], advance: () => void): SourceRecord[] {
+    return this.records(changes, advance);
+  }
+
+  /** Stores the progress without a record in a topic. */
+  checkpoint(): SourceRecord {
+    return { topic: '', isOffsetOnly: true, sourcePartition: this.partition, sourceOffset: this.#offset() };
+  }
+
+  /** Lets the offset advance past changes without records. Empty if it has not moved since the last call. */
+  newCheckpoint(): SourceRecord[] {
+    const record = this.checkpoint();
+    const text = Object.values(record.sourceOffset!).join();
+    if (text === this.#lastCheckpoint) return [];
+    this.#lastCheckpoint = text;
+    return [record];
+  }
+
+  async heartbeat(): Promise<SourceRecord[]> {
+    const { options } = this.setup;
+    const { clock } = this.context.platform;
+    if (options['heartbeat.action.query']) await this.client.query(options['heartbeat.action.query']);
+    // The messages of the server that wake the task come at this interval too, and one may be a little early.
+    this.#heartbeatAtMs = clock.monotonic() + 0.9 * options['heartbeat.interval.ms'];
+    return this.records([heartbeat(options, Math.floor(clock.now()))]);
+  }
+
+  #offset(): SourcePosition {
+    return Object.assign(this.progress.offset(), { ordered_partitions: this.setup.ordersKeys }, this.setup.columnFilter);
+  }
 }

@@ -1,5 +1,6 @@
 /** The settings of a task in the form in which it uses them. Validation builds them too, so that a wrong one is refused at once. */
-import { ConfigError, type Config, type Schema } from '@millrace/connect';
+import { crc32 } from 'node:zlib';
+import { ConfigError, type Config, type Schema, type SourcePosition } from '@millrace/connect';
 import { describeChange, fieldChanges } from '@millrace/connect/internal';
 import type { ConsumerOptions } from '@millrace/consumer';
 import type { Logger } from '@millrace/platform';
@@ -24,12 +25,16 @@ export class CaptureSetup<Options extends CaptureOptions> {
   readonly isInSnapshots: Matcher;
   /** Whether the task repairs what the log lacks with a truncate event and a snapshot, and fails if it cannot. */
   readonly keepsCopiesEqual: boolean;
+  /** Whether keys are partitioned by their values. The task sets it at its start. */
+  ordersKeys = false;
   /** The former names of the renamed tables that the status shows. */
   readonly missedRenames: Set<string> = new Set();
   /** The queries of `snapshot.select.statement.overrides`, by table. */
   readonly queries: ReadonlyMap<string, string>;
   /** Whether any column may be excluded or masked. */
   readonly hidesColumns: boolean;
+  /** For offsets: a checksum of the lists of columns. Null without such lists. */
+  readonly columnFilter: SourcePosition | null;
   /** Each is null if its channel is off. */
   readonly signalTable: string | null;
   readonly signalConsumer: Partial<ConsumerOptions> | null;
@@ -62,6 +67,8 @@ export class CaptureSetup<Options extends CaptureOptions> {
         throw new ConfigError(`${name}=${config[name]}: expected ${choices.join(' or ')}`);
     demand('signal.enabled.channels', /^(?:(?:source|kafka|jmx)(?:,|$))*$/i, 'source, kafka or both');
     this.hidesColumns = Object.keys(config).some((name) => /^column\.(?:exclude|blacklist|mask|truncate)/.test(name));
+    const lists = `${options['column.include.list'].join()};${options['column.exclude.list'].join()}`;
+    this.columnFilter = lists === ';' ? null : { column_filter: crc32(lists) };
     const channels = options['signal.enabled.channels'].map((name) => name.toLowerCase());
     this.signalTable = channels.includes('source') ? options['signal.data.collection'] : null;
     this.signalConsumer = channels.includes('kafka') ? signalConsumerOptions(options, config) : null;
