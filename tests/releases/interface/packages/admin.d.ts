@@ -144,7 +144,7 @@ declare class Admin {
   [Symbol.asyncDispose](): Promise<void>;
 }
 interface AdminOptions extends ClientOptions, ControllerOptions {
-  defaultApiTimeoutMs?: number;
+  defaultApiTimeoutMs?: number | undefined;
 }
 interface ClusterDescription {
   readonly clusterId: string;

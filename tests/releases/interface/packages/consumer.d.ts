@@ -99,28 +99,28 @@ interface ConsumerCloseOptions extends CloseOptions {
   groupMembershipOperation?: GroupMembershipOperation;
 }
 interface ConsumerOptions extends ClientOptions {
-  groupId?: string;
-  groupInstanceId?: string;
-  groupProtocol?: GroupProtocol;
-  groupRemoteAssignor?: string;
-  autoOffsetReset?: AutoOffsetReset;
-  enableAutoCommit?: boolean;
-  autoCommitIntervalMs?: number;
-  sessionTimeoutMs?: number;
-  heartbeatIntervalMs?: number;
-  maxPollIntervalMs?: number;
-  fetchMinBytes?: number;
-  fetchMaxWaitMs?: number;
-  fetchMaxBytes?: number;
-  maxPartitionFetchBytes?: number;
-  maxPollRecords?: number;
-  isolationLevel?: IsolationLevel;
+  groupId?: string | undefined;
+  groupInstanceId?: string | undefined;
+  groupProtocol?: GroupProtocol | undefined;
+  groupRemoteAssignor?: string | undefined;
+  autoOffsetReset?: AutoOffsetReset | undefined;
+  enableAutoCommit?: boolean | undefined;
+  autoCommitIntervalMs?: number | undefined;
+  sessionTimeoutMs?: number | undefined;
+  heartbeatIntervalMs?: number | undefined;
+  maxPollIntervalMs?: number | undefined;
+  fetchMinBytes?: number | undefined;
+  fetchMaxWaitMs?: number | undefined;
+  fetchMaxBytes?: number | undefined;
+  maxPartitionFetchBytes?: number | undefined;
+  maxPollRecords?: number | undefined;
+  isolationLevel?: IsolationLevel | undefined;
   partitionAssignors?: readonly (AssignorName | Assignor)[];
-  allowAutoCreateTopics?: boolean;
-  excludeInternalTopics?: boolean;
-  clientRack?: string;
-  checkCrcs?: boolean;
-  defaultApiTimeoutMs?: number;
+  allowAutoCreateTopics?: boolean | undefined;
+  excludeInternalTopics?: boolean | undefined;
+  clientRack?: string | undefined;
+  checkCrcs?: boolean | undefined;
+  defaultApiTimeoutMs?: number | undefined;
   rebalanceListener?: RebalanceListener;
   streamsGroup?: StreamsGroupMember;
 }
@@ -135,9 +135,9 @@ declare class ConsumerRecord {
   get timestamp(): number;
   get exactTimestamp(): bigint;
   get timestampType(): TimestampType;
-  get key(): Uint8Array | null;
-  get value(): Uint8Array | null;
-  get headers(): RecordHeader[];
+  get key(): RecordBytes | null;
+  get value(): RecordBytes | null;
+  get headers(): ReceivedHeader[];
   get keyText(): string | null;
   get valueText(): string | null;
   toJSON(): Pick<ConsumerRecord, 'topic' | 'partition' | 'offset' | 'timestamp' | 'key' | 'value' | 'headers'>;
@@ -180,6 +180,7 @@ interface DeadLetterRecord {
   readonly headers: RecordHeader[];
   readonly timestamp: number;
 }
+type Encoding = 'ascii' | 'base64' | 'base64url' | 'binary' | 'hex' | 'latin1' | 'utf-8' | 'utf8' | 'utf16le';
 interface FetchedRun {
   readonly topic: string;
   readonly partition: number;
@@ -244,6 +245,14 @@ interface RebalanceListener {
   onRevoked?(partitions: readonly PartitionName[]): void | Promise<void>;
   onLost?(partitions: readonly PartitionName[]): void | Promise<void>;
 }
+interface ReceivedHeader extends RecordHeader {
+  readonly value: RecordBytes | null;
+}
+type RecordBytes = typeof globalThis extends {
+  Buffer: unknown;
+} ? Uint8Array & {
+  toString(encoding?: Encoding, start?: number, end?: number): string;
+} : Uint8Array;
 interface RecordOrigin {
   readonly topic: string;
   readonly partition: number;
@@ -268,10 +277,11 @@ interface RunOptions<Transaction extends RunTransaction = never> {
   retryBackoffMaxMs?: number;
   stopTimeoutMs?: number;
   retryTopics?: readonly RetryTopic[];
-  deadLetter?: DeadLetterOptions;
+  deadLetter?: DeadLetterOptions | TransactionalDeadLetters<Transaction>;
   signal?: AbortSignal | undefined;
 }
 interface RunTransaction {
+  readonly timeoutMs?: number;
   send(record: never, options?: SignalOptions): Promise<unknown>;
   sendBatch(topic: string, records: never, options?: SignalOptions): Promise<unknown>;
   sendOffsets(source: never): Promise<void>;
@@ -303,17 +313,17 @@ declare class ShareConsumer implements AsyncIterable<ConsumerRecord> {
 }
 interface ShareConsumerOptions extends ClientOptions {
   groupId: string;
-  shareAcknowledgementMode?: ShareAcknowledgementMode;
-  shareAcquireMode?: ShareAcquireMode;
+  shareAcknowledgementMode?: ShareAcknowledgementMode | undefined;
+  shareAcquireMode?: ShareAcquireMode | undefined;
   acknowledgementCommitCallback?: (results: readonly AcknowledgementResult[]) => void;
-  maxPollRecords?: number;
-  maxPollIntervalMs?: number;
-  fetchMinBytes?: number;
-  fetchMaxWaitMs?: number;
-  fetchMaxBytes?: number;
-  allowAutoCreateTopics?: boolean;
-  clientRack?: string;
-  checkCrcs?: boolean;
+  maxPollRecords?: number | undefined;
+  maxPollIntervalMs?: number | undefined;
+  fetchMinBytes?: number | undefined;
+  fetchMaxWaitMs?: number | undefined;
+  fetchMaxBytes?: number | undefined;
+  allowAutoCreateTopics?: boolean | undefined;
+  clientRack?: string | undefined;
+  checkCrcs?: boolean | undefined;
 }
 interface ShareProcessing {
   readonly message: ConsumerRecord;
@@ -342,6 +352,14 @@ interface StreamsGroupTasks {
 interface TopicPattern {
   readonly pattern: RegExp | string;
 }
+type TransactionalDeadLetters<Transaction extends RunTransaction> = [
+  Transaction
+] extends [
+  never
+] ? never : {
+  readonly topic: string;
+  readonly producer: TransactionalProducer<Transaction>;
+};
 interface TransactionalProducer<Transaction extends RunTransaction = RunTransaction> {
   transaction(work: (transaction: Transaction) => Promise<void>, options?: SignalOptions): Promise<unknown>;
 }

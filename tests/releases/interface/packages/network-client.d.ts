@@ -127,27 +127,27 @@ declare class ClientMetrics {
   close(): void;
 }
 interface ClientOptions {
-  bootstrapServers?: string | readonly string[];
-  brokers?: string | readonly string[];
-  gateway?: string;
-  clientId?: string;
-  securityProtocol?: SecurityProtocol;
-  ssl?: SslOptions;
-  sasl?: SaslOptions;
-  requestTimeoutMs?: number;
-  connectTimeoutMs?: number;
-  connectTimeoutMaxMs?: number;
-  connectionsMaxIdleMs?: number;
-  bootstrapTimeoutMs?: number;
-  retryBackoffMs?: number;
-  retryBackoffMaxMs?: number;
-  reconnectBackoffMs?: number;
-  reconnectBackoffMaxMs?: number;
-  metadataMaxAgeMs?: number;
-  maxResponseBytes?: number;
+  bootstrapServers?: string | readonly string[] | undefined;
+  brokers?: string | readonly string[] | undefined;
+  gateway?: string | undefined;
+  clientId?: string | undefined;
+  securityProtocol?: SecurityProtocol | undefined;
+  ssl?: SslOptions | undefined;
+  sasl?: SaslOptions | undefined;
+  requestTimeoutMs?: number | undefined;
+  connectTimeoutMs?: number | undefined;
+  connectTimeoutMaxMs?: number | undefined;
+  connectionsMaxIdleMs?: number | undefined;
+  bootstrapTimeoutMs?: number | undefined;
+  retryBackoffMs?: number | undefined;
+  retryBackoffMaxMs?: number | undefined;
+  reconnectBackoffMs?: number | undefined;
+  reconnectBackoffMaxMs?: number | undefined;
+  metadataMaxAgeMs?: number | undefined;
+  maxResponseBytes?: number | undefined;
   logger?: ClientLogger;
-  logLevel?: LogLevel;
-  enableMetricsPush?: boolean;
+  logLevel?: LogLevel | undefined;
+  enableMetricsPush?: boolean | undefined;
   instrumentation?: Instrumentation;
   platform?: Platform;
 }
@@ -357,7 +357,7 @@ interface Instrumentation {
     readonly key?: unknown;
     readonly value: unknown;
   }, client: TracedClient): TracedRecord;
-  received(topic: string, records: number, clientId: string): void;
+  received(topic: string, records: number, clientId: string, groupId?: string | null): void;
   process<T>(records: readonly ReceivedRecord[], client: ProcessingClient, run: () => Promise<T>): Promise<T>;
   resume?<T>(record: ReceivedRecord, run: () => T): T;
 }
@@ -535,19 +535,19 @@ interface SignalOptions {
   readonly signal?: AbortSignal | undefined;
 }
 interface SslOptions {
-  keystoreType?: string;
-  keystoreLocation?: string;
-  keystorePassword?: string;
-  keystoreKey?: string;
-  keystoreCertificateChain?: string;
-  keyPassword?: string;
-  truststoreType?: string;
-  truststoreLocation?: string;
-  truststorePassword?: string;
-  truststoreCertificates?: string;
-  enabledProtocols?: string | readonly string[];
-  cipherSuites?: string | readonly string[];
-  endpointIdentificationAlgorithm?: string;
+  keystoreType?: string | undefined;
+  keystoreLocation?: string | undefined;
+  keystorePassword?: string | undefined;
+  keystoreKey?: string | undefined;
+  keystoreCertificateChain?: string | undefined;
+  keyPassword?: string | undefined;
+  truststoreType?: string | undefined;
+  truststoreLocation?: string | undefined;
+  truststorePassword?: string | undefined;
+  truststoreCertificates?: string | undefined;
+  enabledProtocols?: string | readonly string[] | undefined;
+  cipherSuites?: string | readonly string[] | undefined;
+  endpointIdentificationAlgorithm?: string | undefined;
 }
 declare class SupportedVersions {
   readonly finalizedFeatures: ReadonlyMap<string, VersionRange>;

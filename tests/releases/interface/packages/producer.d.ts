@@ -21,7 +21,7 @@ import { Writable } from 'node:stream';
 import { bytes } from '@millrace/serialization';
 import { json } from '@millrace/serialization';
 import { text } from '@millrace/serialization';
-type AsMember = (send: (member: Omit<ConsumerGroupMetadata, 'groupId'>) => Promise<void>) => Promise<void>;
+type AsMember = (send: (member: Omit<ConsumerGroupMetadata, 'groupId'>, withTopicIds?: readonly OffsetToCommit[]) => Promise<void>) => Promise<void>;
 interface BatchFormat {
   readonly topic: string;
   readonly partition: number;
@@ -63,6 +63,7 @@ type OnError = (error: Error, failed: FailedRecords) => unknown;
 declare class OpenTransaction {
   constructor(requests: TransactionRequests, records: TransactionRecords);
   get transactionalId(): string;
+  get timeoutMs(): number;
   get usesVersion2(): boolean;
   get hasEnded(): boolean;
   get isEnding(): boolean;
@@ -180,28 +181,28 @@ declare class ProducerIdentity {
   assign(producerId: number, epoch: number): void;
 }
 interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
-  acks?: 'all' | -1 | 0 | 1;
-  enableIdempotence?: boolean;
-  lingerMs?: number;
-  batchSize?: number;
-  maxRequestSize?: number;
-  compression?: CodecName;
-  compressionLevel?: number;
-  deliveryTimeoutMs?: number;
-  retries?: number;
-  maxInFlightRequestsPerConnection?: number;
-  bufferMemory?: number;
-  maxBlockMs?: number;
-  metadataMaxIdleMs?: number;
+  acks?: 'all' | -1 | 0 | 1 | undefined;
+  enableIdempotence?: boolean | undefined;
+  lingerMs?: number | undefined;
+  batchSize?: number | undefined;
+  maxRequestSize?: number | undefined;
+  compression?: CodecName | undefined;
+  compressionLevel?: number | undefined;
+  deliveryTimeoutMs?: number | undefined;
+  retries?: number | undefined;
+  maxInFlightRequestsPerConnection?: number | undefined;
+  bufferMemory?: number | undefined;
+  maxBlockMs?: number | undefined;
+  metadataMaxIdleMs?: number | undefined;
   partitioner?: Partitioner;
-  partitionerIgnoreKeys?: boolean;
-  partitionerAdaptivePartitioningEnable?: boolean;
-  partitionerAvailabilityTimeoutMs?: number;
+  partitionerIgnoreKeys?: boolean | undefined;
+  partitionerAdaptivePartitioningEnable?: boolean | undefined;
+  partitionerAvailabilityTimeoutMs?: number | undefined;
   keySerializer?: Serializer<K> | Serde<K>;
   valueSerializer?: Serializer<V> | Serde<V>;
-  onError?: OnError;
-  transactionalId?: string;
-  transactionTimeoutMs?: number;
+  onError?: OnError | undefined;
+  transactionalId?: string | undefined;
+  transactionTimeoutMs?: number | undefined;
 }
 interface ProducerRecord<K = Data, V = Data> extends TopicRecord<K, V> {
   topic: string;
@@ -238,6 +239,7 @@ interface TopicRecord<K = Data, V = Data> {
 }
 declare class Transaction<K = Data, V = Data> {
   constructor(open: OpenTransaction, records: RecordPort<K, V>);
+  get timeoutMs(): number;
   get isOpen(): boolean;
   send(record: ProducerRecord<K, V>, options?: SignalOptions): Promise<RecordMetadata>;
   sendBatch(topic: string, records: readonly TopicRecord<K, V>[], options?: SignalOptions): Promise<RecordMetadata[]>;
