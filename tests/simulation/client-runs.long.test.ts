@@ -2,6 +2,7 @@
 import type { RunningBroker } from '@millrace/broker';
 import { Kafka, type Consumer, type ConsumerOptions, type ShareConsumer } from '@millrace/client';
 import type { Simulation } from '@millrace/platform/simulated';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { describe, expect, test } from 'vitest';
 import { knownBug } from '../settings/known-bug.js';
 import { bootstrapServers, protocols, withBroker } from './recipes/deployment.js';
@@ -606,6 +607,7 @@ test('concurrent transactions of one producer all commit', () =>
 describe('a share worker', () => {
   test('waits longer after each delivery, and logs an error at the last one of its group', () =>
     inScene({}, async (scene) => {
+      expectLoggedErrors('a record failed at its last delivery');
       const worker = await scene.worker({ 'share.delivery.count.limit': '3' });
       const timesMs: number[] = [];
       void worker.run({

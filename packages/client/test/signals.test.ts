@@ -1,6 +1,7 @@
 /** Every call that waits takes a signal. The broker of these tests never responds. */
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect, test } from 'vitest';
 import { Admin, Consumer, Kafka, ShareConsumer, type SignalOptions } from '../src/index.js';
 
@@ -192,6 +193,7 @@ test.each(Object.entries(calls))('%s rejects with the reason of its signal, and 
 });
 
 test.each(Object.entries(endings))('%s resolves at its signal', async (_, call) => {
+  expectLoggedErrors('the producer was closed before the record was acknowledged');
   expect(await outcomeOf(call)).toEqual(['resolved', 100]);
 });
 
