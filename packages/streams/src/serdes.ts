@@ -103,7 +103,8 @@ export function timeWindowed<K>(key: Serde<K>, sizeMs: number): Serde<Windowed<K
     (topic, { key: inner, window }) => withLongs(writeNow(key, topic, inner), [window.start]),
     (topic, bytes) => {
       const start = Number(viewOf(bytes).getBigInt64(bytes.length - 8));
-      return { key: now(key.deserializer.deserialize(topic, bytes.subarray(0, -8))), window: { start, end: start + sizeMs } };
+      const window: Window = { start, end: start + sizeMs };
+      return whenRead(key.deserializer.deserialize(topic, bytes.subarray(0, -8)), (inner) => ({ key: inner, window }));
     },
   );
 }
@@ -116,7 +117,7 @@ export function sessionWindowed<K>(key: Serde<K>): Serde<Windowed<K>> {
     (topic, bytes) => {
       const view = viewOf(bytes);
       const window: Window = { start: Number(view.getBigInt64(bytes.length - 8)), end: Number(view.getBigInt64(bytes.length - 16)) };
-      return { key: now(key.deserializer.deserialize(topic, bytes.subarray(0, -16))), window };
+      return whenRead(key.deserializer.deserialize(topic, bytes.subarray(0, -16)), (inner) => ({ key: inner, window }));
     },
   );
 }
@@ -124,7 +125,7 @@ export function sessionWindowed<K>(key: Serde<K>): Serde<Windowed<K>> {
 function windowed<K>(
   inner: Serde<K>,
   write: (topic: string, value: Windowed<K>) => Uint8Array,
-  read: (topic: string, bytes: Uint8Array) => Windowed<K>,
+  read: (topic: string, bytes: Uint8Array) => Windowed<K> | Promise<Windowed<K>>,
 ): Serde<Windowed<K>> {
   const serde = wrapping(serdeOf<Windowed<K>>(write, read), { serde: inner });
   innerSerdes.set(serde, inner as Serde<unknown>);
@@ -223,6 +224,11 @@ export function checkSerdes(place: string, serdes: { readonly key?: unknown; rea
   }
 }
 
+/** Passes on the promise of an inner deserializer. A source waits for it, because another instance can write a newer schema at any time. */
+export function whenRead<In, Out>(inner: In | Promise<In>, use: (value: In) => Out | Promise<Out>): Out | Promise<Out> {
+  return isPromise(inner) ? inner.then(use) : use(inner);
+}
+
 /** The result of a serde that must not wait. */
 export function now<T>(result: T | Promise<T>): T {
   if (isPromise(result)) {
@@ -287,7 +293,10 @@ export function viewOf(bytes: Uint8Array): DataView {
 }
 
 /** Null stays null, and errors name the topic. */
-export function serdeOf<T>(write: (topic: string, value: T) => Uint8Array, read: (topic: string, bytes: Uint8Array) => T): Serde<T> {
+export function serdeOf<T>(
+  write: (topic: string, value: T) => Uint8Array,
+  read: (topic: string, bytes: Uint8Array) => T | Promise<T>,
+): Serde<T> {
   const guarded = <Result>(topic: string, reason: 'VALUE' | 'DATA', convert: () => Result): Result => {
     try {
       return convert();
@@ -298,7 +307,7 @@ export function serdeOf<T>(write: (topic: string, value: T) => Uint8Array, read:
   };
   const serialize = (topic: string, value: T | null): Uint8Array | null =>
     value === null ? null : guarded(topic, 'VALUE', () => write(topic, value));
-  const deserialize = (topic: string, bytes: Uint8Array | null | undefined): T | null =>
+  const deserialize = (topic: string, bytes: Uint8Array | null | undefined): T | Promise<T> | null =>
     bytes === null || bytes === undefined ? null : guarded(topic, 'DATA', () => read(topic, bytes));
   // The overloads say that null is returned only for null.
   return {

@@ -2,7 +2,7 @@
 import { checkFunction } from '../arguments.js';
 import { TableAggregate, type Change } from '../operators/table.js';
 import { synchronous, type NoPromise } from '../promises.js';
-import { long, now, serdeOf, wrapping, writeNow } from '../serdes.js';
+import { long, serdeOf, whenRead, wrapping, writeNow } from '../serdes.js';
 import { addProcessor, type Flow } from './flow.js';
 import type { KTable } from './k-table.js';
 import { checkedNumbers } from './numeric-aggregates.js';
@@ -121,10 +121,11 @@ function changeSerde<V>(inner: Serde<V>): Serde<Change<V>> {
       return Buffer.concat(flag[0] === 2 ? [varint(parts[0].length), ...parts, flag] : [...parts, flag]);
     },
     (topic, bytes) => {
-      const read = (part: Uint8Array): V => now(inner.deserializer.deserialize(topic, part));
+      const read = (part: Uint8Array): V | Promise<V> => inner.deserializer.deserialize(topic, part);
+      const change = (newValue: V | null, oldValue: V | null): Change<V> => ({ newValue, oldValue, isLatest: true });
       const flag = bytes.at(-1);
-      if (flag === 0) return { newValue: null, oldValue: read(bytes.subarray(0, -1)), isLatest: true };
-      if (flag === 1) return { newValue: read(bytes.subarray(0, -1)), oldValue: null, isLatest: true };
+      if (flag === 0) return whenRead(read(bytes.subarray(0, -1)), (oldValue) => change(null, oldValue));
+      if (flag === 1) return whenRead(read(bytes.subarray(0, -1)), (newValue) => change(newValue, null));
       if (flag !== 2) throw new TypeError(`expected a change with the flag 0, 1 or 2, got ${String(flag)}`);
       let at = 0;
       let length = 0;
@@ -134,7 +135,9 @@ function changeSerde<V>(inner: Serde<V>): Serde<Change<V>> {
       }
       // Kafka's varints alternate between positive and negative numbers.
       length >>>= 1;
-      return { newValue: read(bytes.subarray(at, at + length)), oldValue: read(bytes.subarray(at + length, -1)), isLatest: true };
+      return whenRead(read(bytes.subarray(at, at + length)), (newValue) =>
+        whenRead(read(bytes.subarray(at + length, -1)), (oldValue) => change(newValue, oldValue)),
+      );
     },
   );
 }

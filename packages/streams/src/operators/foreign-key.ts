@@ -4,7 +4,7 @@
  */
 import type { Serde } from '@millrace/serialization';
 import type { ProcessorSupplier, StreamRecord } from '../processor.js';
-import { concat, ints, now, serdeOf, viewOf, writeNow } from '../serdes.js';
+import { concat, ints, serdeOf, viewOf, whenRead, writeNow } from '../serdes.js';
 import type { KeyValueStore, ValueAndTimestamp } from '../state/key-value-store.js';
 import { Steps } from '../task/steps.js';
 import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
@@ -255,12 +255,12 @@ export function subscriptionSerde<K>(key: Serde<K>, keyTopicOf: (topic: string) 
       const hasHash = (bytes[0]! & NO_HASH) === 0;
       const hasPartition = (bytes[0]! & ~NO_HASH) > 0;
       const [from, to] = [hasHash ? 18 : 2, hasPartition ? bytes.length - 4 : bytes.length];
-      return {
+      return whenRead(key.deserializer.deserialize(keyTopicOf(topic), bytes.subarray(from, to)), (primaryKey) => ({
         hash: hasHash ? bytes.slice(2, 18) : null,
         instruction: bytes[1] as Instruction,
-        primaryKey: now(key.deserializer.deserialize(keyTopicOf(topic), bytes.subarray(from, to))),
+        primaryKey,
         primaryPartition: hasPartition ? viewOf(bytes).getInt32(to) : undefined,
-      };
+      }));
     },
   );
 }
@@ -277,8 +277,9 @@ export function responseSerde<VForeign>(value: Serde<VForeign>): Serde<Subscript
     (topic, bytes) => {
       const hasHash = (bytes[0]! & NO_HASH) === 0;
       const rest = bytes.subarray(hasHash ? 17 : 1);
-      const foreignValue = rest.length === 0 ? null : now(value.deserializer.deserialize(topic, rest));
-      return { hash: hasHash ? bytes.slice(1, 17) : null, foreignValue, primaryPartition: undefined };
+      const hash = hasHash ? bytes.slice(1, 17) : null;
+      const inner = rest.length === 0 ? null : value.deserializer.deserialize(topic, rest);
+      return whenRead(inner, (foreignValue: VForeign | null) => ({ hash, foreignValue, primaryPartition: undefined }));
     },
   );
 }

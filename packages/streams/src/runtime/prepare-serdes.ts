@@ -1,6 +1,6 @@
 /**
- * Tasks are synchronous, so state stores cannot wait for a schema registry, and neither can serdes inside of other serdes. Their schemas are
- * loaded before the tasks run.
+ * Tasks are synchronous, so state stores cannot wait for a schema registry, and neither can serializers inside of other serdes. Their
+ * schemas are loaded before the tasks run. So are those inside of sources, which keeps a prepared test driver synchronous.
  */
 import type { Serde } from '@millrace/serialization';
 import { innerUses, type SerdeUse } from '../serdes.js';
