@@ -4,7 +4,7 @@
  */
 import type { TopicPartition } from '@millrace/consumer';
 import { partitionKey } from '@millrace/network-client';
-import type { TaskPlan } from './task-assignor.js';
+import type { InstanceMetadata, TaskPlan } from './task-assignor.js';
 import { layoutId, type TaskLayout } from './task-layout.js';
 
 const OTHER_TOPOLOGY = 'the assignment was made for another topology';
@@ -32,4 +32,20 @@ export function reasonToWait(
     if (!active.has(task)) return `${OTHER_TOPOLOGY}: it does not read ${topic} in subtopology ${group.id}`;
   }
   return null;
+}
+
+interface Member extends Omit<InstanceMetadata, 'standby'> {
+  readonly layout: TaskLayout;
+}
+
+/** Whether the plan has the member's topology, and sends the queries for its tasks to its address. */
+export function isMadeFor(member: Member, plan: TaskPlan): boolean {
+  if (plan.layoutId !== layoutId(member.layout)) return false;
+  return plan.instances.some(
+    ({ server, active, standby }) => server === member.server && isSame(active, member.active) && isSame(standby, plan.standby),
+  );
+}
+
+function isSame(tasks: readonly string[], others: readonly string[]): boolean {
+  return tasks.length === others.length && tasks.every((task) => others.includes(task));
 }

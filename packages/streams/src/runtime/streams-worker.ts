@@ -4,12 +4,13 @@
  */
 import { Admin } from '@millrace/admin';
 import { Consumer, ErrorCode, KafkaError, type ConsumerOptions, type TopicPartition } from '@millrace/consumer';
-import { partitionKey } from '@millrace/network-client';
+import { partitionKey, type OffsetToCommit } from '@millrace/network-client';
+import { sleep } from '@millrace/platform/internal/waiting';
 import { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
 import { TasksLost } from '../streams-error.js';
 import { AssignedTasks } from './assigned-tasks.js';
-import { reasonToWait } from './assignment-check.js';
+import { isMadeFor, reasonToWait } from './assignment-check.js';
 import { PartitionCounts } from './partition-counts.js';
 import { RecordFailures } from './record-failures.js';
 import { resetOffsets } from './reset-offsets.js';
@@ -35,6 +36,8 @@ const PURGE_INTERVAL_MS = 30_000;
 /** Changes of stores on disk wait in memory for a commit. With more than this, it comes early. */
 const MAX_UNCOMMITTED_BYTES = 64 * 1024 * 1024;
 
+const rebalanceCodes: ReadonlySet<number> = new Set([ErrorCode.REBALANCE_IN_PROGRESS, ErrorCode.ILLEGAL_GENERATION]);
+
 export class StreamsWorker {
   readonly #options: WorkerOptions;
   readonly #consumer: Consumer;
@@ -59,6 +62,8 @@ export class StreamsWorker {
   #waitReason: string | null = null;
   #hasTakenOver = false;
   #isStopping = false;
+  /** The worker gives up all of its partitions, and polls no more. */
+  #isLeaving = false;
   #stopDeadlineMs: number = Infinity;
   #hasAbandoned = false;
   #wake: (() => void) | null = null;
@@ -82,7 +87,11 @@ export class StreamsWorker {
           await listener?.onAssigned?.(partitions);
         },
         onRevoked: async (partitions) => {
-          await this.#onRevoked(partitions);
+          try {
+            await this.#onRevoked(partitions);
+          } finally {
+            if (this.#isLeaving) await this.#endOutput();
+          }
           await listener?.onRevoked?.(partitions);
         },
         onLost: async (partitions) => {
@@ -176,15 +185,15 @@ export class StreamsWorker {
         this.#reportState();
       }
       while (!this.#isStopping) await this.#turn();
-      await this.#release(this.#tasks.active());
+      this.#isLeaving = true;
+      // This revokes all partitions. While the consumer is joining, it can only commit in that revocation.
+      await this.#consumer.unsubscribe();
     } catch (error) {
       this.#failure ??= error as Error;
     }
     endWatch();
     try {
-      await this.#abortCalls(this.#tasks.running());
-      // Others wait for an open transaction, so it ends before the partitions go to them.
-      await this.#output.close(this.#leftMs(CLOSE_TIMEOUT_MS));
+      await this.#endOutput();
       await this.#consumer.close({ timeoutMs: this.#leftMs(CLOSE_TIMEOUT_MS) });
       await this.#admin.close();
       await this.#partitionCounts.close();
@@ -192,6 +201,12 @@ export class StreamsWorker {
       await this.#tasks.close();
     }
     if (this.#failure !== null) throw this.#failure;
+  }
+
+  /** Others wait for an open transaction, so it ends before the partitions go to them. */
+  async #endOutput(): Promise<void> {
+    await this.#abortCalls(this.#tasks.running());
+    await this.#output.close(this.#leftMs(CLOSE_TIMEOUT_MS));
   }
 
   async #turn(): Promise<void> {
@@ -308,15 +323,9 @@ export class StreamsWorker {
       task.isCommitRequested = false;
     }
     const offsets = this.#offsets.uncommitted(tasks);
-    try {
-      // A task that began during the last commit has opened no transaction, and a commit without one fails in a rebalance.
-      if (settings.isExactlyOnce) await this.#output.begin();
-      await this.#output.commit(this.#consumer, offsets);
-    } catch (error) {
-      // The next commit takes these offsets along, unless the partitions go to another member.
-      if (!settings.isExactlyOnce && error instanceof KafkaError && error.code === ErrorCode.REBALANCE_IN_PROGRESS) return;
-      throw error;
-    }
+    // A task that began during the last commit has opened no transaction, and a commit without one fails in a rebalance.
+    if (settings.isExactlyOnce) await this.#output.begin();
+    if (!(await this.#commitOffsets(offsets))) return;
     this.#hasProcessed = tasks.length < this.#tasks.running().length;
     this.#committedAtMs = clock.monotonic();
     await this.#offsets.onCommitted(tasks, offsets);
@@ -324,6 +333,24 @@ export class StreamsWorker {
     if (this.#committedAtMs - this.#purgedAtMs < PURGE_INTERVAL_MS) return;
     this.#purgedAtMs = this.#committedAtMs;
     await this.#offsets.purge(this.#tasks.running(), this.#admin);
+  }
+
+  /** Returns false if a rebalance leaves the offsets to the next commit. */
+  async #commitOffsets(offsets: readonly OffsetToCommit[]): Promise<boolean> {
+    const { settings, platform } = this.#options;
+    const deadlineMs = platform.clock.monotonic() + this.#leftMs(CLOSE_TIMEOUT_MS);
+    for (;;) {
+      try {
+        await this.#output.commit(this.#consumer, offsets);
+        return true;
+      } catch (error) {
+        if (settings.isExactlyOnce || !(error instanceof KafkaError) || !rebalanceCodes.has(error.code)) throw error;
+        if (!this.#isLeaving && error.code === ErrorCode.REBALANCE_IN_PROGRESS) return false;
+        if (!this.#isLeaving || platform.clock.monotonic() >= deadlineMs) throw error;
+      }
+      // The last commit waits for the generation that is forming. The member has claimed its partitions in it, so no other one has them.
+      await sleep(platform.timers, LONGEST_POLL_MS);
+    }
   }
 
   #beginInterval(): void {
@@ -345,9 +372,12 @@ export class StreamsWorker {
     if (this.#waitReason === null) this.#tasks.begin();
     await this.#tasks.changeStandbys(this.#waitReason === null ? this.#plan.standby : []);
     const isOwnPlan = this.#plan.layoutId === layoutId(this.#layout);
-    // A static member joins without a rebalance, so the leader has not seen its topology.
-    if (this.#waitReason !== null && !isOwnPlan && !this.#hasAssignment && typeof settings.consumer.groupInstanceId === 'string')
-      this.#consumer.enforceRebalance('a static member has another topology');
+    // A static member joins without a rebalance, so the leader has not seen what it announces.
+    const mayBeInherited =
+      !this.#hasAssignment && settings.groupProtocol === 'classic' && typeof settings.consumer.groupInstanceId === 'string';
+    const member = { layout: this.#layout, server: settings.applicationServer, active: this.#tasks.active().map(({ id }) => id) };
+    if (mayBeInherited && !isMadeFor(member, this.#plan))
+      this.#consumer.enforceRebalance('a static member has another topology or address');
     const hasTakenOver = isOwnPlan && this.#waitReason === null;
     if (hasTakenOver && !this.#hasTakenOver) this.#options.onTakeover();
     this.#hasTakenOver = hasTakenOver;
