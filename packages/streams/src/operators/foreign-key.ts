@@ -1,6 +1,7 @@
 /**
  * Joins a table with another one whose key is in its values. Each row subscribes to its foreign key, in the task that has it, and gets the
  * foreign value back: at once, and whenever it changes. A response that is older than the row is ignored, which its hash shows.
+ * A deployment can change that hash too, so the row subscribes again unless it has done so since its task began.
  */
 import type { Serde } from '@millrace/serialization';
 import type { ProcessorSupplier, StreamRecord } from '../processor.js';
@@ -11,6 +12,7 @@ import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
 import { MissedDeletions } from './missed-deletions.js';
 import { murmur3 } from './murmur3.js';
 import { skippingChanges } from './skipped-changes.js';
+import { SubscribedRows } from './subscribed-rows.js';
 import { TableReader } from './table-reader.js';
 import { SUPERSEDED_REASON, type Change, type TableView } from './table.js';
 
@@ -47,8 +49,13 @@ export interface ForeignKeyOptions<K, V, KForeign, VForeign, VOut> {
   readonly store: string;
   /** The name that serdes get as the topic is the ID of the application, this one and a suffix. */
   readonly topic: string;
-  /** By task: subscribes a row again, so that it gets a response also without a partner. */
-  readonly tasks: WeakMap<object, (key: K, value: V) => void>;
+  readonly tasks: WeakMap<object, Subscriber<K, V>>;
+}
+
+export interface Subscriber<K, V> {
+  readonly subscribed: SubscribedRows;
+  /** The row gets a response also without a partner. */
+  subscribeAgain(key: K, value: V): void;
 }
 
 /** Sends the subscriptions of changed rows. */
@@ -63,24 +70,28 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
     const bytesOf = (key: KForeign | null): Uint8Array => writeNow<KForeign>(foreignKey, `${topic}-fk`, key) ?? new Uint8Array();
     const isSame = (one: KForeign | null, other: KForeign | null): boolean =>
       (one === null) === (other === null) && Buffer.compare(bytesOf(one), bytesOf(other)) === 0;
+    const subscribed = new SubscribedRows();
     const senderOf = (record: StreamRecord<K, Change<V>>): ((to: KForeign | null, instruction: Instruction) => void) => {
       const { newValue } = record.value;
       const hash = newValue === null ? null : murmur3(writeNow(valueSerde, `${topic}-vh`, newValue));
-      return (to, instruction) =>
+      return (to, instruction) => {
+        context.change(null, () => subscribed.add(record.key));
         context.forward({
           ...record,
           key: to,
           value: { hash, instruction, primaryKey: record.key, primaryPartition: context.recordMetadata?.partition },
         });
+      };
     };
     // The earlier subscription of the row is unknown and stays, but its responses have the hash of another value. This one is always
     // answered, so it replaces or deletes the earlier result.
     const withoutOld = (record: StreamRecord<K, Change<V>>): void =>
       senderOf(record)(keyOf(record.value.newValue, record.key), instructions.respond);
-    options.tasks.set(context.task, (key, newValue) => {
+    const subscribeAgain = (key: K, newValue: V): void => {
       const { timestamp, headers } = context.recordContext;
       withoutOld({ key, value: { newValue, oldValue: null, isLatest: true }, timestamp, headers });
-    });
+    };
+    options.tasks.set(context.task, { subscribed, subscribeAgain });
     const processor: TaskProcessor<K, Change<V>> = {
       process: (record) => {
         const { key, value } = record;
@@ -201,17 +212,27 @@ export function resolve<K, V, KForeign, VForeign, VOut>(
   const { table, value: valueSerde, isLeft, join } = options;
   return (given) => {
     const context = given as TaskContext<K, VOut | null>;
-    const rows = new MissedDeletions(context, table, (key, value) => options.tasks.get(context.task)!(key, value));
+    const subscriber = (): Subscriber<K, V> => options.tasks.get(context.task)!;
+    const rows = new MissedDeletions(context, table, (key, value) => subscriber().subscribeAgain(key, value));
+    // A change that waits in a cache subscribes when it is passed on. The reader calls this again after that.
+    const renew = (key: K): void => {
+      const { found, isCached } = reader.latest(key);
+      if (found === null || isCached || !subscriber().subscribed.beginRenewal(key)) return;
+      context.detach(context.recordContext, () => subscriber().subscribeAgain(key, found.value));
+    };
+    const reader: TableReader<K, V> = new TableReader(context, table, renew);
     const topic = `${context.applicationId}-${options.topic}`;
     return {
       // The rows are in other tasks, and keep their change.
       keepsWrites: true,
       process: (record) => {
         const { hash, foreignValue } = record.value;
+        subscriber().subscribed.onResponse(record.key);
         const row = rows.get(record.key);
         const current = row === null ? null : murmur3(writeNow(valueSerde, `${topic}-vh`, row.value));
         if ((hash === null) !== (current === null) || (hash !== null && Buffer.compare(hash, current!) !== 0)) {
           if (!isLeft && foreignValue === null && row !== null) rows.onOutdated(record.key);
+          else if (hash !== null && row !== null) renew(record.key);
           return;
         }
         const isResult = row !== null && (foreignValue !== null || isLeft);
