@@ -63,7 +63,7 @@ export interface FailurePolicy {
 export interface LateRecord extends StreamRecord {
   readonly window: Window;
   readonly taskId: string;
-  /** The name of the aggregation. */
+  /** The name of the aggregation, the join or the versioned table. */
   readonly processor: string;
   /** Where the record was read. Null if it comes from a punctuator. */
   readonly metadata: RecordMetadata | null;
@@ -82,6 +82,9 @@ export class ClusterFailure extends Error {
     super(cause.message, { cause });
   }
 }
+
+/** Operators skip a record without a key, as in Java. The application gets it as a failed record, but cannot stop or retry it. */
+export class MissingKey extends Error {}
 
 /** Anything can be thrown. */
 export function errorOf(thrown: unknown): Error {

@@ -59,7 +59,7 @@ export class StreamAggregate<K, VIn, V> extends AggregateOperator<K, VIn, K, V> 
     return {
       process: (record) => {
         const { key, value } = record;
-        if (key === null || value === null) return context.drop('it has no key or no value, and cannot be aggregated');
+        if (key === null || value === null) return context.dropIncomplete(record, 'aggregated');
         const old = table.get(key);
         const oldValue = old === null ? initializer() : old.value;
         const timestamp = old === null ? record.timestamp : Math.max(record.timestamp, old.timestamp);
@@ -137,7 +137,7 @@ export class TimeWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V> {
     const { initializer, aggregator } = this.#aggregation;
     const { values, writer } = this.output(context, this.#windows.sizeMs);
     const changeOf = ({ key, value, timestamp }: StreamRecord<K>, window: Window, closeMs: number): WindowChange<V> => {
-      if (window.end <= closeMs) return { window, late: `its window from ${window.start} to ${window.end} is closed` };
+      if (window.end <= closeMs) return { window, late: this.#windows.graceMs + closeMs - window.end + 1 };
       // Another stream of a cogroup can have moved the store's time beyond a window that is still open for this one.
       const old = values.fetchForJoin!(key, window.start);
       const oldValue = old === null ? initializer() : old.value;
@@ -146,7 +146,7 @@ export class TimeWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V> {
     };
     return {
       process: (record) => {
-        if (record.key === null) return context.drop('it has no key, and cannot be aggregated');
+        if (record.key === null) return context.dropIncomplete(record, 'aggregated');
         const closeMs = writer.closeMsWith(record.timestamp - this.#windows.graceMs);
         const windows = this.#windows.windowsFor(record.timestamp);
         if (windows.length === 1) return writer.apply(record, closeMs, [changeOf(record, windows[0]!, closeMs)]);
@@ -221,7 +221,7 @@ export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windo
         result = this.#merge(key, result, other);
         window = { start: Math.min(window.start, session.window.start), end: Math.max(window.end, session.window.end) };
       }
-      if (window.end < closeMs) return [{ window, late: `its session from ${window.start} to ${window.end} is closed` }];
+      if (window.end < closeMs) return [{ window, late: graceMs + closeMs - window.end }];
       const replaced = window.start === timestamp && window.end === timestamp ? [] : merged;
       // The merger can return one of the old values, and the aggregator can change it, so followers get them from the store again.
       const oldValueOf = (old: Window): V | null => (this.sendsOldValues && !isCached && !isFinal ? sessions.fetchSession(key, old) : null);
@@ -244,7 +244,7 @@ export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windo
     });
     return {
       process: (record) => {
-        if (record.key === null) return context.drop('it has no key, and cannot be aggregated');
+        if (record.key === null) return context.dropIncomplete(record, 'aggregated');
         const closeMs = writer.closeMsWith(record.timestamp - graceMs - gapMs);
         return writer.apply(record, closeMs, aggregate(record, closeMs));
       },
@@ -283,7 +283,7 @@ export class SlidingWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V
     const update = (record: StreamRecord<K, VIn>, start: number, old: { value: V | null; timestamp: number }): void => {
       const { key, value } = record;
       const window = { start, end: start + sizeMs };
-      if (window.end < closeMs) return void changes.push({ window, late: `its window from ${start} to ${window.end} is closed` });
+      if (window.end < closeMs) return void changes.push({ window, late: graceMs + closeMs - window.end });
       const newValue: V | null = aggregator(key, value, old.value as V);
       const timestamp = old.value === null ? record.timestamp : Math.max(record.timestamp, old.timestamp);
       changes.push({ window, newValue, oldValue: old.value, timestamp });
@@ -362,10 +362,10 @@ export class SlidingWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V
     return {
       process: (record) => {
         const { key, value, timestamp } = record;
-        if (key === null || value === null) return context.drop('it has no key or no value, and cannot be aggregated');
+        if (key === null || value === null) return context.dropIncomplete(record, 'aggregated');
         closeMs = writer.closeMsWith(timestamp - graceMs);
         if (timestamp + sizeMs < closeMs)
-          return context.late(record, { start: timestamp, end: timestamp + sizeMs }, 'all of its windows are closed');
+          return context.late(record, { start: timestamp, end: timestamp + sizeMs }, graceMs + closeMs - timestamp);
         changes = [];
         if (timestamp < sizeMs) processEarly(record);
         else processLater(record);

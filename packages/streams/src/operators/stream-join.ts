@@ -49,11 +49,12 @@ export function selfJoin<K, V, VOut>(
     const failures = new JoinFailures();
     return joining<K, V>(context, store, function* (steps) {
       const { key, value, timestamp } = steps.data;
-      if (key === null || value === null) return context.drop('it has no key or no value, and cannot be joined');
+      if (key === null || value === null) return context.dropIncomplete(steps.data, 'joined');
       streamTime.ms = Math.max(streamTime.ms, timestamp);
       const pairs = new Pairs(context, failures, { own: store, other: store }, steps);
       const swapped = (same: K, own: V, other: V): VOut => join(same, other, own);
-      let hasEmittedSelf = timestamp <= streamTime.ms - sizeMs - graceMs + 1;
+      const hasExpired = timestamp <= streamTime.ms - sizeMs - graceMs + 1;
+      let hasEmittedSelf = hasExpired;
       for (const [time, other] of window.fetchRange(key, Math.max(0, timestamp - beforeMs), Math.max(0, timestamp + afterMs)))
         yield pairs.emit(join, other, time);
       for (const [time, other] of window.fetchRange(steps.data.key, Math.max(0, timestamp - afterMs), Math.max(0, timestamp + beforeMs))) {
@@ -65,6 +66,8 @@ export function selfJoin<K, V, VOut>(
       }
       if (!hasEmittedSelf) yield pairs.emit(join, steps.data.value, timestamp);
       pairs.end();
+      if (hasExpired && timestamp < streamTime.ms)
+        context.late(steps.data, { start: Math.max(0, timestamp - beforeMs), end: timestamp + afterMs }, streamTime.ms - timestamp);
     });
   };
 }
@@ -178,7 +181,7 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
       if (steps.data.key === null || steps.data.value === null) {
         const { key, value } = steps.data;
         if (isOuterSide && value !== null) context.forward({ ...steps.data, value: joined(key, value, null) });
-        else context.drop('it has no key or no value, and cannot be joined');
+        else context.dropIncomplete(steps.data, 'joined');
         time.stream.ms = Math.max(time.stream.ms, timestamp);
         return;
       }
@@ -192,6 +195,10 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
       for (const [partnerTime, partner] of others.fetchRange(steps.data.key, Math.max(0, timestamp - beforeMs), to))
         yield pairs.emit(joined, partner, partnerTime, onPaired);
       pairs.end();
+      // The stores keep records for a while after their window has closed. One that finds a partner in that time is not lost.
+      const overdueMs = time.stream.ms - to - windows.graceMs;
+      if (overdueMs > 0 && (!pairs.hasResult || overdueMs >= beforeMs))
+        context.late(steps.data, { start: Math.max(0, timestamp - beforeMs), end: to }, windows.graceMs + overdueMs + 1);
       if (!isOuterSide || pairs.hasResult) return;
       const { key, value } = steps.data;
       if (unjoined === null || to < time.stream.ms) return context.forward({ ...steps.data, value: joined(key, value, null) });

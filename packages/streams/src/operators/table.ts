@@ -92,7 +92,7 @@ export interface OpenTable<K, V> {
   /** The latest value; null if the table is not kept. */
   get(key: K): ValueAndTimestamp<V> | null;
   /**
-   * Sets the value of the record's key, and passes the change on. A versioned table does neither if the time is before its history.
+   * Sets the value of the record's key, and passes the change on. For a versioned table, a record before its history is late.
    * `isLatest` comes from the table before this one.
    */
   update(record: StreamRecord<K>, newValue: V | null, oldValue: V | null, timestamp?: number, isLatest?: boolean): void;
@@ -112,8 +112,9 @@ export function openTable<K, V>(context: TaskContext<K, Change<V>>, name: string
       get: (key) => store.get(key),
       update: (record, newValue, oldValue, timestamp = record.timestamp) => {
         const validTo = store.put(record.key, newValue, timestamp);
-        if (validTo !== null)
-          passOnChange(context, name, change(record, { newValue, oldValue, isLatest: validTo === Infinity }, timestamp));
+        if (validTo === null)
+          context.late({ ...record, value: newValue, timestamp }, { start: timestamp, end: timestamp }, context.streamTimeMs - timestamp);
+        else passOnChange(context, name, change(record, { newValue, oldValue, isLatest: validTo === Infinity }, timestamp));
       },
     };
   const forward = changeForwarder(context, store, sendsOldValues);
@@ -145,7 +146,7 @@ export class TableSource<K, V> implements TableOperator<K, V> {
       keepsWrites: true,
       process: (record) => {
         const { key, value } = record;
-        if (key === null) return context.drop('the record of a table has no key');
+        if (key === null) return context.dropIncomplete(record, 'put into a table');
         table.update(record, value, this.#sendsOldValues ? (table.get(key)?.value ?? null) : null);
       },
     };

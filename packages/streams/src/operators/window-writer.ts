@@ -18,8 +18,8 @@ interface WindowUpdate<V> {
   readonly timestamp: number;
 }
 
-/** `late` says why the window does not take the record. */
-export type WindowChange<V> = WindowUpdate<V> | { readonly window: Window; readonly late: string };
+/** A window that is closed has `late`: the grace period with which it would have taken the record. */
+export type WindowChange<V> = WindowUpdate<V> | { readonly window: Window; readonly late: number };
 
 /** If no record is skipped, a function is called right before its write. A full cache then evicts in Java's order. */
 type Planned<K, V> = WindowChange<V> | ((record: StreamRecord<K>) => WindowChange<V>);

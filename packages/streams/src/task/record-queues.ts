@@ -32,7 +32,8 @@ export interface InputRecord {
 }
 
 export interface QueueOptions {
-  /** Called for records whose extracted timestamp is negative or missing. */
+  /** Whether a record without a valid time fails. Otherwise it is dropped, like one with a negative time. */
+  readonly requiresTime: boolean;
   readonly drop: (record: RawRecord, timestamp: number) => void;
   readonly retry: Retry;
   /** Called when a record that had to wait is read. */
@@ -149,7 +150,7 @@ export class RecordQueues {
         this.#reading.add(queue);
         return;
       }
-      if (input.failure === null) extractTime(queue, input);
+      if (input.failure === null) extractTime(queue, input, this.#options.requiresTime);
       if (input.failure === null && !(input.timestamp >= 0)) {
         this.#options.drop(input.raw, input.timestamp);
         continue;
@@ -226,12 +227,16 @@ function unreadable(raw: RawRecord, error: unknown): InputRecord {
   };
 }
 
-function extractTime({ source, time }: Queue, input: InputRecord): void {
+function extractTime({ source, time }: Queue, input: InputRecord, requiresTime: boolean): void {
   if (source.timestampExtractor === undefined) return;
   const { raw, key, value, timestamp, headers } = input;
   const record = { topic: raw.topic, partition: raw.partition, offset: raw.offset, key, value, timestamp, headers };
   try {
     input.timestamp = wholeMs(source.name, source.timestampExtractor(record, time));
+    if (requiresTime && Number.isNaN(input.timestamp))
+      throw new TypeError(
+        `the timestampExtractor of ${source.name} returned no valid time: expected milliseconds since the epoch, a Date, or -1 to drop the record`,
+      );
   } catch (error) {
     input.timestamp = -1;
     input.failure = { phase: 'processing', error: errorOf(error) };

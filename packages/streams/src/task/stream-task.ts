@@ -6,7 +6,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
 import { checkChoice, checkFunction } from '../arguments.js';
-import { isPassing, type LateRecord, type Retry } from '../failures/failed-record.js';
+import { isPassing, MissingKey, type LateRecord, type Retry } from '../failures/failed-record.js';
 import { prepareRollback } from '../failures/prepare-rollback.js';
 import type { Punctuation, PunctuationType, RecordContext, StreamRecord } from '../processor.js';
 import { immediate, isDeclaredAsync } from '../promises.js';
@@ -16,7 +16,8 @@ import type { StoreCache } from '../state/record-cache.js';
 import type { StateStore, StoreContext } from '../state/state-store.js';
 import { ProgramError, StreamsError } from '../streams-error.js';
 import type { SinkNode, TopologyNode } from '../topology/topology.js';
-import { milliseconds, type Duration } from '../windows.js';
+import { milliseconds, type Duration, type Window } from '../windows.js';
+import { lateWarning, timeWarning } from './dropped-records.js';
 import { noRecord } from './frame.js';
 import { NodeRunner } from './node-runner.js';
 import { OperatorTimes, revertible, type OperatorTime } from './operator-times.js';
@@ -79,8 +80,8 @@ export class StreamTask {
     const topics = sources.flatMap((source) => source.topics.map((topic) => [topicName(topology, applicationId, topic), source] as const));
     const onProgress = (): void => this.#onProgress();
     this.queues = new RecordQueues(new Map(topics), {
-      drop: ({ topic, partition, offset }, timestamp) =>
-        warn('skipped a record with a negative timestamp', { taskId, topic, partition, offset, timestamp }),
+      requiresTime: options.failures !== null,
+      drop: ({ topic, partition, offset }, timestamp) => warn(timeWarning(timestamp), { taskId, topic, partition, offset, timestamp }),
       retry: this.#retry,
       onProgress,
     });
@@ -403,6 +404,14 @@ export class StreamTask {
     const { stores } = node;
     const metadata = (): RecordContext['metadata'] => runner.frameOf(node).record.metadata;
     const drop = (reason: string): void => warn(`skipped a record: ${reason}`, { taskId, processor: node.name, ...metadata() });
+    // It is the maximum so far, so that any warning names a grace period that would have kept all earlier records too.
+    let sufficientGraceMs = 0;
+    const warnOfLate = ({ start, end }: Window, graceMs: number): void => {
+      const place = metadata();
+      const isRepartitioned = place !== null && topology.internalTopics.has(place.topic.slice(applicationId.length + 1));
+      sufficientGraceMs = Math.max(sufficientGraceMs, graceMs);
+      warn(lateWarning(isRepartitioned), { taskId, processor: node.name, ...place, windowStart: start, windowEnd: end, sufficientGraceMs });
+    };
     const change: TaskContext['change'] = (store, preview) => {
       cursor.effects++;
       if (rollback === null) preview();
@@ -450,9 +459,16 @@ export class StreamTask {
         this.isCommitRequested = true;
       },
       drop,
+      dropIncomplete: ({ key, value }, use) => {
+        // A record without a value is a deletion, which means nothing to the operators of streams.
+        if (key !== null || value === null || failures === null) return drop(`it has no key or no value, and cannot be ${use}`);
+        runner.detach(node, cursor.frame.record, () => {
+          throw new MissingKey(`a record without a key cannot be ${use}: set one with selectKey(), or filter such records out`);
+        });
+      },
       warn: (message) => this.#options.onMistake?.(message, { processor: node.name }),
-      late: (record, window, reason) => {
-        if (onLate === undefined) return drop(reason);
+      late: (record, window, graceMs) => {
+        if (onLate === undefined) return warnOfLate(window, graceMs);
         this.#options.onDropped?.();
         const late: LateRecord = {
           ...record,

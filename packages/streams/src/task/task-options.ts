@@ -95,12 +95,14 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
   /** The time before which all windows have passed on their final results, by store. */
   readonly closedMs: Map<string, number>;
   readonly emitIntervalMs: number;
-  /** Reports a record that cannot be processed, such as one without a key. */
+  /** Logs and counts a record that an operator ignores by definition, such as a row without a foreign key. */
   drop(reason: string): void;
+  /** Reports a record without a key as failed, and drops one without a value. */
+  dropIncomplete(record: StreamRecord, use: 'aggregated' | 'joined' | 'put into a table'): void;
   /** Logs a warning that names the operator. */
   warn(message: string): void;
-  /** Reports a record whose window is closed. */
-  late(record: StreamRecord, window: Window, reason: string): void;
+  /** Reports a record whose window is closed, with the grace period that would have kept it open. */
+  late(record: StreamRecord, window: Window, sufficientGraceMs: number): void;
   /** Calls `work` once after `emitIntervalMs`, also if no more records come. Until then, further calls with it do nothing. */
   defer(work: () => unknown): void;
   /** A time that is committed with the offsets. Each call in a supplier returns another one. */
