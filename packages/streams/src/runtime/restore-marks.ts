@@ -1,7 +1,7 @@
 /**
  * Where the live records of changelogs begin (see `StateStore.restoreMarkMs`). Only a store that has seen all records knows this, because
  * the timestamp of a record can be far from the time of its window. So the marks are committed in the metadata of the offsets.
- * So is the size of each store's windows, which its changelog does not show.
+ * So is the size of each store's windows, which its changelog does not show, and the ID of the changelog to which its times belong.
  */
 import { createHash } from 'node:crypto';
 import type { StateStore, StoreBuilder } from '../state/state-store.js';
@@ -11,6 +11,7 @@ export const MARK_PREFIX = '<';
 
 export class RestoreMarks {
   readonly #names = new Map<StateStore, string>();
+  readonly #changelogIds = new Map<string, [name: string, id: number]>();
   readonly #sizes: { readonly name: string; readonly store: string; readonly sizeMs: number }[] = [];
 
   constructor(stores: Iterable<StateStore>, builders: ReadonlyMap<string, StoreBuilder>) {
@@ -28,9 +29,20 @@ export class RestoreMarks {
     return this.#names.size === 0;
   }
 
-  /** What to commit. */
-  current(): [name: string, markMs: number][] {
+  setChangelog(store: string, topicId: string): void {
+    this.#changelogIds.set(store, [shortName(`${store} changelog`), createHash('sha256').update(topicId).digest().readUIntBE(0, 6)]);
+  }
+
+  /** Whether the store had another changelog at the last commit. Undefined if that commit does not say. */
+  hasNewChangelog(store: string, committed: ReadonlyMap<string, number>): boolean | undefined {
+    const [name = '', id] = this.#changelogIds.get(store) ?? [];
+    return committed.has(name) ? committed.get(name) !== id : undefined;
+  }
+
+  /** What to commit. `timed` are the stores whose operators commit times. */
+  current(timed: ReadonlySet<string>): [name: string, markMs: number][] {
     const marks = [...this.#names].map(([store, name]): [string, number] => [name, store.restoreMarkMs!]);
+    for (const [store, entry] of this.#changelogIds) if (timed.has(store)) marks.push(entry);
     return [...marks, ...this.#sizes.map(({ name, sizeMs }): [string, number] => [name, sizeMs])];
   }
 

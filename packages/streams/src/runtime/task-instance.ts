@@ -121,8 +121,10 @@ export class TaskInstance {
     const before = this.#stop();
     this.#begin(async (signal) => {
       await before;
-      await this.#restoration.run(await this.#withMarks(await this.#changelogs()), signal);
+      const { changelogs, reset } = await this.#withMarks(await this.#changelogs());
+      await this.#restoration.run(changelogs, signal);
       await this.#restoreTimes();
+      for (const store of reset) this.task.times.forget(store);
       const { topology, settings } = this.#surroundings;
       const stores = [...this.task.stores.keys()];
       await this.#surroundings.failures.retrying(() => prepareRestored(topology, settings.applicationId, stores), signal);
@@ -183,17 +185,39 @@ export class TaskInstance {
       this.task.queues.restoreTime(topic, readOffsetMetadata(metadata, this.task.closedMs));
   }
 
-  /** Adds what the last commit says about the windows that are still needed. */
-  async #withMarks(changelogs: Changelog[]): Promise<Changelog[]> {
-    if (this.marks.isEmpty) return changelogs;
+  /** Adds what the last commit says about the windows that are still needed, and finds the stores that a reset has emptied. */
+  async #withMarks(changelogs: Changelog[]): Promise<{ changelogs: Changelog[]; reset: string[] }> {
+    if (this.task.stores.size === 0) return { changelogs, reset: [] };
+    const described = changelogs.length === 0 ? [] : await this.#surroundings.admin.describeTopics(changelogs.map(({ topic }) => topic));
+    for (const { topic, topicId, error } of described)
+      if (error === null) this.marks.setChangelog(changelogs.find((one) => one.topic === topic)!.store.name, topicId);
+    const committed = (await this.#surroundings.committed(this.partitions)).filter(({ metadata }) => metadata !== '');
     const [closedMs, marks] = [new Map<string, number>(), new Map<string, number>()];
-    for (const { metadata } of await this.#surroundings.committed(this.partitions)) readOffsetMetadata(metadata, closedMs, marks);
+    for (const { metadata } of committed) readOffsetMetadata(metadata, closedMs, marks);
     for (const fields of this.marks.resized(marks))
       this.#surroundings.platform.logger.warn(
         'the window size has changed, so stored windows can give wrong results: rename the store, or reset the application',
         { taskId: this.id, ...fields },
       );
-    return changelogs.map((one) => ({ ...one, markMs: this.marks.of(one.store, marks), closedMs: closedMs.get(one.store.name) }));
+    // A reset clears the metadata of its inputs only. A copy of the cluster has new changelogs too, but clears none, and keeps its times.
+    const isPartlyReset = closedMs.size > 0 && committed.length < this.partitions.length;
+    const reset = isPartlyReset ? await this.#emptiedStores(changelogs, marks) : [];
+    const marked = (one: Changelog): Changelog => ({
+      ...one,
+      markMs: this.marks.of(one.store, marks),
+      closedMs: closedMs.get(one.store.name),
+    });
+    return { changelogs: changelogs.map((one) => (reset.includes(one.store.name) ? one : marked(one))), reset };
+  }
+
+  async #emptiedStores(changelogs: readonly Changelog[], marks: ReadonlyMap<string, number>): Promise<string[]> {
+    const places = changelogs.map(({ topic, partition }) => ({ topic, partition, at: 'latest' as const }));
+    const ends = places.length === 0 ? [] : await this.#surroundings.admin.listOffsets(places);
+    return [...this.task.stores.keys()].filter((name) => {
+      const changelog = changelogs.find(({ store }) => store.name === name);
+      if (changelog === undefined) return this.state === null;
+      return this.marks.hasNewChangelog(name, marks) ?? ends.some(({ topic, offset }) => topic === changelog.topic && offset === 0);
+    });
   }
 
   async #changelogs(): Promise<Changelog[]> {

@@ -67,7 +67,7 @@ export class TaskOffsets {
     return tasks.flatMap(({ task, partitions, marks }) => {
       return partitions.flatMap(({ topic, partition }): OffsetToCommit[] => {
         const key = partitionKey(topic, partition);
-        const metadata = encodeOffsetMetadata(task.queues.timeOf(topic), task.closedMs, marks.current());
+        const metadata = encodeOffsetMetadata(task.queues.timeOf(topic), task.closedMs, marks.current(task.times.stores));
         const next = task.queues.nextOffset(topic);
         const offset = next === null ? positions.get(key) : { topic, partition, offset: next };
         // Final results can come after the last record, and must not be repeated.

@@ -27,6 +27,9 @@ export function revertible(time: OperatorTime, change: (change: () => () => void
 }
 
 export class OperatorTimes {
+  /** The stores that have times. */
+  readonly stores: Set<string> = new Set();
+  readonly #forgotten = new Set<string>();
   readonly #committed = new Map<string, number>();
   readonly #times = new Map<string, OperatorTime>();
 
@@ -39,12 +42,20 @@ export class OperatorTimes {
     return this.#committed;
   }
 
+  /** Lets the operators of this store begin at their next record. Call it before `open`. */
+  forget(store: string): void {
+    this.#forgotten.add(store);
+    this.#committed.delete(store);
+  }
+
   /** Returns the next time of this store. Stores keep their names when a program changes, and operators need not. */
   open(store: string): OperatorTime {
+    this.stores.add(store);
     for (let index = 0; ; index++) {
       // The metadata of an offset has little room, and names are long.
       const key = OPERATOR_TIME_PREFIX + createHash('sha256').update(`${store} ${index}`).digest('base64url').slice(0, 7);
       if (this.#times.has(key)) continue;
+      if (this.#forgotten.has(store)) this.#committed.delete(key);
       const time = { ms: this.#committed.get(key) ?? -1 };
       this.#times.set(key, time);
       return time;

@@ -43,7 +43,7 @@ type OutOfTurn = () => (() => void) | undefined;
 export class StreamTask {
   readonly stores: Map<string, StateStore> = new Map();
   readonly queues: RecordQueues;
-  readonly #times = new OperatorTimes();
+  readonly times: OperatorTimes = new OperatorTimes();
   readonly #options: TaskOptions;
   readonly #nodes = new Map<string, RunningNode>();
   readonly #sources = new Map<string, RunningNode>();
@@ -99,7 +99,7 @@ export class StreamTask {
 
   /** The times that are committed with the offsets: those of `TaskContext.closedMs` and `committedTime`. Fill it before `start`. */
   get closedMs(): Map<string, number> {
-    return this.#times.entries;
+    return this.times.entries;
   }
 
   /** Makes the processors. Call it when the stores are restored. */
@@ -485,7 +485,7 @@ export class StreamTask {
         if (cursor.frame.unit === null) this.#defer(node, work);
         else if (!this.#deferred.has(work)) rollback!.write({ apply: () => this.#defer(node, work) });
       },
-      committedTime: (store) => timeOf(store, this.#times.open(store)),
+      committedTime: (store) => timeOf(store, this.times.open(store)),
       localTime: (store, ms) => timeOf(store, { ms }),
       change,
       get isDetached() {
