@@ -1,7 +1,7 @@
 /** State on disk. An application has a directory, and each task a directory in it (see task-state.ts). */
 import type { Files, Platform } from '@millrace/platform';
 import { StreamsError } from '../streams-error.js';
-import { dropStores, listStores, type StoredStore } from './stored-stores.js';
+import { damageOf, dropStores, listStores, type StoredStore } from './stored-stores.js';
 import { runsPath, TaskState, type OpenDatabase, type RestoreMemory } from './task-state.js';
 
 export type { TaskState };
@@ -47,7 +47,21 @@ export class StateDirectory {
     return content === null ? 0 : clock.now() - content.modifiedMs;
   }
 
-  /** The task must not be open, here and in the next two methods. */
+  /** The task must not be open, here and in the next four methods. */
+  async damage(taskId: string): Promise<string | null> {
+    const size = this.#platform.files.stat(`${this.path}/${taskId}/data.mdb`)?.size ?? 0;
+    return size === 0 ? null : damageOf(this.#open, `${this.path}/${taskId}`, size);
+  }
+
+  /** Returns the new path. Only the latest copy of a task is kept. */
+  async setAside(taskId: string): Promise<string> {
+    const { files } = this.#platform;
+    const aside = `${this.path}/${taskId}.damaged`;
+    await files.removeDirectory(aside);
+    files.rename(`${this.path}/${taskId}`, aside);
+    return aside;
+  }
+
   stores(taskId: string): Promise<StoredStore[]> {
     return listStores(this.#open, `${this.path}/${taskId}`);
   }

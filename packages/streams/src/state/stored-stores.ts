@@ -1,5 +1,6 @@
 /** Lists and drops the stores in the file of a task that is not open. They can be from any topology that has run here. */
 import type { Database, RootDatabase } from 'lmdb';
+import { StreamsError } from '../streams-error.js';
 import type { Checkpoint } from './disk-store.js';
 import { openCheckpoints, type OpenDatabase } from './task-state.js';
 
@@ -11,6 +12,25 @@ export interface StoredStore {
 }
 
 const binary = { encoding: 'binary', keyEncoding: 'binary' } as const;
+
+/** LMDB's codes for a missing page, a page of the wrong type, and a file that is not its own. */
+const damageCodes: ReadonlySet<unknown> = new Set([-30797, -30796, -30793]);
+
+/** What is wrong with a file of this size, or null. Reading a page beyond its end would kill the process with SIGBUS. */
+export async function damageOf(open: OpenDatabase, path: string, size: number): Promise<string | null> {
+  try {
+    const root = open<Buffer, Buffer>({ path, ...binary });
+    const { lastPageNumber, pageSize } = root.getStats() as { lastPageNumber: number; pageSize: number };
+    await root.close();
+    const expected = (lastPageNumber + 1) * pageSize;
+    if (size < expected) return `data.mdb has ${size} of ${expected} bytes`;
+    await listStores(open, path);
+    return null;
+  } catch (error) {
+    if (damageCodes.has((error as { code?: unknown }).code)) return (error as Error).message;
+    throw new StreamsError(`stateDir: cannot open '${path}': ${(error as Error).message}`, { cause: error });
+  }
+}
 
 export function listStores(open: OpenDatabase, path: string): Promise<StoredStore[]> {
   return withFile(open, path, (root, checkpoints, tables) =>

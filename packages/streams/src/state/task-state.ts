@@ -205,7 +205,7 @@ export class TaskState {
 
   /** Creating a database syncs the file, so those of a store share a transaction. */
   readonly #openTables = (names: readonly string[]): Database<Buffer, Buffer>[] => {
-    this.#root.transactionSync(() => {
+    this.#transactNow(() => {
       for (const name of names)
         if (!this.#databases.has(name)) this.#databases.set(name, this.#root.openDB<Buffer, Buffer>({ name, ...binary }));
     });
@@ -213,9 +213,18 @@ export class TaskState {
   };
 
   async #transact<Result>(work: () => Result): Promise<Result> {
-    const result = this.#root.transactionSync(work);
+    const result = this.#transactNow(work);
     await this.#slice.next();
     return result;
+  }
+
+  #transactNow<Result>(work: () => Result): Result {
+    try {
+      return this.#root.transactionSync(work);
+    } catch (error) {
+      const remedy = 'Check the free space and the file size limit. If the file is damaged, delete the local state with cleanUp()';
+      throw new StreamsError(`stateDir: cannot write '${this.#path}': ${(error as Error).message}. ${remedy}`, { cause: error });
+    }
   }
 
   #tables(): DiskTable[] {
