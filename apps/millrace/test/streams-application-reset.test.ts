@@ -54,6 +54,15 @@ Done.
     expect(printed).toContain('Following input topics are not found, skipping them\nTopic: nowhere\n');
   });
 
+  test('deletes the topics of an application with a longer ID only if they are named', async () => {
+    const canary = 'app-v2-counts-changelog';
+    const content = { topics: { ...cluster.topics, [canary]: 1 }, committed: { 'app-v2': offsets(8), 'app-counts': offsets(8) } };
+    expect((await reset('', content)).calls).toEqual([['deleteTopics', internal, { retryOnQuotaViolation: false }]]);
+    expect((await reset(`--internal-topics ${canary}`, content)).calls).toEqual([
+      ['deleteTopics', [canary], { retryOnQuotaViolation: false }],
+    ]);
+  });
+
   test('only removes members with --force', async () => {
     const running = { ...cluster, prepare: consuming('app', 'orders') };
     await expect(reset('', running)).rejects.toThrow("Consumer group 'app' is still active and has 1 members");

@@ -37,6 +37,9 @@ export const streamsApplicationResetTool: Tool = {
 const list = (flags: string, description: string): Option =>
   new Option(flags, description).argParser((text) => text.split(',').filter(Boolean));
 
+/** Streams always puts a name between the application's ID and these ends. */
+const bareEnds = /^-(changelog|repartition|subscription-(registration|response)-topic)$/;
+
 const scenarios = {
   toOffset: '--to-offset',
   toDatetime: '--to-datetime',
@@ -83,7 +86,7 @@ export async function resetApplication(options: ResetOptions, admin: Admin, io: 
   const { applicationId, inputTopics = [], dryRun } = options;
   await ensureStopped(options, admin, io);
   const topics = await topicNames(admin);
-  const deleted = internalTopics(options, topics);
+  const deleted = await internalTopics(options, topics, admin, io);
   if (dryRun) io.out('----Dry run displays the actions which will be performed when running Streams Reset Tool----');
   const missing = inputTopics.filter((topic) => !topics.includes(topic));
   if (inputTopics.length === 0) io.out('No input or intermediate topics specified. Skipping seek.');
@@ -136,12 +139,25 @@ async function plannedOffsets(file: string, applicationId: string, io: ToolIo): 
   return plan.get(applicationId)!;
 }
 
-function internalTopics({ applicationId, internalTopics: wanted }: ResetOptions, topics: readonly string[]): readonly string[] {
+async function internalTopics(options: ResetOptions, topics: readonly string[], admin: Admin, io: ToolIo): Promise<readonly string[]> {
+  const { applicationId, internalTopics: wanted } = options;
   const internal = topics.filter((topic) => isInternalTopic(topic, applicationId));
   const wrong = wanted?.find((topic) => !internal.includes(topic));
   if (wrong !== undefined)
     throw new ToolError(
       `--internal-topics: '${wrong}' is not an internal topic of '${applicationId}'. Those are: ${internal.join(', ') || 'none'}`,
     );
-  return wanted ?? internal;
+  if (wanted !== undefined) return wanted;
+  // The topics of the application 'shop-v2' also begin with 'shop-'.
+  const others = (await admin.listGroups()).map(({ groupId }) => groupId).filter((groupId) => groupId.startsWith(`${applicationId}-`));
+  const own: string[] = [];
+  for (const topic of internal) {
+    const other = others.find((groupId) => isInternalTopic(topic, groupId) && !bareEnds.test(topic.slice(groupId.length)));
+    if (other === undefined) own.push(topic);
+    else
+      io.err(
+        `Warning: keeping ${topic}, which is named after the group '${other}'. If it belongs to '${applicationId}', delete it with --internal-topics before you start the application.`,
+      );
+  }
+  return own;
 }
