@@ -8,6 +8,7 @@ import { TopologyError } from '../streams-error.js';
 import type { TopicPattern, Topology, TopologyOptions } from '../topology/topology.js';
 import { custom } from '../topology/suppliers.js';
 import { GlobalKTable } from './global-k-table.js';
+import { withInputSubject } from './input-subject.js';
 import { KStream } from './k-stream.js';
 import { KTable } from './k-table.js';
 import { tableStore, tableStoreOptions, type Consumed, type Materialized } from './options.js';
@@ -39,7 +40,7 @@ export class StreamsBuilder {
   /** Reads a topic as a table: the latest value of each key. */
   table<K = string, V = unknown>(topic: string, options: Consumed<K, V> & Materialized<K, V> = {}): KTable<K, V> {
     const graph = this.#graph;
-    const store = tableStoreOptions(graph, `${topic}-`, options, {});
+    const store = this.#storeOf(topic, options);
     graph.optionUses.add('the options of a table', 'consumed', options);
     const source = graph.nameOr(options.name, 'KSTREAM-SOURCE-', '-source');
     const name = graph.nameOr(options.name, 'KTABLE-SOURCE-');
@@ -54,7 +55,7 @@ export class StreamsBuilder {
       if (restoresFromSource) topology.sourceChangelogs.set(store.name, topic);
     };
     const node = graph.add(graph.root, new GraphNode(name, write, { tableSource }));
-    const flow = { graph, name, node, key: options.key, value: options.value, sources: new Set([source]) };
+    const flow = { graph, name, node, key: options.key && store.key, value: options.value && store.value, sources: new Set([source]) };
     return new KTable(flow, operator, options);
   }
 
@@ -62,7 +63,7 @@ export class StreamsBuilder {
   globalTable<K = string, V = unknown>(topic: string, options: Consumed<K, V> & Materialized<K, V> = {}): GlobalKTable<K, V> {
     if (options.historyRetention !== undefined) throw new TopologyError('GlobalTables cannot be versioned.');
     const graph = this.#graph;
-    const store = tableStoreOptions(graph, `${topic}-`, options, {});
+    const store = this.#storeOf(topic, options);
     graph.optionUses.add('the options of a table', 'consumed', options);
     const source = graph.nameOr(options.name, 'KSTREAM-SOURCE-', '-source');
     const processor = graph.nameOr(options.name, 'KTABLE-SOURCE-');
@@ -100,5 +101,10 @@ export class StreamsBuilder {
 
   build(options: BuildOptions = {}): Topology {
     return this.#graph.build(options, (topic, key, value) => repartition(this.#graph, topic, { key, value, canMerge: true }));
+  }
+
+  #storeOf<K, V>(topic: string, options: Materialized<K, V>): ReturnType<typeof tableStoreOptions<K, V>> {
+    const store = tableStoreOptions(this.#graph, `${topic}-`, options, {});
+    return { ...store, key: withInputSubject(store.key, topic), value: withInputSubject(store.value, topic) };
   }
 }

@@ -99,7 +99,14 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
         if (!isLatest) return context.drop(SUPERSEDED_REASON);
         const send = senderOf(record);
         const before = keyOf(oldValue, key);
-        const after = keyOf(newValue, key);
+        let after: KForeign | null;
+        try {
+          after = keyOf(newValue, key);
+        } catch (error) {
+          // Subscribing this row again would only repeat its failure.
+          subscribed.add(key);
+          throw error;
+        }
         if (isLeft) {
           if (before !== null && !isSame(before, after)) send(before, instructions.delete);
           if (oldValue !== null || newValue !== null) send(after, instructions.respond);

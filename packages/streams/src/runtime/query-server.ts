@@ -3,6 +3,8 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { httpClient, serveHttp, type HttpServer } from '@millrace/platform';
 import { json, SerdeError } from '@millrace/serialization';
+import { jsonProblem } from '@millrace/serialization/internal';
+import { writeJson } from '@millrace/text';
 import { keyOfText, writeNow } from '../serdes.js';
 import type { StoreBuilder } from '../state/state-store.js';
 import { StreamsError } from '../streams-error.js';
@@ -115,9 +117,10 @@ function readOwn(app: KafkaStreams, builder: StoreBuilder, key: unknown, paramet
   }
 }
 
-/** Refuses what JSON would change, such as NaN. */
+/** Refuses what JSON would change, such as NaN. A bigint is a number with all of its digits. */
 function jsonText(store: string, value: unknown): string {
-  return typeof value === 'bigint' ? String(value) : Buffer.from(writeNow(json(), `${store}-changelog`, value)).toString();
+  const hasBigints = jsonProblem(value) !== undefined && jsonProblem(value, (part) => typeof part === 'bigint') === undefined;
+  return hasBigints ? writeJson(value) : Buffer.from(writeNow(json(), `${store}-changelog`, value)).toString();
 }
 
 function nothingIn({ name, retentionMs }: StoreBuilder): Result {

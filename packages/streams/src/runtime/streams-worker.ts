@@ -113,6 +113,7 @@ export class StreamsWorker {
       collector: {
         send,
         checkRecord: (record) => this.#output.rules.checkRecord(record),
+        sizeError: (record) => this.#output.rules.sizeError(record),
         checkTime: (topic, timestamp) => this.#output.rules.checkTime(topic, timestamp),
         partitionCount: (topic) => this.#partitionCounts.of(topic),
       },

@@ -60,16 +60,21 @@ export class TopicRules {
   checkRecord(record: OutputRecord): void {
     const { topic, partition, key, timestamp } = record;
     checkedNumber('partitioner: partition', partition ?? 0, 0);
-    const { maxRecordBytes } = this.#options.settings;
-    const bytes = recordBytes(record);
-    if (bytes > maxRecordBytes)
-      throw new KafkaError(
-        ErrorCode.MESSAGE_TOO_LARGE,
-        `a record of ${bytes} bytes for topic '${topic}' exceeds producer.maxRequestSize=${maxRecordBytes}`,
-      );
+    const tooLarge = this.sizeError(record);
+    if (tooLarge !== null) throw tooLarge;
     if (key === null && this.#rules?.get(topic)?.needsKey === true)
       throw new KafkaError(ErrorCode.INVALID_RECORD, `a record for the compacted topic '${topic}' has no key`);
     this.checkTime(topic, timestamp);
+  }
+
+  sizeError(record: OutputRecord): KafkaError | null {
+    const { maxRecordBytes } = this.#options.settings;
+    const bytes = recordBytes(record);
+    if (bytes <= maxRecordBytes) return null;
+    return new KafkaError(
+      ErrorCode.MESSAGE_TOO_LARGE,
+      `a record of ${bytes} bytes for topic '${record.topic}' exceeds producer.maxRequestSize=${maxRecordBytes}`,
+    );
   }
 
   /** @throws KafkaError */

@@ -10,6 +10,9 @@ import type { TakenRecord } from './stream-time.js';
 
 export const noRecord: RecordContext = { timestamp: -1, headers: [], metadata: null };
 
+const RESTORED_INPUT =
+  'the store is restored from this input topic, including records that were skipped. Use a serde that reads them, or give the store a changelog: build without topologyOptimization or addReadOnlyStateStore, and reset the application';
+
 /** A change that a table is passing to its children. Some of them may not have got it yet. */
 export interface PassingChange {
   readonly table: unknown;
@@ -48,10 +51,13 @@ export class Cursor {
   /** An error that stops the task, and that the runtime has not got yet. A processor could catch it on its way. */
   fatal: Error | null = null;
   readonly #taskId: string;
+  readonly #restoredInputs: readonly string[];
   readonly #root: Position = [0];
   readonly #outside: Frame;
 
-  constructor(taskId: string) {
+  /** `restoredInputs` are the input topics that serve as changelogs. */
+  constructor(taskId: string, restoredInputs: readonly string[]) {
+    this.#restoredInputs = restoredInputs;
     this.#taskId = taskId;
     this.#outside = this.newFrame(noRecord);
     this.frame = this.#outside;
@@ -103,8 +109,8 @@ export class Cursor {
     if (isTaskError(error)) return error;
     const cause = errorOf(error);
     const changelog = unreadableChangelogOf(cause);
-    const hint =
-      changelog === undefined ? '' : ` (the state in ${changelog} cannot be read: use the serde that wrote it, or rename the store)`;
+    const remedy = this.#restoredInputs.includes(changelog ?? '') ? RESTORED_INPUT : 'use the serde that wrote it, or rename the store';
+    const hint = changelog === undefined ? '' : ` (the state in ${changelog} cannot be read: ${remedy})`;
     const message = `task ${this.#taskId}, ${place}: ${cause.message}${hint}`;
     const failure = isPassing(cause) ? new TasksLost(message, { cause }) : new StreamsError(message, { cause });
     taskErrors.add(failure);

@@ -46,7 +46,7 @@ export class NodeRunner {
 
   constructor(options: TaskOptions, time: StreamTime, signal: AbortSignal, onProgress: () => void) {
     const { taskId, failures: policy } = options;
-    const cursor = new Cursor(taskId);
+    const cursor = new Cursor(taskId, [...options.topology.sourceChangelogs.values()]);
     const rollback = policy?.rollsBack === true ? new Rollback(cursor, policy, signal) : null;
     const backOff = (error: Error, attempts: number): Promise<void> => policy!.backOff(error, attempts, signal);
     this.#options = options;

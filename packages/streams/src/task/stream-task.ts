@@ -18,7 +18,7 @@ import { ProgramError, StreamsError } from '../streams-error.js';
 import type { SinkNode, TopologyNode } from '../topology/topology.js';
 import { milliseconds, type Duration, type Window } from '../windows.js';
 import { lateWarning, timeWarning } from './dropped-records.js';
-import { noRecord } from './frame.js';
+import { noRecord, placeOf } from './frame.js';
 import { NodeRunner } from './node-runner.js';
 import { OperatorTimes, revertible, type OperatorTime } from './operator-times.js';
 import type { PendingCalls } from './pending-calls.js';
@@ -36,6 +36,10 @@ import { changelogName, topicName } from './topic-names.js';
 
 export type * from './task-options.js';
 export { changelogName, topicName };
+
+/** Smaller values of stores are not measured, because that takes time. The producer still checks them. */
+const MEASURED_BYTES = 1_000;
+const SHOWN_KEY_BYTES = 100;
 
 /** Sends a change to its changelog, or returns a function that forwards a record. */
 type OutOfTurn = () => (() => void) | undefined;
@@ -348,6 +352,7 @@ export class StreamTask {
     const users = [...this.#nodes.values()].filter(({ stores }) => stores.has(name));
     const access = new StoreAccess(name, users, this.#runner);
     const send = (record: OutputRecord): undefined => {
+      if (record.value !== null && record.value.length > MEASURED_BYTES) this.#checkSize(name, record);
       const sent = collector.send(record);
       if (openEntries !== null && sent !== null) this.#logged.set(name, sent);
     };
@@ -387,6 +392,19 @@ export class StreamTask {
         if (this.#runner.cursor.frame.record === noRecord) this.#processors.checkWriter(name, users);
       },
     };
+  }
+
+  /** The store has the entry already, so the task stops even if a processor catches the error. */
+  #checkSize(store: string, record: OutputRecord): void {
+    const cause = this.#options.collector.sizeError?.(record) ?? null;
+    if (cause === null) return;
+    const { cursor } = this.#runner;
+    const key = JSON.stringify(Buffer.from(record.key!.subarray(0, SHOWN_KEY_BYTES)).toString());
+    const remedy = "Keep less for one key, or raise that option and the topic's max.message.bytes";
+    const error = new ProgramError(`the value of key ${key} in store ${store} is too large: ${cause.message}. ${remedy}`, { cause });
+    const { metadata } = cursor.frame.record;
+    this.#hasLostChanges = true;
+    throw cursor.stop(metadata === null ? `changes of store ${store}` : placeOf(metadata), error);
   }
 
   /** @throws KafkaError if the changelog of the store would reject this time */

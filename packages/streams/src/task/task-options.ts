@@ -31,6 +31,8 @@ export interface RecordCollector {
   checkRecord?(record: OutputRecord): void;
   /** The same for the time of a change to a store. @throws KafkaError */
   checkTime?(topic: string, timestamp: number): void;
+  /** The error with which the producer refuses a record of this size, or null. */
+  sizeError?(record: OutputRecord): Error | null;
   /** For partitioners. */
   partitionCount(topic: string): number | Promise<number>;
 }
