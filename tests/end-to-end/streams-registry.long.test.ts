@@ -134,3 +134,16 @@ test('records wait for a registry that is away, and only one with an unknown sch
   const keysOf = async (topic: string) => (await read(topic)).map(({ keyText }) => keyText);
   await expect.poll(async () => [await keysOf(output), await keysOf(dead)], patiently).toEqual([['k0', 'k2'], ['k1']]);
 });
+
+test.each(['table', 'globalTable'] as const)('a %s with useLatestVersion uses the subject of its input', async (kind) => {
+  const { input, send, application } = await scene();
+  await send([await formats['avro']!('to').serializer.serialize(input, { to: 'a' })]);
+  for (let starts = 0; starts < 2; starts++) {
+    const options = { ...common({}), useLatestVersion: true };
+    const value = { serializer: avroSerializer(options), deserializer: avroDeserializer(options) };
+    const app = application((b) => b[kind](input, { value, store: 'rows' }));
+    await app.start();
+    await expect.poll(() => app.keyValueStore('rows').get('k0'), patiently).toEqual({ to: 'a' });
+    await app.close();
+  }
+});

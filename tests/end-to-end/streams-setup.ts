@@ -45,11 +45,11 @@ export async function streamsSetup(properties = {}) {
             value: value instanceof Uint8Array ? value : JSON.stringify(value),
           })),
         ),
-      application(describe: (builder: StreamsBuilder) => unknown, options: Partial<StreamsOptions> = {}) {
+      application(describe: (builder: StreamsBuilder) => unknown, options: Partial<StreamsOptions> = {}, buildOptions = {}) {
         const builder = new StreamsBuilder();
         describe(builder);
         const consumer = { heartbeatIntervalMs: 50, fetchMaxWaitMs: 20, ...options.consumer };
-        const app = new KafkaStreams(builder.build(), {
+        const app = new KafkaStreams(builder.build(buildOptions), {
           applicationId,
           bootstrapServers,
           commitIntervalMs: 20,

@@ -1,13 +1,14 @@
 /** What state stores need of their changelogs, and how much of them a restart reads. */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { runInThisContext } from 'node:vm';
 import { nodePlatform } from '@millrace/platform';
 import { SessionWindows, text, TimeWindows, windowStore } from '@millrace/streams';
 import { expect, onTestFinished, test } from 'vitest';
-import { streamsSetup, upTo } from './streams-setup.js';
+import { patiently, streamsSetup, upTo } from './streams-setup.js';
 
-const { admin, producer, scene } = await streamsSetup();
+const { admin, producer, scene, values } = await streamsSetup();
 const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
 const startMs = (Math.floor(Date.now() / HOUR_MS) - 5) * HOUR_MS;
 
@@ -139,4 +140,117 @@ test.each([
   await run(count, [1]);
   const platform = { ...node, clock: { ...node.clock, now: () => Date.now() + hours * HOUR_MS } };
   expect(await run(count, [], { stateDir, platform }, (app) => app.keyValueStore('store').get('a'))).toEqual({ restoredFrom, found: 2 });
+});
+
+const counting = (options) => (stream) => stream.groupByKey().count({ store: 'store', ...options });
+const zeroed = (file) => writeFileSync(file, Buffer.alloc(statSync(file).size));
+
+function recording(lines) {
+  const logger = { level: 'warn', debug() {}, info() {}, error() {}, warn: (message) => lines.push(message), child: () => logger };
+  return { logger, logLevel: 'warn' };
+}
+
+test.each([
+  ['is cut short', (file) => truncateSync(file, statSync(file).size / 2)],
+  ['has only zeros', zeroed],
+])('restores a store whose file %s', async (_name, damage) => {
+  const { run } = await runs();
+  const stateDir = temporaryDirectory();
+  const { found: id } = await run(counting(), [0, 1], { stateDir }, (app) => app.topologyStatus().applicationId);
+  damage(join(stateDir, id, '0_0/data.mdb'));
+  expect(await run(counting(), [2], { stateDir }, (app) => app.keyValueStore('store').get('a'))).toEqual({ restoredFrom: 0, found: 3 });
+  expect(existsSync(join(stateDir, id, '0_0.damaged/data.mdb'))).toBe(true);
+});
+
+test('does not replace a damaged file that has the only copy of a store', async () => {
+  const { run } = await runs();
+  const stateDir = temporaryDirectory();
+  const warnings = [];
+  const { found: id } = await run(counting({ logging: false }), [0], { stateDir }, (app) => app.topologyStatus().applicationId);
+  zeroed(join(stateDir, id, '0_0/data.mdb'));
+  await expect(run(counting({ logging: false }), [], { stateDir, ...recording(warnings) })).rejects.toThrow('MDB_INVALID');
+  expect(warnings).toEqual([expect.stringContaining('has stores without a changelog')]);
+});
+
+test.each([
+  [true, 0],
+  [false, 2],
+])('after a reset of one input (changelog deleted: %s), %i records are late', async (isDeleted, lateRecords) => {
+  const { input, output: rows, application, applicationId, untilCommitted } = await scene();
+  await producer.send({ topic: rows, key: 'a', value: '1', timestamp: startMs - 1 });
+  for (const minute of upTo(3)) await producer.send({ topic: input, key: 'a', value: '1', timestamp: startMs + minute * MINUTE_MS });
+  let late = 0;
+  const run = async () => {
+    const app = application((b) => windows(0)(b.stream(input).join(b.table(rows), () => 1)), { onLateRecord: () => late++ });
+    await app.start();
+    await untilCommitted(4);
+    await app.close();
+  };
+  await run();
+  await admin.alterConsumerGroupOffsets(applicationId, [{ topic: input, partition: 0, offset: 0 }]);
+  if (isDeleted) await admin.deleteTopics([`${applicationId}-store-changelog`]);
+  await run();
+  expect(late).toBe(lateRecords);
+});
+
+test.each([0, 10_000_000])(
+  'names the key and the input record of a value that is too large, with a cache of %i bytes',
+  async (cacheMaxBytes) => {
+    const { input, dead, send, application, committed } = await scene();
+    await send([1]);
+    let message = '';
+    const growing = (b) =>
+      b
+        .stream(input)
+        .groupByKey()
+        .aggregate(
+          () => '',
+          () => 'x'.repeat(1_100_000),
+          { store: 'lists' },
+        );
+    await application(growing, { cacheMaxBytes, deadLetterTopic: dead, onError: (error) => (message = error.message) }).start();
+    await expect
+      .poll(() => message, patiently)
+      .toContain(`topic ${input}, partition 0, offset 0: the value of key "k0" in store lists is too large`);
+    expect(await committed()).toBe(0);
+  },
+);
+
+test('names the remedy for a skipped row in a table that is restored from its input', async () => {
+  const { input, output, dead, send, application, untilCommitted } = await scene();
+  let message = '';
+  const options = { deadLetterTopic: dead, onError: (error) => (message = error.message) };
+  const create = () => application((b) => b.stream(output).join(b.table(input), () => 1), options, { topologyOptimization: 'all' });
+  await send([Buffer.from('{')]);
+  const first = create();
+  await first.start();
+  await untilCommitted(1);
+  await first.close();
+  await create().start();
+  await producer.send({ topic: output, key: 'k0', value: '1' });
+  await expect.poll(() => message, patiently).toContain('build without topologyOptimization');
+});
+
+/** Runs the guide's hourly count on a day of records in six partitions, with one change to its text. */
+async function countBacklog(edit) {
+  const { input, output, application } = await scene({ partitions: 6 });
+  const guide = readFileSync(new URL('../../docs/guides/streams.md', import.meta.url), 'utf8');
+  const program = edit(/^cities\n[^;]+;/m.exec(guide)[0].replace('purchases-by-hour', output));
+  const records = upTo(6_000).map((n) => ({ key: `c${n}`, value: '"Oslo"', timestamp: startMs - 24 * HOUR_MS + n * 14_400 }));
+  await producer.sendBatch(input, records);
+  const warnings = [];
+  const describe = runInThisContext(`(cities, TimeWindows) => { ${program} }`);
+  await application((b) => describe(b.stream(input), TimeWindows), recording(warnings)).start();
+  return { warnings, counts: async () => [...new Map((await values(output)).map(({ from, count }) => [from, count])).values()] };
+}
+
+test("the guide's hourly count is exact on a backlog", async () => {
+  const { warnings, counts } = await countBacklog((program) => program);
+  await expect.poll(counts, patiently).toEqual(upTo(24).map(() => 250));
+  expect(warnings.filter((line) => line.includes('is late'))).toEqual([]);
+});
+
+test('with a short grace period, the warning names the backlog', async () => {
+  const { warnings } = await countBacklog((program) => program.replace("'30d'", "'5m'"));
+  await expect.poll(() => warnings.at(-1), patiently).toContain('covers the longest backlog');
 });

@@ -1,7 +1,8 @@
 /**
  * Runs one seed of a rolling deployment of Kafka Streams: while orders arrive, the instances of one program are replaced by those of a
  * related one. Some deployments are rolled back, halfway or at the end, and some instances are killed. The seed also chooses the group
- * protocol, the guarantee, standby tasks and static membership. Like Kubernetes, the deployment waits for each new instance to start.
+ * protocol, the guarantee, standby tasks and static membership. Each instance has a new address, and some programs change a schema
+ * or a function. If no instance is killed, the results must be exact with at-least-once too.
  */
 import { Admin } from '@millrace/admin';
 import type { Platform, Random } from '@millrace/platform';
@@ -26,6 +27,7 @@ import {
   type Result,
   type StreamsLibrary,
 } from './streams-programs.js';
+import { addTables, DEPOTS, HOMES, REVISIONS, rowText, tableChanges, VEHICLES, type Subjects, type TableChange } from './streams-tables.js';
 import { oneNode, propertiesOf } from './streams.js';
 import { warmUp } from './warm-up.js';
 import { pause } from './world.js';
@@ -63,6 +65,10 @@ interface Plan {
   readonly partitions: number;
   readonly instances: number;
   readonly rollback: 'none' | 'halfway' | 'at the end';
+  /** No instance is killed, and an old one can close while its successor is still joining. */
+  readonly stopsCleanly: boolean;
+  /** Null if the programs have no tables that change. */
+  readonly tableChange: TableChange | null;
 }
 
 interface Instance {
@@ -71,10 +77,17 @@ interface Instance {
   readonly version: number;
 }
 
+const addressOf = ({ name }: SimulatedNode): string => `${name}:7070`;
+
 function randomPlan(random: Random, hasEarlier: boolean): Plan {
   const rollback = (['none', 'none', 'halfway', 'at the end'] as const)[random.below(4)]!;
+  const [first, second] = relatedPrograms(random);
+  const tableChange = !hasEarlier && random.below(2) === 0 ? tableChanges[random.below(tableChanges.length)]! : null;
   return {
-    programs: relatedPrograms(random),
+    // Old and new instances work side by side only if they have the same layout.
+    programs: [first, tableChange !== null && random.below(3) > 0 ? first : second],
+    tableChange,
+    stopsCleanly: !hasEarlier && random.below(2) === 0,
     groupProtocol: random.below(3) === 0 && !hasEarlier ? 'streams' : 'classic',
     processingGuarantee: random.below(2) === 0 ? 'exactly_once_v2' : 'at_least_once',
     standbys: random.below(2),
@@ -97,6 +110,9 @@ class DeploymentStory {
   readonly #instances: Instance[] = [];
   /** The input topic of each order, by its ID. */
   readonly #orders: string[] = [];
+  readonly #subjects: Subjects = new Map();
+  /** The latest value of each depot. */
+  readonly #revisions = new Map<string, number>();
   #phase = 'the topics are being created';
   #isDeployed = false;
   #isDone = false;
@@ -142,11 +158,14 @@ class DeploymentStory {
     const client = { bootstrapServers: bootstrapServersOf(oneNode), platform: this.#operator };
     const admin = new Admin(client);
     const topics = [...inputs, ...inputs.map(customersOf), RESULTS, COLLECTED];
+    if (this.plan.tableChange !== null) topics.push(VEHICLES, DEPOTS, HOMES, REVISIONS);
     for (const { error } of await admin.createTopics(topics.map((topic) => ({ topic, partitions })))) if (error !== null) throw error;
     const producer = new Producer(client);
     const timestamp = this.#operator.clock.now();
     const customers = Array.from({ length: KEYS }, (_, key) => ({ key: `k${key}`, value: '"gold"', timestamp: timestamp - 1_000 }));
     for (const input of inputs) await producer.sendBatch(customersOf(input), customers);
+    const vehicles = Array.from({ length: KEYS }, (_, key) => ({ key: `v${key}`, value: rowText(0, { depot: `d${key}` }) }));
+    if (this.plan.tableChange !== null) await producer.sendBatch(VEHICLES, vehicles);
     const feeding = this.#feed(producer, timestamp);
 
     for (let place = 0; place < instances; place++) this.#instances.push(await this.#start(place, 0));
@@ -155,7 +174,8 @@ class DeploymentStory {
     this.#isDeployed = true;
     await feeding;
 
-    for (let missing = this.#missing(); missing !== null; missing = this.#missing()) {
+    const unfinished = (): string | null => this.#missing() ?? this.#oldAddress();
+    for (let missing = unfinished(); missing !== null; missing = unfinished()) {
       this.#phase = missing;
       await pause(this.#operator, 1_000);
     }
@@ -176,9 +196,19 @@ class DeploymentStory {
     };
     while (!this.#isDeployed) {
       await Promise.all(inputs.map((input) => send(input, this.#random.below(KEYS))));
+      await this.#changeDepot(producer);
       await pause(this.#operator, this.#random.below(600));
     }
     await Promise.all(inputs.flatMap((input) => Array.from({ length: KEYS }, (_, key) => send(input, key))));
+    await this.#changeDepot(producer);
+  }
+
+  async #changeDepot(producer: Producer): Promise<void> {
+    if (this.plan.tableChange === null) return;
+    const key = `d${this.#random.below(KEYS)}`;
+    const revision = this.#orders.length;
+    this.#revisions.set(key, revision);
+    await producer.send({ topic: DEPOTS, key, value: rowText(0, revision) });
   }
 
   /** Replaces instances in a random order, until `count` of them run this version. */
@@ -191,6 +221,11 @@ class DeploymentStory {
       const replaced = old[random.below(old.length)]!;
       const place = this.#instances.indexOf(replaced);
       const startsFirst = !this.plan.isStatic && random.below(3) > 0;
+      if (startsFirst && this.plan.stopsCleanly && random.below(3) > 0) {
+        const stopped = pause(this.#operator, random.below(800)).then(() => this.#stop(replaced));
+        [this.#instances[place]] = await Promise.all([this.#start(place, version), stopped]);
+        continue;
+      }
       if (!startsFirst) await this.#stop(replaced);
       this.#instances[place] = await this.#start(place, version);
       if (!startsFirst) continue;
@@ -201,14 +236,14 @@ class DeploymentStory {
 
   async #stop({ node, app }: Instance): Promise<void> {
     this.#phase = `${node.name} is closing`;
-    if (this.#random.below(4) > 0) return app.close();
+    if (this.plan.stopsCleanly || this.#random.below(4) > 0) return app.close();
     node.crash({ powerLost: false });
     // A streams group refuses the instance ID of a member whose session has not ended.
     if (this.plan.isStatic && this.plan.groupProtocol === 'streams') await pause(this.#operator, 4_000);
   }
 
   async #start(place: number, version: number): Promise<Instance> {
-    const { programs, groupProtocol, processingGuarantee, standbys, isStatic } = this.plan;
+    const { programs, groupProtocol, processingGuarantee, standbys, isStatic, tableChange } = this.plan;
     const node = this.#simulation.node(`app${this.#nodes.length}-v${version}`);
     this.#nodes.push(node);
     this.#phase = `${node.name} is starting`;
@@ -218,6 +253,7 @@ class DeploymentStory {
       applicationId: APPLICATION,
       bootstrapServers: bootstrapServersOf(oneNode),
       platform: node.platform,
+      applicationServer: addressOf(node),
       groupProtocol,
       processingGuarantee,
       ...(isClassic && { numStandbyReplicas: standbys }),
@@ -236,7 +272,11 @@ class DeploymentStory {
         instance.app.start().catch((failure: Error) => this.#fail(failure));
       },
     };
-    const create = (): current.KafkaStreams => new library.KafkaStreams(buildTopology(library, programs[version]!, version), options);
+    const addMore = (builder: current.StreamsBuilder): void => {
+      if (tableChange !== null) addTables(builder, this.#subjects, version === 0 ? null : tableChange);
+    };
+    const create = (): current.KafkaStreams =>
+      new library.KafkaStreams(buildTopology(library, programs[version]!, version, addMore), options);
     const instance: Instance = { node, app: create(), version };
     await instance.app.start();
     return instance;
@@ -247,7 +287,7 @@ class DeploymentStory {
     const results = this.#resultsById();
     for (const [id, found] of results) {
       if (found.some(({ lacksCustomer }) => lacksCustomer)) throw new Error(`order ${id} was joined without its customer`);
-      if (found.length > 1 && this.#isExactlyOnce) throw new Error(`order ${id} has ${found.length} results`);
+      if (found.length > 1 && this.#isExact) throw new Error(`order ${id} has ${found.length} results`);
     }
     const collected = this.#collected();
     for (const pipeline of this.plan.programs[this.#instances[0]!.version]!) {
@@ -261,14 +301,35 @@ class DeploymentStory {
         if (pipeline.store === 'none' || stores.some((store) => store !== pipeline.store)) continue;
         const times = collected.get(storeOf(pipeline))?.filter((one) => one === id).length ?? 0;
         if (times === 0) return `order ${id} is not in the store ${storeOf(pipeline)}`;
-        if (times > 1 && this.#isExactlyOnce) throw new Error(`order ${id} is ${times} times in the store ${storeOf(pipeline)}`);
+        if (times > 1 && this.#isExact) throw new Error(`order ${id} is ${times} times in the store ${storeOf(pipeline)}`);
       }
+    }
+    return this.#staleRow();
+  }
+
+  #staleRow(): string | null {
+    const homes = new Map(this.#read(HOMES).map(({ value }) => JSON.parse(value || '[]') as [string, number]));
+    let sum = 0;
+    for (const [depot, revision] of this.#revisions) {
+      const found = homes.get(depot);
+      if (found !== revision) return `the vehicle of depot ${depot} has revision ${found} instead of ${revision}`;
+      sum += revision;
+    }
+    const written = Number(this.#read(REVISIONS).at(-1)?.value ?? 0);
+    return this.#isExact && written !== sum ? `the revisions add up to ${written} instead of ${sum}` : null;
+  }
+
+  #oldAddress(): string | null {
+    const addresses = this.#instances.map(({ node }) => addressOf(node));
+    for (const { node, app } of this.#instances) {
+      const old = app.metadataForAllStreamsClients().find(({ server }) => !addresses.includes(server!));
+      if (old !== undefined) return `${node.name} sends queries to ${old.server}, which has stopped`;
     }
     return null;
   }
 
-  get #isExactlyOnce(): boolean {
-    return this.plan.processingGuarantee === 'exactly_once_v2';
+  get #isExact(): boolean {
+    return this.plan.stopsCleanly || this.plan.processingGuarantee === 'exactly_once_v2';
   }
 
   /** Only the other program can read its repartition topic. Orders may stay there, if an instance has warned about that topic. */

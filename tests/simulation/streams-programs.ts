@@ -47,7 +47,12 @@ export function relatedPrograms(random: Random): [Program, Program] {
   return [first, second];
 }
 
-export function buildTopology(library: StreamsLibrary, program: Program, version: number): streams.Topology {
+export function buildTopology(
+  library: StreamsLibrary,
+  program: Program,
+  version: number,
+  addMore: (builder: streams.StreamsBuilder) => void,
+): streams.Topology {
   const builder = new library.StreamsBuilder();
   for (const pipeline of program) {
     const { input, customers, store, graceMinutes } = pipeline;
@@ -79,6 +84,7 @@ export function buildTopology(library: StreamsLibrary, program: Program, version
         .mapValues((ids, key): Collected => ({ store: name, key, ids }))
         .to(COLLECTED);
   }
+  addMore(builder);
   return builder.build();
 }
 

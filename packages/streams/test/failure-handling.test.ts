@@ -1,4 +1,5 @@
 /** What `onFailedRecord` gets, and what a dead letter contains. */
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { describe, expect, test } from 'vitest';
 import {
   json,
@@ -182,7 +183,7 @@ test('each result of an async generator has the content with which it was yielde
   ]);
 });
 
-test.fails('an async function does not see what a later branch changes in its argument', async () => {
+knownBug('an async function does not see what a later branch changes in its argument', "[ 'k', +0 ]", async () => {
   const program = (b: Loose) => {
     const orders = b.stream('in').mapValues(() => ({ card: 7 }));
     orders.mapValues(async (order: Loose) => (await Promise.resolve(order)).card).to('out');

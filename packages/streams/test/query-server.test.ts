@@ -89,3 +89,11 @@ test('returns the latest value, the one at a time, or the windows in a time', as
   expect(await get('sessions/ann?to=20')).toEqual([{ start: 5, end: 12, value: 2 }]);
   await open.close();
 });
+
+test('returns a bigint in a value with all of its digits', async () => {
+  const local = { topology: app.topology, keyValueStore: () => ({ get: () => ({ micros: [2n ** 60n + 1n] }) }) };
+  const open = await serveQueries(local as unknown as KafkaStreams, { port: 0 });
+  const text = await (await fetch(`http://127.0.0.1:${open.port}/stores/counts/ann`)).text();
+  await open.close();
+  expect(text).toBe('{"micros":[1152921504606846977]}');
+});

@@ -1,6 +1,7 @@
 /** A regrouped aggregate is right again when its bad rows are replaced, wherever they have failed, and with any cache. */
 import { seededRandom } from '@millrace/platform/simulated';
 import { seeds } from '@millrace/tests/settings/seeds.js';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { describe, expect, test } from 'vitest';
 import { json, keyValueStore, StreamsBuilder, text } from '../src/index.js';
 import { Application } from './invariance/application.js';
@@ -126,7 +127,7 @@ describe('after a restart, the update of a row whose value was skipped', () => {
     expect(() => pipe('in', 'k', 1, 0)).toThrow(/offset 0: a good update cannot be applied.*a bad value/);
   });
 
-  test.fails('a corrected row reaches its group after a restart', () => {
+  knownBug('a corrected row reaches its group after a restart', 'to not throw an error', () => {
     const { pipe } = restarted('selector', (rows) => rows.groupBy((_key: string, row: Loose) => ['a', check('selector', row)]).count());
     expect(() => pipe('in', 'k', 1, 0)).not.toThrow();
   });

@@ -1,4 +1,5 @@
 /** A skipped record is rolled back in all operators of its task. */
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { describe, expect, test } from 'vitest';
 import { bytes, json, keyValueStore, StreamsBuilder, text, TimeWindows } from '../src/index.js';
 import { runTask, skipping } from './run-task.js';
@@ -181,10 +182,14 @@ test('warns that a scan keeps the records in progress from being rolled back', a
   expect(replayable).toEqual([false]);
 });
 
-test.fails('a record in progress is rolled back although a later one scans the store', async () => {
-  const { replayable } = await scanDuringFailure();
-  expect(replayable).toEqual([true]);
-});
+knownBug(
+  'a record in progress is rolled back although a later one scans the store',
+  'expected [ false ] to deeply equal [ true ]',
+  async () => {
+    const { replayable } = await scanDuringFailure();
+    expect(replayable).toEqual([true]);
+  },
+);
 
 test('a record is not rolled back after one with another key has read its write', async () => {
   const byValue = (context: Loose) => ({
@@ -303,11 +308,15 @@ test('a processor remembers 1 MiB of records for dead letters', async () => {
   }
 });
 
-test.fails('the dead letter of an undeclared buffer is the bad record, however much has followed it', async () => {
-  const { feed, failed } = run((s) => buffered(s, inStore, each).mapValues(good));
-  await feed(`k=bad k=${'x'.repeat(550_000)} k=a`);
-  expect(failed).toEqual(['0 "bad"']);
-});
+knownBug(
+  'the dead letter of an undeclared buffer is the bad record, however much has followed it',
+  'to deeply equal [ \'0 "bad"\' ]',
+  async () => {
+    const { feed, failed } = run((s) => buffered(s, inStore, each).mapValues(good));
+    await feed(`k=bad k=${'x'.repeat(550_000)} k=a`);
+    expect(failed).toEqual(['0 "bad"']);
+  },
+);
 
 test('a processor cannot swallow an error that stops the task', async () => {
   const catching = (context: Loose) => ({

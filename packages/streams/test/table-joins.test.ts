@@ -3,6 +3,7 @@ import { seededRandom } from '@millrace/platform/simulated';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { bytes, StreamsBuilder, TimeWindows, TopologyTestDriver, type KTable } from '../src/index.js';
+import { SubscribedRows } from '../src/operators/subscribed-rows.js';
 import { keys, pick, randomTables } from './random-tables.js';
 
 type Numbers = KTable<string, number>;
@@ -198,4 +199,31 @@ test('a regrouped join of a table with itself counts each row once', () => {
 
 test('such a join with a store counts each row once', () => {
   expect(sumOfSelfJoin({ store: 'joined' })).toEqual({ all: 12 });
+});
+
+test('a join by foreign key ends although the bytes of a row are never the same twice', () => {
+  const builder = new StreamsBuilder();
+  let calls = 0;
+  const changing = builder.table<string, string>('a').mapValues((to) => {
+    expect(++calls).toBeLessThan(20);
+    return { to, calls };
+  });
+  changing.join(
+    builder.table('b'),
+    ({ to }) => to,
+    () => 1,
+  );
+  using driver = new TopologyTestDriver(builder.build());
+  driver.createInputTopic('b').pipeInput('y', 1);
+  driver.createInputTopic('a').pipeInput('x', 'y');
+  expect(calls).toBeGreaterThan(1);
+});
+
+test('a join by foreign key forgets its subscribed rows at 4 MiB, but not those that await a response', () => {
+  const rows = new SubscribedRows();
+  rows.add('old');
+  expect([rows.beginRenewal('old'), rows.beginRenewal('awaited')]).toEqual([false, true]);
+  for (const letter of 'abcde') rows.add(letter.repeat(1024 * 1024));
+  rows.onResponse('awaited');
+  expect([rows.beginRenewal('old'), rows.beginRenewal('awaited')]).toEqual([true, false]);
 });

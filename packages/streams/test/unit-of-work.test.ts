@@ -1,4 +1,5 @@
 /** What a record keeps while it waits, and what it leaves behind if it is skipped. */
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { describe, expect, test } from 'vitest';
 import {
   JoinWindows,
@@ -382,7 +383,7 @@ describe('outside of a turn', () => {
     expect(() => sharing((store) => store.put('a', 1)).pipe('in', 'a', 1, 0)).toThrow('got a write of another task');
   });
 
-  test.fails('a shared processor fails when it reads the store of another task', () => {
+  knownBug('a shared processor fails when it reads the store of another task', 'to throw an error', () => {
     expect(() => sharing((store) => store.get('a')).pipe('in', 'a', 1, 0)).toThrow('another task');
   });
 });
