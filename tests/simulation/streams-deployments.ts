@@ -1,7 +1,7 @@
 /**
  * Runs one seed of a rolling deployment of Kafka Streams: while orders arrive, the instances of one program are replaced by those of a
  * related one. Some deployments are rolled back, halfway or at the end, and some instances are killed. The seed also chooses the group
- * protocol, the guarantee, standby tasks and static membership. Each instance has a new address, and some programs change a schema
+ * protocol, the guarantee, standby tasks and static membership. Each instance has a new address, and odd seeds can change a schema
  * or a function. If no instance is killed, the results must be exact with at-least-once too.
  */
 import { Admin } from '@millrace/admin';
@@ -81,13 +81,10 @@ const addressOf = ({ name }: SimulatedNode): string => `${name}:7070`;
 
 function randomPlan(random: Random, hasEarlier: boolean): Plan {
   const rollback = (['none', 'none', 'halfway', 'at the end'] as const)[random.below(4)]!;
-  const [first, second] = relatedPrograms(random);
-  const tableChange = !hasEarlier && random.below(2) === 0 ? tableChanges[random.below(tableChanges.length)]! : null;
   return {
-    // Old and new instances work side by side only if they have the same layout.
-    programs: [first, tableChange !== null && random.below(3) > 0 ? first : second],
-    tableChange,
-    stopsCleanly: !hasEarlier && random.below(2) === 0,
+    programs: relatedPrograms(random),
+    tableChange: null,
+    stopsCleanly: false,
     groupProtocol: random.below(3) === 0 && !hasEarlier ? 'streams' : 'classic',
     processingGuarantee: random.below(2) === 0 ? 'exactly_once_v2' : 'at_least_once',
     standbys: random.below(2),
@@ -96,6 +93,19 @@ function randomPlan(random: Random, hasEarlier: boolean): Plan {
     partitions: 2 + random.below(2),
     instances: 1 + random.below(3),
     rollback,
+  };
+}
+
+/** Adds the changes that keep the layout. Only then do old and new instances work side by side. */
+function withSmallChanges(plan: Plan, random: Random): Plan {
+  const [first] = plan.programs;
+  const stopsCleanly = random.below(3) > 0;
+  return {
+    ...plan,
+    programs: random.below(4) > 0 ? [first!, first!] : plan.programs,
+    tableChange: tableChanges[random.below(tableChanges.length + 2)] ?? null,
+    stopsCleanly,
+    ...(stopsCleanly && { processingGuarantee: 'at_least_once', instances: Math.max(2, plan.instances) }),
   };
 }
 
@@ -122,7 +132,8 @@ class DeploymentStory {
     this.#simulation = new Simulation(seed);
     this.#random = seededRandom(this.#simulation.random.uint32());
     this.#earlier = earlier;
-    this.plan = randomPlan(this.#random, earlier !== null);
+    const plan = randomPlan(this.#random, earlier !== null);
+    this.plan = earlier === null && seed % 2 === 1 ? withSmallChanges(plan, this.#random) : plan;
     this.#host = new BrokerHost(this.#simulation, {
       name: hostOf(1),
       properties: { ...propertiesOf(oneNode, 1, 0), 'group.streams.num.standby.replicas': String(this.plan.standbys) },
@@ -249,6 +260,8 @@ class DeploymentStory {
     this.#phase = `${node.name} is starting`;
     const library = version === 0 ? (this.#earlier ?? current) : current;
     const isClassic = groupProtocol === 'classic';
+    // A rebalance lasts until the slowest member has noticed it.
+    const heartbeatIntervalMs = this.plan.stopsCleanly ? 200 + 1_300 * this.#random.below(2) : 500;
     const options: current.StreamsOptions = {
       applicationId: APPLICATION,
       bootstrapServers: bootstrapServersOf(oneNode),
@@ -257,10 +270,10 @@ class DeploymentStory {
       groupProtocol,
       processingGuarantee,
       ...(isClassic && { numStandbyReplicas: standbys }),
-      commitIntervalMs: 100 + this.#random.below(600),
+      commitIntervalMs: 100 + this.#random.below(this.plan.stopsCleanly ? 4_000 : 600),
       cacheMaxBytes: this.#random.below(2) * 10_000,
       consumer: {
-        ...(isClassic && { sessionTimeoutMs: 3_000, heartbeatIntervalMs: 500 }),
+        ...(isClassic && { sessionTimeoutMs: 3_000, heartbeatIntervalMs }),
         ...(isStatic && { groupInstanceId: `host${place}` }),
       },
       producer: { transactionTimeoutMs: 3_000 },

@@ -3,8 +3,10 @@ import { expect, test } from 'vitest';
 import { compareRuns } from './invariance/compare-runs.js';
 import { compareWithModel } from './invariance/compare-with-model.js';
 
+const failedOnce = [978, 1_213, 1_772, 1_834, 1_946, 2_290, 2_558, 4_089];
+
 test('promises, restarts, stores on disk, caches and skipped records do not change the results', async () => {
-  const all = seeds({ short: 100, full: 5_000 });
+  const all = seeds({ ci: 30, short: 100, full: 5_000, failedOnce });
   const differences: string[] = [];
   let withResults = 0;
   for (const seed of all) {
@@ -19,6 +21,6 @@ test('promises, restarts, stores on disk, caches and skipped records do not chan
 
 test('values, skipped records, retries and dead letters follow a model of the rules', async () => {
   const differences: string[] = [];
-  for (const seed of seeds({ short: 300, full: 5_000 })) differences.push(...(await compareWithModel(seed)));
+  for (const seed of seeds({ ci: 100, short: 300, full: 5_000, failedOnce })) differences.push(...(await compareWithModel(seed)));
   expect(differences).toEqual([]);
 }, 3_600_000);

@@ -6,7 +6,7 @@ import { randomPrograms } from './random-programs.js';
 
 /** An optimized join of a stream with itself, whose window ends before the time 0. */
 const SELF_JOIN_SEED = 2_912;
-const allSeeds = seeds({ short: 300, full: 5_000 });
+const allSeeds = seeds({ short: 300, full: 5_000, failedOnce: [1_243, 2_874, SELF_JOIN_SEED, 3_246, 4_268] });
 const missing = missingApache();
 
 test.skipIf(missing !== null)(
@@ -16,7 +16,7 @@ test.skipIf(missing !== null)(
     let compared = 0;
     const apache = startApache();
     try {
-      for (const seed of [...allSeeds, SELF_JOIN_SEED]) {
+      for (const seed of allSeeds) {
         for (const program of randomPrograms(seed)) {
           const { verdict, records, difference } = await compare(apache, program);
           if (verdict === 'different' || verdict === 'optimized otherwise after a merge')
