@@ -38,7 +38,7 @@ test.each([
   ['a table', (stream) => stream.toTable()],
   ['a join with a table', (stream, b) => stream.join(b.table('other'), () => 1)],
   ['a join of streams', (stream, b) => stream.join(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(5))],
-])('%s reports a record without a key, and goes on', (_name, use) => {
+])('%s ignores a record without a key, which other branches can use', (_name, use) => {
   const topology = build((b) => {
     const stream = b.stream('in');
     use(stream, b);
@@ -47,7 +47,7 @@ test.each([
   using driver = new TopologyTestDriver(topology, { deadLetterTopic: 'dead', onFailedRecord: () => 'fail' });
   driver.createInputTopic('in').pipeInput(null, 1);
   driver.createInputTopic('in').pipeInput('deleted', null);
-  expect(driver.createOutputTopic('dead').readKeyValues()).toEqual([[null, 1]]);
+  expect(driver.createOutputTopic('dead').readKeyValues()).toEqual([]);
   expect(driver.createOutputTopic('out').readKeyValues()).toEqual([
     [null, 1],
     ['deleted', null],

@@ -6,7 +6,9 @@ import { randomPrograms } from './random-programs.js';
 
 /** An optimized join of a stream with itself, whose window ends before the time 0. */
 const SELF_JOIN_SEED = 2_912;
-const allSeeds = seeds({ short: 300, full: 5_000, failedOnce: [1_243, 2_874, SELF_JOIN_SEED, 3_246, 4_268] });
+/** Java places a repartition topic elsewhere. Following it would strand records of running applications: see `ancestorOf`. */
+const MERGE_SEED = 4_268;
+const allSeeds = seeds({ short: 300, full: 5_000, failedOnce: [1_243, 2_874, SELF_JOIN_SEED, 3_246, MERGE_SEED] });
 const missing = missingApache();
 
 test.skipIf(missing !== null)(
@@ -19,7 +21,8 @@ test.skipIf(missing !== null)(
       for (const seed of allSeeds) {
         for (const program of randomPrograms(seed)) {
           const { verdict, records, difference } = await compare(apache, program);
-          if (verdict === 'different' || verdict === 'optimized otherwise after a merge')
+          if (seed === MERGE_SEED) expect(verdict).toBe('optimized otherwise after a merge');
+          else if (verdict === 'different' || verdict === 'optimized otherwise after a merge')
             differences.push(`${program.name}: ${difference}`);
           else if (verdict.startsWith('equal') && records > 0) compared++;
         }

@@ -83,9 +83,6 @@ export class ClusterFailure extends Error {
   }
 }
 
-/** Operators skip a record without a key, as in Java. The application gets it as a failed record, but cannot stop or retry it. */
-export class MissingKey extends Error {}
-
 /** Anything can be thrown. */
 export function errorOf(thrown: unknown): Error {
   const isError = typeof (thrown as Partial<Error> | null | undefined)?.message === 'string';

@@ -2,7 +2,7 @@
 import { ProgramError } from '../streams-error.js';
 import { isTaskError, placeOf, type Cursor, type Frame } from '../task/frame.js';
 import type { RawRecord } from '../task/record-queues.js';
-import { errorOf, isSkippable, MissingKey, type FailedRecord, type FailurePolicy, type Origin, type Retry } from './failed-record.js';
+import { errorOf, isSkippable, type FailedRecord, type FailurePolicy, type Origin, type Retry } from './failed-record.js';
 import type { Rollback } from './rollback.js';
 
 export interface Attempt {
@@ -40,7 +40,7 @@ export class FailureHandling {
     const failed: FailedRecord = { phase, error, processor, ...(origin ?? this.originOf(cursor.frame)) };
     try {
       const response = policy.decide({ ...failed, attempts, canRetry });
-      if (response === 'continue' || error instanceof MissingKey) return { kind: 'end', act: () => this.#skip(failed) };
+      if (response === 'continue') return { kind: 'end', act: () => this.#skip(failed) };
       if (response !== 'retry') return this.#stop(placeOf(failed), error);
       if (canRetry) return { kind: 'retry', wait: backOff(error, attempts - 1) };
       const cause = 'part of its work is done, or it has buffers: true';

@@ -40,7 +40,7 @@ export function streamTableJoin<K, V, KTable, VTable, VOut>(
       process: (record) => {
         const { key, value } = record;
         const tableKey = value === null ? null : (keyOf(key, value) ?? null);
-        if (value === null || (tableKey === null && !isLeft)) return context.dropIncomplete(record, 'joined');
+        if (value === null || (tableKey === null && !isLeft)) return context.drop('it has no key or no value, and cannot be joined');
         // A record without a key has nothing to wait for.
         if (held === null || key === null || !held.put(record)) return joinWith(tableKey, record);
         return new Steps(null, joinDue);

@@ -6,7 +6,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
 import { checkChoice, checkFunction } from '../arguments.js';
-import { isPassing, MissingKey, type LateRecord, type Retry } from '../failures/failed-record.js';
+import { isPassing, type LateRecord, type Retry } from '../failures/failed-record.js';
 import { prepareRollback } from '../failures/prepare-rollback.js';
 import type { Punctuation, PunctuationType, RecordContext, StreamRecord } from '../processor.js';
 import { immediate, isDeclaredAsync } from '../promises.js';
@@ -477,13 +477,6 @@ export class StreamTask {
         this.isCommitRequested = true;
       },
       drop,
-      dropIncomplete: ({ key, value }, use) => {
-        // A record without a value is a deletion, which means nothing to the operators of streams.
-        if (key !== null || value === null || failures === null) return drop(`it has no key or no value, and cannot be ${use}`);
-        runner.detach(node, cursor.frame.record, () => {
-          throw new MissingKey(`a record without a key cannot be ${use}: set one with selectKey(), or filter such records out`);
-        });
-      },
       warn: (message) => this.#options.onMistake?.(message, { processor: node.name }),
       late: (record, window, graceMs) => {
         if (onLate === undefined) return warnOfLate(window, graceMs);

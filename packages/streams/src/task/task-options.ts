@@ -97,10 +97,8 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
   /** The time before which all windows have passed on their final results, by store. */
   readonly closedMs: Map<string, number>;
   readonly emitIntervalMs: number;
-  /** Logs and counts a record that an operator ignores by definition, such as a row without a foreign key. */
+  /** Logs and counts a record that an operator ignores by definition, such as one without a key. */
   drop(reason: string): void;
-  /** Reports a record without a key as failed, and drops one without a value. */
-  dropIncomplete(record: StreamRecord, use: 'aggregated' | 'joined' | 'put into a table'): void;
   /** Logs a warning that names the operator. */
   warn(message: string): void;
   /** Reports a record whose window is closed, with the grace period that would have kept it open. */
