@@ -10,6 +10,7 @@ import { fileFailure } from './failures.js';
 import { NodeFile } from './node-file.js';
 import { lockFile } from './node-locks.js';
 import { callInTurn, queueOf, separateQueue } from './thread-pool.js';
+import { volumeSize } from './volume-size.js';
 
 const { O_RDONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC } = fs.constants;
 
@@ -179,11 +180,7 @@ function systemFiles(isPrivate: boolean): WindowsSystem['files'] {
       }),
     syncDirectory: (directory) => call('syncDirectory', directory, () => syncDirectory(directory)),
     syncDirectoryAsync: (directory) => callAsync('syncDirectory', directory, () => syncDirectoryAsync(directory)),
-    freeBytes: (directory) =>
-      call('freeBytes', directory, () => {
-        const volume = fs.statfsSync(directory);
-        return { total: volume.blocks * volume.bsize, usable: volume.bavail * volume.bsize };
-      }),
+    freeBytes: (directory) => call('freeBytes', directory, () => volumeSize(directory, fs.statfsSync(directory))),
     setModified: (file, ms) => call('setModified', file, () => fs.utimesSync(file, ms / 1000, ms / 1000)),
     lock: lockFile,
     separateQueue,
