@@ -159,12 +159,13 @@ test('says so if the cluster deletes records before they are read', async () => 
   );
 });
 
-test.fails('a backup that lacks records exits with 1 by default', async () => {
+test('a backup that lacks records warns, and exits with 1 only with --fail-if-incomplete', async () => {
   await send('overtaken', 'a');
   await run('backup', 'overtaken');
   await send('overtaken', 'b', 'c');
   await admin.deleteRecords([{ topic: 'overtaken', partition: 0, beforeOffset: 2 }]);
-  expect(await run('backup', 'overtaken')).toMatch(/^1 /);
+  expect(await run('backup', 'overtaken')).toMatch(/^0 Offsets 1 to 1 of overtaken-0 were /);
+  expect(await run('backup', 'overtaken', ['--fail-if-incomplete'])).toMatch(/^1 .*may be incomplete/s);
 });
 
 test('says so if topics are from different runs, and keeps the last backup with --require-consistent', async () => {
