@@ -4,6 +4,7 @@
  *
  * The file is touched regularly, so a command that deletes files by age leaves it. See `SegmentSummary` for why it is a name.
  */
+import { FileError } from '@millrace/platform';
 import { METADATA_TOPIC } from '../directory/directory-names.js';
 import { SUMMARY_SUFFIX } from '../segment/file-names.js';
 import { isDiskFull } from '../storage-error.js';
@@ -50,16 +51,28 @@ export class LogSummary {
   update(): void {
     const { segments, logEndOffset } = this.#log;
     const first = segments.at(0)!;
-    if (logEndOffset > 0) this.#store(first.writtenSize > 0 || first.isSealed ? first.baseOffset : null);
+    const hasFile = first.writtenSize > 0 || first.isSealed || !first.hasNewName;
+    if (logEndOffset > 0) this.#store(hasFile ? first.baseOffset : null);
   }
 
   /** Like `update`, but also makes the file young, and creates it again if it was deleted. */
   renew(): void {
-    const { files, directory, environment } = this.#log;
+    const { files, directory } = this.#log;
     const path = `${directory}/${this.#name}`;
-    if (this.#name !== null && files.exists(path)) files.setModified(path, environment.clock.now());
+    if (this.#name !== null && files.exists(path)) this.#touch(path);
     else this.#name = null;
     this.update();
+  }
+
+  /** Only the owner of a file may set its time. The log works without that, so an error must not take it offline. */
+  #touch(path: string): void {
+    const { files, clock, logger } = this.#log.environment;
+    try {
+      files.setModified(path, clock.now());
+    } catch (error) {
+      if (!(error instanceof FileError)) throw error;
+      logger.debug('cannot set the time of a summary', { error });
+    }
   }
 
   /** On a full disk the log goes without a summary. */
