@@ -29,6 +29,7 @@ export { type RemoteRead, type RemoteReads, restartLike, type TieringConfig } fr
 export { LogSlice } from './log/log-slice.js';
 export type { TimestampOffset } from './log/timestamp-lookup.js';
 export { OffsetWaiters } from './log/offset-waiters.js';
-export { openLog, type OpenLogOptions } from './recovery/load-log.js';
+export { openLog } from './recovery/load-log.js';
+export type { OpenLogOptions } from './recovery/load-options.js';
 export { isDiskFull, StorageError, type StorageErrorKind } from './storage-error.js';
 export * from './deprecated.js';

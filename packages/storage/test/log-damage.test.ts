@@ -6,6 +6,10 @@ import { LogScrubber, repairLog } from '@millrace/storage/internal';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { asClient, batchOf, bytesAt, logOptions, memoryEnvironment, newLog, valuesFrom } from './world.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofDamagedLogs } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofDamagedLogs);
 
 const DIRECTORY = '/data/orders-0';
 

@@ -2,6 +2,10 @@ import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { defaultLogConfig, formatDirectory, LogManager, type Log, StorageError } from '@millrace/storage';
 import { describe, expect, test } from 'vitest';
 import { asClient, batchOf, valuesFrom } from './world.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks, ofFullDisks } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofFailedDisks, ...ofFullDisks);
 
 const OLD_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
 const NEW_TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAABQ';

@@ -4,6 +4,10 @@ import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
 import { defaultLogConfig, formatDirectory, LogManager, type Log } from '@millrace/storage';
 import { describe, expect, test } from 'vitest';
 import { asClient, asCoordinator, batchOf, drain, START_MS } from './world.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofFailedDisks);
 
 const config = { ...defaultLogConfig, segmentBytes: 300 };
 const everything = { upTo: 'logEnd', minOneBatch: true } as const;

@@ -4,6 +4,10 @@ import { openLog } from '@millrace/storage';
 import { expect, test } from 'vitest';
 import { rebuildProducers } from '../src/repair/rebuild-producers.js';
 import { asClient, batchOf, drain, logOptions } from './world.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofFailedDisks);
 
 test.each([0, 1, 2, 3, 4, 5, 6, 7])('flushes everything if a call comes %i microtasks after a round', async (ticks) => {
   const simulation = new Simulation(1);

@@ -3,6 +3,10 @@ import { FileError } from '@millrace/platform';
 import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { defaultLogConfig, formatDirectory, LogManager, type Log, type LogConfig, type LogManagerSettings } from '@millrace/storage';
 import { asClient, batchOf } from './world.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofFailedDisks);
 
 const oneBatch = batchOf(['a']).length;
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';

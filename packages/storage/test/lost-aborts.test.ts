@@ -6,6 +6,10 @@ import { repairLog } from '@millrace/storage/internal';
 import { decodeProducerSnapshot } from '@millrace/storage/tiering';
 import { describe, expect, test } from 'vitest';
 import { asClient, asCoordinator, batchOf, logOptions, memoryEnvironment, newLog } from './world.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofDamagedLogs } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofDamagedLogs);
 
 const DIRECTORY = '/data/orders-0';
 const tiering = { localRetentionMs: -1, localRetentionBytes: 1, isCopyDisabled: false, copyLagMs: 0, copyLagBytes: 0 };

@@ -4,6 +4,10 @@ import { defaultLogConfig, formatDirectory, LogManager, openLog } from '@millrac
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { asClient, batchOf, logOptions, memoryEnvironment, newLog } from './world.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofDamagedLogs } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofDamagedLogs);
 
 const withoutCheckpoint = logOptions({}, { isRecoveryPointLost: true });
 

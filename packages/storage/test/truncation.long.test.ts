@@ -8,7 +8,11 @@ import { RecordReader } from '@millrace/protocol';
 import { defaultLogConfig, makeDurableDirectory, openLog, type Log, type LogConfig } from '@millrace/storage';
 import { describe, expect, test } from 'vitest';
 import { asClient, batchOf, bytesAt, drain, logOptions, memoryEnvironment, newLog, START_MS, valuesFrom } from './world.js';
-import { caseCount, firstSeed } from '@millrace/tests/settings/seeds.js';
+import { seeds } from '@millrace/tests/settings/seeds.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofFailedDisks);
 
 interface Batch {
   base: number;
@@ -283,11 +287,10 @@ async function live(node: SimulatedNode, model: Model, random: Random): Promise<
 }
 
 describe('a follower', () => {
-  const seeds = caseCount({ short: 40, full: 500 });
-  const first = firstSeed();
-  test(`agrees with a list of batches over truncations and crashes, in ${seeds} seeds from ${first} on`, async () => {
+  const chosen = seeds({ short: 40, full: 500, failedOnce: [464, 483] });
+  test(`agrees with a list of batches over truncations and crashes, in ${chosen.length} seeds from ${chosen[0]} on`, async () => {
     let steps = 0;
-    for (let seed = first; seed < first + seeds; seed++) {
+    for (const seed of chosen) {
       const simulation = new Simulation(seed);
       const random = seededRandom(seed);
       valuesMade = 0;
@@ -301,7 +304,7 @@ describe('a follower', () => {
         throw new Error(`seed ${seed}: ${(error as Error).message}`, { cause: error });
       }
     }
-    expect(steps).toBeGreaterThan(seeds * 20);
+    expect(steps).toBeGreaterThan(chosen.length * 20);
   });
 });
 

@@ -122,10 +122,11 @@ test('one lost transaction index rebuilds all missing ones, also those of large 
   expect(abortedIn((await openWithout((name) => name.endsWith('.txnindex'), { fill })).log)).toEqual([1, 2, 3, 4]);
 });
 
-test('warns if a log with transactions is too large to verify at startup', async () => {
+test('says without a warning that a log with transactions is too large to verify at startup', async () => {
   const large = 'a'.repeat(300_000);
-  const { complaints } = await openWithout((name) => name.endsWith('.txnindex'), { fill: (log) => threeAborts(log, large) });
-  expect(complaints).toEqual([expect.stringContaining('.txnindex files')]);
+  const opened = await openWithout((name) => name.endsWith('.txnindex'), { fill: (log) => threeAborts(log, large) });
+  expect(opened.log.environment.logger.lines).toContainEqual(expect.stringMatching(/INFO.*\.txnindex files/));
+  expect(opened.complaints).toEqual([]);
   const fill = (log) => [large, large].map((value) => log.append(batchOf([value]), asClient));
   expect((await openWithout(() => false, { fill })).complaints).toEqual([]);
 });

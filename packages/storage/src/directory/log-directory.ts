@@ -3,8 +3,8 @@ import type { FileLock } from '@millrace/platform';
 import { ownOffsets } from '../log/log-offsets.js';
 import type { Log } from '../log/log.js';
 import type { LogConfig, LogEnvironment } from '../log/log-config.js';
-import { loadSteps, type LoadOptions, type OpenLogOptions } from '../recovery/load-log.js';
-import { warnOfUnverified } from '../recovery/without-summaries.js';
+import { loadSteps, reportUnverified } from '../recovery/load-log.js';
+import type { LoadOptions, OpenLogOptions } from '../recovery/load-options.js';
 import { asStorageError, isDiskFull, StorageError } from '../storage-error.js';
 import { takeCleanShutdown, writeCleanShutdown } from './clean-shutdown.js';
 import { futureName, logDirectoryName, METADATA_TOPIC, outgoingName, parseDirectoryName, withVariant } from './directory-names.js';
@@ -162,7 +162,7 @@ export class LogDirectory {
       yield* this.#loadOne(isFuture ? this.futureLogs : this.logs, { ...options, onUnverified });
       if (!isFuture) this.#unloaded!.delete(name);
     }
-    if (unverified.length > 0) warnOfUnverified(this.#environment, unverified);
+    if (unverified.length > 0) reportUnverified(this.#environment, unverified);
     this.#checkpointFormerStrays();
     if (this.wasClosed) this.#checkEnds(recoveryPoints);
     // A crash may have come before a checkpoint was renewed. An offset beyond the end of a log must not apply to its next records.

@@ -1,60 +1,125 @@
-/** Opens the segments in a directory. */
+/** Opens the segments in a directory, and gathers the facts about them. It changes no file. */
 import type { Files } from '@millrace/platform';
-import {
-  INDEX_SUFFIX,
-  LOG_SUFFIX,
-  MARK_SUFFIX,
-  offsetFileName,
-  offsetOfFileName,
-  TIME_INDEX_SUFFIX,
-  TRANSACTION_INDEX_SUFFIX,
-} from '../segment/file-names.js';
-import { LogSegment } from '../segment/log-segment.js';
-import { lastOffsetOf, maxTimestampOf, NO_TIMESTAMP } from '../segment/batch-fields.js';
-import { BatchScan } from '../segment/batch-scan.js';
-import { isUnreadable } from '../segment/unreadable.js';
-import { numberOfRaw } from '../raw-int64.js';
-import type { LogConfig, LogEnvironment } from '../log/log-config.js';
+import { METADATA_TOPIC } from '../directory/directory-names.js';
 import { OFFSET_ENTRY_BYTES } from '../index/offset-index.js';
 import { TIME_ENTRY_BYTES } from '../index/time-index.js';
-import { withMissingSegments } from './missing-segments.js';
+import type { LogEnvironment } from '../log/log-config.js';
+import { logSummariesIn } from '../log/log-summary.js';
+import { numberOfRaw } from '../raw-int64.js';
+import { firstOffsetOf, lastOffsetOf, maxTimestampOf, NO_TIMESTAMP } from '../segment/batch-fields.js';
+import { BatchScan } from '../segment/batch-scan.js';
+import { INDEX_SUFFIX, LOG_SUFFIX, MARK_SUFFIX, offsetOfFileName, PURGED_SUFFIX } from '../segment/file-names.js';
+import { indexChecksumOf, LogSegment } from '../segment/log-segment.js';
+import { isUnknown, parseSummaryName, type SegmentSummary } from '../segment/segment-summary.js';
+import { isUnreadable } from '../segment/unreadable.js';
+import type { LoadOptions } from './load-options.js';
+import type { LogFacts, SegmentFacts, Tail } from './log-facts.js';
 
 export interface OpenedSegments {
-  segments: LogSegment[];
-  /** Segments whose indexes are missing or invalid, and what is wrong with them. */
-  unindexed: Map<LogSegment, string>;
+  /** In the order of `facts.segments`. */
+  readonly segments: readonly LogSegment[];
+  readonly facts: LogFacts;
 }
 
-export function openSegments(environment: LogEnvironment, directory: string, listed: readonly string[], config: LogConfig): OpenedSegments {
+export function* openSegments(
+  environment: LogEnvironment,
+  options: LoadOptions,
+  names: readonly string[],
+): Generator<void, OpenedSegments, void> {
+  const baseOffsets = offsetsIn(names, LOG_SUFFIX);
+  const marks = offsetsIn(names, MARK_SUFFIX);
+  const summaries = names.flatMap((name) => parseSummaryName(name) ?? []);
+  summaries.sort((left, right) => right.endOffset - left.endOffset || right.size - left.size);
+  const summariesAt = new Map(baseOffsets.map((offset): [number, SegmentSummary[]] => [offset, []]));
+  for (const summary of summaries) summariesAt.get(summary.baseOffset)?.push(summary);
+  const segments: LogSegment[] = [];
+  const found: SegmentFacts[] = [];
+  let reachedOffset = 0;
+  for (const [index, baseOffset] of baseOffsets.entries()) {
+    const own = summariesAt.get(baseOffset)!;
+    const segment = openSegment(environment, options, baseOffset, own[0]);
+    segment.hasMark = marks.includes(baseOffset);
+    segments.push(segment);
+    const facts = segmentFacts(environment, segment, own);
+    const mayOverlap = baseOffset < reachedOffset || (facts.fittingSummary?.endOffset ?? Infinity) > (baseOffsets[index + 1] ?? Infinity);
+    // The quorum checks the offsets of the metadata log itself.
+    const tail = mayOverlap && options.topic !== METADATA_TOPIC ? yield* readTail(segment, facts.indexFault === null) : null;
+    reachedOffset = Math.max(reachedOffset, tail?.endOffset ?? 0);
+    found.push({ ...facts, tail });
+  }
+  return { segments, facts: logFacts(options, { names, segments: found, summaries }) };
+}
+
+function offsetsIn(names: readonly string[], suffix: string): number[] {
+  return names.map((name) => offsetOfFileName(name, suffix)).filter((offset) => offset >= 0);
+}
+
+function openSegment(
+  environment: LogEnvironment,
+  { directory, config }: LoadOptions,
+  baseOffset: number,
+  summary?: SegmentSummary,
+): LogSegment {
   const { files, clock, random } = environment;
-  const { names, summaries } = withMissingSegments(environment, directory, listed);
-  removeOrphans(environment, directory, names);
   const jitterLimit = Math.min(config.segmentJitterMs, config.segmentMs);
-  const opened: OpenedSegments = { segments: [], unindexed: new Map() };
-  for (const name of names) {
-    const baseOffset = offsetOfFileName(name, LOG_SUFFIX);
-    if (baseOffset < 0) continue;
-    const rollJitterMs = jitterLimit < 1 ? 0 : random.below(jitterLimit);
-    const segment = new LogSegment({
-      files,
-      directory,
-      baseOffset,
-      isNew: false,
-      createdMs: clock.now(),
-      rollJitterMs,
-      summary: summaries.get(baseOffset),
-    });
-    segment.isSealed = true;
-    opened.segments.push(segment);
-    const wrong = indexFault(environment, segment);
-    if (wrong !== null) opened.unindexed.set(segment, wrong);
+  const rollJitterMs = jitterLimit < 1 ? 0 : random.below(jitterLimit);
+  const segment = new LogSegment({ files, directory, baseOffset, isNew: false, createdMs: clock.now(), rollJitterMs, summary });
+  segment.isSealed = true;
+  return segment;
+}
+
+function logFacts(options: LoadOptions, listed: Pick<LogFacts, 'names' | 'segments' | 'summaries'>): LogFacts {
+  const { directory, topic, config, wasClosed, recoveryPoint, logStartOffset, cleanedOffset = 0 } = options;
+  const { names, segments } = listed;
+  const logSummaries = logSummariesIn(names);
+  const namedOffset = Math.max(...logSummaries.map(({ firstOffset }) => firstOffset ?? 0));
+  return {
+    ...listed,
+    directory,
+    firstOffset: logSummaries[0]?.firstOffset ?? null,
+    deletedOffset: segments.findIndex(({ baseOffset }) => baseOffset === namedOffset) > 0 ? namedOffset : 0,
+    lacksSummary: logSummaries.length === 0 && topic !== METADATA_TOPIC,
+    isTiered: config.tiering !== null,
+    isClean: wasClosed && !segments.some(({ hasMark }) => hasMark),
+    recoveryPoint,
+    logStartOffset,
+    compactedOffset: Math.max(cleanedOffset, ...offsetsIn(names, PURGED_SUFFIX)),
+  };
+}
+
+function segmentFacts(environment: LogEnvironment, segment: LogSegment, summaries: readonly SegmentSummary[]): Omit<SegmentFacts, 'tail'> {
+  const { baseOffset, hasMark, summary } = segment;
+  const fileSize = segment.hasLostBytes ? segment.held.file.size() : segment.size;
+  const fault = indexFault(environment, segment);
+  const fitting = summaries.filter((one) => one.size === fileSize && !isUnknown(one));
+  const confirmed = fitting.find((one) => (fault === null && one === summary) || hasIndexesOf(segment, one));
+  const fittingSummary = confirmed ?? fitting[0] ?? null;
+  return { baseOffset, fileSize, hasMark, summary, fittingSummary, isConfirmedByIndexes: confirmed !== undefined, indexFault: fault };
+}
+
+/** A segment without aborts has no transaction index, so a copy leaves that of an older segment in place. */
+function hasIndexesOf(segment: LogSegment, { indexChecksum }: SegmentSummary): boolean {
+  if (indexChecksumOf(segment, new Uint8Array(0)) === indexChecksum) return true;
+  return segment.transactionIndex.check(segment.baseOffset) === null && segment.indexChecksum === indexChecksum;
+}
+
+function* readTail(segment: LogSegment, isIndexed: boolean): Generator<void, Tail, void> {
+  const { offsetIndex, timeIndex, baseOffset } = segment;
+  const position = isIndexed ? Math.max(0, offsetIndex.positionFor(Infinity)) : 0;
+  const scan = new BatchScan(segment, position, { whole: false, chunkBytes: isIndexed ? 4096 : 65_536 });
+  let endOffset = baseOffset;
+  let certainOffset = baseOffset;
+  let isInOrder = true;
+  while (scan.next()) {
+    const firstOffset = firstOffsetOf(scan.buffer, scan.at);
+    isInOrder &&= firstOffset >= endOffset && lastOffsetOf(scan.buffer, scan.at) >= firstOffset;
+    // Each batch confirms the end of the previous one. Without a gap between them, that confirms its own first offset too.
+    certainOffset = firstOffset === endOffset ? endOffset + 1 : endOffset;
+    endOffset = lastOffsetOf(scan.buffer, scan.at) + 1;
+    if (!isIndexed) yield;
   }
-  for (const name of names.filter((candidate) => candidate.endsWith(MARK_SUFFIX))) {
-    const marked = opened.segments.find((segment) => segment.baseOffset === offsetOfFileName(name, MARK_SUFFIX));
-    if (marked === undefined) files.removeSync(`${directory}/${name}`);
-    else marked.hasMark = true;
-  }
-  return opened;
+  if ([offsetIndex.last(), timeIndex.last()].some((entry) => entry?.offset === endOffset - 1)) certainOffset = endOffset;
+  return { endOffset, certainOffset, isComplete: scan.damage === '', isInOrder };
 }
 
 /** Apache Kafka fills the index of its active segment with zeros until it closes the log. Millrace never does. */
@@ -71,18 +136,6 @@ export function hasPreallocatedIndex(files: Files, directory: string, names: rea
     throw error;
   } finally {
     file.close();
-  }
-}
-
-function removeOrphans(environment: LogEnvironment, directory: string, names: readonly string[]): void {
-  const present = new Set(names);
-  for (const name of names) {
-    for (const suffix of [INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX]) {
-      const offset = offsetOfFileName(name, suffix);
-      if (offset < 0 || present.has(offsetFileName(offset, LOG_SUFFIX))) continue;
-      environment.logger.warn('removing an index file without its segment', { path: `${directory}/${name}` });
-      environment.files.removeSync(`${directory}/${name}`);
-    }
   }
 }
 

@@ -1,4 +1,4 @@
-/** Reads a segment batch by batch, checks each one, and rebuilds indexes, leader epochs and producer state. */
+/** Reads a segment batch by batch, checks each one, and rebuilds indexes, leader epochs and producer state in memory. */
 import { batchLastOffsetDelta, batchSizeInBytes } from '@millrace/protocol';
 import type { LeaderEpochs } from '../log/leader-epochs.js';
 import type { ProducerState } from '../producer-state/producer-state.js';
@@ -8,45 +8,33 @@ import { checkedBatches, headerAt } from '../segment/checked-batches.js';
 import type { DamagedBytes, LogSegment } from '../segment/log-segment.js';
 import { hasValidCrc, writtenPart } from './torn-writes.js';
 import { unstableOffsetOf } from './replay-producers.js';
+import { endOfDamage, type Synced } from './scan-cases.js';
 
 export interface RecoveredSegment {
   /** The offset after the last valid batch. */
   endOffset: number;
-  /** The number of bytes that were removed. */
-  truncatedBytes: number;
-  /** Why the batch at the end was not valid; empty if nothing was removed. */
+  /** The size of the torn write at the end, which the caller must remove. */
+  tornBytes: number;
+  /** Why the batch at the end was not valid; empty without a torn write. */
   damage: string;
   /** The end of the last batch after the recovery point that was compacted when this log copied it; 0 if there is none. */
   gapEnd: number;
 }
 
-/** What is known to have been synced. Invalid bytes there are damage, not a torn write, and recovery keeps them and all that follows. */
-export interface Synced {
-  readonly recoveryPoint: number;
-  /** More may have been synced than `recoveryPoint` says. */
-  readonly isRecoveryPointLost: boolean;
-  /** The log was closed in order, or another segment follows this one, which has no mark. */
-  readonly isWholeSegment: boolean;
-  /** The base offset of the next segment; Infinity for the last one. */
-  readonly endOffset: number;
-  /** The content of the file. A flush writes it before the recovery point moves. */
-  readonly epochs: LeaderEpochs;
-}
-
 const CHUNK_BYTES = 1_048_576;
 
-/** Takes a step per batch. `state` must include everything before the segment. `beforeCut` runs before the file is truncated. */
+/** Takes a step per batch. `state` must include everything before the segment. `storedEpochs` is right up to the recovery point. */
 export function* recoverSegment(
   segment: LogSegment,
   indexIntervalBytes: number,
   state: ProducerState,
   epochs: LeaderEpochs,
   synced: Synced,
-  beforeCut: () => void,
+  storedEpochs: LeaderEpochs,
 ): Generator<void, RecoveredSegment, void> {
   segment.resetIndexes();
   const { recoveryPoint } = synced;
-  const epochAt = (offset: number): number => (offset < recoveryPoint ? synced.epochs.epochAt(offset) : -1);
+  const epochAt = (offset: number): number => (offset < recoveryPoint ? storedEpochs.epochAt(offset) : -1);
   let endOffset = segment.baseOffset;
   let validBytes = 0;
   let gapEnd = 0;
@@ -61,7 +49,7 @@ export function* recoverSegment(
         break;
       }
       segment.addDamage({ ...kept, unstableOffset: unstableOffsetOf(state) });
-      for (const { epoch, startOffset } of synced.epochs.entries)
+      for (const { epoch, startOffset } of storedEpochs.entries)
         if (startOffset >= endOffset && startOffset < kept.endOffset && epoch > (epochs.latestEpoch ?? -1))
           epochs.assign(epoch, startOffset);
       endOffset = kept.endOffset;
@@ -84,36 +72,20 @@ export function* recoverSegment(
     yield;
   }
   state.endOffset = endOffset;
-  const truncatedBytes = segment.size - validBytes;
-  if (truncatedBytes > 0) {
-    beforeCut();
-    segment.held.file.truncate(validBytes);
-    // Otherwise the next power failure could bring the removed bytes back below records that are written now.
-    segment.held.file.syncSync();
-    segment.size = validBytes;
-    segment.writtenSize = validBytes;
-  } else {
-    // The process that crashed may have truncated the file without a sync.
-    segment.syncedTruncations = -1;
-  }
-  segment.finish();
-  return { endOffset, truncatedBytes, damage, gapEnd };
+  return { endOffset, tornBytes: segment.size - validBytes, damage, gapEnd };
 }
 
 /** The part of these invalid bytes that is damage; null if a crash explains all of them. */
 function keptPart(segment: LogSegment, bytes: DamagedBytes, synced: Synced): DamagedBytes | null {
-  const endOffset = endOfSynced(segment, bytes, synced);
+  const isLast = bytes.endPosition >= segment.size;
+  const endOffset = endOfDamage({ ...bytes, isLast, offsetCount: isLast ? offsetCountOf(segment, bytes) : null }, synced);
   if (endOffset !== null) return { ...bytes, endOffset };
   return synced.isRecoveryPointLost && bytes.isUnreadable !== true ? writtenPart(segment, bytes) : null;
 }
 
-/** The offset at which the log continues behind these bytes; null if a crash explains them. */
-function endOfSynced(segment: LogSegment, bytes: DamagedBytes, { recoveryPoint, isWholeSegment }: Synced): number | null {
-  const { position, endPosition, firstOffset, endOffset } = bytes;
-  if (endPosition < segment.size) return firstOffset < recoveryPoint || isWholeSegment || bytes.isUnreadable === true ? endOffset : null;
-  if (firstOffset < recoveryPoint) return isWholeSegment && endOffset < Infinity ? endOffset : Math.min(endOffset, recoveryPoint);
-  // Apache Kafka begins a segment before the previous one is synced, so its logs can have an incomplete batch at the end of any segment.
-  const header = headerAt(segment, position);
-  if (!isWholeSegment || (position + batchSizeInBytes(header, 0) !== endPosition && !hasValidCrc(segment, bytes))) return null;
-  return endOffset < Infinity ? endOffset : firstOffset + Math.max(0, batchLastOffsetDelta(header, 0)) + 1;
+/** Null unless the bytes are one complete batch. */
+function offsetCountOf(segment: LogSegment, bytes: DamagedBytes): number | null {
+  const header = headerAt(segment, bytes.position);
+  const isOneBatch = bytes.position + batchSizeInBytes(header, 0) === bytes.endPosition || hasValidCrc(segment, bytes);
+  return isOneBatch ? Math.max(0, batchLastOffsetDelta(header, 0)) + 1 : null;
 }

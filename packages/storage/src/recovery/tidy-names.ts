@@ -1,6 +1,6 @@
 /**
- * Finishes a deletion or compaction that a crash interrupted: removes incomplete files, and puts complete ones in the place of the
- * segments that they replace.
+ * Decides how to finish a deletion or compaction that a crash interrupted. Incomplete files are removed, and complete ones take the place
+ * of the segments that they replace.
  */
 import type { Files } from '@millrace/platform';
 import { lastOffsetOf } from '../segment/batch-fields.js';
@@ -19,41 +19,46 @@ import {
   SWAP_SUFFIX,
 } from '../segment/file-names.js';
 import { LogSegment } from '../segment/log-segment.js';
+import { type FileChange, removal } from './file-changes.js';
 
-/** Returns the names that are in the directory afterwards. */
-export function tidyNames(files: Files, directory: string): string[] {
-  const names = files.list(directory);
-  const cleaned = names.filter((name) => name.endsWith(CLEANED_SUFFIX));
-  const firstCleaned = Math.min(Infinity, ...cleaned.map(offsetOf));
-  const isIncomplete = (name: string): boolean => name.endsWith(SWAP_SUFFIX) && offsetOf(name) >= firstCleaned;
-  const isDeleted = (name: string): boolean =>
-    name.endsWith(DELETED_SUFFIX) && ![MARK_SUFFIX, PURGED_SUFFIX, SUMMARY_SUFFIX, EPOCHS_SUFFIX].some((suffix) => name.endsWith(suffix));
-  const surplus = names.filter((name) => isDeleted(name) || name.endsWith(CLEANED_SUFFIX) || isIncomplete(name));
-  // A process may have been killed before it synced a truncation. The removed segments must not come back behind new records.
-  if (names.findLast((name) => /\.log(\.deleted)?$/.test(name))?.endsWith(DELETED_SUFFIX) === true) files.syncDirectory(directory);
-  // Without the `.cleaned` files, the start after another crash would take the incomplete swap for a complete one.
-  surplus.sort((left, right) => Number(isIncomplete(right)) - Number(isIncomplete(left)));
-  for (const name of surplus) files.removeSync(`${directory}/${name}`);
-  const swaps = names.filter((name) => name.endsWith(SWAP_SUFFIX) && !isIncomplete(name));
-  if (swaps.length > 0) finishSwap(files, directory, swaps);
-  // Listing the directory again takes a tenth of the time in which an empty log is created or opened.
-  return surplus.length + swaps.length === 0 ? names : files.list(directory);
+/** These files end in `.deleted` only so that Apache Kafka removes them. */
+const liveSuffixes = [MARK_SUFFIX, PURGED_SUFFIX, SUMMARY_SUFFIX, EPOCHS_SUFFIX];
+
+/** The offsets that the complete `.swap` files have. */
+export interface SwappedRange {
+  readonly firstOffset: number;
+  readonly endOffset: number;
 }
 
-/** All swap files are complete and replace the segments in their range. */
-function finishSwap(files: Files, directory: string, swaps: readonly string[]): void {
-  let first = Infinity;
-  let end = -Infinity;
-  for (const name of swaps.filter((candidate) => candidate.endsWith(LOG_SUFFIX + SWAP_SUFFIX))) {
-    first = Math.min(first, offsetOf(name));
-    end = Math.max(end, endOfSwap(files, directory, name));
-  }
-  for (const name of files.list(directory)) {
-    if (name.endsWith(SWAP_SUFFIX) || name.endsWith(SNAPSHOT_SUFFIX)) continue;
-    const offset = offsetOf(name);
-    if (offset >= first && offset < end) files.removeSync(`${directory}/${name}`);
-  }
-  for (const name of swaps) files.rename(`${directory}/${name}`, `${directory}/${name.slice(0, -SWAP_SUFFIX.length)}`);
+export function readSwappedRange(files: Files, directory: string, names: readonly string[]): SwappedRange {
+  const segments = completeSwaps(names).filter((name) => name.endsWith(LOG_SUFFIX + SWAP_SUFFIX));
+  return {
+    firstOffset: Math.min(...segments.map(offsetOf)),
+    endOffset: Math.max(...segments.map((name) => endOfSwap(files, directory, name))),
+  };
+}
+
+export function interruptedChanges(names: readonly string[], { firstOffset, endOffset }: SwappedRange): FileChange[] {
+  const complete = completeSwaps(names);
+  const isIncomplete = (name: string): boolean => name.endsWith(SWAP_SUFFIX) && !complete.includes(name);
+  const isDeleted = (name: string): boolean => name.endsWith(DELETED_SUFFIX) && !liveSuffixes.some((suffix) => name.endsWith(suffix));
+  const isReplaced = (name: string): boolean =>
+    segmentSuffixes.some((suffix) => name.endsWith(suffix)) && offsetOf(name) >= firstOffset && offsetOf(name) < endOffset;
+  const wasTruncated = names.findLast((name) => /\.log(\.deleted)?$/.test(name))?.endsWith(DELETED_SUFFIX) === true;
+  return [
+    // A process may have been killed before it synced a truncation. The removed segments must not come back behind new records.
+    ...(wasTruncated ? [{ type: 'sync' } as const] : []),
+    // These go before the `.cleaned` files. Otherwise the start after another crash would take the swap for a complete one.
+    ...names.filter(isIncomplete).map(removal),
+    ...names.filter((name) => isDeleted(name) || name.endsWith(CLEANED_SUFFIX)).map(removal),
+    ...names.filter(isReplaced).map(removal),
+    ...complete.map((name): FileChange => ({ type: 'rename', name, to: name.slice(0, -SWAP_SUFFIX.length) })),
+  ];
+}
+
+function completeSwaps(names: readonly string[]): string[] {
+  const firstCleaned = Math.min(...names.filter((name) => name.endsWith(CLEANED_SUFFIX)).map(offsetOf));
+  return names.filter((name) => name.endsWith(SWAP_SUFFIX) && offsetOf(name) < firstCleaned);
 }
 
 function endOfSwap(files: Files, directory: string, name: string): number {

@@ -7,6 +7,8 @@ import { BATCH_HEADER_BYTES, batchDamage, batchRecordCount, batchSizeInBytes, se
 import { type Claim, JobAborted } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';
 import { firstOffsetOf, isLegacy, lastOffsetOf, maxTimestampOf, showsCompaction } from '../segment/batch-fields.js';
+import { BatchScan } from '../segment/batch-scan.js';
+import { boundaryBefore, headerAt } from '../segment/checked-batches.js';
 import { type DamagedBytes, type LogSegment, MAX_RELATIVE_OFFSET } from '../segment/log-segment.js';
 import { isUnknown } from '../segment/segment-summary.js';
 import { restoreFirstSnapshot } from './first-snapshot.js';
@@ -106,6 +108,7 @@ class LogRepair {
       const patches: Patch[] = [];
       for (const damage of segment.damage.toReversed()) {
         this.#claim.check();
+        requireNoOnlyCopy(log, segment, damage);
         patches.unshift(...(await this.#patchesFor(damage, () => bytesOf(segment, damage))));
         // The scan for earlier damage must see these markers.
         if (this.#hasNewMarkers) break;
@@ -308,6 +311,29 @@ class LogRepair {
     const patches = await this.#assemble(given.damage, [], [rangeOf(given)], given.read());
     if (patches.length > 0) await patchLog(this.#log, this.#claim, patches);
   }
+}
+
+/** Damage without offsets is removed and not replaced. That must not cost valid batches that only the name of the next segment excludes. */
+function requireNoOnlyCopy(log: Log, segment: LogSegment, damage: DamagedBytes): void {
+  if (damage.firstOffset < damage.endOffset) return;
+  for (let { position } = damage; position < damage.endPosition;) {
+    const size = batchSizeInBytes(headerAt(segment, position), 0);
+    if (size < BATCH_HEADER_BYTES || position + size > damage.endPosition) return;
+    const batch = bytesOf(segment, { position, endPosition: position + size });
+    const offset = lastOffsetOf(batch, 0);
+    if (isOneBatch(batch) && batchDamage(batch, 0) === '' && offset >= damage.endOffset && !hasBatchAt(log, offset)) {
+      const remedy = 'Stop the broker, and move the overlapping segments away, or the whole partition if another replica is intact';
+      throw new Error(`${segment.pathOf('.log')} overlaps later segments, which lack its valid batch at offset ${offset}. ${remedy}`);
+    }
+    position += size;
+  }
+}
+
+function hasBatchAt({ segments }: Log, offset: number): boolean {
+  const segment = segments.at(segments.floorIndex(offset))!;
+  const scan = new BatchScan(segment, boundaryBefore(segment, offset).position, { whole: false });
+  while (scan.next()) if (lastOffsetOf(scan.buffer, scan.at) >= offset) return firstOffsetOf(scan.buffer, scan.at) <= offset;
+  return false;
 }
 
 async function* endingBefore(replica: OtherReplica, firstOffset: number, endOffset: number): AsyncGenerator<Uint8Array, void, void> {

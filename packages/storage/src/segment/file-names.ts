@@ -19,6 +19,8 @@ export const EPOCHS_SUFFIX = '.epochs.deleted';
 export const DAMAGED_SUFFIX = '.damaged';
 /** Damaged bytes that a repair has replaced. */
 export const ASIDE_SUFFIX = '.aside';
+/** A segment that recovery has set aside, because it does not fit the earlier ones after a copy. */
+export const LEFTOVER_SUFFIX = '.leftover';
 
 /** The suffixes of the files of one segment. */
 export const segmentSuffixes: readonly string[] = [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TRANSACTION_INDEX_SUFFIX];

@@ -181,9 +181,7 @@ export class LogSegment {
 
   /** Covers what retention and `read_committed` take from the indexes. Reads confirm an entry of the offset index themselves. */
   get indexChecksum(): number {
-    const { offsetIndex, timeIndex, transactionIndex, maxTimestamp } = this;
-    const fields = [offsetIndex.count, timeIndex.count, maxTimestamp?.high, maxTimestamp?.low, this.maxTimestampOffset];
-    return crc32c(new TextEncoder().encode([...fields, crc32c(transactionIndex.encoded())].join()));
+    return indexChecksumOf(this, this.transactionIndex.encoded());
   }
 
   damageAt(position: number): DamagedBytes | undefined {
@@ -503,4 +501,10 @@ export class LogSegment {
   corrupt(reason: string, position: number): StorageError {
     return new StorageError('corrupt', this.pathOf(LOG_SUFFIX), `${reason} at position ${position}`);
   }
+}
+
+export function indexChecksumOf(segment: LogSegment, transactionIndex: Uint8Array): number {
+  const { offsetIndex, timeIndex, maxTimestamp } = segment;
+  const fields = [offsetIndex.count, timeIndex.count, maxTimestamp?.high, maxTimestamp?.low, segment.maxTimestampOffset];
+  return crc32c(new TextEncoder().encode([...fields, crc32c(transactionIndex)].join()));
 }
