@@ -1,0 +1,47 @@
+/** Recovery has the same result as in release 0.5, down to the bytes of each file, unless files were copied on top of others. */
+import { memoryFiles } from '@millrace/platform/memory';
+import { LogManager } from '@millrace/storage';
+import { expect, test } from 'vitest';
+import { titled } from '../compatibility/foreign-programs.js';
+import { damagedDirectories } from '../compatibility/operated-directories.js';
+import { imageOf, loadedConfig, tieredConfig, withLog, writeImage } from '../compatibility/served-directories.js';
+import { seeds } from '../settings/seeds.js';
+import { bundled, missingCommit } from './earlier-release.js';
+
+const missing = missingCommit({ version: '0.5', commit: '96d88131' });
+// Each release needs its own files, because it recognizes their errors by class.
+const EXPORTS = "export { LogManager } from '@millrace/storage'; export { memoryFiles } from '@millrace/platform/memory';";
+
+async function stateOf(log, lines) {
+  const { logStartOffset, logEndOffset, highWatermark, lastStableOffset, recoveryPoint, flushedOffset } = log;
+  // Release 0.5 warns of unverified transaction indexes also if they are intact.
+  const complaints = lines.filter((line) => /WARN|ERROR/.test(line) && !line.includes('opened for the first time'));
+  return {
+    offsets: { logStartOffset, logEndOffset, highWatermark, lastStableOffset, recoveryPoint, flushedOffset },
+    damage: log.damage.ranges,
+    epochs: [...log.leaderEpochs.entries],
+    producers: log.activeProducers(),
+    aborted: log.collectAborted(log.localLogStartOffset, logEndOffset),
+    complaints: complaints.map((line) => /(?:WARN|ERROR)[^=]*/.exec(line)[0]).sort(),
+  };
+}
+
+async function resultOf(release, image, config) {
+  const files = writeImage(release.memoryFiles(), image);
+  const state = await withLog(files, stateOf, { Manager: release.LogManager, config }).catch((error) => {
+    if (error.name !== 'StorageError') throw error;
+    return error.message;
+  });
+  const contents = Array.from(imageOf(files), ([path, bytes]) => [path, Buffer.from(bytes).toString('base64')]);
+  return { state, files: Object.fromEntries(contents) };
+}
+
+test.skipIf(missing !== null).each(seeds({ short: 30, full: 1000 }))(
+  titled('recovers ten directories like 0.5, seed %i', missing),
+  async (seed) => {
+    const earlier = await bundled('storage', '0.5', EXPORTS);
+    const config = seed % 5 === 0 ? tieredConfig : loadedConfig;
+    for (const { image, faults } of await damagedDirectories(seed, 10))
+      expect(await resultOf({ LogManager, memoryFiles }, image, config), faults.join()).toEqual(await resultOf(earlier, image, config));
+  },
+);
