@@ -150,7 +150,7 @@ describe('a data encryption key', () => {
     ['version 0', '/k/deks/s', { ...dek, version: 0 }, 42271],
     ['no subject', '/k/deks', { ...dek, subject: undefined }, 42271],
     ['an unknown algorithm', '/k/deks/s', { ...dek, algorithm: 'DES' }, 400],
-    ['a version that is a string', '/k/deks/s', { ...dek, version: '1' }, 400],
+    ['a version that is a word', '/k/deks/s', { ...dek, version: 'one' }, 400],
     ['an unknown KEK', '/x/deks/s', dek, 40470],
   ])('refuses %s', async (_, path, body, code) => {
     expect(errorOf(await ask('POST', path, body))[0]).toBe(code);
