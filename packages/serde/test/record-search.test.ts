@@ -51,3 +51,9 @@ test.each([{}, { writes: 'input' }, { part: 'key' }])('strips members that need 
   const lines = Array.from({ length: 105 }, () => ({ count: 1, pin: 'SECRET' }));
   expect((await written(total, lines, options)).record).toEqual(lines.map(() => ({ count: 1 })));
 });
+
+test('keeps the string of a date beside a field that holds its input, without a registry', async () => {
+  const topic = serde.defineTopic('t', { value: z.object({ cents: z.number().transform((euros) => euros * 100), at: date }) });
+  const value = { cents: 3, at: local };
+  expect(Buffer.from((await topic.encode({ value })).value).toString()).toBe(JSON.stringify(value));
+});

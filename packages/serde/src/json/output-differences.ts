@@ -53,7 +53,9 @@ function compared(one: unknown, other: unknown, path: (string | number)[], found
 function sharedSteps(one: unknown, other: unknown): Iterable<string | number> | undefined {
   if (Array.isArray(one) && Array.isArray(other)) return one.length === other.length ? one.keys() : undefined;
   if (!hasMembers(one) || !hasMembers(other) || hasToJson(one) || hasToJson(other)) return undefined;
-  return new Set([...Object.keys(one), ...Object.keys(other)]);
+  const names = Object.keys(one);
+  const others = Object.keys(other);
+  return others.every((name, index) => name === names[index]) ? names : new Set([...names, ...others]);
 }
 
 function hasSameJson(one: unknown, other: unknown): boolean {

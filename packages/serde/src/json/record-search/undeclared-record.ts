@@ -21,32 +21,39 @@ export function undeclaredRecords(
     if (!warned.has(kind)) warn(warnings[kind](place));
     warned.add(kind);
   };
-  return function* (input, output) {
-    // Releases differ in the text of a record only if the input side is registered.
-    const replaced = rules.misfitOf === undefined ? [] : replacedValues(input, output, [], []);
-    // Another text would move a key to another partition.
-    const dates = mayWriteKeys ? [] : replaced.filter(isParsedDate);
-    const spelling =
-      dates.length === 0
-        ? output
-        : withChanges(
-            output,
-            dates.map(({ path, given }) => ({ path, output: given, inner: () => [] })),
-          );
+  // Another text would move a key to another partition.
+  const isKeptDate = (one: ReplacedValue): boolean => !mayWriteKeys && isParsedDate(one);
+  const warnOfReplaced = (replaced: readonly ReplacedValue[]): void => {
+    for (const one of replaced) {
+      const kind = isKeptDate(one) ? 'date' : 'output';
+      if (!warned.has(kind) && one.given !== (hasToJson(one.made) ? one.made.toJSON() : one.made)) warnOnce(kind, pathText(one.path));
+    }
+  };
+  const mixed = (input: unknown, output: unknown, place: string): Steps<unknown> => {
+    warnOnce('unreadable', place);
+    // With a registered input side, a mixed record holds no Date anyway.
+    const dates = rules.misfitOf === undefined && hasDate(output) ? replacedValues(input, output, [], []).filter(isKeptDate) : [];
+    warnOfReplaced(dates);
+    return mixedRecord(input, output, rules, new Set(dates.map(({ made }) => made)));
+  };
+  function* compared(input: unknown, output: unknown): Steps<unknown> {
+    const replaced = replacedValues(input, output, [], []);
+    const dates = replaced.filter(isKeptDate).map(({ path, given }) => ({ path, output: given, inner: () => [] }));
+    const spelling = withChanges(output, dates);
     let isMixed = false;
     const onUnreadable = (place: string): Steps<unknown> => {
       isMixed = true;
-      warnOnce('unreadable', place);
-      return mixedRecord(input, output, rules);
+      return mixed(input, output, place);
     };
     const isAsGiven = dates.length > 0 && isSameJson(input, spelling) && rules.misfitOf?.(spelling) === undefined;
     const record = isAsGiven ? spelling : yield* outputRecord(input, output, rules, onUnreadable, spelling);
-    if (isMixed) return record;
-    for (const one of replaced) {
-      const kind = !mayWriteKeys && isParsedDate(one) ? 'date' : 'output';
-      if (!warned.has(kind) && one.given !== (hasToJson(one.made) ? one.made.toJSON() : one.made)) warnOnce(kind, pathText(one.path));
-    }
+    if (!isMixed) warnOfReplaced(replaced);
     return record;
+  }
+  return (input, output) => {
+    // Releases write different texts for a readable output only if the input side is registered. After a warning, only dates matter.
+    const isCompared = rules.misfitOf !== undefined && (!(warned.has('output') || warned.has('unreadable')) || hasDate(output));
+    return isCompared ? compared(input, output) : outputRecord(input, output, rules, (place) => mixed(input, output, place));
   };
 }
 
@@ -86,18 +93,28 @@ function replacedValues(given: unknown, made: unknown, path: (string | number)[]
   return found;
 }
 
+/** Also true at the limit of depth, which ends the walk through a value that contains itself. */
+function hasDate(value: unknown, depth: number = 0): boolean {
+  if (typeof value !== 'object' || value === null || ArrayBuffer.isView(value)) return false;
+  if (value instanceof Date || depth > MAX_DEPTH) return true;
+  for (const member of Array.isArray(value) ? value : Object.values(value)) if (hasDate(member, depth + 1)) return true;
+  return false;
+}
+
 /** The JSON of such a Date lacks the string's offset and microseconds. A Date that the schema has moved may be a mask, and is written. */
 function isParsedDate({ given, made }: ReplacedValue): boolean {
   return made instanceof Date && typeof given === 'string' && Date.parse(given) === made.getTime();
 }
 
-function* mixedRecord(input: unknown, output: unknown, rules: RecordRules): Steps<unknown> {
+function* mixedRecord(input: unknown, output: unknown, rules: RecordRules, parsedDates: ReadonlySet<unknown>): Steps<unknown> {
   const { misfitOf } = rules;
   const start = yield* strippedInput(input, output, rules);
   const { kept, varying, isOpaque } = start;
   // If the input does not fit either, a later change may still make it fit.
   const fits = (record: unknown): boolean => misfitOf?.(record) === undefined || misfitOf(kept) !== undefined;
   const isBarred = (change: FieldChange): boolean =>
-    change.output === undefined ? isOpaque : (isOpaque || misfitOf !== undefined) && !hasJsonOutput(change);
+    change.output === undefined
+      ? isOpaque
+      : (isOpaque || misfitOf !== undefined || parsedDates.has(change.output)) && !hasJsonOutput(change);
   return yield* withReadableChanges(start, fieldChanges(kept, output, varying), output, rules, { isBarred, fits });
 }
