@@ -190,7 +190,7 @@ describe('with a subject', () => {
       },
     });
     expect(await runSchema(['check', 'new', '--against', 'old', '--strict'], io)).toBe(1);
-    expect(io.printed()).toMatch(/order.json: not compatible\n.*requires a format at #\/properties\/id/);
+    expect(io.printed()).toMatch(/order.json: not compatible\n.*requires a format or value at #\/properties\/id/);
   });
 
   test('closes an object with a transformed field for a new subject', async () => {

@@ -3,7 +3,7 @@ import { seededRandom } from '@millrace/platform/simulated';
 import { toStandardJsonSchema } from '@valibot/to-json-schema';
 import { type } from 'arktype';
 import * as v from 'valibot';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFailed, test } from 'vitest';
 import { z } from 'zod';
 import { jsonDeserializer, jsonSerializer } from '@millrace/serde';
 import { seeds } from '@millrace/tests/settings/seeds.js';
@@ -68,7 +68,7 @@ describe.each(['zod', 'valibot', 'arktype'])('%s', (library) => {
       ),
     );
 
-  test.each(seeds({ ci: 50, short: 150, full: 3000, failedOnce: [53, 79, 81] }))(
+  test.each(seeds({ ci: 50, short: 150, full: 3000, failedOnce: [53, 79, 81, 385] }))(
     'an accepted change keeps records readable, seed %i',
     async (seed) => {
       const random = seededRandom(seed);
@@ -88,7 +88,7 @@ describe.each(['zod', 'valibot', 'arktype'])('%s', (library) => {
       const options = { writes: pick([undefined, 'input', 'output']), draft: pick(['7', '2020-12']), onWarning() {} };
       const write = (fields, more = {}) => {
         const serializer = jsonSerializer({ registry: fake.client(), schema: schemaOf(fields), ...options, ...more });
-        return Promise.all(valuesOf(fields).map((value) => serializer.serialize('t', value)));
+        return Promise.all(valuesOf(fields).map(async (value) => serializer.serialize('t', value)));
       };
       const read = (fields, records) => {
         const deserializer = jsonDeserializer({ registry: fake.client(), schema: schemaOf(fields) });
@@ -101,11 +101,12 @@ describe.each(['zod', 'valibot', 'arktype'])('%s', (library) => {
       });
       if (newRecords === undefined) return expect(fake.stored).toHaveLength(1);
       const texts = fake.stored.map(({ schema }) => schema).join('\n');
-      if (fake.level !== 'FORWARD') await expect(read(newer, oldRecords), texts).resolves.toHaveLength(2);
-      if (fake.level !== 'BACKWARD') await expect(read(older, newRecords), texts).resolves.toHaveLength(2);
+      onTestFailed(() => console.log(fake.level, options, texts));
+      if (fake.level !== 'FORWARD') await expect(read(newer, oldRecords)).resolves.toHaveLength(2);
+      if (fake.level !== 'BACKWARD') await expect(read(older, newRecords)).resolves.toHaveLength(2);
       // Both programs find their versions again after a restart.
       for (const more of [{}, { autoRegister: false }])
-        expect([await write(older, more), await write(newer, more)], texts).toEqual([oldRecords, newRecords]);
+        expect([await write(older, more), await write(newer, more)]).toEqual([oldRecords, newRecords]);
     },
   );
 });

@@ -45,7 +45,7 @@ test.each([
 test('refuses a narrower format, unless the subject has that version or no level', async () => {
   const { fake, deploy } = subjectAt('BACKWARD');
   for (const id of [z.uuid(), z.string(), z.uuid()]) await deploy(z.object({ id }));
-  await expect(deploy(z.object({ id: z.email() }))).rejects.toThrow('requires a format at #/properties/id');
+  await expect(deploy(z.object({ id: z.email() }))).rejects.toThrow('requires a format or value at #/properties/id');
   fake.level = 'NONE';
   await deploy(z.object({ id: z.email() }));
   expect(fake.stored).toHaveLength(3);
@@ -55,4 +55,16 @@ knownBug('refuses a narrower format that has no name of its own', 'instead of re
   const { deploy } = subjectAt('BACKWARD');
   await deploy(z.iso.datetime({ offset: true }));
   await expect(deploy(z.iso.datetime())).rejects.toThrow('requires a format');
+});
+
+test.each([
+  [z.string(), z.enum(['a', 'b']), z.enum(['a', 'b', 'c'])],
+  [z.number(), z.literal([1, 2]), z.literal([1, 2, 3])],
+])('refuses an enum in place of a nullable type, but lets it grow (%#)', async (any, few, more) => {
+  const narrowed = subjectAt('BACKWARD');
+  await narrowed.deploy(any.nullable());
+  await expect(narrowed.deploy(few.nullable())).rejects.toThrow('requires a format or value');
+  const { fake, deploy } = subjectAt('BACKWARD');
+  for (const schema of [few, more, any]) await deploy(schema);
+  expect(fake.stored).toHaveLength(3);
 });

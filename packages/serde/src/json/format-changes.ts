@@ -1,4 +1,4 @@
-/** A registry ignores `format`, but a reader with zod, Valibot or ArkType enforces it. */
+/** A registry ignores `format`, and a new `enum` in a union. A reader with zod, Valibot or ArkType enforces both. */
 import { checkCompatibility, parseSchema, type AnySchema, type CompatibilityLevel } from '@millrace/schema';
 import { mapped, type SchemaObject } from './stable-schema.js';
 
@@ -6,7 +6,7 @@ import { mapped, type SchemaObject } from './stable-schema.js';
 export function formatChanges(schema: AnySchema, earlier: AnySchema, level: CompatibilityLevel): string[] {
   const pair = [schema, earlier];
   const texts = pair.flatMap(({ canonicalString, referenced }) => [canonicalString, ...referenced.values()]);
-  if (pair.some(({ schemaType }) => schemaType !== 'JSON') || !texts.some((text) => text.includes('"format"'))) return [];
+  if (pair.some(({ schemaType }) => schemaType !== 'JSON') || !texts.some((text) => /"(?:format|enum|const)"/.test(text))) return [];
   if (!checkCompatibility(schema, [{ schema: earlier, version: 0 }], level).isCompatible) return [];
   const { differences } = checkCompatibility(
     withFormatsAsPatterns(schema),
@@ -15,7 +15,7 @@ export function formatChanges(schema: AnySchema, earlier: AnySchema, level: Comp
   );
   return differences.map(({ path, direction }) => {
     const [reader, writer] = direction === 'BACKWARD' ? ['new', 'old'] : ['old', 'new'];
-    return `the ${reader} schema requires a format at ${path.replace(/\/pattern$/, '')} that ${writer} records may not have`;
+    return `the ${reader} schema requires a format or value at ${path.replace(/\/pattern$/, '')} that ${writer} records may not have`;
   });
 }
 
@@ -30,7 +30,12 @@ function withFormatsAsPatterns({ canonicalString, referenced }: AnySchema): AnyS
 }
 
 function formatAsPattern({ pattern, ...node }: SchemaObject): SchemaObject {
-  const { format } = node;
+  const { format, type } = node;
+  if (format === undefined && ('enum' in node || 'const' in node)) {
+    // In a union, a registry takes the type of an enum for a branch that accepts any value. A made-up constraint prevents that.
+    if (type === 'string') return { ...node, pattern: 'listed' };
+    if (type === 'number' || type === 'integer') return { multipleOf: 1, ...node };
+  }
   // Only some versions of zod give these patterns a name.
   if (typeof format !== 'string' || (pattern !== undefined && /^(?:starts_with|ends_with|includes|time)$/.test(format))) return node;
   return { ...node, pattern: format.replaceAll(/\W/g, '-') };
