@@ -2,6 +2,8 @@
  * Single faults in a cluster that has come to rest. Nothing else can explain a delay or a loss then, so the checks are stricter than
  * during the random faults: while a majority is fit, writes and reads must go on.
  */
+import { Admin } from '@millrace/admin';
+import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import type { BrokerHost } from '../broker-host.js';
 import { newestImage } from '../cluster.js';
@@ -15,6 +17,8 @@ import { expectOutcome, producerOptions } from './writers.js';
 /** For one write to each topic, one after the other. It is below `replica.lag.time.max.ms` of most seeds, which must not be waited for. */
 const MAX_WRITE_MS = 3_500;
 const MAX_READ_MS = 8_000;
+/** A session until the node steps aside, an election of the controller, and the timeouts and backoffs of the clients. */
+const MAX_FAILOVER_MS = 15_000;
 /** A broker has this long to make durable what it knows of damage. */
 const KILL_DELAY_MS = 200;
 
@@ -23,6 +27,10 @@ export async function runDrill(world: MixedWorld, files: DamagedFiles): Promise<
   const { plan, hosts, random } = world;
   const drills: (() => Promise<void>)[] = [];
   if (hosts.length > 1 && plan.has('full disks')) drills.push(() => writeWithFullDisk(world));
+  if (hosts.length > 1 && plan.has('full disks')) drills.push(() => goOnWithout(world, 'has no free byte'));
+  if (hosts.length > 1 && plan.has('slow disks')) drills.push(() => goOnWithout(world, 'has a disk that hangs'));
+  if (hosts.length > 1 && plan.has('cluster faults'))
+    drills.push(() => goOnWithout(world, oneOf(random, 'reaches no controller', 'reaches no node')));
   if (hosts.length > 1 && plan.has('unreadable sectors')) drills.push(() => readWithBadSector(world, files));
   if (hosts.length === 1 && plan.has('kills after damage')) drills.push(() => killAfterDamage(world, files));
   if (drills.length === 0) return false;
@@ -31,15 +39,66 @@ export async function runDrill(world: MixedWorld, files: DamagedFiles): Promise<
 }
 
 async function writeWithFullDisk(world: MixedWorld): Promise<void> {
-  const { plan, hosts, random, overlaps } = world;
-  // Without room on the only voter, no in-sync set can change.
-  const hasOneVoter = plan.shape.nodes[1]?.isController !== true;
-  const { node } = oneOf(random, ...hosts.slice(hasOneVoter ? 1 : 0));
+  const { overlaps } = world;
+  const { node } = dispensableHost(world);
   node.disk.faults.capacityBytes = node.disk.tree.usedBytes;
   node.logger.info('fault: the disk is full');
   overlaps.note('full disks');
   await within(world, MAX_WRITE_MS, `writes stall although only the disk of ${node.name} is full`, writeToEach(world));
   node.disk.faults.capacityBytes = Infinity;
+}
+
+/** Without the only voter, no in-sync set can change. */
+function dispensableHost({ plan, hosts, random }: MixedWorld): BrokerHost {
+  const hasOneVoter = plan.shape.nodes[1]?.isController !== true;
+  return oneOf(random, ...hosts.slice(hasOneVoter ? 1 : 0));
+}
+
+type Handicap = 'has no free byte' | 'has a disk that hangs' | 'reaches no controller' | 'reaches no node';
+
+/** Clients can still reach the node. Those that are connected to it must find the new leaders, and a new topic must work too. */
+async function goOnWithout(world: MixedWorld, handicap: Handicap): Promise<void> {
+  const host = dispensableHost(world);
+  const client = clientOf(world, 'driller');
+  const admin = new Admin(client);
+  const producer = new Producer({ ...client, ...producerOptions });
+  const consumer = new Consumer({ ...client, autoOffsetReset: 'earliest' });
+  const places: { topic: string; partition: number }[] = [];
+  const addTopic = async (topic: string): Promise<void> => {
+    await admin.ensureTopics([{ topic, partitions: world.hosts.length }]);
+    places.push(...world.hosts.map((_, partition) => ({ topic, partition })));
+    consumer.assign(places);
+  };
+  const writeAndRead = async (): Promise<void> => {
+    await Promise.all(places.map((place) => producer.send({ ...place, value: 'drill' })));
+    for (let count = 0; count < places.length;) count += (await consumer.poll({ timeoutMs: 500 })).records.length;
+  };
+  await addTopic('before');
+  await writeAndRead();
+  const end = impose(world, host, handicap);
+  const cause = `although only ${host.node.name} ${handicap}`;
+  await within(world, MAX_FAILOVER_MS, `connected clients stall ${cause}`, writeAndRead());
+  await within(world, MAX_FAILOVER_MS, `a new topic stalls ${cause}`, addTopic('after').then(writeAndRead));
+  end();
+  await Promise.all([admin.close(), producer.close(), consumer.close()]);
+}
+
+/** Returns the function that ends the fault. */
+function impose({ hosts, plan, random, simulation }: MixedWorld, { node }: BrokerHost, handicap: Handicap): () => void {
+  const { faults, tree } = node.disk;
+  const before = { ...faults };
+  node.logger.info(`fault: the node ${handicap}`);
+  // With 0, the other program also takes every byte that the broker frees.
+  if (handicap === 'has no free byte') faults.capacityBytes = oneOf(random, 0, tree.usedBytes);
+  else if (handicap === 'has a disk that hangs') faults.syncMs = [2 * MAX_FAILOVER_MS, 2 * MAX_FAILOVER_MS];
+  else {
+    const lost = hosts.filter((_, index) => handicap === 'reaches no node' || plan.shape.nodes[index]!.isController);
+    for (const other of lost) if (other.node !== node) simulation.network.partition(node.name, other.node.name);
+  }
+  return () => {
+    Object.assign(faults, before);
+    simulation.network.heal();
+  };
 }
 
 async function readWithBadSector(world: MixedWorld, files: DamagedFiles): Promise<void> {

@@ -16,6 +16,7 @@ import type { ShareCoordinators } from '../coordinators/share-coordinators.js';
 import type { TransactionCoordinators } from '../coordinators/transaction-coordinators.js';
 import type { Verifications } from '../coordinators/transaction-partitions.js';
 import type { BrokerPeers } from '../metadata/broker-peers.js';
+import type { BrokerStanding } from '../metadata/broker-standing.js';
 import type { ProducerIds } from '../metadata/producer-ids.js';
 import type { StreamsTopics } from '../metadata/streams-topics.js';
 import type { DelayedOperations } from '../metrics/delayed-operations.js';
@@ -98,6 +99,7 @@ export interface BrokerServices extends NodeServices {
   readonly remoteLogs: RemoteLogManager | null;
   /** The way to other brokers. */
   readonly peers: BrokerPeers;
+  readonly standing: BrokerStanding;
   readonly groups: GroupCoordinators;
   readonly transactions: TransactionCoordinators;
   readonly shareStates: ShareCoordinators;

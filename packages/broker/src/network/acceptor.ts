@@ -41,6 +41,7 @@ export class Acceptor {
   readonly #unwanted = new Set<Connection>();
   /** Sockets accepted before the node is ready to serve; null from then on. */
   #early: Connection[] | null = [];
+  #isRefusing = false;
   readonly #firstTls: Tls | undefined;
 
   constructor(platform: Platform, runner: RequestRunner, admission: ConnectionAdmission, quotas: ClientQuotas, options: AcceptorOptions) {
@@ -77,6 +78,12 @@ export class Acceptor {
     for (const socket of early)
       if (isOutdated) socket.destroy();
       else this.#accept(socket);
+  }
+
+  /** Closes all connections, and new ones at once. The port stays bound, so that nothing else can take it meanwhile. */
+  setRefusing(isRefusing: boolean): void {
+    this.#isRefusing = isRefusing;
+    if (isRefusing) this.destroyConnections();
   }
 
   /** Stops accepting connections. Open ones send their finished responses and then end. */
@@ -143,5 +150,7 @@ export class Acceptor {
     this.#connections.add(connection);
     this.#runner.opened?.(connection);
     if (!connection.isClosed) socket.start(connection);
+    // Only here, because a connection can have waited for its admission.
+    if (this.#isRefusing) this.destroyConnections();
   }
 }

@@ -25,6 +25,7 @@ export interface AdvertisedListener {
 export interface BrokerStatus {
   /** Offset of the last metadata record that this node has applied. */
   readonly metadataOffset: number;
+  readonly wantsFence: boolean;
   /** Ids of the log directories that failed. */
   readonly offlineDirectories: readonly string[];
   /** Ids of the log directories that take no new replicas; null if the controller may not know the field. */
@@ -60,6 +61,8 @@ export class BrokerLifecycle {
   /** Called if no controller has learned of a failed log directory within log.dir.failure.timeout.ms. Its partitions then get no new leaders. */
   onDirectoryUnreported: ((reason: string) => void) | null = null;
   onResponse: ((response: BrokerHeartbeatResponse) => void) | null = null;
+  /** Called after each regular heartbeat. */
+  onBeat: ((hasResponse: boolean) => void) | null = null;
   readonly #platform: Platform;
   readonly #config: BrokerConfig;
   readonly #channel: ControllerChannel;
@@ -82,6 +85,7 @@ export class BrokerLifecycle {
   #reportedDirectories = 0;
   #unreportedSinceMs: number | null = null;
   #wasFenced = true;
+  #hasAskedForFence = false;
   #warnedOfFenceMs = -Infinity;
 
   constructor(
@@ -225,13 +229,14 @@ export class BrokerLifecycle {
     // A late heartbeat is of no use, because the next one follows.
     timeoutMs: number = this.#config.int('broker.heartbeat.interval.ms'),
   ): Promise<BrokerHeartbeatResponse> {
-    const { metadataOffset, offlineDirectories, cordonedDirectories, logEnds, logins } = this.#status();
+    const { metadataOffset, wantsFence, offlineDirectories, cordonedDirectories, logEnds, logins } = this.#status();
     if (offlineDirectories.length > this.#reportedDirectories) this.#unreportedSinceMs ??= this.#platform.clock.monotonic();
+    this.#hasAskedForFence ||= wantsFence;
     const request = {
       brokerId: this.#config.nodeId,
       brokerEpoch: this.#epoch,
       currentMetadataOffset: metadataOffset,
-      wantFence: !this.#isReady,
+      wantFence: !this.#isReady || wantsFence,
       wantShutDown,
       unknownTags: [...(this.#handovers.report(metadataOffset).unknownTags ?? []), ...logEnds, ...logins],
       ...(offlineDirectories.length > 0 && { offlineLogDirs: [...offlineDirectories] }),
@@ -264,9 +269,10 @@ export class BrokerLifecycle {
           () => this.#noteResponse(),
           (error: unknown) => this.#noteFailure(error),
         )
-        .then(() =>
-          this.#schedule(this.#failures === 0 && (this.#isBeatDue || this.#handovers.isAwaited) ? HANDOVER_INTERVAL_MS : undefined),
-        )
+        .then(() => {
+          this.onBeat?.(this.#failures === 0);
+          this.#schedule(this.#failures === 0 && (this.#isBeatDue || this.#handovers.isAwaited) ? HANDOVER_INTERVAL_MS : undefined);
+        })
         .catch(() => {});
     };
     this.#timer = this.#platform.timers.schedule(delayMs, beat, { keepAlive: false });
@@ -288,8 +294,9 @@ export class BrokerLifecycle {
   #noteFence(isFenced: boolean): void {
     const now = this.#platform.clock.monotonic();
     const isNews = isFenced && !this.#wasFenced && !this.#isStopped && now - this.#warnedOfFenceMs >= FENCED_WARNING_INTERVAL_MS;
+    if (this.#wasFenced && !isFenced) this.#hasAskedForFence = false;
     this.#wasFenced = isFenced;
-    if (!isNews) return;
+    if (!isNews || this.#hasAskedForFence) return;
     this.#warnedOfFenceMs = now;
     const intervalMs = this.#config.int('broker.heartbeat.interval.ms');
     this.#platform.logger.warn(

@@ -16,6 +16,7 @@ import { Verifications } from '../coordinators/transaction-partitions.js';
 import { REPLICA_LOGGER } from '../dynamic-config/log-levels.js';
 import type { ActiveController } from '../metadata/active-controller.js';
 import { BrokerPeers } from '../metadata/broker-peers.js';
+import { BrokerStanding } from '../metadata/broker-standing.js';
 import { logEndsTags } from '../replication/log-ends-tag.js';
 import { ProducerIds } from '../metadata/producer-ids.js';
 import { StreamsTopics } from '../metadata/streams-topics.js';
@@ -74,7 +75,14 @@ export function brokerParts(shared: SharedParts, node: NodeServices, security: N
   const { platform, config, clusterId, health, stops } = shared;
   const toBrokers = security?.connectingTo(config.interBrokerListenerName) ?? platform;
   const handovers = new LeaderHandovers(platform, node.partitions, config.int('broker.heartbeat.interval.ms'));
-  const lifecycle = new BrokerLifecycle(platform, config, node.controller, clusterId, () => brokerStatus(node), handovers);
+  const lifecycle: BrokerLifecycle = new BrokerLifecycle(
+    platform,
+    config,
+    node.controller,
+    clusterId,
+    () => brokerStatus(services),
+    handovers,
+  );
   health.onDirectoryFailed = () => lifecycle.beatSoon();
   lifecycle.onResponse = (response) => node.logins.checkIfAsked(response, () => lifecycle.beatSoon());
   lifecycle.onDirectoryUnreported = (reason) => health.giveUp(reason);
@@ -83,8 +91,13 @@ export function brokerParts(shared: SharedParts, node: NodeServices, security: N
   const ofReplicas = { ...toBrokers, logger: shared.loggerOf(REPLICA_LOGGER) };
   const cluster = replicaCluster(services, lifecycle, repairs);
   const replicas = new ReplicaManager(ofReplicas, node.partitions, replicaManagerOptions(config), cluster);
-  const { nodeId, logs, dynamicConfig, moves, peers, groups, transactions, shareStates, shareGroups } = services;
+  const { nodeId, logs, dynamicConfig, moves, peers, groups, transactions, shareStates, shareGroups, standing } = services;
   const publisher = new MetadataPublisher({ platform, nodeId, logs, dynamicConfig, replicas, moves, groups, transactions, shareStates });
+  lifecycle.onBeat = (hasResponse) => {
+    const { wantsFence } = standing;
+    standing.review(hasResponse, publisher.missingReplica());
+    if (standing.wantsFence !== wantsFence) lifecycle.beatSoon();
+  };
   shared.subscribers.push({
     publish: (update) => {
       lifecycle.refresh(update.image);
@@ -100,7 +113,7 @@ export function brokerParts(shared: SharedParts, node: NodeServices, security: N
     return lifecycle.stop(stop.isOrderly && config.boolean('controlled.shutdown.enable'));
   });
   stops.set('broker', () => {
-    for (const part of [groups, transactions, shareStates, shareGroups, peers, replicas]) part.close();
+    for (const part of [standing, groups, transactions, shareStates, shareGroups, peers, replicas]) part.close();
     return publisher.stop();
   });
   services.remoteLogs?.attach(services);
@@ -110,7 +123,7 @@ export function brokerParts(shared: SharedParts, node: NodeServices, security: N
 /** Resolves when the broker leads its partitions and serves clients. */
 export async function joinAsBroker(
   { platform, config, logs, quorum, dynamicConfig, stops }: SharedParts,
-  { services: { remoteLogs, controller: channel }, lifecycle, publisher, repairs, security }: BrokerParts,
+  { services: { remoteLogs, controller: channel, standing }, lifecycle, publisher, repairs, security }: BrokerParts,
   listeners: NodeListeners,
   controller: ActiveController | null,
 ): Promise<void> {
@@ -134,6 +147,7 @@ export async function joinAsBroker(
   await publisher.start(quorum.image);
   // Dynamic settings may have replaced the trust store of the file.
   if (security !== null) await security.refresh();
+  standing.onAside = (isAside) => listeners.refuseClients(isAside);
   await lifecycle.unfence();
   // The controller has now made this broker the leader of partitions. Clients must not find it before it leads them.
   await publisher.whenIdle();
@@ -161,6 +175,7 @@ function brokerServices(
     connectTimeouts: connectTimeouts(config, settings.requestTimeoutMs),
     sasl: interNodeLogin(config, config.interBrokerListenerName),
   };
+  const peers = new BrokerPeers(toBrokers, peerOptions, () => quorum.image);
   const services: BrokerServices = withImage({
     ...node,
     ...optional,
@@ -171,7 +186,14 @@ function brokerServices(
       copiesAtOnce: config.intOrNull('num.replica.alter.log.dirs.threads') ?? logs.directories.length,
       backoffMs: config.int('replica.fetch.backoff.ms'),
     }),
-    peers: new BrokerPeers(toBrokers, peerOptions, () => quorum.image),
+    peers,
+    standing: new BrokerStanding(platform, {
+      nodeId: config.nodeId,
+      heartbeatIntervalMs: config.int('broker.heartbeat.interval.ms'),
+      sessionTimeoutMs: config.int('broker.session.timeout.ms'),
+      quorum,
+      peers,
+    }),
     throttles,
     streamsTopics: new StreamsTopics(),
     producerIds,
@@ -256,11 +278,12 @@ function replicaCluster(services: BrokerServices, lifecycle: BrokerLifecycle, re
   };
 }
 
-function brokerStatus({ nodeId, image, logs, partitions, dynamicConfig, logins }: NodeServices): BrokerStatus {
+function brokerStatus({ nodeId, image, logs, partitions, dynamicConfig, logins, standing }: BrokerServices): BrokerStatus {
   const idsOf = (directories: readonly LogDirectory[]): string[] => directories.flatMap(({ directoryId }) => directoryId ?? []);
   const cordoned = dynamicConfig.cordonedDirectories(logs.directories.map(({ path }) => path));
   return {
     metadataOffset: image.offset,
+    wantsFence: standing.wantsFence,
     offlineDirectories: idsOf(logs.directories.filter(({ error }) => error !== null)),
     cordonedDirectories: supportsCordonedLogDirs(image.metadataVersion)
       ? idsOf(logs.directories.filter(({ path }) => cordoned.has(path)))

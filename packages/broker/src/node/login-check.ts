@@ -310,7 +310,9 @@ export class LoginCheck {
   #brokers(): Peer[] {
     const { quorum, config } = this.#shared;
     const brokers = aliveBrokers(quorum.image, config.interBrokerListenerName);
-    const later = brokers.filter(({ nodeId }) => nodeId >= config.nodeId);
+    // Without the metadata, this broker may have stepped aside. It then closes connections, which looks like a refused certificate.
+    const firstId = quorum.msWithoutLeader > 0 ? config.nodeId + 1 : config.nodeId;
+    const later = brokers.filter(({ nodeId }) => nodeId >= firstId);
     const earlier = brokers.filter(({ nodeId }) => nodeId < config.nodeId);
     return [...later, ...earlier].slice(0, MAX_BROKERS);
   }

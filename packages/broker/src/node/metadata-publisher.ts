@@ -49,6 +49,8 @@ export class MetadataPublisher {
   #image: MetadataImage | null = null;
   /** Whether a log could not be created because its disk was full. */
   #lacksLogs = false;
+  /** The replicas whose logs could not be opened or created, by name. */
+  readonly #failed = new Map<string, { readonly topicId: string; readonly index: number }>();
   #isStopped = false;
 
   constructor(options: MetadataPublisherOptions) {
@@ -88,6 +90,17 @@ export class MetadataPublisher {
   /** Resolves when all updates so far are carried out. */
   async whenIdle(): Promise<void> {
     await this.#working;
+  }
+
+  /** The name of a partition that counts this node as in sync although it has no log, and that another replica could carry on. */
+  missingReplica(): string | null {
+    const { nodeId, replicas } = this.#options;
+    for (const [name, { topicId, index }] of this.#failed) {
+      const registration = this.#image?.partition(topicId, index);
+      if (registration === undefined || replicas.partitions.get(topicId, index) !== undefined) this.#failed.delete(name);
+      else if (registration.isr.length > 1 && registration.isr.includes(nodeId)) return name;
+    }
+    return null;
   }
 
   /** Renames logs that belong to no topic, and keeps them as Kafka does. Their topic was deleted while this node was down. */
@@ -293,6 +306,7 @@ export class MetadataPublisher {
   }
 
   #logOffline(topic: TopicImage, index: number, error: StorageError): void {
+    this.#failed.set(`${topic.name}-${index}`, { topicId: topic.id, index });
     this.#options.platform.logger.error(`${topic.name}-${index} is offline: its log cannot be opened`, { error: error.message });
   }
 

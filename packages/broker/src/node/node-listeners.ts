@@ -116,6 +116,11 @@ export class NodeListeners {
     }
   }
 
+  refuseClients(isRefusing: boolean): void {
+    for (const [name, { acceptor }] of this.#open)
+      if (this.#node.settings.listenerKind(name) === 'broker') acceptor.setRefusing(isRefusing);
+  }
+
   /**
    * Opens and closes the listeners of the broker as its dynamic settings require (KIP-226). Logs what it cannot do, and tries that again with
    * the next change of the settings. Also applies changed connection limits.

@@ -22,6 +22,8 @@ export interface ReadLimits {
   follower: { readonly id: number; readonly brokerEpoch: number } | null;
   /** Another broker reads to repair its replica. */
   isRepair?: boolean;
+  /** The broker reaches no other node. */
+  isCutOff?: boolean;
   /** The rack of a consumer that may read from followers, '' for none. Null if only the leader may be read. */
   rack: string | null;
   /** The names and IDs of topics that the client may not read; null if it may read all. */
@@ -113,6 +115,8 @@ function readPartition(
   // The consumer may have its offset from a later leader. OFFSET_OUT_OF_RANGE would make it reset, and so repeat or skip records.
   if (limits.follower === null && requested.fetchOffset > partition.log.logEndOffset && partition.mayBeDeposed)
     return failed(requested, partition, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+  if (limits.isCutOff === true && mayHideRecords(partition, requested, limits))
+    return failed(requested, partition, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   const diverging = divergence(partition, requested);
   if (diverging === 'unknown') return failed(requested, partition, ErrorCode.OFFSET_OUT_OF_RANGE);
   if (diverging !== null)
@@ -145,6 +149,12 @@ function readPartition(
       preferredReadReplica: preferred,
     };
   return readLog(partition, requested, limits, bytesLeft, minOneBatch);
+}
+
+/** An empty response would tell the consumer that it has all records. An error makes it look for a new leader. */
+function mayHideRecords({ log, isLeader, mayBeDeposed }: Partition, { fetchOffset }: FetchPartition, { upTo }: ReadLimits): boolean {
+  if (upTo === 'logEnd' || (isLeader && !mayBeDeposed)) return false;
+  return fetchOffset >= (upTo === 'lastStable' ? log.lastStableOffset : log.highWatermark);
 }
 
 /** A repair also needs records that this replica does not know to be committed. */

@@ -1,0 +1,95 @@
+import { ErrorCode } from '@millrace/protocol';
+import { expect, test } from 'vitest';
+import { createTopics } from '../apis.js';
+import { type ClusterStory, tellCluster } from '../cluster-story.js';
+import { batch, valuesIn } from '../story.js';
+
+const SESSION_MS = 9_000;
+const ids = [1, 2, 3];
+
+/** The first replica leads. */
+async function create(story: ClusterStory, name: string, brokerIds: number[]): Promise<void> {
+  const topics = [{ name, numPartitions: -1, replicationFactor: -1, assignments: [{ partitionIndex: 0, brokerIds }], configs: [] }];
+  await story.ask(story.node(1).node.quorum.leaderId, createTopics, { topics, timeoutMs: 10_000 });
+}
+
+/** The victim leads `t`, which has one record, and is not the active controller. */
+function withVictim(run: (story: ClusterStory, victim: number, others: number[]) => Promise<void>): Promise<void> {
+  return tellCluster(3, {}, async (story) => {
+    await story.wait(1_000);
+    const victim = (story.node(1).node.quorum.leaderId % 3) + 1;
+    const others = ids.filter((id) => id !== victim);
+    await create(story, 't', [victim, ...others]);
+    await story.wait(1_000);
+    await story.produceTo(victim, 't', batch(['a']));
+    await run(story, victim, others);
+  });
+}
+
+const faultsOf = (story: ClusterStory, id: number) => story.member(id).host.disk.faults;
+const isrOf = (story: ClusterStory, id: number, topic: string) => story.node(id).node.image.topicByName(topic)!.partitions[0]!.isr;
+
+test.each([
+  ['is full', { capacityBytes: 0 }],
+  ['hangs', { syncMs: [15_000, 15_000] }],
+])('a broker whose disk %s turns clients away within a session, and returns by itself', (_, fault) =>
+  withVictim(async (story, victim, others) => {
+    const healthy = { ...faultsOf(story, victim) };
+    Object.assign(faultsOf(story, victim), fault);
+    await create(story, 'news', others);
+    await story.wait(SESSION_MS);
+    await expect(story.fetchFrom(victim, 't', 1)).rejects.toThrow(/closed|reset/i);
+    expect(await story.produceTo(others[0]!, 't', batch(['b']))).toMatchObject({ errorCode: ErrorCode.NONE });
+    Object.assign(faultsOf(story, victim), healthy);
+    await story.until(() => isrOf(story, others[0]!, 't').length === 3);
+    expect(await story.leaderOf('t', 0, victim)).toBe(others[0]);
+  }),
+);
+
+test('a broker that reaches no node serves its records, but does not claim that they are all', () =>
+  withVictim(async (story, victim, others) => {
+    for (const id of others) story.simulation.network.partition(`n${victim}`, `n${id}`);
+    await story.wait(1.5 * SESSION_MS);
+    expect(valuesIn((await story.fetchFrom(victim, 't')).records)).toEqual(['0:a']);
+    expect(await story.fetchFrom(victim, 't', 1)).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER });
+    story.simulation.network.heal();
+  }));
+
+test.each(['are down', 'are full too'])('a broker serves reads to the end while the others %s', (state) =>
+  withVictim(async (story, victim, others) => {
+    if (state === 'are down') for (const id of others) story.crash(id, { powerLost: false });
+    else for (const id of ids) faultsOf(story, id).capacityBytes = 0;
+    for (let second = 0; second < 30; second++) {
+      await story.wait(1_000);
+      expect(await story.fetchFrom(victim, 't', 1)).toMatchObject({ errorCode: ErrorCode.NONE, highWatermark: 1 });
+    }
+    for (const id of ids) faultsOf(story, id).capacityBytes = Infinity;
+  }),
+);
+
+function refuseNewTopic(story: ClusterStory, id: number): void {
+  for (let count = 0; count < 1000; count++) story.member(id).host.disk.failNext('makeDirectory', 'ENOSPC', '/data/new-0');
+}
+
+test('a broker hands over a partition that it cannot create, and keeps those that only it has', () =>
+  withVictim(async (story, victim, others) => {
+    await create(story, 'own', [victim]);
+    refuseNewTopic(story, victim);
+    await create(story, 'new', [victim, ...others]);
+    await story.wait(SESSION_MS);
+    expect(await story.produceTo(others[0]!, 'new', batch(['a']))).toMatchObject({ errorCode: ErrorCode.NONE });
+    expect(await story.leaderOf('own')).toBe(victim);
+    story.member(victim).host.disk.forgetFailures();
+    await story.until(() => isrOf(story, victim, 'new').length === 3);
+  }));
+
+test('the other topics stay readable if no broker can create a partition', () =>
+  withVictim(async (story) => {
+    for (const id of ids) refuseNewTopic(story, id);
+    await create(story, 'new', ids);
+    await story.wait(2 * SESSION_MS);
+    expect([...story.node(1).node.image.brokers.values()].map(({ fenced }) => fenced)).toEqual([false, false, false]);
+    expect(valuesIn((await story.fetchFrom(await story.leaderOf('t'), 't')).records)).toEqual(['0:a']);
+    for (const { host } of story.members) host.disk.forgetFailures();
+    await story.until(() => isrOf(story, 1, 'new').length === 3);
+  }));
