@@ -1,4 +1,4 @@
-# Millrace in a container: podman build --format docker -t millrace . && podman run -p 9092:9092 millrace
+# Millrace in a container: podman build --format docker -t millrace . && podman run -p 127.0.0.1:9092:9092 millrace
 # It takes the KAFKA_ names of the environment, the mounted file and CLUSTER_ID as Apache Kafka's image does.
 FROM docker.io/library/node:22-bookworm-slim AS build
 WORKDIR /src

@@ -17,7 +17,7 @@ services:
   kafka-1:
     image: millrace
     stop_grace_period: 60s
-    ports: ['29092:29092']
+    ports: ['127.0.0.1:29092:29092']
     volumes: ['data-1:/var/lib/millrace']
     environment:
       <<: *settings
@@ -28,7 +28,7 @@ services:
   kafka-2:
     image: millrace
     stop_grace_period: 60s
-    ports: ['29093:29093']
+    ports: ['127.0.0.1:29093:29093']
     volumes: ['data-2:/var/lib/millrace']
     environment:
       <<: *settings
@@ -39,7 +39,7 @@ services:
   kafka-3:
     image: millrace
     stop_grace_period: 60s
-    ports: ['29094:29094']
+    ports: ['127.0.0.1:29094:29094']
     volumes: ['data-3:/var/lib/millrace']
     environment:
       <<: *settings

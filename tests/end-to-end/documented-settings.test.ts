@@ -88,3 +88,11 @@ test('the file of a node in the README of millrace-broker', () => {
   const { errors, warnings } = loadBrokerConfig({ text });
   expect([...errors, ...warnings]).toEqual([]);
 });
+
+test.each(['deploy/compose.yaml', 'docs/containers.md', 'docs/all-cores.md', 'Dockerfile'])(
+  '%s publishes ports only on loopback',
+  (path) => {
+    const hosts = Array.from(read(path).matchAll(/(?:-p |ports: \[')([\d.]+):/g), ([, host]) => host);
+    expect(new Set(hosts)).toEqual(new Set(['127.0.0.1']));
+  },
+);
