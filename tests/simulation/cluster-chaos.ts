@@ -3,6 +3,8 @@
  * unsynced data. So a power failure only comes while all replicas are in sync, and until they are again no other node ends without a
  * clean shutdown, because the controller must assume that it lost data too (KIP-966).
  */
+import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { ofFailedDisks, ofFullDisks } from '../settings/storage-errors.js';
 import type { BrokerHost, RestartPlan } from './broker-host.js';
 import type { ClusterWorld } from './cluster.js';
 import { SECOND_DIRECTORY } from './cluster-shape.js';
@@ -23,6 +25,7 @@ export class ClusterChaos {
   #withoutPower: BrokerHost | null = null;
 
   constructor(world: ClusterWorld, members: readonly string[]) {
+    expectLoggedErrors(...ofFailedDisks, ...ofFullDisks);
     this.#world = world;
     this.#members = members;
   }

@@ -74,23 +74,26 @@ test.each(seeds({ short: 3, full: 320 }))('a node that may stop right after a mi
   expect(read, story).toEqual(acknowledged);
 });
 
-test.each(seeds({ short: 3, full: 320 }))('doctor names a node at fault at once, or the mistake is harmless: seed %i', async (seed) => {
-  const { cluster, story, wrongIds, inject } = await draw(seed);
-  expect(await doctor(cluster), `before: ${story}`).toEqual([]);
-  await inject();
-  const findings = await doctor(cluster);
-  if (findings.length === 0) {
-    for (const id of wrongIds) await restart(cluster, id);
-    expect(await problemsOf(cluster, cluster.ids), `silent: ${story}`).toEqual([]);
-    return;
-  }
-  const text = `${story}: ${findings.map(({ title, detail }) => `${title}: ${detail}`).join('; ')}`;
-  const named = findings.flatMap(({ nodeIds = [] }) => nodeIds);
-  expect(named, text).toEqual(expect.arrayContaining(wrongIds));
-});
+test.each(seeds({ short: 3, full: 320, failedOnce: [277] }))(
+  'doctor names a node at fault at once, or the mistake is harmless: seed %i',
+  async (seed) => {
+    const { cluster, story, wrongIds, inject } = await draw(seed);
+    expect(await doctor(cluster), `before: ${story}`).toEqual([]);
+    await inject();
+    const findings = await doctor(cluster);
+    if (findings.length === 0) {
+      for (const id of wrongIds) await restart(cluster, id);
+      expect(await problemsOf(cluster, cluster.ids), `silent: ${story}`).toEqual([]);
+      return;
+    }
+    const text = `${story}: ${findings.map(({ title, detail }) => `${title}: ${detail}`).join('; ')}`;
+    const named = findings.flatMap(({ nodeIds = [] }) => nodeIds);
+    expect(named, text).toEqual(expect.arrayContaining(wrongIds));
+  },
+);
 
 // With seed 36, the broker that doctor asks cannot open a connection to the active controller.
-test.each([...new Set([...seeds({ short: 3, full: 60 }), 36])])(
+test.each(seeds({ short: 3, full: 60, failedOnce: [36] }))(
   'doctor names the truststore that a change of the CA has left out: seed %i',
   async (seed) => {
     const { cluster } = await draw(seed);

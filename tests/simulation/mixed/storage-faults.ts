@@ -3,6 +3,8 @@ import assert from 'node:assert/strict';
 import { basename, dirname } from 'node:path/posix';
 import type { RunningNode } from '@millrace/broker';
 import type { SimulatedDisk } from '@millrace/platform/simulated';
+import { expectLoggedErrors } from '../../settings/logged-errors.js';
+import { ofDamagedLogs } from '../../settings/storage-errors.js';
 import { type BrokerHost, DATA_DIRECTORY, type RestartPlan } from '../broker-host.js';
 import { ClusterChaos } from '../cluster-chaos.js';
 import { SECOND_DIRECTORY } from '../cluster-shape.js';
@@ -24,6 +26,7 @@ export class StorageFaults {
   readonly #expectations = new Map<BrokerHost, (running: RunningNode) => void>();
 
   constructor(world: MixedWorld) {
+    expectLoggedErrors(...ofDamagedLogs);
     this.files = new DamagedFiles(world);
     this.#world = world;
     this.#chaos = new ClusterChaos(world, ['bystander']);

@@ -1,5 +1,7 @@
 import { ErrorCode } from '@millrace/protocol';
 import { expect, test } from 'vitest';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFullDisks } from '@millrace/tests/settings/storage-errors.js';
 import { createTopics } from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch, valuesIn } from '../story.js';
@@ -15,6 +17,7 @@ async function create(story: ClusterStory, name: string, brokerIds: number[]): P
 
 /** The victim leads `t`, which has one record, and is not the active controller. */
 function withVictim(run: (story: ClusterStory, victim: number, others: number[]) => Promise<void>): Promise<void> {
+  expectLoggedErrors(...ofFullDisks, 'new-0 is offline');
   return tellCluster(3, {}, async (story) => {
     await story.wait(1_000);
     const victim = (story.node(1).node.quorum.leaderId % 3) + 1;

@@ -14,7 +14,7 @@ import { seeds } from '@millrace/tests/settings/seeds.js';
 const FAULTS = 6;
 const quick = { 'broker.session.timeout.ms': '2000', 'broker.heartbeat.interval.ms': '500', 'replica.lag.time.max.ms': '3000' };
 
-test.each(seeds({ short: 4, full: 200 }))('seed %i loses no record', (seed) =>
+test.each(seeds({ short: 4, full: 200, failedOnce: [4] }))('seed %i loses no record', (seed) =>
   tellTiered(
     4,
     { ...quick, 'request.timeout.ms': '4000' },
