@@ -216,11 +216,15 @@ test('a broker without metadata of its own refuses an empty quorum', () =>
     for (let count = 0; count < 2; count++) await expect(story.start(2)).rejects.toThrow('/data/orders-0 has records');
   }));
 
-test.fails('an only voter that has lost its volume does not serve an empty cluster by default', () =>
+test('an only voter without its volume creates a new cluster, unless a setting forbids that', () =>
   withSeparateBroker(async (story) => {
     for (const id of [2, 1]) await story.stop(id);
     story.member(1).directory = '/new';
-    await expect(story.start(1).then(() => 'started')).rejects.toThrow('volume');
+    story.member(1).properties = { 'millrace.auto.create.cluster.enable': 'false' };
+    await expect(story.start(1)).rejects.toThrow('/new is empty, and millrace.auto.create.cluster.enable=false');
+    story.member(1).properties = {};
+    await story.start(1);
+    expect(story.node(1).node.image.topicByName('orders')).toBeUndefined();
   }));
 
 test('a broker stops at the snapshot of an unrelated quorum, also after a restart', () =>
