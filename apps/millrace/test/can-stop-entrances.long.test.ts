@@ -1,6 +1,8 @@
 /** Combines the risks of a stop, and asks the tool, the pages and the hook of the Helm chart with every flag. */
 import { nodeChecks } from '@millrace/broker/internal';
 import { startMetricsServer } from '@millrace/metrics';
+import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
+import { describeConfigsApi } from '@millrace/protocol/messages/describe-configs';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { clusterShapes, hostOf } from '@millrace/tests/simulation/cluster-shape.js';
 import { fileURLToPath } from 'node:url';
@@ -178,6 +180,59 @@ test('a node that runs and cannot be asked must not stop, and one that is down m
   await cluster.wait(20_000);
   const { code, err } = await ask(cluster, 2, 1);
   expect({ code, err }).toEqual({ code: 0, err: expect.stringContaining('it is down or cut off already') });
+});
+
+/** Each makes something of node 2 take `delay`, while the node keeps its vote and its replicas. */
+const slowParts = {
+  check: ({ logins }, delay) => {
+    const check = logins.check.bind(logins);
+    logins.check = () => delay().then(check);
+  },
+  report: (node, delay) => delayRequests(node, delay, 'broker-', describeConfigsApi.key),
+  logins: (node, delay) => delayRequests(node, delay, 'login-check', apiVersionsApi.key),
+};
+
+function delayRequests(node, delay, clientPrefix: string, apiKey: number): void {
+  const intercept = (_, __, ___, context, execute) =>
+    context.apiKey === apiKey && context.clientId.startsWith(clientPrefix) ? delay().then(() => execute(context)) : execute(context);
+  node.interceptor = { isActive: true, fetchRuleCount: 0, intercept };
+}
+
+test.each(Object.keys(slowParts))('a live node with a slow %s blocks the stop of another, unless the caller waits for it', async (part) => {
+  const cluster = await startedCluster(1, clusterShapes.three);
+  const { node } = cluster.running.get(2);
+  slowParts[part](node, () => new Promise((resolve) => node.platform.timers.schedule(7_000, resolve)));
+  const unknown = expect.stringContaining('the authentication of node 2 could not be checked in time');
+  const page = nodeChecks(cluster.running.get(1).node, () => true).get('/can-stop');
+  expect(await cluster.simulation.complete(page(), { maxTimeMs: 60_000 })).toMatchObject({ passes: false, text: unknown });
+  await cluster.wait(8_000);
+  expect(await ask(cluster, 1, 3)).toMatchObject({ code: 1, err: unknown });
+  expect(await ask(cluster, 1, 3, ['allow-lockout'])).toMatchObject({ code: 0, err: '' });
+  expect(await ask(cluster, 1, 3, ['timeout 15000'])).toMatchObject({ code: 0, err: '' });
+  expect((await cluster.run(`millrace doctor --timeout 15000 ${cluster.flags}`)).out).toContain('no problems');
+});
+
+test('doctor names the directory of a topic that was deleted while its broker was down, until it is removed', async () => {
+  const cluster = await startedCluster(1, clusterShapes.three);
+  await cluster.run(`millrace topics --create --topic old --replica-assignment 1:2:3 ${cluster.flags}`);
+  await cluster.wait(1_000);
+  await cluster.simulation.complete(cluster.running.get(3).stop(), { maxTimeMs: 60_000 });
+  await cluster.run(`millrace topics --delete --topic old ${cluster.flags}`);
+  await cluster.restart(3);
+  await cluster.wait(20_000);
+  const findings = async () => JSON.parse((await cluster.run(`millrace doctor --json ${cluster.flags}`)).out).findings;
+  const found = await findings();
+  expect(found).toMatchObject([{ check: 'disks', severity: 'warning', nodeIds: [3], detail: expect.stringMatching(/old-0.\w+-stray$/) }]);
+  await cluster.simulation.complete(cluster.machine(3).platform.files.removeDirectory(found[0].detail.split(' ').at(-1)));
+  expect(await findings()).toEqual([]);
+});
+
+test('doctor says that the survivors of a crash of all nodes were in sync', async () => {
+  const cluster = await startedCluster(1, clusterShapes.three);
+  for (const id of cluster.ids) cluster.machine(id).crash({ powerLost: false });
+  for (const id of [1, 2]) await cluster.start(id);
+  await cluster.wait(30_000);
+  expect((await cluster.run(`millrace doctor ${cluster.flags}`)).out).toContain('Each partition has one that was in sync');
 });
 
 test('doctor warns if a node has only the result of an older check', async () => {

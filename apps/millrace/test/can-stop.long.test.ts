@@ -1,5 +1,6 @@
 /** Asks whether a node can stop just after another one has failed, and compares the answer with the real state of a simulated cluster. */
 import { nodeChecks } from '@millrace/broker/internal';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { clusterShapes, hostOf } from '@millrace/tests/simulation/cluster-shape.js';
 import { beforeAll, expect, test, vi } from 'vitest';
@@ -42,6 +43,7 @@ test.each(seeds({ short: 20, full: 400 }))('a node can stop only if the nodes th
   if (cluster.hasAcls) {
     // This node has ClusterAction, and nothing else.
     await cluster.run(`millrace acls --add --cluster --operation ClusterAction --allow-principal User:stranger ${cluster.flags}`);
+    expectLoggedErrors('deny the requests of this node');
     cluster.strangers.add(askedId);
     await cluster.restart(askedId);
     await cluster.wait(20_000);
@@ -78,7 +80,7 @@ test.each(seeds({ short: 20, full: 400 }))('a node can stop only if the nodes th
   for (const ask of askers) expect(await ask(), story).toMatch(later);
 });
 
-test('a broker that offline partitions wait for can restart without loss, and the tool warns that it must return', async () => {
+test('a broker that offline partitions wait for must not stop, although its restart loses nothing', async () => {
   const cluster = new SimulatedCluster(1, clusterShapes.separate);
   terminal.cluster = cluster;
   for (const id of cluster.ids) await cluster.start(id);
@@ -93,6 +95,8 @@ test('a broker that offline partitions wait for can restart without loss, and th
   await cluster.wait(10_000);
   const ask = (id: number) => cluster.run(`millrace health --can-stop ${id} ${cluster.flags}`);
   const answer = await ask(awaitedId);
+  const page = nodeChecks(cluster.running.get(awaitedId).node, () => true).get('/can-stop/skip-unavoidable');
+  expect(await cluster.simulation.complete(page(), { maxTimeMs: 60_000 })).toMatchObject({ reasons: ['offline-partitions'] });
   expect(await ask(11)).toMatchObject({ code: 0, err: expect.not.stringContaining('orders-0') });
 
   await cluster.simulation.complete(cluster.running.get(awaitedId).stop(), { maxTimeMs: 60_000 });
@@ -103,6 +107,6 @@ test('a broker that offline partitions wait for can restart without loss, and th
   await cluster.wait(20_000);
   const { read, acknowledged } = await cluster.records();
   expect(read).toEqual(acknowledged);
-  expect(answer).toMatchObject({ code: 0, err: expect.stringMatching(`Warning: .* until node ${awaitedId} returns .*: orders-0`) });
+  expect(answer).toMatchObject({ code: 1, err: expect.stringMatching('offline partitions could not elect a leader .*: orders-0') });
   expect(await ask(awaitedId)).toMatchObject({ code: 0, err: '' });
 });

@@ -1,4 +1,6 @@
 /** Breaks a simulated cluster, and repairs it with nothing but what `millrace doctor` prints. */
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { clusterShapes } from '@millrace/tests/simulation/cluster-shape.js';
 import { beforeAll, expect, onTestFailed, test, vi } from 'vitest';
@@ -60,6 +62,7 @@ test.each(seeds({ short: 24, full: 600 }))(
   async (seed) => {
     const cluster = new SimulatedCluster(seed);
     terminal.cluster = cluster;
+    expectLoggedErrors(...ofFailedDisks, 'deny the requests of this node');
     let faults = chooseFaults(cluster, seed);
     const story = [`${cluster.ids.length} nodes: ${faults.map(({ name }) => name).join('; ')}`];
     onTestFailed(() =>
@@ -83,7 +86,15 @@ test.each(seeds({ short: 24, full: 600 }))(
       expect(error).toBeUndefined();
       expect(tookMs).toBeLessThan(MAX_DOCTOR_MS);
       expect(code).toBe(Number(findings.some(({ severity }) => severity === 'error')));
-      return findings;
+      // A drained broker has strays when it returns. The operator deletes them as advised, which must lose no record.
+      const strays = findings.find(({ detail }) => detail.startsWith('stray directories'));
+      if (strays === undefined) return findings;
+      const { files } = cluster.machine(strays.nodeIds[0]).platform;
+      for (const path of strays.detail.match(/\S+-stray/g)) {
+        expect(files.exists(path), path).toBe(true);
+        await cluster.simulation.complete(files.removeDirectory(path));
+      }
+      return doctor();
     };
 
     for (const id of cluster.ids) await cluster.start(id);

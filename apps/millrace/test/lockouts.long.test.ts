@@ -178,8 +178,7 @@ test(
     const cluster = await secureCluster();
     install(cluster, 2, { issuer: 1, serial: 0, trusted: [0] });
     await expect.poll(() => reporters(cluster), patience).toEqual([2]);
-    // On a busy machine, the report of another node can miss its time limit.
-    await expect.poll(async () => (await cluster.page(1, '/can-stop')).text, patience).toContain('node 2 could not connect again');
+    expect((await cluster.page(1, '/can-stop')).text).toContain('node 2 could not connect again');
     const { output } = await cluster.run(doctorTool, ['--json', '--timeout', '30000']);
     expect(JSON.parse(output).findings.filter(({ check }) => check === 'logins')).toMatchObject([{ nodeIds: [2] }]);
     for (const id of nodeIds) {

@@ -22,6 +22,8 @@ export const UNREACHABLE_CONTROLLERS_ENTRY = 'millrace.unreachable.controllers';
 export const STOP_REASONS_PREFIX = 'millrace.stop.reasons.';
 /** On request, a node checks its logins, and has the result in this entry. For the defaults of all brokers, a broker asks all nodes. */
 export const LOGIN_REPORT_ENTRY = 'millrace.login.reports';
+/** With a number after it, this key of a request says for how many milliseconds the caller waits for a check. */
+export const TIMEOUT_PREFIX = 'millrace.timeout.ms.';
 
 /** `unsupported`: the node responds without the entry, as Apache Kafka and Millrace 0.4 do. */
 export type NodeAnswer<Reason> =
@@ -88,6 +90,8 @@ export interface LoginReport {
   readonly denials: readonly DeniedNode[];
   /** The new check took too long, so the problems are those of an older one. */
   readonly isStale?: boolean;
+  /** The nodes to which a login is still under way. Millrace 0.5 does not report them. */
+  readonly uncheckedPeers?: readonly number[];
   /** The check has found changed stores. */
   readonly hasNewStores: boolean;
   /** A handshake need not show the root CA, which only the truststore has. */
@@ -95,6 +99,15 @@ export interface LoginReport {
 }
 
 type Entries = readonly { readonly name: string; readonly value: string | null }[];
+
+/**
+ * Requests a check that must end within `timeoutMs`. Millrace 0.5 runs a check only if its key stands alone, so it gets a second request.
+ * @param describe returns no entries if the request is denied
+ */
+export async function requestCheck(key: string, timeoutMs: number, describe: (keys: string[]) => Promise<Entries>): Promise<Entries> {
+  const entries = await describe([key, `${TIMEOUT_PREFIX}${Math.floor(timeoutMs)}`]);
+  return entries.some(({ name }) => name === key) ? entries : describe([key]);
+}
 
 export function reportedLoginProblems(entries: Entries): LoginProblem[] {
   return listIn(entries, LOGIN_PROBLEMS_ENTRY) as LoginProblem[];

@@ -10,6 +10,8 @@ export const DAMAGED_OFFSETS_ENTRY = 'millrace.log.damaged.offsets';
 export const UNREPAIRABLE_OFFSETS_ENTRY = 'millrace.log.unrepairable.offsets';
 /** The same for replicas that cannot append because their disk is full, such as `orders-0`. */
 export const UNWRITABLE_PARTITIONS_ENTRY = 'millrace.log.unwritable.partitions';
+/** On request: the paths of the partitions that the broker has set aside, as JSON. */
+export const STRAY_DIRECTORIES_ENTRY = 'millrace.log.stray.directories';
 
 export interface PartitionOffsets {
   readonly topic: string;

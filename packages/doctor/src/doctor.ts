@@ -6,6 +6,7 @@ import {
   type LoginReport,
   reportedLogins,
   reportedUnreachableControllers,
+  requestCheck,
   UNREACHABLE_CONTROLLERS_ENTRY,
 } from '@millrace/config/internal';
 import { type Network, nodePlatform, nodeTimers, type Timers, type Tls } from '@millrace/platform';
@@ -29,19 +30,21 @@ export interface Diagnosis {
 }
 
 export interface DoctorOptions {
-  /** After this time without a response, a broker or the controller counts as down. Default: 4 seconds, and less after a slow start. */
+  /** After this time without a response, a broker or the controller counts as down. Default: 4 seconds, and less for the controller after a slow start. */
   readonly patienceMs?: number | undefined;
   readonly timers?: Timers;
   /** For reading the certificates of the listeners. */
   readonly network?: Network;
   /** Without it, a broker that is cut off from the controllers can make the whole cluster seem to have none. */
   readonly withAdminAt?: WithAdminAt;
+  /** Whether `admin` gives up on a request before `patienceMs`. Slow checks then use a client of `withAdminAt`. */
+  readonly hasShortRequests?: boolean;
   /** The stores of the client. Without its certificate, a listener that requires one logs a refused connection. */
   readonly readStores?: (() => Promise<Tls | undefined>) | undefined;
 }
 
 /** Runs `use` with a client that has this bootstrap address, and closes the client. */
-type WithAdminAt = <T>(address: string, use: (admin: Admin) => Promise<T>) => Promise<T>;
+type WithAdminAt = <T>(address: string, use: (admin: Admin) => Promise<T>, requestTimeoutMs?: number) => Promise<T>;
 
 type Transactions = Pick<ClusterFacts, 'hangingTransactions' | 'gaps'>;
 
@@ -57,8 +60,8 @@ const TRANSACTIONS_INTERVAL_MS = 60_000;
 const LOGINS_INTERVAL_MS = 10_000;
 const CERTIFICATES_INTERVAL_MS = 900_000;
 const DEFAULT_MAX_TRANSACTION_MS = 900_000;
-/** The broker itself waits 1.5 seconds for the controllers. */
-const CONTROLLERS_LIMIT_MS = 2_500;
+/** By default the search for dead controllers is short, because it follows the wait for the quorum. */
+const CONTROLLERS_PATIENCE_MS = 1_700;
 const PATIENCE_MS = 4_000;
 /** A client tries frozen brokers one after the other. If two have cost their timeouts, the rest must still fit into ten seconds. */
 const SLOW_START_MS = 3_500;
@@ -75,6 +78,7 @@ export class Doctor {
   readonly #timers: Timers;
   readonly #network: Network;
   readonly #withAdminAt: WithAdminAt | undefined;
+  readonly #hasShortRequests: boolean;
   readonly #readStores: DoctorOptions['readStores'];
   #transactions: Recent<Transactions> | null = null;
   #logins: Recent<Logins> | null = null;
@@ -85,7 +89,14 @@ export class Doctor {
   constructor(
     admin: Admin,
     connectionFlags: readonly string[],
-    { patienceMs, timers = nodeTimers(), network = nodePlatform().network, withAdminAt, readStores }: DoctorOptions = {},
+    {
+      patienceMs,
+      timers = nodeTimers(),
+      network = nodePlatform().network,
+      withAdminAt,
+      hasShortRequests = false,
+      readStores,
+    }: DoctorOptions = {},
   ) {
     this.#admin = admin;
     this.#connectionFlags = connectionFlags;
@@ -93,6 +104,7 @@ export class Doctor {
     this.#timers = timers;
     this.#network = network;
     this.#withAdminAt = withAdminAt;
+    this.#hasShortRequests = hasShortRequests;
     this.#readStores = readStores;
   }
 
@@ -132,7 +144,7 @@ export class Doctor {
   }
 
   async #examine(admin: Admin, cluster: ClusterDescription, nowMs: number, patience: Patience): Promise<Diagnosis> {
-    const reading = await new ClusterReader(admin, this.#timers, patience).read(cluster);
+    const reading = await new ClusterReader(admin, this.#timers, patience, this.#patienceMs ?? PATIENCE_MS).read(cluster);
     const quorum = reading.quorum instanceof Error ? null : reading.quorum;
     const missingIds = quorum === null ? [] : missingVoters(quorum).map(({ replicaId }) => replicaId);
     const brokers = JSON.stringify([
@@ -148,7 +160,7 @@ export class Doctor {
     this.#logins = renewed(this.#logins, LOGINS_INTERVAL_MS, () => searching.then(() => this.#readLogins(admin, reading, patience())));
     this.#controllers = renewed(this.#controllers, LOGINS_INTERVAL_MS, () => this.#readUnreachableControllers(reading));
     this.#certificates = renewed(this.#certificates, CERTIFICATES_INTERVAL_MS, () =>
-      readCertificates(this.#network, reading.brokers, quorum, missingIds, this.#readStores).catch((error: Error) => ({
+      readCertificates(this.#network, reading.brokers, quorum, missingIds, this.#readStores, this.#patienceMs).catch((error: Error) => ({
         certificates: [],
         unreached: [error.message],
       })),
@@ -200,22 +212,27 @@ export class Doctor {
     if (brokers.some(({ failure }) => failure?.kind === 'silent')) return NO_LOGINS;
     if (quorum instanceof Error && brokers.some(isUp)) return NO_LOGINS;
     const reports: LoginReport[] = [];
-    const ask = async (name: string, signal: AbortSignal): Promise<void> => {
-      const [described] = await admin.describeConfigs([{ type: 'broker', name, names: [LOGIN_REPORT_ENTRY] }], { signal });
-      reports.push(...reportedLogins(described?.configs ?? []));
-    };
-    const askAll = async (signal: AbortSignal): Promise<void> => {
-      await ask('', signal);
+    const askAll = async (asked: Admin, signal: AbortSignal): Promise<void> => {
+      const ask = async (name: string): Promise<void> => {
+        reports.push(...reportedLogins(await checkOn(asked, name, LOGIN_REPORT_ENTRY, patienceMs, signal)));
+      };
+      await ask('');
       // A broker that is locked out, or too old, cannot pass the question on.
       const missing = brokers.filter((broker) => isUp(broker) && reports.every(({ nodeId }) => nodeId !== broker.nodeId));
-      await Promise.allSettled(missing.map(({ nodeId }) => ask(String(nodeId), signal)));
+      await Promise.allSettled(missing.map(({ nodeId }) => ask(String(nodeId))));
     };
     // A refusal is no gap: the user may lack the permission, which another finding says.
-    const isLate = await within(this.#timers, patienceMs, (signal) => askAll(signal).catch(() => {})).then(
+    const askInTime = (asked: Admin): Promise<void> => within(this.#timers, patienceMs, (signal) => askAll(asked, signal).catch(() => {}));
+    const running = brokers.filter(isUp);
+    const withAdminAt = this.#hasShortRequests && running.length > 0 ? this.#withAdminAt : undefined;
+    const asking = withAdminAt?.(running.map(addressText).join(), askInTime, patienceMs);
+    const isLate = await (asking ?? askInTime(admin)).then(
       () => false,
       () => true,
     );
-    const isUnknown = (isLate || reports.some(({ isStale }) => isStale)) && reports.every(({ problems }) => problems.length === 0);
+    const isUnfinished = ({ isStale = false, uncheckedPeers = [] }: LoginReport): boolean =>
+      isStale || running.some(({ nodeId }) => uncheckedPeers.includes(nodeId));
+    const isUnknown = (isLate || reports.some(isUnfinished)) && reports.every(({ problems }) => problems.length === 0);
     return { loginReports: [...reports], gaps: isUnknown ? [slowLogins()] : [] };
   }
 
@@ -226,12 +243,13 @@ export class Doctor {
     if (withAdminAt === undefined || broker === undefined || quorum === null) return [];
     const brokerIds = brokers.map(({ nodeId }) => nodeId);
     if (!(quorum instanceof Error) && quorum.voters.every(({ replicaId }) => brokerIds.includes(replicaId))) return [];
-    const resource = { type: 'broker', name: String(broker.nodeId), names: [UNREACHABLE_CONTROLLERS_ENTRY] } as const;
-    const ask = async (admin: Admin): Promise<number[]> => {
-      const [described] = await within(this.#timers, CONTROLLERS_LIMIT_MS, (signal) => admin.describeConfigs([resource], { signal }));
-      return reportedUnreachableControllers(described?.configs ?? []);
-    };
-    return withAdminAt(addressText(broker), ask).catch(() => []);
+    const patienceMs = this.#patienceMs ?? CONTROLLERS_PATIENCE_MS;
+    const limitMs = this.#patienceMs ?? PATIENCE_AFTER_SLOW_START_MS;
+    const ask = (admin: Admin): Promise<number[]> =>
+      within(this.#timers, limitMs, async (signal) =>
+        reportedUnreachableControllers(await checkOn(admin, String(broker.nodeId), UNREACHABLE_CONTROLLERS_ENTRY, patienceMs, signal)),
+      );
+    return withAdminAt(addressText(broker), ask, limitMs).catch(() => []);
   }
 
   async #readTransactions(admin: Admin, { brokers, partitions, quorum }: ClusterReading, nowMs: number): Promise<Transactions> {
@@ -261,6 +279,13 @@ export class Doctor {
   }
 }
 
+function checkOn(admin: Admin, name: string, key: string, timeoutMs: number, signal: AbortSignal): ReturnType<typeof requestCheck> {
+  return requestCheck(key, timeoutMs, async (names) => {
+    const [described] = await admin.describeConfigs([{ type: 'broker', name, names }], { signal });
+    return described?.configs ?? [];
+  });
+}
+
 /** Double quotes let both a POSIX shell and PowerShell fill in a variable. */
 function quoted(word: Arguments[number]): string {
   return typeof word === 'object' ? `"${word.expanded}"` : shellWord(String(word));
@@ -275,5 +300,8 @@ function liveServers(servers: string, { brokers }: ClusterReading): string {
 
 function slowLogins(): ClusterFacts['gaps'][number] {
   const error = new Error('a node has not finished its check in time');
-  return { ...incomplete('authentication between nodes', error), advice: 'Run the checks again before you restart a node.' };
+  return {
+    ...incomplete('authentication between nodes', error),
+    advice: 'Run the checks again with a higher --timeout before you restart a node.',
+  };
 }

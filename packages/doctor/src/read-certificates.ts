@@ -27,6 +27,7 @@ export async function readCertificates(
   quorum: QuorumDescription | null,
   missingVoterIds: readonly number[],
   readStores?: () => Promise<Tls | undefined>,
+  timeoutMs: number = HANDSHAKE_TIMEOUT_MS,
 ): Promise<CertificateReading> {
   // A broker whose handshake fails does not describe its listeners, and its certificate is the likely cause.
   const failing = brokers
@@ -35,7 +36,7 @@ export async function readCertificates(
   const isDown = ({ nodeId }: TlsListener): boolean => brokers.some((broker) => broker.nodeId === nodeId && !isUp(broker));
   const listeners = [...tlsListeners(brokers, quorum?.nodes ?? []).filter((listener) => !isDown(listener)), ...failing];
   const stores = listeners.length === 0 ? undefined : await readStores?.();
-  const chains = await Promise.all(listeners.map((listener) => chainOf(network, listener, stores)));
+  const chains = await Promise.all(listeners.map((listener) => chainOf(network, listener, stores, timeoutMs)));
   const byFingerprint = new Map(chains.flatMap((chain) => [...(chain ?? [])]));
   const ownFingerprints = chains.map((chain) => chain?.keys().next().value);
   return {
@@ -74,9 +75,10 @@ async function chainOf(
   network: Network,
   { host, port }: TlsListener,
   tls: Tls | undefined,
+  timeoutMs: number,
 ): Promise<Map<string, PresentedCertificate> | null> {
   try {
-    const chain = await network.certificateChain?.({ host, port, timeoutMs: HANDSHAKE_TIMEOUT_MS, ...(tls !== undefined && { tls }) });
+    const chain = await network.certificateChain?.({ host, port, timeoutMs, ...(tls !== undefined && { tls }) });
     return chain === undefined ? null : new Map(chain.map((certificate) => [certificate.fingerprint, certificate]));
   } catch (error) {
     if (error instanceof NetworkError) return null;

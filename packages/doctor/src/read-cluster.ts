@@ -5,7 +5,7 @@
 import type { Admin, ClusterDescription, ConfigEntry, LogDirDescription, QuorumDescription } from '@millrace/admin';
 import type { Machine } from '@millrace/balancer';
 import { type ClusterState, clusterState, MACHINES_ENTRY, machinesOf, reportedMachines } from '@millrace/balancer/internal';
-import { LOGIN_PROBLEMS_ENTRY, NODE_USERS_ENTRY } from '@millrace/config/internal';
+import { LOGIN_PROBLEMS_ENTRY, NODE_USERS_ENTRY, STRAY_DIRECTORIES_ENTRY } from '@millrace/config/internal';
 import { NetworkError, type Timers, TLS_FAILED } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { type BrokerFacts, type ClusterFacts, incomplete, liveReplicas, replicationOf, valueOf } from '@millrace/rules/internal';
@@ -18,7 +18,7 @@ export interface ClusterReading extends Omit<ClusterFacts, 'nowMs' | 'certificat
   readonly state: ClusterState;
 }
 
-/** After this time without a response, a broker or the controller counts as down. It can shrink during a reading. */
+/** After this time without a response, the controller counts as down. It can shrink during a reading. */
 export type Patience = () => number;
 
 type ListedBroker = ClusterDescription['brokers'][number];
@@ -46,11 +46,12 @@ export class ClusterReader {
   readonly #responding = new Set<number>();
   #reportedMachines: Machine[] | null = null;
 
-  constructor(admin: Admin, timers: Timers, patience: Patience) {
+  /** @param patienceMs after this time without a response, a broker counts as down */
+  constructor(admin: Admin, timers: Timers, patience: Patience, patienceMs: number) {
     this.#admin = admin;
     this.#timers = timers;
     this.#patience = patience;
-    this.#patienceMs = patience();
+    this.#patienceMs = patienceMs;
   }
 
   /** @throws if no broker responds */
@@ -151,7 +152,7 @@ export class ClusterReader {
       if (described?.error) this.#gap('settings, damaged logs and certificates', described.error);
       this.#responding.add(broker.nodeId);
       // A broker has these entries only on request. The first one alone needs no permission.
-      const names = described?.error ? [MACHINES_ENTRY] : [MACHINES_ENTRY, NODE_USERS_ENTRY];
+      const names = described?.error ? [MACHINES_ENTRY] : [MACHINES_ENTRY, NODE_USERS_ENTRY, STRAY_DIRECTORIES_ENTRY];
       const [requested] = await this.#inTime((signal) => this.#admin.describeConfigs([{ ...resource, names }], { signal }));
       this.#reportedMachines ??= reportedMachines(requested?.configs ?? []);
       const configs = [...(described?.configs ?? []), ...(requested?.configs ?? [])];

@@ -41,6 +41,9 @@ export interface PartitionFacts {
   readonly replicas: readonly number[];
   readonly inSyncReplicas: readonly number[];
   readonly offlineReplicas: readonly number[];
+  /** Both are null if the broker does not report them. */
+  readonly eligibleLeaderReplicas?: readonly number[] | null;
+  readonly lastKnownEligibleLeaderReplicas?: readonly number[] | null;
   readonly reassignment: { readonly addingReplicas: readonly number[] } | undefined;
 }
 
@@ -119,6 +122,11 @@ export function isOnFailedDisk({ brokers }: ClusterFacts, { topic, partition, re
   return !directories.some(
     (directory) => directory.error === null && directory.replicas.some((one) => one.topic === topic && one.partition === partition),
   );
+}
+
+/** The replicas of an offline partition that had all its committed records when they stopped. */
+export function candidatesOf(partition: Omit<PartitionFacts, 'topic' | 'reassignment'>): number[] {
+  return [...partition.inSyncReplicas, ...(partition.eligibleLeaderReplicas ?? []), ...(partition.lastKnownEligibleLeaderReplicas ?? [])];
 }
 
 export function valueOf(configs: readonly Setting[] | undefined, setting: string): string | null {

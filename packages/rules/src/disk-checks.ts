@@ -1,6 +1,6 @@
 /** Full and failed disks, and damaged logs. */
-import { formatOffsetRange, reportedDamage, reportedUnwritable } from '@millrace/config/internal';
-import { type ClusterFacts, isOnFailedDisk, machineOf } from './cluster-facts.js';
+import { formatOffsetRange, reportedDamage, reportedUnwritable, STRAY_DIRECTORIES_ENTRY } from '@millrace/config/internal';
+import { type ClusterFacts, isOnFailedDisk, machineOf, valueOf } from './cluster-facts.js';
 import { type Finding, named, remedy } from './finding.js';
 
 const WARNING_DISK_SHARE = 0.85;
@@ -93,6 +93,24 @@ function unwritableReplicas(facts: ClusterFacts): Finding[] {
         detail: `its replicas of ${named(partitions)} cannot append, because their disk is full`,
         advice: 'Enlarge the disk or its quota, or lower the retention of the largest topics.',
         remedy: remedy('To find them:', ['log-dirs', '--describe', '--broker-list', id]),
+        nodeIds: [nodeId],
+      },
+    ];
+  });
+}
+
+export function strayDirectories(facts: ClusterFacts): Finding[] {
+  return facts.brokers.flatMap(({ nodeId, configs }): Finding[] => {
+    const paths = JSON.parse(valueOf(configs, STRAY_DIRECTORIES_ENTRY) ?? '[]') as string[];
+    if (paths.length === 0) return [];
+    return [
+      {
+        check: 'disks',
+        severity: 'warning',
+        title: `Broker ${machineOf(facts, nodeId)}`,
+        detail: `stray directories take up space that no retention frees: ${named(paths)}`,
+        advice:
+          'Usually their partition was deleted or moved while the broker was down. If no topic lacks records, delete them. The broker can keep running.',
         nodeIds: [nodeId],
       },
     ];

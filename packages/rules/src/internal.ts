@@ -1,7 +1,7 @@
 /** For the other packages of Millrace only. It can change in any release. */
 export * from './cluster-facts.js';
 export { type Arguments, counted, incomplete, named } from './finding.js';
-export { type CheckedQuorum, liveReplicas } from './live-replicas.js';
+export { type CheckedQuorum, liveReplicas, recentlyFetching } from './live-replicas.js';
 export { missingVoters } from './node-checks.js';
 export { findingsOf, rules } from './rules.js';
 export { riskOfFactor, riskSentence, stopsWritesWhileCopied } from './spare-replicas.js';
@@ -11,6 +11,8 @@ export {
   type CheckedVoter,
   isUnavoidable,
   isVoterInSync,
+  type OfflinePartition,
+  offlineReasons,
   partitionReasons,
   quorumReasons,
   type StopFlags,

@@ -42,6 +42,13 @@ export async function liveReplicas(first: CheckedQuorum, source: QuorumSource, i
   }
 }
 
+/** For a caller that has already waited in vain for some nodes, and must tell the slow ones from the dead. */
+export function recentlyFetching(quorum: CheckedQuorum): number[] {
+  const oldestMs = leaderTimeMs(quorum) - MAX_SILENCE_MS;
+  const replicas = [...quorum.voters, ...quorum.observers];
+  return replicas.filter(({ lastFetchTimestamp }) => lastFetchTimestamp >= oldestMs).map(({ replicaId }) => replicaId);
+}
+
 /** The leader reports the present time as its own last fetch. */
 function leaderTimeMs({ voters, observers }: CheckedQuorum): number {
   return Math.max(0, ...[...voters, ...observers].map(({ lastFetchTimestamp }) => lastFetchTimestamp));

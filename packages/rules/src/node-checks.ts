@@ -10,7 +10,7 @@ const MAX_VOTER_DELAY_MS = 10_000;
 
 /** For a node that may be down, frozen or cut off. */
 const CHECK_PROCESS =
-  'Check whether its process runs, and if not, start it. If it runs, check that it reaches the controllers, and restart it if it hangs.';
+  'Check whether its process runs, and if not, start it. If it runs, check that its disk has room and that it reaches the controllers, and restart it if it hangs.';
 
 const failures = {
   refused: 'it refuses connections',
@@ -146,7 +146,7 @@ function adviceWhileRunning(facts: ClusterFacts, id: number, broker: BrokerFacts
   if (!isRunning) return null;
   if (broker === undefined) return { advice: 'Restart it, so that it registers again.' };
   if (broker.isFenced) return { advice: 'It may be starting or stopping. If it stays fenced, read its log.' };
-  return { advice: `The controller still hears from it. Check that clients can reach it at ${addressText(broker)}.` };
+  return { advice: `The controller still hears from it. Check that clients can reach it at ${addressText(broker)}.${busyHint(broker)}` };
 }
 
 /** The command that unregisters a broker is given only once it has no replicas, so it never follows a drain that has failed. */
@@ -166,7 +166,11 @@ function adviceToStart(facts: ClusterFacts, broker: BrokerFacts | undefined): st
   if (broker === undefined) return `${CHECK_PROCESS}${aclHint(facts)}`;
   const address = addressText(broker);
   if (broker.failure?.kind === 'refused') return `Start it, and check that it can be reached at ${address}.`;
-  return `${CHECK_PROCESS} Clients must reach it at ${address}.${aclHint(facts)}`;
+  return `${CHECK_PROCESS} Clients must reach it at ${address}.${busyHint(broker)}${aclHint(facts)}`;
+}
+
+function busyHint({ failure }: BrokerFacts): string {
+  return failure?.kind === 'silent' ? ' If it may only be busy, run the checks with a higher --timeout.' : '';
 }
 
 /** An older dedicated controller cannot report the nodes that it denies. */

@@ -1,14 +1,12 @@
 /** Partitions that are offline, lack replicas, have several on one machine, or are blocked by a transaction. */
-import { type ClusterFacts, isOnFailedDisk, isUp, machineOf, type PartitionFacts, replicationOf } from './cluster-facts.js';
+import { candidatesOf, type ClusterFacts, isOnFailedDisk, isUp, machineOf, type PartitionFacts, replicationOf } from './cluster-facts.js';
 import { counted, type Finding, named, remedy } from './finding.js';
 import { outageWith } from './spare-replicas.js';
 
-const uncleanElection = remedy('As a last resort, elect a lagging replica, which can lose acknowledged records:', [
-  'leader-election',
-  '--election-type',
-  'unclean',
-  '--all-topic-partitions',
-]);
+const uncleanElection = ['leader-election', '--election-type', 'unclean', '--all-topic-partitions'];
+const ELECT_ANY = 'As a last resort, elect a running replica. It may have lagged, which loses acknowledged records:';
+const ELECT_IN_SYNC =
+  'As a last resort, elect a running replica. Each partition has one that was in sync, which lacks acknowledged records only if it has lost power or files:';
 
 export function unhealthyPartitions(facts: ClusterFacts, earlier: readonly Finding[]): Finding[] {
   const offline: PartitionFacts[] = [];
@@ -38,12 +36,13 @@ export function unhealthyPartitions(facts: ClusterFacts, earlier: readonly Findi
   const awaited = brokers(offline.flatMap((one) => one.replicas.filter((id) => !isOnline(one, id))));
   const wait = awaited === '' ? 'Wait for the election.' : `Bring back broker ${awaited} with the data of all its disks.`;
   const canElect = offline.some((one) => one.replicas.some((id) => isOnline(one, id)));
+  const wereInSync = offline.every((one) => candidatesOf(one).some((id) => isOnline(one, id)));
   return [
     ...about(offline, 'without a leader', {
       check: 'offline-partitions',
       severity: 'error',
       advice: canElect ? wait : `${wait} No running broker has a copy.`,
-      lastResort: canElect ? uncleanElection : undefined,
+      lastResort: canElect ? remedy(wereInSync ? ELECT_IN_SYNC : ELECT_ANY, uncleanElection) : undefined,
       remedy: remedy('To list them:', ['topics', '--describe', '--unavailable-partitions']),
     }),
     ...about(unwritable, 'below min.insync.replicas', {

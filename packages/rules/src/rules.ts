@@ -1,6 +1,6 @@
 /** The one list of rules. Causes come before their consequences, and those before risks. */
 import { type ClusterFacts, loginsOf } from './cluster-facts.js';
-import { damagedLogs, diskProblems } from './disk-checks.js';
+import { damagedLogs, diskProblems, strayDirectories } from './disk-checks.js';
 import type { Arguments, Finding, ReportedFinding } from './finding.js';
 import { deadBrokers, laggingVoters, missingController, stoppedVoters } from './node-checks.js';
 import { blockedPartitions, replicasOnOneMachine, unhealthyPartitions } from './partition-checks.js';
@@ -33,6 +33,7 @@ export const rules: readonly Rule[] = [
   { find: quorumWithoutSpare, alerts: ['KafkaNoSpareController'] },
   { find: controllersWithoutSuperUser, alerts: [] },
   { find: replicasOnOneMachine, alerts: [] },
+  { find: strayDirectories, alerts: [] },
   { find: differingSettings, alerts: [] },
   { find: ineffectivePolicies, alerts: [] },
 ];

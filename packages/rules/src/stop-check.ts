@@ -9,6 +9,14 @@ export interface CheckedPartition {
   readonly minInSyncReplicas: number;
 }
 
+export interface OfflinePartition {
+  readonly topic: string;
+  readonly partition: number;
+  /** The in-sync, eligible and last known eligible replicas, among which the controller elects. */
+  readonly candidates: readonly number[];
+  readonly offlineReplicas: readonly number[];
+}
+
 /** As DescribeQuorum has them. The times are on the clock of the leader. */
 export interface CheckedVoter {
   readonly replicaId: number;
@@ -37,9 +45,18 @@ export interface StopReason {
    * - `unknown`: the state of the cluster could not be read.
    * - `lockout`: the node could not connect again, or nothing proves that it could.
    * - `quorum`, `partitions`: too few voters or replicas are in sync now.
+   * - `offline-partitions`: partitions without a leader need this node for their election.
    * - `no-spare-voter`, `no-spare-replica`: there are too few even if all are in sync, so no waiting helps.
    */
-  readonly kind: 'not-running' | 'unknown' | 'lockout' | 'quorum' | 'partitions' | 'no-spare-voter' | 'no-spare-replica';
+  readonly kind:
+    | 'not-running'
+    | 'unknown'
+    | 'lockout'
+    | 'quorum'
+    | 'partitions'
+    | 'offline-partitions'
+    | 'no-spare-voter'
+    | 'no-spare-replica';
   readonly text: string;
 }
 
@@ -61,6 +78,7 @@ export const stopPages: ReadonlyMap<string, StopFlags> = new Map([
 export const MAX_SILENCE_MS = 2000;
 const MAX_LAG_MS = 5000;
 const MAX_NAMED = 10;
+const STAY_OFFLINE = 'offline partitions could not elect a leader when their other replicas return';
 const BELOW_MINIMUM = 'partitions would have fewer in-sync replicas than min.insync.replicas';
 
 /** The node can stop if none is left. */
@@ -116,8 +134,17 @@ export function partitionReasons({ stoppingIds, partitions, liveBrokers }: Parti
   return reasons;
 }
 
+/** A replica that is offline itself does not count, because a restart is the repair of a failed disk. */
+export function offlineReasons(stoppingIds: readonly number[], partitions: readonly OfflinePartition[]): StopReason[] {
+  const waiting = partitions
+    .filter(({ candidates, offlineReplicas }) => stoppingIds.some((id) => candidates.includes(id) && !offlineReplicas.includes(id)))
+    .map(({ topic, partition }) => `${topic}-${partition}`);
+  return waiting.length === 0 ? [] : [{ kind: 'offline-partitions', text: `${STAY_OFFLINE}: ${listed(waiting)}` }];
+}
+
 /** For a user who may not see the topics. */
 export function withoutTopicNames({ kind }: StopReason): StopReason {
+  if (kind === 'offline-partitions') return { kind, text: STAY_OFFLINE };
   return {
     kind,
     text: `${BELOW_MINIMUM}, as the node itself reports. Another broker may be slow to respond, or this user may lack Describe on their topics`,

@@ -5,16 +5,20 @@ import {
   type NodeAnswer,
   reportedNodeAnswer,
   reportedRespondingBrokers,
+  requestCheck,
   RESPONDING_BROKERS_ENTRY,
   STOP_REASONS_PREFIX,
 } from '@millrace/config/internal';
 import {
   blockingReasons,
+  candidatesOf,
   type CheckedPartition,
   type CheckedQuorum,
   isUnavoidable,
   liveReplicas,
   named,
+  type OfflinePartition,
+  offlineReasons,
   partitionReasons,
   quorumReasons,
   type StopFlags,
@@ -33,6 +37,8 @@ const TOPICS_AT_ONCE = 50;
 type Answer = NodeAnswer<StopReason>;
 
 export interface CanStopOptions extends StopFlags {
+  /** How long the clients wait for each response. */
+  readonly timeoutMs: number;
   /** Runs `use` with a client of the broker at this address. */
   withAdminAt<T>(address: string, use: (admin: Admin) => Promise<T>): Promise<T>;
   warn(message: string): void;
@@ -56,28 +62,30 @@ export async function checkCanStop(admin: Admin, node: number | string, options:
   const answer = await askNode(admin, machineId, nodes, options);
   const quorum = await admin.describeMetadataQuorum();
   // This comes before the partitions, so that a broker that has returned meanwhile does not count with the replicas that it had.
-  const { liveVoters, liveBrokers } = await liveNodes(admin, quorum);
+  const { liveVoters, liveBrokers } = await liveNodes(admin, quorum, options);
   const topics = await describedTopics(admin, await topicNames(admin));
+  const offline = offlinePartitions(topics, stoppingIds);
   const seen = [
     ...quorumReasons({ nodeId: machineId, voters: quorum.voters, liveVoters }),
     ...partitionReasons({ stoppingIds, partitions: await partitionsOf(admin, topics, stoppingIds), liveBrokers }),
+    ...offlineReasons(stoppingIds, offline),
   ];
   const isAlive = liveVoters.includes(machineId) || liveBrokers.includes(machineId);
   const reported = reasonsIn(answer, isAlive, nodeId, options).filter(({ kind }) => seen.every((reason) => reason.kind !== kind));
   const reasons = blockingReasons([...seen, ...reported], options);
   if (reasons.length > 0) throw new ToolError(refusalText(nodeId, reasons));
-  // These do not block the stop: they lose nothing by it, and after a failed disk the restart is their repair.
-  const offline = offlinePartitions(topics, stoppingIds);
+  // The node's replicas of these lag or are on a failed disk, but may be the last resort.
+  const names = offline.map(({ topic, partition }) => `${topic}-${partition}`);
   if (offline.length > 0)
-    options.warn(`Warning: partitions without a leader may stay offline until node ${nodeId} returns with its data: ${named(offline)}.`);
+    options.warn(`Warning: partitions without a leader may stay offline until node ${nodeId} returns with its data: ${named(names)}.`);
   return nodeId;
 }
 
-function offlinePartitions(topics: readonly TopicDescription[], brokerIds: readonly number[]): string[] {
+function offlinePartitions(topics: readonly TopicDescription[], brokerIds: readonly number[]): OfflinePartition[] {
   return topics.flatMap(({ topic, partitions }) =>
     partitions
       .filter(({ leader, replicas }) => leader === null && replicas.some((id) => brokerIds.includes(id)))
-      .map(({ partition }) => `${topic}-${partition}`),
+      .map((one) => ({ ...one, topic, candidates: candidatesOf(one) })),
   );
 }
 
@@ -94,12 +102,25 @@ function refusalText(nodeId: number, reasons: readonly StopReason[]): string {
 }
 
 /** Apache Kafka and Millrace 0.4 do not report the brokers that respond. Then a broker counts if it fetches the metadata log. */
-async function liveNodes(admin: Admin, quorum: CheckedQuorum): Promise<{ liveVoters: number[]; liveBrokers: number[] }> {
+async function liveNodes(
+  admin: Admin,
+  quorum: CheckedQuorum,
+  options: CanStopOptions,
+): Promise<{ liveVoters: number[]; liveBrokers: number[] }> {
   const timers = nodeTimers();
   const source = { describe: () => admin.describeMetadataQuorum(), sleep: (delayMs: number) => sleep(timers, delayMs) };
   const fetching = await liveReplicas(quorum, source, () => true);
-  const [described] = await admin.describeConfigs([{ type: 'broker', name: '', names: [RESPONDING_BROKERS_ENTRY] }]);
-  return { liveVoters: fetching, liveBrokers: reportedRespondingBrokers(described?.configs ?? []) ?? fetching };
+  const entries = await checkOn(admin, '', RESPONDING_BROKERS_ENTRY, options);
+  return { liveVoters: fetching, liveBrokers: reportedRespondingBrokers(entries) ?? fetching };
+}
+
+function checkOn(admin: Admin, name: string, key: string, { timeoutMs }: CanStopOptions): ReturnType<typeof requestCheck> {
+  return requestCheck(key, timeoutMs, async (names) => {
+    const [described] = await admin.describeConfigs([{ type: 'broker', name, names }]);
+    // Only a node without the entry demands more than the permission with which the quorum was described.
+    if (described?.error && described.error.name !== 'CLUSTER_AUTHORIZATION_FAILED') throw described.error;
+    return described?.configs ?? [];
+  });
 }
 
 async function partitionsOf(admin: Admin, all: readonly TopicDescription[], brokerIds: readonly number[]): Promise<CheckedPartition[]> {
@@ -121,12 +142,8 @@ async function partitionsOf(admin: Admin, all: readonly TopicDescription[], brok
 
 /** The broker of `admin` passes the question on. If it is too old for that, or is locked out itself, a broker can be asked directly. */
 async function askNode(admin: Admin, nodeId: number, brokers: readonly ClusterNode[], options: CanStopOptions): Promise<Answer> {
-  const ask = async (asked: Admin, name: string): Promise<Answer | null> => {
-    const [described] = await asked.describeConfigs([{ type: 'broker', name, names: [`${STOP_REASONS_PREFIX}${nodeId}`] }]);
-    // Only a node without the entry demands more than the permission with which the quorum was described.
-    if (described?.error && described.error.name !== 'CLUSTER_AUTHORIZATION_FAILED') throw described.error;
-    return reportedNodeAnswer(described?.configs ?? [], nodeId);
-  };
+  const ask = async (asked: Admin, name: string): Promise<Answer | null> =>
+    reportedNodeAnswer(await checkOn(asked, name, `${STOP_REASONS_PREFIX}${nodeId}`, options), nodeId);
   const passedOn = await ask(admin, '');
   if (passedOn !== null && passedOn.type !== 'failed') return passedOn;
   const broker = brokers.find((one) => one.nodeId === nodeId);

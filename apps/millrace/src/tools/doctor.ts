@@ -35,8 +35,15 @@ export const doctorTool: Tool = {
     };
     const options: DoctorOptions = {
       patienceMs: flags.timeout,
+      hasShortRequests: true,
       readStores: async () => (await import('../cli/client-settings.js')).clientStores(propertiesFile(io, commandConfig)),
-      withAdminAt: (address, use) => withAdmin({ ...flags, bootstrapServer: address }, quietIo, use, settings),
+      withAdminAt(address, use, requestTimeoutMs) {
+        const overrides = {
+          ...settings.overrides,
+          ...(requestTimeoutMs !== undefined && { 'request.timeout.ms': String(requestTimeoutMs) }),
+        };
+        return withAdmin({ ...flags, bootstrapServer: address }, quietIo, use, { ...settings, overrides });
+      },
     };
     const examine = (admin: Admin): Promise<Diagnosis> => new Doctor(admin, connection, options).examine(io.nowMs());
     const diagnosis = await withAdmin(flags, quietIo, examine, settings).catch((error: unknown) => {

@@ -41,6 +41,7 @@ export const healthTool: Tool = {
       const nodeId = await checkCanStop(admin, canStop === true ? servers : canStop, {
         skipsUnavoidable: skipUnavoidable,
         allowsLockout: allowLockout,
+        timeoutMs: options.timeout,
         withAdminAt: (bootstrapServer, use) => withAdmin({ ...options, bootstrapServer }, { ...io, err: () => {} }, use, settings),
         warn: (message) => io.err(message),
       });

@@ -44,6 +44,8 @@ import type { RequestInterceptor } from './handler.js';
 export interface NodeLogins {
   /** Those of the last check. */
   readonly problems: readonly LoginProblem[];
+  /** The nodes to which a login is still under way, unless they are known to be unavailable. */
+  readonly uncheckedPeers: readonly number[];
   /** Why the last check could not run. */
   readonly failure: string | null;
   readonly users: readonly NodeUser[];

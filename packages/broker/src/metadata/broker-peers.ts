@@ -46,12 +46,18 @@ export class BrokerPeers {
    * @param channel names a connection of its own, so that slow requests do not delay the others
    * @throws NetworkError, or KafkaError if the broker is not registered
    */
-  async send<Req, Res>(brokerId: number, api: Api<Req, Res>, message: Req, channel?: string): Promise<Decoded<Res>> {
+  async send<Req, Res>(
+    brokerId: number,
+    api: Api<Req, Res>,
+    message: Req,
+    channel?: string,
+    options?: { timeoutMs: number },
+  ): Promise<Decoded<Res>> {
     const broker = this.#image().brokers.get(brokerId);
     const endpoint = broker === undefined ? undefined : endpointOf(broker, this.#listenerName);
     if (endpoint === undefined) throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE);
     const connection = await this.#pool.connection(endpoint, channel);
-    return connection.send(api, message);
+    return connection.send(api, message, options);
   }
 
   close(): void {

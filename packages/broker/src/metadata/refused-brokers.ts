@@ -55,8 +55,9 @@ export class RefusedBrokers {
     return this.#ticket;
   }
 
-  isDone(ticket: number, image: MetadataImage): boolean {
-    return [...image.brokers].every(([brokerId, { fenced }]) => fenced || this.#hasChecked(brokerId, ticket));
+  /** The unfenced brokers that have not reported this check yet. */
+  awaited(ticket: number, image: MetadataImage): number[] {
+    return [...image.brokers.values()].filter(({ id, fenced }) => !fenced && !this.#hasChecked(id, ticket)).map(({ id }) => id);
   }
 
   /** The running brokers that a successor of this controller would refuse. */

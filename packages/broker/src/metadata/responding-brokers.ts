@@ -4,18 +4,16 @@
  */
 import type { LoginProblem } from '@millrace/config/internal';
 import type { MetadataImage } from '@millrace/metadata';
-import { NetworkError, type Platform, TLS_FAILED } from '@millrace/platform';
-import { withTimeout } from '@millrace/platform/internal/waiting';
+import { NetworkError, TLS_FAILED } from '@millrace/platform';
 import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
 import type { BrokerPeers } from './broker-peers.js';
+import type { Deadline } from './deadline.js';
 
-const TIMEOUT_MS = 2000;
 /** A connection of its own, so that the request waits behind no other. */
 const CHANNEL = 'liveness';
 const request = { clientSoftwareName: 'millrace', clientSoftwareVersion: 'liveness' };
 
 interface AskingBroker {
-  readonly platform: Pick<Platform, 'timers'>;
   readonly nodeId: number;
   readonly image: MetadataImage;
   readonly peers: BrokerPeers;
@@ -23,15 +21,13 @@ interface AskingBroker {
 }
 
 /** Leaves out the brokers that are fenced or shutting down. */
-export async function respondingBrokers(node: AskingBroker): Promise<number[]> {
+export async function respondingBrokers(node: AskingBroker, deadline: Deadline): Promise<number[]> {
   const isActive = (id: number): boolean => {
     const broker = node.image.brokers.get(id);
     return broker !== undefined && !broker.fenced && !broker.inControlledShutdown;
   };
   const ids = [...node.image.brokers.keys()].filter(isActive);
-  const ask = (id: number): Promise<boolean> =>
-    withTimeout(node.platform.timers, TIMEOUT_MS, responds(node, id), () => false, { keepAlive: false });
-  const responses = await Promise.all(ids.map(ask));
+  const responses = await Promise.all(ids.map((id) => deadline.race(responds(node, id), false)));
   return ids.filter((id, index) => responses[index] === true && isActive(id));
 }
 

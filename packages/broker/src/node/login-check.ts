@@ -7,9 +7,10 @@ import { type ListenerIssuer, type LoginProblem, loginProblemText, type NodeUser
 import type { MetadataUpdate } from '@millrace/metadata';
 import { addressText, openConnection } from '@millrace/network-client';
 import { NetworkError, type Platform, type Timer, type Tls, TLS_FAILED } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep, withTimeout } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError, type UnknownTag } from '@millrace/protocol';
 import { brokerUsersTags, ReportedUsers } from '../metadata/broker-users.js';
+import { Deadline } from '../metadata/deadline.js';
 import { aliveBrokers } from '../metadata/endpoints.js';
 import { checkTicketOf, RefusedBrokers, refusingControllersTag } from '../metadata/refused-brokers.js';
 import type { Tagged } from '../metadata/tagged-fields.js';
@@ -23,7 +24,10 @@ const INTERVAL_MS = 60_000;
 const SHORT_INTERVAL_MS = 5000;
 /** Between two checks. Anybody who reaches `/can-stop` can ask for one. */
 const PAUSE_MS = 500;
-const TIMEOUT_MS = 2000;
+/** A slower login goes on beside the next checks, so that a frozen peer does not delay them. */
+const WAIT_MS = 2000;
+/** After this time a peer counts as unreachable. A busy peer would log a handshake that ends sooner as a distrust of its certificate. */
+const TIMEOUT_MS = 15_000;
 /** A broker logs in to itself and to those with the next IDs, so that the work of a large cluster grows only with its size. */
 const MAX_BROKERS = 6;
 const MAX_RESPONSE_BYTES = 1024 * 1024;
@@ -40,11 +44,21 @@ interface Peer {
   readonly port: number;
 }
 
+/** The logins to one listener of one peer. */
+interface Probe {
+  isRunning: boolean;
+  problem: LoginProblem | null;
+  /** Whether the last login that has ended got no response. */
+  hasTimedOut: boolean;
+}
+
 /** One of the listeners between nodes. */
 interface Route {
   readonly listener: string;
   readonly sasl: SaslLogin | null;
   readonly peers: () => Peer[];
+  /** By the ID of the peer. */
+  probes: ReadonlyMap<number, Probe>;
   /** The address from which this node connects. ACLs can depend on it. */
   localHost: string | null;
   /**
@@ -72,6 +86,8 @@ export class LoginCheck {
   #storeChanges = 0;
   #askedTicket = 0;
   #doneTicket = 0;
+  /** Tickets must be done in their order. */
+  #lastAsked: Promise<void> = Promise.resolve();
 
   constructor(shared: SharedParts, security: NodeSecurity | null) {
     const { config, platform } = shared;
@@ -87,6 +103,14 @@ export class LoginCheck {
   /** Those of the last check. */
   get problems(): readonly LoginProblem[] {
     return this.#problems;
+  }
+
+  get uncheckedPeers(): number[] {
+    const { brokers } = this.#shared.quorum.image;
+    return this.#routes
+      .flatMap(({ probes }) => [...probes])
+      .filter(([id, { isRunning, hasTimedOut }]) => isRunning && !hasTimedOut && brokers.get(id)?.fenced !== true)
+      .map(([id]) => id);
   }
 
   get failure(): string | null {
@@ -161,7 +185,8 @@ export class LoginCheck {
     const ticket = checkTicketOf(response);
     if (ticket === null || ticket === this.#askedTicket) return;
     this.#askedTicket = ticket;
-    void this.check().then(() => {
+    this.#lastAsked = Promise.all([this.check(), this.#lastAsked]).then(async () => {
+      await new Deadline(this.#shared.platform, TIMEOUT_MS).until(() => this.uncheckedPeers.length === 0);
       this.#doneTicket = ticket;
       onChecked();
     });
@@ -184,9 +209,11 @@ export class LoginCheck {
     this.#next = null;
     try {
       if (this.#isRunning) await this.#security?.refresh();
-      const ofRoutes = await Promise.all(this.#routes.map((route) => this.#problemsOf(route)));
-      const problems = [...(this.#security?.problems ?? []), ...ofRoutes.flat()];
-      if (this.#isRunning) this.#report(problems.map((problem) => ({ ...problem, reason: problem.reason.slice(0, MAX_REASON_LENGTH) })));
+      const probing = Promise.all(this.#routes.flatMap((route) => this.#startProbes(route)));
+      await withTimeout(timers, WAIT_MS, probing, () => [], { keepAlive: false });
+      // A peer that has died since its last refusal must not seem to refuse still.
+      for (const probe of this.#routes.flatMap(({ probes }) => [...probes.values()])) if (probe.isRunning) probe.problem = null;
+      this.#report();
       this.#failure = null;
     } catch (error) {
       this.#failure = String(error);
@@ -196,7 +223,10 @@ export class LoginCheck {
     if (this.#next === null) this.#checkAfter(this.#problems.length > 0 ? SHORT_INTERVAL_MS : INTERVAL_MS);
   }
 
-  #report(problems: readonly LoginProblem[]): void {
+  #report(): void {
+    if (!this.#isRunning) return;
+    const found = [...(this.#security?.problems ?? []), ...this.#routes.flatMap((route) => this.#problemsOf(route))];
+    const problems = found.map((problem) => ({ ...problem, reason: problem.reason.slice(0, MAX_REASON_LENGTH) }));
     const { logger } = this.#shared.platform;
     const known = new Set(this.#problems.map(loginProblemText));
     for (const text of problems.map(loginProblemText))
@@ -205,10 +235,32 @@ export class LoginCheck {
     this.#problems = problems;
   }
 
-  async #problemsOf(route: Route): Promise<LoginProblem[]> {
+  #startProbes(route: Route): Promise<void>[] {
     const tls = this.#security?.tlsAfterRestart(route.listener);
-    if (tls === undefined && route.sasl === null) return [];
-    const problems = await Promise.all(route.peers().map((peer) => this.#problemWith(route, peer, tls)));
+    const peers = tls === undefined && route.sasl === null ? [] : route.peers();
+    const probeOf = ({ nodeId }: Peer): Probe => route.probes.get(nodeId) ?? { isRunning: false, problem: null, hasTimedOut: false };
+    route.probes = new Map(peers.map((peer) => [peer.nodeId, probeOf(peer)]));
+    return peers.filter((peer) => !probeOf(peer).isRunning).map((peer) => this.#runProbe(probeOf(peer), route, peer, tls));
+  }
+
+  async #runProbe(probe: Probe, route: Route, peer: Peer, tls: Tls | undefined): Promise<void> {
+    const { clock } = this.#shared.platform;
+    const startMs = clock.monotonic();
+    probe.isRunning = true;
+    try {
+      probe.problem = await this.#problemWith(route, peer, tls);
+    } finally {
+      probe.isRunning = false;
+    }
+    // A timer can fire a little early.
+    probe.hasTimedOut = clock.monotonic() - startMs > TIMEOUT_MS - PAUSE_MS;
+    // Its check has ended without it.
+    if (this.#lastEndMs > startMs) this.#report();
+  }
+
+  #problemsOf(route: Route): LoginProblem[] {
+    if (route.sasl === null && this.#security?.tlsAfterRestart(route.listener) === undefined) return [];
+    const problems = Array.from(route.probes.values(), ({ problem }) => problem);
     return [...problems, this.#authorizationProblem(route)].filter((problem) => problem !== null);
   }
 
@@ -216,8 +268,10 @@ export class LoginCheck {
   async #tryStores(listener: string, next: Tls, inUse: Tls): Promise<string | null> {
     const route = this.#routes.find((one) => one.listener === listener);
     if (route === undefined) return null;
+    const { timers } = this.#shared.platform;
     const peers = route.peers();
-    const problemsWith = (tls: Tls): Promise<(LoginProblem | null)[]> => Promise.all(peers.map((peer) => this.#logIn(route, peer, tls)));
+    const problemsWith = (tls: Tls): Promise<(LoginProblem | null)[]> =>
+      Promise.all(peers.map((peer) => withTimeout(timers, WAIT_MS, this.#logIn(route, peer, tls), () => null, { keepAlive: false })));
     const [ofNext, ofInUse] = await Promise.all([problemsWith(next), problemsWith(inUse)]);
     if (ofInUse.some((problem, index) => problem !== null && ofNext[index] === null)) return null;
     const added = ofNext.find((problem, index) => problem !== null && ofInUse[index] === null) ?? null;
@@ -319,5 +373,13 @@ export class LoginCheck {
 }
 
 function newRoute(config: BrokerConfig, listener: string, peers: () => Peer[]): Route {
-  return { listener, sasl: interNodeLogin(config, listener), peers, localHost: null, hasAcceptedItself: false, hasAuthorizedItself: false };
+  return {
+    listener,
+    sasl: interNodeLogin(config, listener),
+    peers,
+    probes: new Map(),
+    localHost: null,
+    hasAcceptedItself: false,
+    hasAuthorizedItself: false,
+  };
 }

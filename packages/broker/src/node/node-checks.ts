@@ -1,14 +1,12 @@
 /** The pages `/ready`, `/caught-up` and `/can-stop`. */
 import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
-import { describeQuorumApi, type DescribeQuorumResponseReplicaState } from '@millrace/protocol/messages/describe-quorum';
-import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
+import { Deadline } from '../metadata/deadline.js';
 import type { NodeServices } from '../apis/services.js';
+import { checkedQuorum } from '../apis/shared/checked-quorum.js';
 import { loginReasons, replicaReasons } from '../apis/shared/stop-reasons.js';
 import {
   blockingReasons,
-  type CheckedQuorum,
-  type CheckedVoter,
   isVoterInSync,
   liveReplicas,
   quorumReasons,
@@ -17,7 +15,9 @@ import {
   type StopReason,
 } from '@millrace/rules/internal';
 
-const QUORUM_TIMEOUT_MS = 2000;
+/** A request for a page has no timeout. Together these stay below the ten seconds that the hook of the Helm chart waits. */
+const LOGINS_TIMEOUT_MS = 6000;
+const CLUSTER_TIMEOUT_MS = 2000;
 const NOT_RUNNING = 'the node is starting or stopping';
 const NO_LEADER = 'the node gets no response from a leader of the quorum, so it does not know the state of the cluster';
 /** Apache Kafka and Millrace 0.4 do not accept ClusterAction for it. */
@@ -93,7 +93,7 @@ export async function whyNodeIsBehind(node: NodeServices): Promise<string | null
   if (joinsQuorum && !isVoter(node)) return 'the controller is not a voter yet';
   if (!isVoter(node)) return null;
   try {
-    const { voters } = await describeQuorum(node);
+    const { voters } = await checkedQuorum(node, CLUSTER_TIMEOUT_MS);
     if (voters.every((voter) => voter.replicaId !== nodeId || isVoterInSync(voter, voters))) return null;
   } catch (error) {
     if (isDenial(error)) return DENIED;
@@ -103,19 +103,20 @@ export async function whyNodeIsBehind(node: NodeServices): Promise<string | null
 
 /** The logins come first, because they can take seconds, and the other nodes must be alive at the end. */
 export async function whyNodeMustStay(node: NodeServices, flags: StopFlags, companions: readonly number[] = []): Promise<StopReason[]> {
-  const ofLogins = flags.allowsLockout ? [] : await loginReasons(node);
+  const ofLogins = flags.allowsLockout ? [] : await loginReasons(node, new Deadline(node.platform, LOGINS_TIMEOUT_MS));
   return blockingReasons([...ofLogins, ...(await clusterReasons(node, companions))], flags);
 }
 
 async function clusterReasons(node: NodeServices, companions: readonly number[]): Promise<StopReason[]> {
   if (node.quorum.msWithoutLeader > 0) return [{ kind: 'unknown', text: NO_LEADER }];
-  const [ofQuorum, ofReplicas] = await Promise.all([voterReasons(node), replicaReasons(node, companions)]);
+  const deadline = new Deadline(node.platform, CLUSTER_TIMEOUT_MS);
+  const [ofQuorum, ofReplicas] = await Promise.all([voterReasons(node), replicaReasons(node, companions, deadline)]);
   return ofQuorum.some(({ kind }) => kind === 'unknown') ? ofQuorum : [...ofQuorum, ...ofReplicas];
 }
 
 async function voterReasons(node: NodeServices): Promise<StopReason[]> {
   const source = {
-    describe: () => describeQuorum(node),
+    describe: () => checkedQuorum(node, CLUSTER_TIMEOUT_MS),
     sleep: (delayMs: number) => sleep(node.platform.timers, delayMs, { keepAlive: false }),
   };
   try {
@@ -136,20 +137,4 @@ function isVoter({ quorum, nodeId }: NodeServices): boolean {
 
 function isDenial(error: unknown): boolean {
   return error instanceof KafkaError && error.code === ErrorCode.CLUSTER_AUTHORIZATION_FAILED;
-}
-
-/** @throws KafkaError or NetworkError unless the leader responds */
-async function describeQuorum({ quorum, controller, nodeId }: NodeServices): Promise<CheckedQuorum> {
-  const partitions = [{ partitionIndex: 0, unknownTags: undefined }];
-  const request = { topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions, unknownTags: undefined }], unknownTags: undefined };
-  const { errorCode, topics } =
-    quorum.leaderId === nodeId ? quorum.describe(request, 1) : await controller.send(describeQuorumApi, request, QUORUM_TIMEOUT_MS);
-  const partition = topics[0]?.partitions[0];
-  if (partition?.errorCode !== ErrorCode.NONE) throw new KafkaError(partition?.errorCode ?? errorCode);
-  const { leaderId, leaderEpoch, currentVoters } = partition;
-  return { leaderId, leaderEpoch, voters: currentVoters.map(voterOf), observers: partition.observers.map(voterOf) };
-}
-
-function voterOf({ replicaId, lastFetchTimestamp = -1, lastCaughtUpTimestamp = -1 }: DescribeQuorumResponseReplicaState): CheckedVoter {
-  return { replicaId, lastFetchTimestamp, lastCaughtUpTimestamp };
 }
