@@ -22,8 +22,8 @@ export class CallContext {
   }
 
   /** Gives a part of a call that has begun its own token. */
-  within<Result>(token: object, work: () => Result): Result {
-    return this.#storage.run(token, work);
+  within<Given>(token: object, work: (given: Given) => unknown, given: Given): unknown {
+    return this.#storage.run(token, work, given);
   }
 
   end(): void {

@@ -23,7 +23,7 @@ export class Scope {
 
   invoke<Given>(handler: (given: Given) => unknown, given: Given): unknown {
     this.token = { scope: this };
-    return context.within(this.token, () => handler(given));
+    return context.within(this.token, handler, given);
   }
 }
 

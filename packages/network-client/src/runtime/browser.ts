@@ -24,11 +24,11 @@ export const runtime: Runtime = {
 function synchronousContext<T>(): AsyncContext<T> {
   let current: T | undefined;
   return {
-    run(store, work) {
+    run(store, work, ...given) {
       const outer = current;
       current = store;
       try {
-        return work();
+        return work(...given);
       } finally {
         current = outer;
       }

@@ -13,7 +13,7 @@ export interface DiagnosticsChannel {
 
 /** The part of `AsyncLocalStorage` that clients use. */
 export interface AsyncContext<T> {
-  run<Result>(store: T, work: () => Result): Result;
+  run<Result, Given extends unknown[]>(store: T, work: (...given: Given) => Result, ...given: Given): Result;
   getStore(): T | undefined;
   disable(): void;
 }
