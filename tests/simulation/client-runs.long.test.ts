@@ -6,6 +6,9 @@ import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { describe, expect, test } from 'vitest';
 import { knownBug } from '../settings/known-bug.js';
 import { bootstrapServers, protocols, withBroker } from './recipes/deployment.js';
+import { expectLoggedErrors } from '../settings/logged-errors.js';
+
+expectLoggedErrors('a record could not be processed', 'a record failed at its last delivery');
 
 const first = { topic: 't', partition: 0 };
 

@@ -6,6 +6,9 @@ import { expect, test } from 'vitest';
 import { BROKER_HOST, BROKER_PORT, BrokerHost } from './broker-host.js';
 import { brokerProperties } from './one-broker.js';
 import { warmUp } from './warm-up.js';
+import { expectLoggedErrors } from '../settings/logged-errors.js';
+
+expectLoggedErrors('a record could not be processed');
 
 const bootstrapServers = `${BROKER_HOST}:${BROKER_PORT}`;
 const retryTopics = [

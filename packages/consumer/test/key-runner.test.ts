@@ -3,6 +3,9 @@ import { expect, test } from 'vitest';
 import type { Consumer, ConsumerOptions, RunOptions } from '../src/index.js';
 import { GroupWorld, offsetCommit } from './group-world.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+
+expectLoggedErrors('a record could not be processed');
 
 const numbers = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index);
 const sorted = (list: number[]): number[] => list.toSorted((left, right) => left - right);

@@ -1,6 +1,9 @@
 import { expect, test } from 'vitest';
 import type { Consumer, ConsumerOptions, DeadLetterRecord, RunOptions } from '../src/index.js';
 import { GroupWorld } from './group-world.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+
+expectLoggedErrors('a record could not be processed');
 
 const numbers = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index);
 

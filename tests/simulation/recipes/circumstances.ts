@@ -215,9 +215,10 @@ class Circumstances {
 
   async #lagging(): Promise<unknown[]> {
     const { input, groupId } = this.#recipe;
-    await using admin = this.#kafka.admin();
+    const admin = this.#kafka.admin();
     const ends = await admin.listOffsets([0, 1, 2].map((partition) => ({ topic: input, partition, at: 'latest' as const })));
     const committed = (await admin.listConsumerGroupOffsets(groupId)).filter(({ topic }) => topic === input);
+    await admin.close();
     return ends.filter((end) => committed.find(({ partition }) => partition === end.partition)?.offset !== end.offset);
   }
 
