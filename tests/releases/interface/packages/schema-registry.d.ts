@@ -292,6 +292,7 @@ declare class RegistryState {
   latest(subject: string): StoredVersion | undefined;
   get subjects(): readonly string[];
   get contexts(): readonly string[];
+  get contextIndexes(): Iterable<ContextIndex>;
   context(name: string): ContextIndex | undefined;
   referrersOf(subject: string, version: number): readonly StoredVersion[];
   get counts(): {
@@ -312,6 +313,7 @@ declare class RegistryStore {
   watch(listener: () => void): void;
   start(timeoutMs: number): Promise<void>;
   reachEnd(timeoutMs: number): Promise<void>;
+  catchUp(): Promise<void>;
   lead(): void;
   follow(): void;
   write<Response>(operation: Operation, decide: (registry: Registry) => Decision<Response>): Promise<Response>;
@@ -434,7 +436,7 @@ type Unresolved<Name> = Name & {
 }[Name extends unknown ? (string extends Name ? 'open' : 'literal') : never];
 declare class Users {
   private constructor();
-  static parse(text: string): Users;
+  static parse(text: string, warn?: (message: string) => void): Users;
   login(authorization: string | undefined): Promise<ReadonlySet<string> | null>;
   rolesOf(name: string): ReadonlySet<string>;
 }

@@ -404,6 +404,7 @@ interface RegistrySettings {
   readonly headers: Readonly<Record<string, string>>;
   readonly requestTimeoutMs: number;
   readonly maxRetries: number;
+  readonly maxElectionRetries?: number;
   readonly retryWaitMs: number;
   readonly retryMaxWaitMs: number;
   readonly cacheSize: number;
