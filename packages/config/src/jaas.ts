@@ -77,7 +77,7 @@ function parseEntry({ word: loginModule }: Token, tokens: Tokenizer): JaasConfig
 
 /** Without quotes, a password with a space ends as a key. Only keys that cannot be a part of a password are shown. */
 function shownKey(key: string): string {
-  return /^(?:username|password|tokenauth|clientId|clientSecret|scope|null|(?:user|extension|unsecuredLogin\w+)_.*)$/.test(key)
+  return /^(?:username|password|tokenauth|clientId|clientSecret|scope|audience|null|(?:user|extension|unsecuredLogin\w+)_.*)$/.test(key)
     ? key
     : '[hidden]';
 }

@@ -63,6 +63,7 @@ export interface OAuthLogin extends ProxyAndTimeouts {
   readonly clientId?: string | undefined;
   readonly clientSecret?: string | undefined;
   readonly scope?: string | undefined;
+  readonly audience?: string | undefined;
   readonly headerUrlencode: boolean;
   readonly assertion?: OAuthAssertion | undefined;
   readonly extensions: Readonly<Record<string, string>>;
@@ -186,6 +187,7 @@ export function tokenLogin(text: SettingText, options: Options): OAuthLogin | Un
     clientId,
     clientSecret,
     scope: given(text, 'sasl.oauthbearer.scope') ?? options.get('scope'),
+    audience: options.get('audience'),
     headerUrlencode: text('sasl.oauthbearer.header.urlencode') === 'true',
     assertion: hasAssertion && !isFile ? oauthAssertion(text) : undefined,
     extensions: withPrefix(options, 'extension_'),

@@ -185,8 +185,8 @@ describe('the login of a client with OAUTHBEARER', () => {
     };
     const settings = { 'sasl.oauthbearer.client.credentials.client.id': 'a', 'sasl.oauthbearer.client.credentials.client.secret': 'b' };
     expect(login({ ...endpoint, ...settings })).toMatchObject(expected);
-    const options = 'clientId="a" clientSecret="b" scope="kafka" extension_tenant="x"';
-    expect(login(endpoint, options)).toMatchObject({ ...expected, scope: 'kafka', extensions: { tenant: 'x' } });
+    const options = 'clientId="a" clientSecret="b" scope="kafka" audience="urn:kafka" extension_tenant="x"';
+    expect(login(endpoint, options)).toMatchObject({ ...expected, scope: 'kafka', audience: 'urn:kafka', extensions: { tenant: 'x' } });
   });
 
   test('takes an assertion instead of a secret', () => {

@@ -17,6 +17,8 @@ export interface OAuthLogin extends HttpOptions {
   readonly clientId?: string | undefined;
   readonly clientSecret?: string | undefined;
   readonly scope?: string | undefined;
+  /** The API that the token is for. Some providers, such as Auth0, require it. */
+  readonly audience?: string | undefined;
   /** Default 'client_credentials'. */
   readonly grantType?: 'client_credentials' | 'jwt-bearer';
   /** Whether client ID and secret are URL-encoded in the header of the request. Default false. */
@@ -143,10 +145,11 @@ export class TokenSource {
     const tls = login.ssl === undefined ? login.tls : await readStores(this.#platform, login.ssl);
     const { proxy, connectTimeoutMs, readTimeoutMs } = login;
     const http = httpClient({ tls, proxy, connectTimeoutMs, readTimeoutMs, timeoutMs, maxResponseBytes: MAX_RESPONSE_BYTES });
-    const request = await this.#request(login);
     const beganMs = clock.monotonic();
     for (let attempt = 1; ; attempt++) {
       const waitMs = backoffMs(attempt, retryBackoffMs);
+      // A provider may accept an assertion only once, even if its response was lost.
+      const request = await this.#request(login);
       try {
         return await post(http, url, request);
       } catch (error) {
@@ -156,7 +159,8 @@ export class TokenSource {
     }
   }
 
-  async #request({ clientId = '', clientSecret = '', scope, grantType, headerUrlencode, assertion }: OAuthLogin): Promise<TokenRequest> {
+  async #request(login: OAuthLogin): Promise<TokenRequest> {
+    const { clientId = '', clientSecret = '', scope, audience, grantType, headerUrlencode, assertion } = login;
     const body = new URLSearchParams();
     if (assertion !== undefined && grantType === 'jwt-bearer') {
       body.set('grant_type', 'urn:ietf:params:oauth:grant-type:jwt-bearer');
@@ -168,6 +172,7 @@ export class TokenSource {
       if (clientId !== '') body.set('client_id', clientId);
     } else body.set('grant_type', 'client_credentials');
     if (scope !== undefined) body.set('scope', scope);
+    if (audience !== undefined) body.set('audience', audience);
     if (assertion !== undefined) return { body };
     const encode = headerUrlencode === true ? encodeURIComponent : (text: string) => text;
     return { body, authorization: `Basic ${toBase64(utf8.encode(`${encode(clientId)}:${encode(clientSecret)}`))}` };

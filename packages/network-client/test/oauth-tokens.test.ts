@@ -131,6 +131,22 @@ test.each(['RS256', 'ES256'] as const)('signs assertions with %s', async (algori
   expect(decodeJwt(second).jti).toMatch(/.{10}/);
 });
 
+test.each(['client_credentials', 'jwt-bearer'] as const)('signs a new assertion for each attempt of %s', async (grantType) => {
+  const { privateKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
+  files.replace('/key.pem', Buffer.from(privateKey.export({ type: 'pkcs8', format: 'pem' })));
+  const assertion = { privateKeyFile: '/key.pem', algorithm: 'ES256', jtiInclude: true } as const;
+  respond = () => (requests.length < 3 ? new Response('', { status: 504 }) : token(100));
+  await new TokenSource({ ...login, assertion, grantType }, platform).token();
+  const ids = requests.map(({ body }) => decodeJwt(body.get('client_assertion') ?? body.get('assertion')!).jti);
+  expect(new Set(ids).size).toBe(3);
+});
+
+test('requests a token for an audience', async () => {
+  respond = () => token(100);
+  await new TokenSource({ ...login, audience: 'urn:kafka' }, platform).token();
+  expect(requests.map(({ body }) => body.toString())).toEqual(['grant_type=client_credentials&audience=urn%3Akafka']);
+});
+
 test('reads tokens and assertions from files', async () => {
   files.replace('/token', Buffer.from('a.b.c\n'));
   expect(await new TokenSource({ ...login, tokenEndpointUrl: 'file:///token' }, platform).token()).toEqual({

@@ -131,6 +131,7 @@ interface OAuthLogin extends ProxyAndTimeouts {
   readonly clientId?: string | undefined;
   readonly clientSecret?: string | undefined;
   readonly scope?: string | undefined;
+  readonly audience?: string | undefined;
   readonly headerUrlencode: boolean;
   readonly assertion?: OAuthAssertion | undefined;
   readonly extensions: Readonly<Record<string, string>>;

@@ -429,6 +429,7 @@ interface OAuthLogin extends HttpOptions {
   readonly clientId?: string | undefined;
   readonly clientSecret?: string | undefined;
   readonly scope?: string | undefined;
+  readonly audience?: string | undefined;
   readonly grantType?: 'client_credentials' | 'jwt-bearer';
   readonly headerUrlencode?: boolean;
   readonly assertion?: OAuthAssertion | undefined;
