@@ -68,7 +68,7 @@ async function writeBundle(entry, write) {
     logOverride: { 'ignored-bare-import': 'silent' },
   });
   // With `require`, the package would fail in a user's bundle that is an ES module.
-  const withoutRequire = (call, name) => (isBuiltin(name) ? `process.getBuiltinModule("${name}")` : call);
+  const withoutRequire = (call, name) => (name.startsWith('node:') || isBuiltin(name) ? `process.getBuiltinModule("${name}")` : call);
   write('dist/bundle.js', outputFiles[0].text.replaceAll(/\brequire\("([^"]+)"\)/g, withoutRequire));
   const libraries = new Set(Object.keys(metafile.inputs).flatMap((path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []));
   for (const library of libraries) {

@@ -10,6 +10,7 @@ import { root } from './prepare.mjs';
 const inlined = new Map([
   ['fflate', 'esm'],
   ['node-forge', 'cjs'],
+  ['undici', 'cjs'],
 ]);
 
 /** Changes the copy of a package in `directory`, and returns its manifest. */
@@ -23,7 +24,7 @@ export async function lighten(manifest, directory) {
     const code = readFileSync(file, 'utf8').replace(/^\/\/# sourceMappingURL=.*\n?/m, '');
     const pathOf = (name) => `./${relative(dirname(file), vendored.get(name)).replaceAll(sep, '/')}`;
     const redirect = (text, start, name) => (vendored.has(name) ? `${start}'${pathOf(name)}'` : text);
-    writeFileSync(file, code.replaceAll(/(\bfrom |\bimport\()['"]([^'"\n]+)['"]/g, redirect));
+    writeFileSync(file, code.replaceAll(/(\bfrom |\bimport\()['"]([^'"\n]+?)(?:\/index\.js)?['"]/g, redirect));
   }
   return {
     ...manifest,
@@ -43,6 +44,8 @@ async function vendor(name, dist) {
   // The codecs also run in browsers.
   const platform = format === 'esm' ? 'browser' : 'node';
   await build({ entryPoints: [name], absWorkingDir: root, outfile, format, platform, bundle: true, minify: true, logLevel: 'warning' });
+  // With `require`, the library would fail in a user's bundle that is an ES module.
+  writeFileSync(outfile, readFileSync(outfile, 'utf8').replaceAll(/\brequire(?=\("node:)/g, 'process.getBuiltinModule'));
   const library = join(root, 'node_modules', name);
   const licence = readdirSync(library).find((file) => file.startsWith('LICENSE'));
   cpSync(join(library, licence), `${base}.LICENSE`);

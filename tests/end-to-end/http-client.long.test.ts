@@ -3,15 +3,17 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import http from 'node:http';
 import https from 'node:https';
-import { connect } from 'node:net';
+import { connect, createServer } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { gzipSync } from 'node:zlib';
 import { startBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
 import { signedTokenValidator } from '@millrace/network-client/internal/token-validator';
 import { httpClient, nodePlatform, TLS_FAILED } from '@millrace/platform';
 import { httpClient as browserHttpClient } from '@millrace/platform/browser';
+import { httpAgents } from '@millrace/platform/internal/http-agents';
 import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
-import { afterAll, beforeAll, beforeEach, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { freePort } from '../processes/free-port.js';
 import { Certificates, hasOpenssl } from './certificates.js';
 
@@ -19,6 +21,8 @@ describe.skipIf(!hasOpenssl)('the HTTP client', () => {
   const servers = [];
   /** The targets of the requests that the proxy has passed on. */
   const proxied = [];
+  /** The port of the server for each connection that was accepted. */
+  const accepted = [];
   let certificates, tls, plain, secure, proxy, keys;
 
   function serve(request, response) {
@@ -31,6 +35,8 @@ describe.skipIf(!hasOpenssl)('the HTTP client', () => {
     if (pathname === '/silent') return;
     if (pathname === '/stalled') response.write('x');
     else if (pathname === '/large') response.end('x'.repeat(200_000));
+    else if (pathname === '/gzip') response.setHeader('content-encoding', 'gzip').end(gzipSync('x'.repeat(200_000)));
+    else if (pathname === '/headers') response.end(JSON.stringify(request.headers));
     else if (pathname === '/keys') response.end(JSON.stringify(keys));
     else if (pathname === '/token') {
       const token = new UnsecuredJWT({ sub: 'shop' }).setIssuedAt().setExpirationTime('1h').encode();
@@ -43,7 +49,7 @@ describe.skipIf(!hasOpenssl)('the HTTP client', () => {
   }
 
   async function listen(server) {
-    servers.push(server);
+    servers.push(server.on('connection', ({ localPort }) => accepted.push(localPort)));
     await once(server.listen(0, '127.0.0.1'), 'listening');
     return server.address().port;
   }
@@ -91,6 +97,7 @@ describe.skipIf(!hasOpenssl)('the HTTP client', () => {
   });
   beforeEach(() => {
     proxied.length = 0;
+    accepted.length = 0;
     for (const name of ['http_proxy', 'https_proxy', 'no_proxy', 'node_use_env_proxy']) {
       vi.stubEnv(name, undefined);
       vi.stubEnv(name.toUpperCase(), undefined);
@@ -105,6 +112,8 @@ describe.skipIf(!hasOpenssl)('the HTTP client', () => {
   const routes = {
     'through fetch': () => ({ base: plain, options: {} }),
     'with a CA and a client certificate': () => ({ base: secure, options: { tls } }),
+    'with a timeout': () => ({ base: plain, options: { readTimeoutMs: 60_000 } }),
+    'without a check of the name': () => ({ base: secure, options: { tls: { ...tls, verifiesHostName: false } } }),
     'through a proxy': () => ({ base: plain, options: { proxy } }),
     'through a tunnel': () => ({ base: secure, options: { tls, proxy } }),
   };
@@ -117,7 +126,30 @@ describe.skipIf(!hasOpenssl)('the HTTP client', () => {
     test('returns responses of any status', async () => {
       expect(await (await send('/', post)).json()).toEqual(echo);
       expect(proxied).toHaveLength(route().options.proxy === undefined ? 0 : 1);
-      for (const status of [204, 404, 503]) expect((await send(`/status?is=${status}`)).status).toBe(status);
+      for (const status of [204, 304, 401, 404, 503])
+        for (const request of [{}, post]) expect((await send(`/status?is=${status}`, request)).status).toBe(status);
+    });
+
+    test("sends the headers of the runtime's fetch", async () => {
+      const expected = await (await fetch(`${plain}/headers`, post)).json();
+      // Over TLS, fetch offers more encodings.
+      const own = { host: new URL(route().base).host, 'accept-encoding': expect.stringContaining('gzip, deflate') };
+      expect(await (await send('/headers', post)).json()).toEqual({ ...expected, ...own });
+      expect(await (await send('/headers', { headers: { 'User-Agent': 'shop' } })).json()).toMatchObject({ 'user-agent': 'shop' });
+    });
+
+    test('decodes gzip, and limits the decoded size', async () => {
+      expect(await (await send('/gzip')).text()).toHaveLength(200_000);
+      await expect(send('/gzip', {}, { maxResponseBytes: 1000 })).rejects.toThrow('the response has more than 1000 bytes');
+    });
+
+    test('keeps its connections', async () => {
+      const { base, options } = route();
+      const client = httpClient(options);
+      for (let count = 0; count < 20; count++) await client.fetch(base);
+      // A connection is free only in the next turn of the event loop, so two take turns.
+      const firstHop = Number(new URL(options.proxy ?? base).port);
+      expect(accepted.filter((port) => port === firstHop).length).toBeLessThanOrEqual(2);
     });
 
     test('follows redirects as fetch does', async () => {
@@ -172,6 +204,72 @@ describe.skipIf(!hasOpenssl)('the HTTP client', () => {
     vi.stubEnv('NO_PROXY', exceptions.replace('PORT', new URL(secure).port));
     expect((await httpClient({ tls }).fetch(secure)).status).toBe(200);
     expect(proxied).toHaveLength(count);
+  });
+
+  test.each([
+    ['127.0.0.1-127.0.0.1', 0],
+    ['other,127.0.0.0-127.0.1.0', 0],
+    ['127.0.0.2-127.0.0.9', 1],
+    ['127.0.0.9-127.0.0.0', 1],
+    ['127.0.0.1-', 1],
+  ])('uses HTTP_PROXY with the range NO_PROXY=%j %i times', async (exceptions, count) => {
+    vi.stubEnv('NODE_USE_ENV_PROXY', '1');
+    vi.stubEnv('HTTP_PROXY', proxy);
+    vi.stubEnv('NO_PROXY', exceptions);
+    expect((await httpClient().fetch(plain)).status).toBe(200);
+    expect(proxied).toHaveLength(count);
+  });
+
+  test('passes on requests that fetch would refuse or change', async () => {
+    const { fetch: send } = httpClient({ proxy: false });
+    expect(await (await send(plain, { method: 'GET', body: '' })).json()).toEqual({ method: 'GET', body: '' });
+    expect(await (await send(plain, { method: 'PUT', body: 'ü' })).json()).toEqual({ method: 'PUT', body: 'ü' });
+    expect(await (await send(plain.replace('//', '//ada:secret@'))).json()).toEqual({ method: 'GET', body: '' });
+  });
+
+  test('reaches a port that fetch blocks', async () => {
+    // This proxy responds itself, so the port need not be free.
+    const port = await listen(http.createServer((request, response) => response.end(`${request.url} ${request.headers.host}`)));
+    const response = await httpClient({ proxy: `127.0.0.1:${port}` }).fetch('http://127.0.0.1:10080/a');
+    expect(await response.text()).toBe('http://127.0.0.1:10080/a 127.0.0.1:10080');
+  });
+
+  test.each(['handshake', 'tunnel'])('closes the connection of a request that is aborted during its %s', async (step) => {
+    const silent = createServer().listen(0, '127.0.0.1');
+    onTestFinished(() => void silent.close());
+    await once(silent, 'listening');
+    const address = `127.0.0.1:${silent.address().port}`;
+    const ending = new AbortController();
+    const failure = httpClient({ proxy: step === 'tunnel' && address })
+      .fetch(`https://${address}`, { signal: ending.signal })
+      .catch((error) => error);
+    const [socket] = await once(silent, 'connection');
+    await once(socket, 'data');
+    ending.abort();
+    await once(socket, 'close');
+    expect(await failure).toMatchObject({ name: 'AbortError' });
+  });
+
+  test('fails after one attempt if the proxy closes the connection of a tunnel', async () => {
+    const port = await listen(http.createServer().on('connect', (_request, socket) => socket.end()));
+    const failed = httpClient({ proxy: `127.0.0.1:${port}` }).fetch(secure);
+    await expect(failed).rejects.toMatchObject({ code: 'ECONNRESET', message: expect.stringContaining(`proxy 127.0.0.1:${port}: `) });
+    expect(accepted.filter((one) => one === port)).toHaveLength(1);
+  });
+
+  test('gives libraries agents that keep a tunnel, with and without TLS', async () => {
+    const { httpAgent, httpsAgent } = httpAgents({ tls, proxy });
+    for (const [module, url, agent] of [
+      [http, plain, httpAgent],
+      [https, secure, httpsAgent],
+    ]) {
+      onTestFinished(() => agent.destroy());
+      for (let count = 0; count < 3; count++) {
+        const [response] = await once(module.get(`${url}/large`, { agent }), 'response');
+        expect(await text(response)).toHaveLength(200_000);
+      }
+    }
+    expect(proxied).toEqual([plain, secure].map((url) => new URL(url).host));
   });
 
   test('names the switch for a proxy of the environment when a direct request fails', async () => {

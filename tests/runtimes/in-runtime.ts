@@ -1,10 +1,14 @@
 /** The program that Bun and Deno run, with a directory for data as its argument. It fails at the first thing that does not work. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:https';
+import type { AddressInfo } from 'node:net';
 import { startBroker, startCluster } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
+import { httpClient } from '@millrace/platform';
 import { startRegistry } from '@millrace/schema-registry';
 import { avroDeserializer, avroSerializer, defineTopic, SchemaRegistryClient } from '@millrace/serde';
-import { quickGroups, scramLogin, securedClient, startSecuredBroker } from './secured-broker.ts';
+import { pem, quickGroups, scramLogin, securedClient, startSecuredBroker } from './secured-broker.ts';
 import { expectedUse, useClients } from './use-clients.ts';
 
 const directory = process.argv[2]!;
@@ -37,6 +41,14 @@ assert.deepEqual((await words.decode(await words.encode({ value: ['käse'] }))).
 await server.stop();
 await second.stop();
 console.log('schema registry');
+
+const service = createServer({ key: pem('server.key'), cert: pem('server.crt') }, (_request, response) => response.end('private'));
+await once(service.listen(0, '127.0.0.1'), 'listening');
+const serviceUrl = `https://127.0.0.1:${(service.address() as AddressInfo).port}`;
+assert.equal(await (await httpClient({ tls: { ca: pem('ca.pem') } }).fetch(serviceUrl)).text(), 'private');
+await assert.rejects(httpClient({ tls: {} }).fetch(serviceUrl), /not trusted/);
+service.close();
+console.log('HTTP with a private CA');
 
 const cluster = await startCluster({ logLevel: 'error' });
 const producer = new Kafka({ bootstrapServers: cluster.bootstrapServers }).producer({ acks: -1 });

@@ -5,14 +5,13 @@
 import http from 'node:http';
 import https from 'node:https';
 import type { Socket } from 'node:net';
-import type { Duplex } from 'node:stream';
-import { connect } from 'node:tls';
 import { addressText } from '@millrace/text/internal/address';
 import { NetworkError } from '../network.js';
 import { nodeTimers } from '../node/node-timers.js';
+import { openConnection, tlsOptions, type Route } from './connections.js';
 import type { HttpOptions } from './http-client.js';
-import { serverNameOf, tlsOptions, tunnel } from './node-requests.js';
-import { hostOf, proxyUrl } from './proxies.js';
+import { proxyUrl } from './proxies.js';
+import { RequestWaits } from './request-timeouts.js';
 
 export interface HttpAgents {
   readonly httpAgent: http.Agent;
@@ -33,10 +32,8 @@ export function httpAgents(options: HttpOptions): HttpAgents | null {
   const httpsAgent = new https.Agent({ keepAlive: true, maxSockets: MAX_SOCKETS, ...secure });
   if (proxy !== false) {
     const via = proxyUrl('proxy', proxy);
-    connectThrough(via, httpAgent, 'http', options, (socket) => socket);
-    connectThrough(via, httpsAgent, 'https', options, (socket, url) =>
-      connect({ ...secure, socket, host: hostOf(url), servername: serverNameOf(url) }),
-    );
+    connectThrough(httpAgent, 'http', { secure, proxy: via }, options);
+    connectThrough(httpsAgent, 'https', { secure, proxy: via }, options);
   } else if (connectTimeoutMs !== undefined) {
     limitConnecting(httpAgent, connectTimeoutMs);
     limitConnecting(httpsAgent, connectTimeoutMs);
@@ -58,19 +55,13 @@ function limitConnecting(agent: http.Agent, timeoutMs: number): void {
   };
 }
 
-function connectThrough(
-  proxy: URL,
-  agent: http.Agent,
-  scheme: string,
-  options: HttpOptions,
-  wrap: (socket: Duplex, url: URL) => Duplex,
-): void {
+function connectThrough(agent: http.Agent, scheme: string, route: Omit<Route, 'url'>, options: HttpOptions): void {
   const { connectTimeoutMs = TUNNEL_TIMEOUT_MS, readTimeoutMs = TUNNEL_TIMEOUT_MS } = options;
-  const timeouts = { timers: nodeTimers(), connectTimeoutMs, readTimeoutMs };
   agent.createConnection = ({ host, port }, done) => {
     const url = new URL(`${scheme}://${addressText({ host: host!, port: Number(port) })}`);
-    tunnel(proxy, url, new AbortController().signal, timeouts)
-      .then((socket) => wrap(socket, url))
+    const waits = new RequestWaits({ timers: nodeTimers(), connectTimeoutMs, readTimeoutMs });
+    openConnection({ ...route, url }, waits)
+      .finally(() => waits.end())
       .then(
         (socket) => done!(null, socket),
         (error: Error) => done!(error, undefined as never),

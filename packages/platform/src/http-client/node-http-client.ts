@@ -1,9 +1,8 @@
 /** The HTTP client in Node.js, Bun and Deno. */
 import { NetworkError } from '../network.js';
-import { networkFailure } from '../node/failures.js';
 import { nodeTimers } from '../node/node-timers.js';
-import { limitedClient, reasonOfFetch, type HttpClient, type HttpClientOptions, type HttpTransport } from './http-client.js';
-import type { NodeRequests } from './node-requests.js';
+import { limitedClient, type HttpClient, type HttpClientOptions, type HttpTransport } from './http-client.js';
+import { httpFailure } from './http-failures.js';
 import { proxyUrl, proxyVariable } from './proxies.js';
 
 /** Opens no connection, and needs no `close`. @throws TypeError for an invalid `proxy` */
@@ -12,19 +11,17 @@ export function httpClient(options: HttpClientOptions = {}): HttpClient {
   const given = proxy === '' || proxy === false ? null : proxyUrl('proxy', proxy);
   const proxyOf = (url: URL): URL | null => (proxy === '' ? proxyOfEnvironment(url) : given);
   const suitsFetch = tls === undefined && proxy === '' && connectTimeoutMs === undefined && readTimeoutMs === undefined;
-  const timeouts = { timers, connectTimeoutMs, readTimeoutMs };
-  let requests: Promise<NodeRequests> | null = null;
+  const settings = { tls: tls ?? {}, proxyOf, timers, connectTimeoutMs, readTimeoutMs };
+  let requests: Promise<Pick<HttpTransport, 'send'>> | null = null;
   const transport: HttpTransport = {
     async send(url, request) {
       if (suitsFetch && request.rawPath === undefined && proxyOf(new URL(url)) === null) return (options.fetch ?? fetch)(url, request);
-      // Most processes never need node:http and node:https.
-      requests ??= import('./node-requests.js').then(({ NodeRequests }) => new NodeRequests(tls ?? {}, proxyOf, timeouts));
-      return (await requests).send(new URL(url), request);
+      requests ??= import('./node-requests.js').then(({ nodeRequests }) => nodeRequests(settings));
+      return (await requests).send(url, request);
     },
     failure(url, error) {
-      const reason = networkFailure(reasonOfFetch(error));
-      const code = reason instanceof NetworkError ? reason.code : 'ECONNREFUSED';
-      return new NetworkError(code, reason.message + (proxy === '' ? unusedProxyHint(url) : ''), error);
+      const { code, message } = httpFailure(error);
+      return new NetworkError(code, message + (proxy === '' ? unusedProxyHint(url) : ''), error);
     },
   };
   return limitedClient(transport, options);

@@ -1,158 +1,182 @@
-/** HTTP requests through node:http and node:https, because `fetch` has no options for TLS and proxies. */
-import http, { type ClientRequest, type IncomingMessage } from 'node:http';
-import https from 'node:https';
-import { isIP, type Socket } from 'node:net';
-import { Readable } from 'node:stream';
-import { checkServerIdentity, connect, type ConnectionOptions } from 'node:tls';
+/**
+ * Requests that need TLS options, a proxy or timeouts. They go through the `fetch` of undici, which is also that of Node.js, so that such an
+ * option changes neither headers nor redirects nor the decoding of a response.
+ */
+import type { Socket } from 'node:net';
+import type { Readable } from 'node:stream';
+import type { ConnectionOptions } from 'node:tls';
+import type { default as Undici, Dispatcher } from 'undici';
 import { NetworkError } from '../network.js';
-import { networkFailure } from '../node/failures.js';
-import { addressOptions } from '../node/name-lookups.js';
-import type { HttpRequest, HttpTls } from './http-client.js';
-import { hostOf, portOf } from './proxies.js';
-import { limitWaits, type RequestTimeouts } from './request-timeouts.js';
+import { connectToProxy, credentialsOf, openConnection, proxyRefusal, tlsOptions } from './connections.js';
+import { reasonOfFetch, type HttpRequest, type HttpTls, type HttpTransport } from './http-client.js';
+import { loadUndici } from './load-undici.js';
+import { RequestWaits, type RequestTimeouts } from './request-timeouts.js';
 
 type Request = HttpRequest & { readonly signal: AbortSignal };
 
-/** The limit of `fetch`. */
-const MAX_REDIRECTS = 20;
+/** One request on the wire. Each redirect is another one. */
+interface Exchange extends Dispatcher.DispatchOptions {
+  /** Called if no connection is idle. So the request that waits for a new connection is the one that can abort it. */
+  readonly open: () => Promise<Socket>;
+}
+
+export interface RequestSettings extends RequestTimeouts {
+  readonly tls: HttpTls;
+  readonly proxyOf: (url: URL) => URL | null;
+}
+
+const PROXY_AUTHENTICATION_REQUIRED = 407;
 /** Shorter than the five seconds after which many servers close an idle connection. */
 const MAX_IDLE_MS = 4000;
-const redirects: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
-const withoutBody: ReadonlySet<number> = new Set([204, 205, 304]);
+/** `fetch` sees this port in place of one that it blocks. Nothing connects to it. */
+const STAND_IN_PORT = '65535';
 
-export class NodeRequests {
-  readonly #tls: ConnectionOptions;
-  readonly #proxyOf: (url: URL) => URL | null;
-  readonly #timeouts: RequestTimeouts;
-  readonly #plainAgent = new http.Agent({ keepAlive: true, timeout: MAX_IDLE_MS });
+export async function nodeRequests(settings: RequestSettings): Promise<Pick<HttpTransport, 'send'>> {
+  return new NodeRequests(await loadUndici(), settings);
+}
+
+class NodeRequests {
+  readonly #undici: typeof Undici;
+  readonly #settings: RequestSettings;
+  readonly #secure: ConnectionOptions;
   /** Its connections are not shared with clients that trust other certificates. */
-  readonly #agent = new https.Agent({ keepAlive: true, timeout: MAX_IDLE_MS });
+  readonly #agent: Dispatcher;
 
-  constructor(tls: HttpTls, proxyOf: (url: URL) => URL | null, timeouts: RequestTimeouts) {
-    this.#tls = tlsOptions(tls);
-    this.#proxyOf = proxyOf;
-    this.#timeouts = timeouts;
+  constructor(undici: typeof Undici, settings: RequestSettings) {
+    this.#undici = undici;
+    this.#settings = settings;
+    this.#secure = tlsOptions(settings.tls);
+    this.#agent = agentOfExchanges(undici);
   }
 
-  async send(url: URL, request: Request, redirectCount: number = 0): Promise<Response> {
-    const incoming = await this.#exchange(url, request);
-    const { statusCode = 0, headers } = incoming;
-    if (!redirects.has(statusCode) || headers.location === undefined || request.redirect === 'manual') return responseOf(incoming);
-    incoming.destroy();
-    if (request.redirect === 'error') throw new NetworkError('EPROTO', 'unexpected redirect');
-    if (redirectCount === MAX_REDIRECTS) throw new NetworkError('EPROTO', `more than ${MAX_REDIRECTS} redirects`);
-    const next = new URL(headers.location, url);
-    const { rawPath: _ofFirstUrl, ...rest } = request;
-    return this.send(next, redirected(rest, statusCode, next.origin === url.origin), redirectCount + 1);
-  }
-
-  async #exchange(url: URL, { method = 'GET', headers: given, body: content, rawPath, signal }: Request): Promise<IncomingMessage> {
+  async send(address: string, request: Request): Promise<Response> {
+    const url = new URL(address);
     if (url.protocol !== 'http:' && url.protocol !== 'https:') throw new NetworkError('EPROTO', 'expected a URL with http: or https:');
-    const body = content instanceof URLSearchParams ? content.toString() : content;
-    const headers = {
-      ...(content instanceof URLSearchParams && { 'content-type': 'application/x-www-form-urlencoded;charset=UTF-8' }),
-      ...(body !== undefined && { 'content-length': Buffer.byteLength(body) }),
-      ...given,
-      host: url.host,
-    };
-    const options = { method, headers, signal, path: rawPath ?? url.pathname + url.search };
-    const proxy = this.#proxyOf(url);
-    if (proxy === null) {
-      const secure = url.protocol === 'https:' ? { ...this.#tls, agent: this.#agent } : { agent: this.#plainAgent };
-      return response(begin(url, { ...options, ...secure }), body, this.#timeouts);
-    }
-    if (url.protocol === 'http:') {
-      const forwarded = begin(proxy, { ...options, path: url.origin + options.path, headers: { ...headers, ...credentialsOf(proxy) } });
-      const incoming = await response(forwarded, body, this.#timeouts).catch((error: Error) => Promise.reject(proxyFailure(proxy, error)));
-      if (incoming.statusCode !== 407) return incoming;
-      incoming.destroy();
-      throw refusal(proxy, url, incoming);
-    }
-    const socket = await tunnel(proxy, url, signal, this.#timeouts);
+    // With these, `fetch` would fail with a message that has the password.
+    url.username = '';
+    url.password = '';
+    return this.#fetch(url, url.origin, request);
+  }
+
+  /** Requests for the origin of `url` go to `origin`. */
+  async #fetch(url: URL, origin: string, request: Request): Promise<Response> {
+    const { method = 'GET', rawPath, redirect = 'follow', signal } = request;
+    let exchanges = 0;
+    const dispatcher = this.#agent.compose((dispatch) => (options, handler) => {
+      const target = new URL(options.origin === url.origin ? origin : options.origin!);
+      const path = exchanges === 0 ? (rawPath ?? options.path) : options.path;
+      exchanges++;
+      return dispatch(...this.#exchange(target, { ...options, origin: target.origin, path }, handler, signal));
+    });
+    const headers = new this.#undici.Headers(request.headers);
+    if (!headers.has('user-agent')) headers.set('user-agent', 'node');
     try {
-      const secure = connect({ ...this.#tls, socket, host: hostOf(url), servername: serverNameOf(url) });
-      return await response(https.request({ ...options, createConnection: () => secure }), body, this.#timeouts);
+      const response = await this.#undici.fetch(url, { method, headers, body: bodyOf(request), redirect, signal, dispatcher });
+      const { status, statusText } = response;
+      return new Response(response.body as ReadableStream | null, { status, statusText, headers: [...response.headers] });
     } catch (error) {
-      socket.destroy();
-      throw error;
+      if (exchanges > 0 || url.port === STAND_IN_PORT || reasonOfFetch(error as Error).message !== 'bad port') throw error;
+      // `fetch` blocks ports such as 6000 and 10080 to protect browsers, but a worker or a registry may listen there.
+      url.port = STAND_IN_PORT;
+      return this.#fetch(url, origin, request);
     }
+  }
+
+  #exchange(
+    url: URL,
+    given: Dispatcher.DispatchOptions,
+    handler: Dispatcher.DispatchHandler,
+    signal: AbortSignal,
+  ): [Exchange, Dispatcher.DispatchHandler] {
+    const proxy = this.#settings.proxyOf(url);
+    const waits = new RequestWaits(this.#settings);
+    const options = { ...given, body: watchedBody(given.body, waits) };
+    const watched = watchedHandler(handler, waits, signal);
+    if (proxy === null || url.protocol === 'https:')
+      return [{ ...options, open: () => openConnection({ url, secure: this.#secure, proxy }, waits) }, watched];
+    // Many proxies allow tunnels only for TLS, so they get a plain request to forward.
+    const headers = { ...(options.headers as Record<string, string>), ...credentialsOf(proxy) };
+    const onResponseStart: Dispatcher.DispatchHandler['onResponseStart'] = (controller, status, ...rest) => {
+      if (status === PROXY_AUTHENTICATION_REQUIRED) controller.abort(proxyRefusal(proxy, url, status));
+      else watched.onResponseStart?.(controller, status, ...rest);
+    };
+    return [
+      { ...options, path: url.origin + options.path, headers, open: () => connectToProxy(proxy, waits) },
+      { ...watched, onResponseStart },
+    ];
   }
 }
 
-export function tlsOptions(tls: HttpTls): ConnectionOptions {
-  const { verifiesHostName = true, ca, cert, key, pfx, passphrase, minVersion, maxVersion, ciphers } = tls;
-  const given = Object.entries({ ca, cert, key, pfx, passphrase, minVersion, maxVersion, ciphers });
-  return {
-    ...Object.fromEntries(given.filter(([, value]) => value !== undefined)),
-    // As for brokers, a trusted certificate needs no trusted issuer.
-    ...(ca !== undefined && { allowPartialTrustChain: true }),
-    checkServerIdentity: verifiesHostName ? checkServerIdentity : () => undefined,
+/** A forwarded request may have a body that `fetch` refuses, or no content type, which `fetch` would add for a string. */
+function bodyOf({ method = 'GET', body = '' }: Request): Uint8Array | URLSearchParams | null {
+  if (body === '' || method === 'GET' || method === 'HEAD') return null;
+  return typeof body === 'string' ? Buffer.from(body) : body;
+}
+
+/** A pool gives a client only one exchange at a time, so a client that connects does so for its last one. */
+function agentOfExchanges({ Agent, Client, Pool }: typeof Undici): Dispatcher {
+  class ExchangeClient extends Client {
+    #open: Exchange['open'] | null = null;
+
+    constructor(origin: URL) {
+      super(origin, {
+        headersTimeout: 0,
+        bodyTimeout: 0,
+        keepAliveMaxTimeout: MAX_IDLE_MS,
+        connect: (_options, done) =>
+          void this.#open!().then(
+            (socket) => done(null, socket),
+            (error: Error) => done(error, null),
+          ),
+      });
+    }
+
+    override dispatch(exchange: Exchange, handler: Dispatcher.DispatchHandler): boolean {
+      this.#open = exchange.open;
+      return super.dispatch(exchange, handler);
+    }
+  }
+  return new Agent({ factory: (origin) => new Pool(origin, { factory: (url) => new ExchangeClient(url) }) });
+}
+
+/** The wait for the response begins again when the body has been sent. `fetch` passes a body as an iterable, which undici's types lack. */
+function watchedBody(body: unknown, waits: RequestWaits): Readable | null {
+  async function* parts(): AsyncGenerator<Uint8Array> {
+    yield* body as AsyncIterable<Uint8Array>;
+    waits.awaitResponse();
+  }
+  return body === null ? null : (parts() as unknown as Readable);
+}
+
+/** Reports the progress of an exchange to `waits`, and aborts the exchange when they give up. */
+function watchedHandler(handler: Dispatcher.DispatchHandler, waits: RequestWaits, signal: AbortSignal): Dispatcher.DispatchHandler {
+  const abort = (): void => waits.abort(signal.reason);
+  const end = (): void => {
+    waits.end();
+    signal.removeEventListener('abort', abort);
   };
-}
-
-/** Begins a request to the server at `peer`. Without `servername`, Node.js would check the certificate against the header `host`. */
-function begin(peer: URL, options: https.RequestOptions): ClientRequest {
-  const address = { host: hostOf(peer), port: portOf(peer), ...addressOptions() };
-  if (peer.protocol === 'http:') return http.request({ agent: false, ...address, ...options });
-  return https.request({ agent: false, ...address, servername: serverNameOf(peer), ...options });
-}
-
-/** TLS does not allow an address as the server name. */
-export function serverNameOf(url: URL): string {
-  return isIP(hostOf(url)) === 0 ? url.hostname : '';
-}
-
-function response(request: ClientRequest, body: string | Uint8Array | undefined, timeouts: RequestTimeouts): Promise<IncomingMessage> {
-  limitWaits(request, timeouts);
-  return new Promise((resolve, reject) => request.on('response', resolve).on('error', reject).end(body));
-}
-
-/** A connection to the server of `url` through the proxy, which sees only encrypted bytes. */
-export function tunnel(proxy: URL, url: URL, signal: AbortSignal, timeouts: RequestTimeouts): Promise<Socket> {
-  const target = `${url.hostname}:${portOf(url)}`;
-  const headers = { host: target, connection: 'keep-alive', ...credentialsOf(proxy) };
-  return new Promise((resolve, reject) => {
-    const request = begin(proxy, { method: 'CONNECT', path: target, headers, signal });
-    limitWaits(request, timeouts);
-    request.on('error', (error) => reject(proxyFailure(proxy, error)));
-    request.on('connect', (incoming, socket) => {
-      if (incoming.statusCode === 200) return resolve(socket);
-      socket.destroy();
-      reject(refusal(proxy, url, incoming));
-    });
-    request.end();
-  });
-}
-
-function credentialsOf({ username, password }: URL): Record<string, string> {
-  if (username === '' && password === '') return {};
-  const pair = `${decodeURIComponent(username)}:${decodeURIComponent(password)}`;
-  return { 'proxy-authorization': `Basic ${Buffer.from(pair).toString('base64')}` };
-}
-
-function proxyFailure(proxy: URL, error: Error): NetworkError {
-  const reason = networkFailure(error);
-  return new NetworkError(reason instanceof NetworkError ? reason.code : 'ECONNREFUSED', `proxy ${proxy.host}: ${reason.message}`, error);
-}
-
-function refusal(proxy: URL, url: URL, { statusCode }: IncomingMessage): NetworkError {
-  return new NetworkError('ECONNREFUSED', `proxy ${proxy.host} refused the connection to ${url.host} with status ${statusCode}`);
-}
-
-/** Follows the rules of `fetch`: credentials stay with their origin, and some redirects turn the request into a GET. */
-function redirected(request: Request, status: number, isSameOrigin: boolean): Request {
-  const { body: _body, ...rest } = request;
-  const becomesGet = status === 303 || (status < 303 && request.method === 'POST');
-  const dropped = [...(isSameOrigin ? [] : ['authorization', 'cookie']), ...(becomesGet ? ['content-type'] : [])];
-  const headers = Object.fromEntries(Object.entries(request.headers ?? {}).filter(([name]) => !dropped.includes(name.toLowerCase())));
-  return becomesGet ? { ...rest, method: 'GET', headers } : { ...request, headers };
-}
-
-function responseOf(incoming: IncomingMessage): Response {
-  const { statusCode: status = 0, statusMessage: statusText = '' } = incoming;
-  const headers = new Headers();
-  for (const [name, values] of Object.entries(incoming.headers)) for (const value of [values ?? []].flat()) headers.append(name, value);
-  if (!withoutBody.has(status)) return new Response(Readable.toWeb(incoming) as ReadableStream, { status, statusText, headers });
-  incoming.resume();
-  return new Response(null, { status, statusText, headers });
+  signal.addEventListener('abort', abort);
+  return {
+    onRequestStart(controller, context) {
+      waits.awaitResponse();
+      waits.signal.addEventListener('abort', () => controller.abort(waits.signal.reason as Error));
+      handler.onRequestStart?.(controller, context);
+    },
+    onResponseStart(...parts) {
+      waits.awaitResponse();
+      handler.onResponseStart?.(...parts);
+    },
+    onResponseData(...parts) {
+      waits.awaitResponse();
+      handler.onResponseData?.(...parts);
+    },
+    onResponseEnd(...parts) {
+      end();
+      handler.onResponseEnd?.(...parts);
+    },
+    onResponseError(...parts) {
+      end();
+      handler.onResponseError?.(...parts);
+    },
+  };
 }

@@ -1,3 +1,4 @@
+import { isIPv4 } from 'node:net';
 import { withoutBrackets } from '@millrace/text/internal/address';
 
 /** Chooses the proxy for a URL. The variables and the switch NODE_USE_ENV_PROXY are those of Node.js 24, and work here in every version. */
@@ -29,10 +30,18 @@ export function hostOf(url: URL): string {
   return withoutBrackets(url.hostname);
 }
 
-/** An entry is `*`, or a host with an optional port. A name also stands for its subdomains. */
+/** An entry is `*`, a range of IPv4 addresses, or a host with an optional port. A name also stands for its subdomains. */
 function matches(url: URL, entry: string): boolean {
-  if (entry === '*') return true;
+  if (entry === '*' || isInRange(url.hostname, entry)) return true;
   const name = entry.replace(/^\*?\./, '');
   const forms = [hostOf(url), url.hostname, `${url.hostname}:${portOf(url)}`];
   return name !== '' && forms.some((form) => form === name || form.endsWith(`.${name}`));
+}
+
+/** A range is written as `10.0.0.1-10.0.0.99`. */
+function isInRange(host: string, range: string): boolean {
+  const ends = range.split('-');
+  if (ends.length !== 2 || ![host, ...ends].every(isIPv4)) return false;
+  const numberOf = (address: string): number => address.split('.').reduce((sum, byte) => sum * 256 + Number(byte), 0);
+  return numberOf(ends[0]!) <= numberOf(host) && numberOf(host) <= numberOf(ends[1]!);
 }

@@ -1,5 +1,4 @@
-/** Limits how long a request of node:http waits for its connection, and for each further part of the exchange. */
-import type { ClientRequest } from 'node:http';
+/** Limits how long a request waits for its connection, and for each further part of the exchange. The timers of undici can be a second off. */
 import { NetworkError } from '../network.js';
 import type { Timer, Timers } from '../timers.js';
 
@@ -9,28 +8,40 @@ export interface RequestTimeouts {
   readonly readTimeoutMs: number | undefined;
 }
 
-/** `request` must have been created in this turn of the event loop. */
-export function limitWaits(request: ClientRequest, { timers, connectTimeoutMs, readTimeoutMs }: RequestTimeouts): void {
-  let timer: Timer | null = null;
-  let waiting: { destroy(error: Error): void } | null = request;
-  const awaitNext = (what: string, timeoutMs: number | undefined): void => {
-    timer?.cancel();
-    if (waiting === null || timeoutMs === undefined) return;
-    const giveUp = (): void => waiting?.destroy(new NetworkError('ETIMEDOUT', `no ${what} within ${timeoutMs} ms`));
-    timer = timers.schedule(timeoutMs, giveUp, { keepAlive: false });
-  };
-  const onProgress = (): void => awaitNext('response', readTimeoutMs);
-  awaitNext('connection', connectTimeoutMs);
-  request.once('socket', (socket) => (socket.connecting ? socket.once('connect', onProgress) : onProgress()));
-  request.once('finish', onProgress);
-  request.once('response', (response) => {
-    waiting = response;
-    onProgress();
-    // A listener for data would start the flow before the body has a reader.
-    response.pause().on('data', onProgress);
-  });
-  request.once('close', () => {
-    waiting = null;
-    timer?.cancel();
-  });
+export class RequestWaits {
+  readonly #ending = new AbortController();
+  /** Aborts with a NetworkError if a wait takes too long. */
+  readonly signal: AbortSignal = this.#ending.signal;
+  readonly #timeouts: RequestTimeouts;
+  #timer: Timer | null = null;
+  #hasEnded = false;
+
+  constructor(timeouts: RequestTimeouts) {
+    this.#timeouts = timeouts;
+  }
+
+  awaitConnection(): void {
+    this.#await('connection', this.#timeouts.connectTimeoutMs);
+  }
+
+  awaitResponse(): void {
+    this.#await('response', this.#timeouts.readTimeoutMs);
+  }
+
+  abort(reason: unknown): void {
+    this.end();
+    this.#ending.abort(reason);
+  }
+
+  end(): void {
+    this.#hasEnded = true;
+    this.#timer?.cancel();
+  }
+
+  #await(what: string, timeoutMs: number | undefined): void {
+    this.#timer?.cancel();
+    if (this.#hasEnded || timeoutMs === undefined) return;
+    const giveUp = (): void => this.abort(new NetworkError('ETIMEDOUT', `no ${what} within ${timeoutMs} ms`));
+    this.#timer = this.#timeouts.timers.schedule(timeoutMs, giveUp, { keepAlive: false });
+  }
 }
