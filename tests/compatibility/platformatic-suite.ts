@@ -1,9 +1,10 @@
-/** Tests @platformatic/kafka on our broker. `npm test` runs it with few records, `npm run test:long` with many. */
+/** Tests @platformatic/kafka on our broker. */
 import './node-22-parts.js';
-import type { Admin, Consumer, Message, MessageToProduce, MessagesStream, Producer } from '@platformatic/kafka';
+import type { Admin, MessageToProduce, Producer } from '@platformatic/kafka';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { fresh, startBrokerUnderTest, type BrokerUnderTest } from './broker-under-test.js';
 import { groupOfThree, type Member, type MemberReport } from './group-of-three.js';
+import { startMember, type BufferConsumer, type BufferMessage } from './platformatic-member.js';
 import {
   codecs,
   expectRecords,
@@ -25,10 +26,7 @@ const MAX_BYTES = 4 << 20;
 /** On a busy machine the usual five seconds can be too short. */
 const patient = { connectTimeout: 60_000, timeout: 60_000 };
 
-type BufferMessage = Message<Buffer, Buffer, Buffer, Buffer>;
 type BufferProducer = Producer<Buffer, Buffer, Buffer, Buffer>;
-type BufferConsumer = Consumer<Buffer, Buffer, Buffer, Buffer>;
-type BufferStream = MessagesStream<Buffer, Buffer, Buffer, Buffer>;
 
 export function platformaticSuite(recordsPerStep: number): void {
   describe('@platformatic/kafka', () => {
@@ -113,10 +111,8 @@ export function platformaticSuite(recordsPerStep: number): void {
       expectRecords(await read(topic, 100), numberedRecords(0, 100));
     });
 
-    // On a busy machine a stream of this client sometimes never ends after `close`.
-    test('rebalances a group of three when members leave, join and return', { retry: 2, timeout: 200_000 }, async ({ onTestFinished }) => {
-      const attempt = new AbortController();
-      onTestFinished(() => attempt.abort());
+    test('rebalances a group of three when members leave, join and return', async () => {
+      const closedByBroker: string[] = [];
       const topic = await newTopic(6);
       const groupId = fresh('platformatic-group');
       await groupOfThree(
@@ -130,11 +126,12 @@ export function platformaticSuite(recordsPerStep: number): void {
               .flatMap(({ partitions }) => partitions)
               .reduce((sum, { committedOffset }) => sum + Math.max(0, Number(committedOffset)), 0);
           },
-          join: (_, report) => joinGroup(newConsumer(groupId), topic, report, attempt.signal),
+          join: (_, report) => joinGroup(newConsumer(groupId), topic, report, closedByBroker),
           produce: (from, count) => produce(topic, numberedRecords(from, count)),
         },
         recordsPerStep,
       );
+      expect(closedByBroker).toEqual([]);
     });
 
     test('seeks by timestamp', async () => {
@@ -212,43 +209,23 @@ export function platformaticSuite(recordsPerStep: number): void {
   });
 }
 
-async function joinGroup(consumer: BufferConsumer, topic: string, report: MemberReport, ended: AbortSignal): Promise<Member> {
-  ended.throwIfAborted();
-  // An error fails the attempt that it belongs to, when the member leaves.
-  const errors: unknown[] = [];
-  consumer.on('error', (error) => errors.push(error));
+function joinGroup(consumer: BufferConsumer, topic: string, report: MemberReport, closedByBroker: string[]): Promise<Member> {
+  // The client would connect again without a word.
+  consumer.on('client:broker:connect', ({ connection }) => {
+    const onEnd = (): void => {
+      if (connection.isConnected()) closedByBroker.push(String(consumer.memberId));
+    };
+    connection.socket.once('end', onEnd);
+  });
   consumer.on('consumer:group:rebalance', () => report.owned([]));
   consumer.on('consumer:group:join', ({ assignments }) => {
     report.owned((assignments ?? []).filter((one) => one.topic === topic).flatMap(({ partitions }) => partitions));
   });
-  const stream = await consumer.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' });
-  const reading = readAll(stream, report).catch((error) => errors.push(error));
-  const kill = (): void => {
-    stream.destroy();
-    consumer.close(true).catch(() => {});
-  };
-  // The members of an attempt that timed out would otherwise run until the broker stops.
-  ended.addEventListener('abort', kill);
-  return {
-    leave: async () => {
-      await stream.close();
-      await reading;
-      await consumer.close(true);
-      expect(errors).toEqual([]);
-    },
-    kill,
-  };
-}
-
-/**
- * Reports and commits each record. If the commit fails after a rebalance, the next owner reads the record again. During a rebalance the client
- * keeps the commit back, perhaps for ever, and a stream only ends if it is read meanwhile.
- */
-async function readAll(stream: BufferStream, report: MemberReport): Promise<void> {
-  for await (const one of stream) {
+  return startMember(consumer, topic, (one) => {
     report.record({ partition: one.partition, offset: Number(one.offset), value: one.value?.toString() ?? null });
+    // During a rebalance the client keeps a commit back, perhaps for ever. If it fails, the next owner reads the record again.
     Promise.resolve(one.commit()).catch(() => {});
-  }
+  });
 }
 
 function message(

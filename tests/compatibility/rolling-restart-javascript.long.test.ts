@@ -2,6 +2,7 @@
 import './node-22-parts.js';
 import kafkajs from 'kafkajs';
 import { test } from 'vitest';
+import { startMember } from './platformatic-member.js';
 import { surviveRollingRestart, type Traffic } from './rolling-restart.js';
 
 // Imported after node-22-parts.js, which must run first.
@@ -45,19 +46,13 @@ test('@platformatic/kafka loses nothing and gets no error while every node resta
     };
     const producer = new platformatic.Producer({ ...options, idempotent: true });
     const consumer = new platformatic.Consumer({ ...options, groupId: 'readers', maxWaitTime: 100 });
-    const stream = await consumer.consume({ topics: [topic], mode: 'committed', fallbackMode: 'earliest' });
-    const reading = (async () => {
-      for await (const { value } of stream) received(value.toString());
-    })();
+    const member = await startMember(consumer, topic, ({ value }) => received(value.toString()));
     return {
-      send: async (value) =>
-        void (await producer.send({ messages: [{ topic, key: Buffer.from(value), value: Buffer.from(value) }], acks: -1 })),
-      finish: () => producer.close(),
-      leave: async () => {
-        await stream.close();
-        await reading;
-        await consumer.close(true);
+      ...member,
+      async send(value) {
+        member.expectNoErrors();
+        await producer.send({ messages: [{ topic, key: Buffer.from(value), value: Buffer.from(value) }], acks: -1 });
       },
-      kill: () => void consumer.close(true),
+      finish: () => producer.close(),
     };
   }));
