@@ -1,7 +1,7 @@
 /** Runs nodes, Streams and Connect of any release on one directory, with settings under which nothing expires. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SourceConnector } from '@millrace/connect';
+import type { SinkConnector, SourceConnector } from '@millrace/connect';
 import { BrokerProcess } from '../processes/broker-program.js';
 import { freePort } from '../processes/free-port.js';
 import type { Program } from '../processes/program.js';
@@ -172,9 +172,14 @@ export function startConnect(packages: Packages, bootstrapServers: string, last:
   return startWorker(packages, bootstrapServers, [ticks]);
 }
 
-export function startWorker({ connect, platform }: Packages, bootstrapServers: string, connectors: SourceConnector[]) {
+export function startWorker(
+  { connect, platform }: Pick<Packages, 'connect' | 'platform'>,
+  bootstrapServers: string,
+  connectors: (SourceConnector | SinkConnector)[],
+  groupId = 'connect',
+) {
   const topics = ['config', 'offset', 'status'].flatMap((name) => [
-    [`${name}.storage.topic`, `connect-${name}`],
+    [`${name}.storage.topic`, `${groupId}-${name}`],
     [`${name}.storage.replication.factor`, '1'],
   ]);
   return connect!.startWorker({
@@ -183,7 +188,7 @@ export function startWorker({ connect, platform }: Packages, bootstrapServers: s
     properties: {
       ...Object.fromEntries(topics),
       'bootstrap.servers': bootstrapServers,
-      'group.id': 'connect',
+      'group.id': groupId,
       listeners: 'http://127.0.0.1:0',
       'key.converter': 'StringConverter',
       'value.converter': 'StringConverter',

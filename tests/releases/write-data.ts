@@ -2,7 +2,7 @@
  * Lets a release write the files of data/. Build its commit in a directory of its own, then:
  *
  *     node --import tsx tests/releases/write-data.ts <directory> <commit> <node|cluster|processes|streams|stores|damage> <stopped|killed>
- *     node --import tsx tests/releases/write-data.ts <directory> <commit> <mysql|mariadb|mongodb> stopped
+ *     node --import tsx tests/releases/write-data.ts <directory> <commit> <mysql|mariadb|mongodb|sink> stopped
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,9 +11,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { PostgresServer } from '../connect/postgres-server.js';
 import { readFiles, writeArchive } from './archive.js';
 import { CAPTURED_TOPIC, startDatabase } from './captured-databases.js';
 import { clusterContents, connectContents, registryContents, topicContents } from './contents.js';
+import { copiedRows, copiedStatements, copiedTables, dumpOfCopy, query, sinkConfig, sourceConfig } from './copied-database.js';
 import { DAMAGED_OFFSET, damagedTopics, damageLog, lastStableOffset, logDamage, writeIntactRecords } from './damaged-logs.js';
 import {
   addressesOf,
@@ -58,6 +60,7 @@ process.exit(0);
 
 function write(): Promise<object> {
   if (kind === 'mysql' || kind === 'mariadb' || kind === 'mongodb') return writeCapture(kind);
+  if (kind === 'sink') return writeSink();
   if (kind === 'streams') return writeOperators();
   if (kind === 'stores') return writeStores();
   if (kind === 'damage') return writeDamage();
@@ -170,9 +173,7 @@ async function writeCapture(server: Parameters<typeof startDatabase>[0]): Promis
     await untilCaptured(1);
     await database.write(2);
     await untilCaptured(2);
-    // Otherwise the connector would start in a test with the ports of this run.
-    await call(`${url}/stop`, 'PUT');
-    await until(async () => (await call(`${url}/status`, 'GET')).tasks.length === 0);
+    await stopConnector(url);
     const offsets = await call(`${url}/offsets`, 'GET');
     await worker.stop();
     await stopNodes();
@@ -182,6 +183,45 @@ async function writeCapture(server: Parameters<typeof startDatabase>[0]): Promis
   } finally {
     await database.remove();
   }
+}
+
+/** Copies the files while the sinks are stopped, and then records what this release makes of the records that wait for them. */
+async function writeSink(): Promise<object> {
+  const { postgresCdcSource, postgresSink } = await load('connect-postgres');
+  const server = await PostgresServer.start();
+  const untilFound = (pattern: RegExp, read: () => Promise<object>) =>
+    until(async () => pattern.test(JSON.stringify(await read().catch(() => null))));
+  try {
+    await create('shop.public.items', 2);
+    await create('shop.public.tags', 1);
+    await query(server, 'postgres', 'CREATE DATABASE copy');
+    await query(server, 'postgres', copiedStatements.beforeStart);
+    const worker = await startWorker(packages, bootstrapServers, [postgresCdcSource, postgresSink]);
+    const sinks = copiedTables.map((table) => ({ table, url: `${worker.url}/connectors/${table}` }));
+    for (const { table, url } of sinks) await call(`${url}-source/config`, 'PUT', sourceConfig(server, table));
+    for (const { table, url } of sinks) await call(`${url}/config`, 'PUT', sinkConfig(server, table));
+    await untilFound(/eins.*klein/, () => copiedRows(server));
+    await query(server, 'postgres', copiedStatements.whileSinkRuns);
+    await untilFound(/zwei/, () => copiedRows(server));
+    for (const { url } of sinks) await stopConnector(url);
+    await query(server, 'postgres', copiedStatements.whileSinkIsStopped);
+    // These are the keys of the last rows.
+    await untilFound(/"id\\":3/, () => topicContents(packages, bootstrapServers, 'shop.public.items'));
+    await untilFound(/"id\\":2/, () => topicContents(packages, bootstrapServers, 'shop.public.tags'));
+    for (const { url } of sinks) await stopConnector(`${url}-source`);
+    const halfway = { dump: dumpOfCopy(server), files: readFiles(directory) };
+    for (const { url } of sinks) await call(`${url}/resume`, 'PUT');
+    await untilFound(/drei.*groß/, () => copiedRows(server));
+    return { ...halfway, atEnd: await copiedRows(server) };
+  } finally {
+    await server.remove();
+  }
+}
+
+/** Otherwise the connector would start in a test with the ports of this run. */
+async function stopConnector(url: string): Promise<void> {
+  await call(`${url}/stop`, 'PUT');
+  await until(async () => (await call(`${url}/status`, 'GET')).tasks.length === 0);
 }
 
 async function writeShareGroup(): Promise<object> {

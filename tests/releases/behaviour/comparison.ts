@@ -23,6 +23,10 @@ export interface Correction<Program, Result> {
 export interface Area<Program, Result> {
   generate(random: Random): Program;
   readonly run: Run<Program, Result>;
+  /** Whether a release has all options that the program uses. Default: true. */
+  runsOn?(version: string, program: Program): boolean;
+  /** How many programs run at once, which saves time if they mostly wait. Default: 1. */
+  readonly concurrency?: number;
   print(program: Program): string;
   /** Programs with one part less, to make a difference easier to read. */
   smaller(program: Program): Program[];
@@ -54,13 +58,21 @@ export class Comparison<Program extends object, Result> {
   /** Describes the first few differences that no corrections explain. */
   async differences(versions: readonly string[], seeds: readonly number[]): Promise<string[]> {
     const found: string[] = [];
-    for (const seed of seeds) {
-      const program = this.#area.generate(seededRandom(seed));
-      await Promise.all(['today', ...versions].map((version) => this.#run(version, program)));
-      for (const version of versions)
-        if (!(await this.#agrees(version, program))) found.push(await this.#describe(version, seed, await this.#shrink(version, program)));
-      if (found.length >= MAX_DIFFERENCES) break;
+    const { concurrency = 1 } = this.#area;
+    for (let from = 0; from < seeds.length && found.length < MAX_DIFFERENCES; from += concurrency) {
+      const ofSeeds = await Promise.all(seeds.slice(from, from + concurrency).map((seed) => this.#differencesOf(versions, seed)));
+      found.push(...ofSeeds.flat());
     }
+    return found;
+  }
+
+  async #differencesOf(versions: readonly string[], seed: number): Promise<string[]> {
+    const program = this.#area.generate(seededRandom(seed));
+    const compared = versions.filter((version) => this.#area.runsOn?.(version, program) ?? true);
+    await Promise.all(['today', ...compared].map((version) => this.#run(version, program)));
+    const found: string[] = [];
+    for (const version of compared)
+      if (!(await this.#agrees(version, program))) found.push(await this.#describe(version, seed, await this.#shrink(version, program)));
     return found;
   }
 

@@ -1,0 +1,12 @@
+/** The deliberate differences in what a consumer allows after its run. */
+import type { Correction } from '../comparison.js';
+import type { RunEndProgram, RunEndResult } from '../run-end-programs.js';
+
+export const corrections: Correction<RunEndProgram, RunEndResult>[] = [
+  {
+    why: 'A commit some seconds after the run was rejected, so handled records were redelivered. It succeeds, as in 0.4.',
+    releases: ['0.5'],
+    covers: ({ pauseMs, sequel }, { isSequelRejected }) => pauseMs > 0 && sequel.startsWith('commit') && isSequelRejected,
+    expected: (program, _earlier, run) => run('0.4', program),
+  },
+];
