@@ -29,6 +29,7 @@ export async function startMember(
       await stream.close();
       await reading;
       // `close` alone does not cancel a rejoin. It closes the socket under it, and the client reports that as "Connection closed".
+      // oxlint-disable-next-line typescript/await-thenable -- it returns a promise, although its first overload says otherwise
       await consumer.leaveGroup(true);
       expectNoErrors();
       await consumer.close(true);

@@ -1,5 +1,5 @@
 /** The same seeded programs run on earlier releases and on today's code. Each difference must be listed in behaviour/corrections. */
-import { expect, onTestFinished, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { startRegistry } from '@millrace/schema-registry';
 import { titled } from '../compatibility/foreign-programs.js';
 import { missingPostgres, PostgresServer } from '../connect/postgres-server.js';
@@ -75,6 +75,9 @@ test.skipIf(missing !== null)(titled('clients give the results of earlier releas
 });
 
 test.skipIf(missing !== null)(titled('zod schemas give the records of earlier releases', missing), async () => {
+  // Most of these programs get a warning, which would bury a difference in the log.
+  const warnings = vi.spyOn(process, 'emitWarning').mockReturnValue();
+  onTestFinished(() => warnings.mockRestore());
   const url = await startLenientRegistry();
   const run = async (version, program) => runZod(await librariesOf(version), url, program);
   const area = { generate: generateZod, run, runsOn: zodRunsOn, print: printed, smaller: smallerZod, ...zod };

@@ -16,6 +16,7 @@ export const copiedStatements = {
   whileSinkIsStopped: `
     ALTER TABLE items ALTER price TYPE numeric(10, 4);
     ALTER TABLE tags ADD id serial PRIMARY KEY;
+    COMMIT;
     DELETE FROM tags;
     INSERT INTO tags VALUES ('groß');
     INSERT INTO items VALUES (3, 3.1234, 'drei')`,
@@ -34,10 +35,12 @@ export function sourceConfig(server: PostgresServer, table: CopiedTable): Record
     ...database,
     'connector.class': 'PostgresCdcSource',
     'topic.prefix': 'shop',
+    'skipped.operations': 'none',
+    'snapshot.altered.tables': 'false',
     'slot.name': table,
     'publication.name': table,
     'table.include.list': `public.${table}`,
-    ...(table === 'items' ? { 'unlogged.changes.handling.mode': 'fail' } : { 'snapshot.altered.tables': 'false' }),
+    'ordered.partitions': 'true',
   };
 }
 

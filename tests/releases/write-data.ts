@@ -189,8 +189,7 @@ async function writeCapture(server: Parameters<typeof startDatabase>[0]): Promis
 async function writeSink(): Promise<object> {
   const { postgresCdcSource, postgresSink } = await load('connect-postgres');
   const server = await PostgresServer.start();
-  const untilFound = (pattern: RegExp, read: () => Promise<object>) =>
-    until(async () => pattern.test(JSON.stringify(await read().catch(() => null))));
+  const untilCopied = (pattern: RegExp) => until(async () => pattern.test(JSON.stringify(await copiedRows(server).catch(() => null))));
   try {
     await create('shop.public.items', 2);
     await create('shop.public.tags', 1);
@@ -200,18 +199,20 @@ async function writeSink(): Promise<object> {
     const sinks = copiedTables.map((table) => ({ table, url: `${worker.url}/connectors/${table}` }));
     for (const { table, url } of sinks) await call(`${url}-source/config`, 'PUT', sourceConfig(server, table));
     for (const { table, url } of sinks) await call(`${url}/config`, 'PUT', sinkConfig(server, table));
-    await untilFound(/eins.*klein/, () => copiedRows(server));
+    await untilCopied(/eins.*klein/);
     await query(server, 'postgres', copiedStatements.whileSinkRuns);
-    await untilFound(/zwei/, () => copiedRows(server));
+    await untilCopied(/zwei/);
     for (const { url } of sinks) await stopConnector(url);
     await query(server, 'postgres', copiedStatements.whileSinkIsStopped);
-    // These are the keys of the last rows.
-    await untilFound(/"id\\":3/, () => topicContents(packages, bootstrapServers, 'shop.public.items'));
-    await untilFound(/"id\\":2/, () => topicContents(packages, bootstrapServers, 'shop.public.tags'));
+    const logs = () =>
+      filesNow()
+        .filter((path) => /shop.*\.log$/.test(path))
+        .map((path) => readFileSync(join(directory, path), 'utf8'));
+    for (const last of ['drei', 'groß']) await until(() => logs().some((log) => log.includes(last)));
     for (const { url } of sinks) await stopConnector(`${url}-source`);
     const halfway = { dump: dumpOfCopy(server), files: readFiles(directory) };
     for (const { url } of sinks) await call(`${url}/resume`, 'PUT');
-    await untilFound(/drei.*groß/, () => copiedRows(server));
+    await untilCopied(/drei.*groß/);
     return { ...halfway, atEnd: await copiedRows(server) };
   } finally {
     await server.remove();
@@ -230,7 +231,11 @@ async function writeShareGroup(): Promise<object> {
 }
 
 async function until(isDone: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await isDone())) await setTimeout(50);
+  const deadlineMs = performance.now() + 60_000;
+  while (!(await isDone())) {
+    if (performance.now() > deadlineMs) throw new Error(`still false after a minute: ${isDone.toString()}`);
+    await setTimeout(50);
+  }
 }
 
 async function create(
