@@ -4,6 +4,7 @@ import { startBroker, type RunningBroker } from '@millrace/broker';
 import { defineSink, defineSource, RetriableError, startWorker, TableError, type RunningWorker } from '@millrace/connect';
 import { Producer } from '@millrace/producer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { expectLoggedErrors } from '../settings/logged-errors.js';
 import { silentPlatform } from './opened-sink.js';
 import { workerProperties } from './worker-properties.js';
 
@@ -119,6 +120,7 @@ test('logs the first skip for each column', async () => {
 });
 
 test('skips the failure of a table only if a dead-letter topic keeps the records', async () => {
+  expectLoggedErrors('table t, column c: is gone');
   await send('lost', 'table', 'table', 'table');
   await startSink('lost');
   await expect.poll(() => taskOf('lost')).toEqual(['FAILED', expect.stringContaining('table t, column c: is gone. Remedy: add it')]);
@@ -168,6 +170,7 @@ test('keeps the notes of a sink until its offsets are reset', async () => {
 });
 
 test('names the option that waits out an outage of the converter, and shows the wait', async () => {
+  expectLoggedErrors('the registry is unavailable');
   isRegistryUp = false;
   const config = { 'connector.class': 'Partial', 'value.converter': remote.name };
   await call('PUT', 'impatient/config', config);

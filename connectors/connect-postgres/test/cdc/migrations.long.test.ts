@@ -223,7 +223,8 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     const [{ server_version_num: version }] = await sql('SHOW server_version_num');
     await sql(`ALTER TABLE t ADD CONSTRAINT filled ${version >= 180_000 ? 'NOT NULL n' : 'CHECK (n IS NOT NULL)'} NOT VALID`);
     const connection = await postgresDialect.connect({ url: server.options(name)['connection.url'], isReadOnly: true });
-    const columns = await connection.describe('SELECT * FROM t').finally(() => connection.close());
+    const columns = await connection.describe('SELECT * FROM t');
+    await connection.close();
     expect(columns.map(({ isRequired }) => isRequired)).toEqual([true, false]);
   });
 

@@ -102,6 +102,7 @@ interface Evolution {
     readonly abort: string;
   };
   waitForWriters?(table: string): string;
+  readonly cascadingTables?: string;
   requiredColumnOf(error: unknown): string | null;
   isValueError(error: unknown): boolean;
   refusingColumnOf?(error: Error): string | null;
