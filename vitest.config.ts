@@ -1,4 +1,5 @@
 import { readdirSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
@@ -89,8 +90,8 @@ class ByPath extends BaseSequencer {
 
 export default defineConfig({
   test: {
-    // Tests also wait for timers and other processes, and one long test only waits for the seeds.
-    maxWorkers: long ? 4 : 3,
+    // Short tests often wait for timers. A long one can start JVMs and databases, whose time limits fail if they lack a core.
+    maxWorkers: long ? Math.min(4, availableParallelism()) : 3,
     sequence: { sequencer: ByPath },
     globalSetup: ['run-directory.ts', 'registry-trust.ts'].map((file) => join(import.meta.dirname, 'tests/settings', file)),
     // Halves the CPU time of a run with few tests.

@@ -13,11 +13,14 @@ import { publishedFiles, writeTarball } from './tar-file.mjs';
  * Builds the packages with these names, or all, and packs them into `directory`. Returns `{ name, version, file }` of each, in the order of
  * `publishedPackages`. A tarball contains our packages that it needs. With `isThin` it names them by version, as a registry needs it.
  */
-export async function pack(directory, { repository, isThin = false, isForRegistry = false, isNamedKafkajs = false, names = [] }) {
+export async function pack(
+  directory,
+  { repository, isThin = false, isForRegistry = false, isNamedKafkajs = false, isBuilt = false, names = [] },
+) {
   const all = publishedPackages();
   const packages = names.length === 0 ? all : withDependencies(names, all);
   mkdirSync(directory, { recursive: true });
-  await buildPackages(packages.map(({ manifest }) => manifest.name));
+  if (!isBuilt) await buildPackages(packages.map(({ manifest }) => manifest.name));
   const isWanted = ({ manifest }) => isThin || names.length === 0 || names.includes(manifest.name);
   const nameOf = ({ name }) => (isNamedKafkajs && name === '@millrace/kafkajs' ? 'kafkajs' : name);
   const tarballs = [];

@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
+import { ciFiles } from './ci-list.mjs';
 import { root } from './prepare.mjs';
 import { suiteOf, suites, unitPackages } from './test-suites.mjs';
 
@@ -14,6 +15,7 @@ Suites: ${suites.join(', ')}
 
   --watch           run the affected tests again after each change
   --full            run the full form: more seeds, rounds and variants
+  --ci              run the long tests of .ci/long-tests, as .ci/run does
   --seed <n>        the first seed; without --seeds, only this seed runs
   --seeds <n>       the number of seeds or rounds
   --first-seed <n>  the first seed, with the usual number of seeds
@@ -24,7 +26,7 @@ Other options go to vitest, such as --project <package> and -t <title>.`;
 
 const numbers = ['minutes', 'seed', 'first-seed', 'seeds', 'days-ahead'];
 const options = Object.fromEntries([
-  ...['unit', 'long', 'full', 'watch', 'help'].map((name) => [name, { type: 'boolean', default: false }]),
+  ...['unit', 'long', 'ci', 'full', 'watch', 'help'].map((name) => [name, { type: 'boolean', default: false }]),
   ...numbers.map((name) => [name, { type: 'string' }]),
 ]);
 
@@ -33,23 +35,26 @@ export function readArguments(args) {
   const { values, tokens } = parseArgs({ args, options, strict: false, tokens: true });
   for (const name of numbers)
     if (name in values && !/^\d+$/.test(values[name])) throw new Error(`--${name} ${values[name]}: expected a whole number`);
+  if (values.ci && !values.long) throw new Error('--ci selects long tests: use npm run test:long -- --ci');
   const own = tokens
     .filter(({ name }) => name in options)
     .flatMap(({ index, inlineValue }) => (inlineValue === false ? [index, index + 1] : [index]));
   const others = args.filter((_, index) => !own.includes(index));
   const selectsTests = others.some((one) => !one.startsWith('-') || one.startsWith('--project'));
-  const byDefault = values.unit && !selectsTests ? unitPackages.map((name) => `packages/${name}/test/`) : [];
+  const byDefault = selectsTests ? [] : defaultFiles(values);
   // Short tests run on the sources. Long ones load the built packages and start the built programs.
   const builds = values.long && !values.watch;
   return {
     help: values.help,
     watch: values.watch,
     builds,
-    limitMinutes: Number(values.minutes ?? (values.full || 'seeds' in values ? 720 : values.long ? 90 : 30)),
+    isCiList: values.ci && !selectsTests,
+    limitMinutes: Number(values.minutes ?? (values.full || 'seeds' in values ? 720 : values.long ? 180 : 30)),
     vitestArguments: [...byDefault, ...others.flatMap((one) => (values.long && suites.includes(one) ? filesOfSuite(one) : [one]))],
     environment: {
       ...(values.long && { MILLRACE_LONG: '1' }),
       ...(builds && { MILLRACE_BUILT: '1' }),
+      ...(values.ci && { MILLRACE_CI_LIST: '1' }),
       ...(values.full && { MILLRACE_FULL: '1' }),
       ...('seed' in values && { MILLRACE_SEED: values.seed }),
       ...('first-seed' in values && { MILLRACE_FIRST_SEED: values['first-seed'] }),
@@ -59,8 +64,17 @@ export function readArguments(args) {
   };
 }
 
+function defaultFiles({ unit, ci }) {
+  if (ci) return ciFiles();
+  return unit ? unitPackages.map((name) => `packages/${name}/test/`) : [];
+}
+
+export function longFiles() {
+  return ['apps', 'benchmarks', 'connectors', 'packages', 'tests'].flatMap(longTestsIn);
+}
+
 function filesOfSuite(suite) {
-  return ['apps', 'benchmarks', 'connectors', 'packages', 'tests'].flatMap(longTestsIn).filter((file) => suiteOf(file) === suite);
+  return longFiles().filter((file) => suiteOf(file) === suite);
 }
 
 function longTestsIn(directory) {

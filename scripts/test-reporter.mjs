@@ -28,6 +28,10 @@ export default class ResultsReporter {
   onTestCaseResult(test) {
     const { state, errors, note } = test.result();
     if (state === 'failed') return this.#fail(`${test.module.relativeModuleId} > ${test.fullName}`, errors);
+    if (test.options.retry)
+      return this.#fail(`${test.module.relativeModuleId} > ${test.fullName}`, [
+        { message: 'a test must not have `retry`, which hides a rare bug' },
+      ]);
     if (state === 'passed') this.#passed++;
     write(state === 'passed' ? { passed: 1 } : { skipped: `${test.module.relativeModuleId} > ${test.fullName}`, reason: note ?? '' });
   }

@@ -7,8 +7,9 @@ import { spawn, spawnSync } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { leftOutMessage } from './ci-list.mjs';
 import { installPackages, root, timed } from './prepare.mjs';
-import { readArguments, usage } from './test-arguments.mjs';
+import { longFiles, readArguments, usage } from './test-arguments.mjs';
 
 const VITEST = 'node_modules/vitest/vitest.mjs';
 const SLOWEST_FILES = 20;
@@ -78,6 +79,7 @@ async function test() {
     });
   }
   printSlowest(results.filter(({ durationMs }) => durationMs !== undefined));
+  if (settings.isCiList) console.log(`\n${leftOutMessage(longFiles())}`);
   report({
     passed: results.filter(({ passed }) => passed === 1).length,
     failures,
@@ -86,7 +88,7 @@ async function test() {
 }
 
 function printSlowest(files) {
-  const slowest = files.toSorted((left, right) => right.durationMs - left.durationMs).slice(0, SLOWEST_FILES);
+  const slowest = files.toSorted((left, right) => right.durationMs - left.durationMs).slice(0, settings.builds ? Infinity : SLOWEST_FILES);
   if (slowest.length > 0) console.log('\nSlowest files:');
   for (const { file, durationMs } of slowest) console.log(`${(durationMs / 1000).toFixed(1).padStart(7)} s  ${file}`);
 }

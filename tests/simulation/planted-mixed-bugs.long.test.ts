@@ -1,5 +1,6 @@
 /** Bugs that show only when the features of storage meet. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
+import { apiTable } from '@millrace/broker';
 import { runMixed } from './mixed/mixed.js';
 import { features as allFeatures } from './mixed/plan.js';
 import { firstFailure } from './planted-bugs.js';
@@ -20,4 +21,16 @@ test('the simulation finds a follower that has missed purged tombstones and does
     });
   const bug = { name: 'a follower does not start over', found: /revives key/, plant };
   expect(await firstFailure(bug, (seed, options) => runMixed(seed, { ...options, features, system: 'linux' }), 30)).toMatch(bug.found);
+});
+
+test('the simulation finds a handler that throws once, although its client retries', async () => {
+  const fetch = await apiTable.find(({ name, on }) => name === 'Fetch' && on.includes('broker')).load();
+  const plant = () => {
+    const spy = vi.spyOn(fetch, 'handle').mockImplementationOnce(() => {
+      throw new TypeError('planted');
+    });
+    return { remove: () => spy.mockRestore() };
+  };
+  const bug = { name: 'a handler throws once', found: /Fetch failed .*TypeError: planted/, plant };
+  expect(await firstFailure(bug, runMixed, 1)).toMatch(bug.found);
 });

@@ -1,0 +1,39 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { afterEach, expect, test, vi } from 'vitest';
+import { apiTable, startBroker } from '@millrace/broker';
+import { Producer } from '@millrace/client';
+import { Simulation } from '@millrace/platform/simulated';
+import { checkLoggedErrors, expectLoggedErrors, forgetExpectedErrors, watchLog } from './logged-errors.js';
+
+afterEach(forgetExpectedErrors);
+
+test('finds a handler that throws once in a silent broker, although the client retries', async () => {
+  const produce = await apiTable.find(({ name }) => name === 'Produce').load();
+  using _planted = vi.spyOn(produce, 'handle').mockImplementationOnce(() => {
+    throw new TypeError('planted');
+  });
+  await using broker = await startBroker({ logLevel: 'silent' });
+  await using producer = new Producer({ bootstrapServers: broker.bootstrapServers });
+  expect(await producer.send({ topic: 'orders', value: 'lamp' })).toMatchObject({ offset: 0 });
+  expect(() => checkLoggedErrors()).toThrow(/Produce failed .*TypeError: planted/);
+});
+
+test('an expected message excuses neither another message nor a TypeError', () => {
+  const { logger } = new Simulation(1).node('broker').platform;
+  expectLoggedErrors('log failed');
+  logger.error('log failed', { error: 'EIO' });
+  checkLoggedErrors();
+  logger.child({ node: 1 }).error('the cleaner failed');
+  expect(() => checkLoggedErrors()).toThrow('the cleaner failed');
+  logger.error('log failed', { error: new TypeError('planted') });
+  expect(() => checkLoggedErrors()).toThrow('TypeError: planted');
+});
+
+test('finds an error in the output of a process', async () => {
+  const lines = '[2026-01-31 09:05:00,123] WARN no ERROR here\n[2026-01-31 09:05:00,124] ERROR Fetch failed';
+  const child = spawn(process.execPath, ['-p', JSON.stringify(lines)]);
+  watchLog(child);
+  await once(child, 'close');
+  expect(() => checkLoggedErrors()).toThrow(/:\nFetch failed$/);
+});
