@@ -25,10 +25,13 @@ export const unitPackages = [
 const patternsOfSuites = {
   kubernetes: /^tests\/kubernetes\//,
   windows: /^tests\/windows\//,
+  packaging: /fresh-clone|single-clients|\/tarballs\//,
+  releases: /^tests\/releases\//,
   connectors: /^connectors\/|^tests\/connect\//,
   crash: /^tests\/(crash|processes|soak)\/|crashes\./,
-  compatibility: /^tests\/(compatibility|monitoring|releases|runtimes|serializers)\/|-apache\.|^packages\/kafkajs\/|random-programs/,
+  compatibility: /^tests\/(compatibility|monitoring|runtimes|serializers)\/|-apache\.|^packages\/kafkajs\/|random-programs/,
   simulation: /^tests\/simulation\/|^packages\//,
+  tools: /^apps\//,
   'end-to-end': /./,
 };
 

@@ -106,7 +106,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        suite: [kubernetes, windows, connectors, crash, compatibility, simulation, end-to-end]
+        suite: [kubernetes, windows, packaging, releases, connectors, crash, compatibility, simulation, tools, end-to-end]
         node: [20, 22, 24, 26]
     runs-on: ubuntu-latest
     # .ci/install installs Debian's packages. Some tests create network namespaces.

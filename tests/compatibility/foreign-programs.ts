@@ -111,7 +111,7 @@ function jars(name: string, one: RegExp, variable: string): { classPath: string;
   hasJava ??= runs('javac', ...quickJavac, '-version');
   if (!hasJava) return { classPath, missing: 'missing: java and javac' };
   const there = existsSync(directory) && readdirSync(directory).some((file) => one.test(file));
-  return { classPath, missing: there ? null : `missing: the jars of ${name}, which .ci/run fetches` };
+  return { classPath, missing: there ? null : `missing: the jars of ${name}, which .ci/install fetches` };
 }
 
 /** Adds the reason for skipping to a title. */

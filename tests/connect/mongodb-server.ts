@@ -11,7 +11,7 @@ import { freePort } from '../processes/free-port.js';
 const program = process.env['MILLRACE_MONGOD'] ?? join(import.meta.dirname, '../.cache/mongodb/bin/mongod');
 
 /** Null if MongoDB is installed, otherwise what is missing. */
-export const missingMongodb: string | null = existsSync(program) ? null : 'missing: mongod, which .ci/run installs';
+export const missingMongodb: string | null = existsSync(program) ? null : 'missing: mongod, which .ci/install installs';
 
 export class MongodbServer {
   readonly host: string;

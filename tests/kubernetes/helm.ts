@@ -12,7 +12,7 @@ export function missingKubernetes(): string | null {
   const missing = ['helm', 'kubectl', 'etcd', 'kube-apiserver', 'kube-controller-manager'].filter(
     (name) => !existsSync(join(programs, name)),
   );
-  return missing.length === 0 ? null : `missing: ${missing.join(', ')}, which .ci/run fetches`;
+  return missing.length === 0 ? null : `missing: ${missing.join(', ')}, which .ci/install fetches`;
 }
 
 export interface Server {

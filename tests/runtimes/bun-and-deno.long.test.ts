@@ -14,7 +14,7 @@ const runtimes = [
 ];
 
 for (const { name, path, flags } of runtimes) {
-  const missing = existsSync(path) ? null : `missing: ${name}, which .ci/run fetches`;
+  const missing = existsSync(path) ? null : `missing: ${name}, which .ci/install fetches`;
   describe.skipIf(missing !== null)(titled(name, missing), () => {
     beforeAll(() => {
       const packages = ['broker', 'client', 'schema-registry', 'serde'].map((each) => join(root, 'packages', each));

@@ -4,6 +4,8 @@ import { afterEach, expect, test, vi } from 'vitest';
 // @boundaries-ignore The scripts are not a package.
 import { workspacesToBuild } from '../../scripts/build-packages.mjs';
 // @boundaries-ignore The scripts are not a package.
+import { ciFiles, countTests } from '../../scripts/ci-list.mjs';
+// @boundaries-ignore The scripts are not a package.
 import { root } from '../../scripts/prepare.mjs';
 // @boundaries-ignore The scripts are not a package.
 import { readArguments } from '../../scripts/test-arguments.mjs';
@@ -40,6 +42,26 @@ test.each([
   for (const name of ['MILLRACE_SEED', 'MILLRACE_FIRST_SEED', 'MILLRACE_SEEDS', 'MILLRACE_FULL']) vi.stubEnv(name, environment[name]);
   expect(seeds({ first: 5, short: 2, full: 3 })).toEqual(expected);
   expect(vitestArguments).toEqual([]);
+});
+
+test('CI runs each long test with a seed that once failed', () => {
+  const search = ['grep', '-lw', '--untracked', 'failedOnce', '--', '*.long.test.ts'];
+  const files = execFileSync('git', search, { cwd: root, encoding: 'utf8' }).trim().split('\n');
+  expect(readArguments(['--long', '--ci']).vitestArguments).toEqual(expect.arrayContaining(files));
+});
+
+test.each([
+  [['--ci'], [1, 2, 70]],
+  [[], [1, 2, 3, 70]],
+  [['--seed=9'], [9]],
+])('with seeds that once failed, %j selects %j', (args, expected) => {
+  const { environment } = readArguments(['--long', ...args]);
+  for (const name of ['SEED', 'FIRST_SEED', 'SEEDS', 'FULL', 'CI_LIST']) vi.stubEnv(`MILLRACE_${name}`, environment[`MILLRACE_${name}`]);
+  expect(seeds({ ci: 1, short: 3, full: 5, failedOnce: [2, 70] })).toEqual(expected);
+});
+
+test('the count of the tests that CI leaves out includes those of the full form', () => {
+  expect(countTests(['tests/kubernetes/dockerfile.long.test.ts'])).toBe(2);
 });
 
 test('rejects a count that is not a number', () => {
@@ -82,7 +104,9 @@ test.skipIf(process.platform !== 'linux').each([
 ])('each job whose tests contain %s installs %s (needs Linux)', (text, program) => {
   const search = ['grep', '-lF', text, '--', '*.test.ts', ':!tests/settings'];
   const files = execFileSync('git', search, { cwd: root, encoding: 'utf8' }).trim().split('\n');
-  for (const job of new Set(files.map((file) => (file.endsWith('.long.test.ts') ? suiteOf(file) : 'short')))) {
+  const jobs = new Set(files.map((file) => (file.endsWith('.long.test.ts') ? suiteOf(file) : 'short')));
+  if (ciFiles().some((file) => files.includes(file))) jobs.add('ci');
+  for (const job of jobs) {
     const programs = execFileSync(`${root}/.ci/install`, ['--list', job], { encoding: 'utf8' });
     expect(programs.trim().split(' '), `the programs of ${job}`).toContain(program);
   }

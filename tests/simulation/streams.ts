@@ -22,6 +22,7 @@ import { outcomeOf, type Outcome } from './one-broker.js';
 import { TopicsLedger } from './topics-ledger.js';
 import { warmUp } from './warm-up.js';
 import { clientNode, go, isCalm, pause, pick } from './world.js';
+import { expectLoggedErrors } from '../settings/logged-errors.js';
 
 export const oneNode: ClusterShape = { name: '1 node', nodes: [{ id: 1, isController: true, isBroker: true }], firstVoters: [1] };
 const PARTITIONS = 2;
@@ -54,6 +55,8 @@ export interface StreamsStoryOptions {
 
 export async function runStreams(seed: number, options: StreamsStoryOptions = {}): Promise<Outcome> {
   await warmUp();
+  // An instance can be closed after a fault has cost it its membership or its transaction.
+  expectLoggedErrors('closed without a last commit');
   const story = new StreamsStory(seed, options);
   try {
     return await story.run();

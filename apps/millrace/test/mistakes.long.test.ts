@@ -51,7 +51,7 @@ async function restart(cluster: SimulatedCluster, id: number): Promise<void> {
   await cluster.wait(8_000);
 }
 
-test.each(seeds({ short: 3, full: 320 }))('a node that may stop right after a mistake comes back: seed %i', async (seed) => {
+test.each(seeds({ ci: 1, short: 3, full: 320 }))('a node that may stop right after a mistake comes back: seed %i', async (seed) => {
   const { cluster, story, wrongIds, leaderId, inject, undoOutage } = await draw(seed);
   const pick = <T>(items: readonly T[]): T => items[cluster.random.below(items.length)];
   const askedId = pick([leaderId, pick(wrongIds), pick(cluster.ids)]);
@@ -74,7 +74,7 @@ test.each(seeds({ short: 3, full: 320 }))('a node that may stop right after a mi
   expect(read, story).toEqual(acknowledged);
 });
 
-test.each(seeds({ short: 3, full: 320, failedOnce: [277] }))(
+test.each(seeds({ ci: 1, short: 3, full: 320, failedOnce: [277] }))(
   'doctor names a node at fault at once, or the mistake is harmless: seed %i',
   async (seed) => {
     const { cluster, story, wrongIds, inject } = await draw(seed);
@@ -93,7 +93,7 @@ test.each(seeds({ short: 3, full: 320, failedOnce: [277] }))(
 );
 
 // With seed 36, the broker that doctor asks cannot open a connection to the active controller.
-test.each(seeds({ short: 3, full: 60, failedOnce: [36] }))(
+test.each(seeds({ ci: 1, short: 3, full: 60, failedOnce: [36] }))(
   'doctor names the truststore that a change of the CA has left out: seed %i',
   async (seed) => {
     const { cluster } = await draw(seed);

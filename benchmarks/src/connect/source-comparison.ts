@@ -1,6 +1,6 @@
 /**
  * Compares a source on our worker with the Java connector on Apache's. Each reads the same transaction from the log of its database into
- * the same broker. Ours also reads one with a tenth of the changes. It needs Linux, a build, Java, and what `.ci/run` fetches.
+ * the same broker. Ours also reads one with a tenth of the changes. It needs Linux, a build, Java, and what `.ci/install` fetches.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,6 +1,6 @@
 /**
  * Compares Kafka Streams with Apache's: the same programs on the same broker in turns, with state in memory. The rates are records in a
- * second of processor time, garbage collection and compilers included. It needs Java and the jars that `.ci/run` fetches.
+ * second of processor time, garbage collection and compilers included. It needs Java and the jars that `.ci/install` fetches.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

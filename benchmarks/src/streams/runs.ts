@@ -17,7 +17,7 @@ export function nodeCommand(file: string): string[] {
 
 /** Compiles the class into the directory. */
 export async function javaCommand(name: string, directory: string): Promise<string[]> {
-  if (!existsSync(jars)) throw new Error(`${jars}: the jars of kafka-streams are missing. .ci/run fetches them`);
+  if (!existsSync(jars)) throw new Error(`${jars}: the jars of kafka-streams are missing. .ci/install fetches them`);
   await execute('javac', ['-nowarn', '-cp', join(jars, '*'), '-d', directory, join(import.meta.dirname, `${name}.java`)]);
   return ['java', '-Xms2g', '-Xmx4g', `-Djava.io.tmpdir=${directory}`, '-cp', directory + delimiter + join(jars, '*'), name];
 }

@@ -58,7 +58,7 @@ describe.runIf(process.platform === 'linux' && spawnSync('flock').error === unde
     ['glibc', 'Deno'],
     ['Deno', 'Deno'],
   ])('a lock with %s excludes one with %s until a kill or a release', async ([first, second], { skip }) => {
-    skip([first, second].includes('Deno') && !existsSync(deno), 'missing: Deno, which .ci/run fetches');
+    skip([first, second].includes('Deno') && !existsSync(deno), 'missing: Deno, which .ci/install fetches');
     const holder = await lockOn(systems[first]);
     expect([holder.result, (await lockOn(systems[second])).result]).toEqual(['locked', 'refused']);
     await holder.kill();

@@ -1,4 +1,4 @@
-/** Runs programs in the TopologyTestDriver of Apache Kafka, all in one JVM. It needs Java and the jars that `.ci/run` fetches. */
+/** Runs programs in the TopologyTestDriver of Apache Kafka, all in one JVM. It needs Java and the jars that `.ci/install` fetches. */
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, rmSync } from 'node:fs';
@@ -19,7 +19,7 @@ export interface ApacheDriver {
 /** Null if the driver can run, otherwise what is missing. */
 export function missingApache(): string | null {
   if (spawnSync('javac', ['-version']).status !== 0) return 'missing: java and javac';
-  return existsSync(jars) ? null : 'missing: the jars of kafka-streams, which .ci/run fetches';
+  return existsSync(jars) ? null : 'missing: the jars of kafka-streams, which .ci/install fetches';
 }
 
 export function startApache(): ApacheDriver {

@@ -1,6 +1,6 @@
 /**
  * Runs the programs of `test/programs.ts` with Apache Kafka Streams, and writes the results that the tests compare with. It needs Java and
- * the jars that `.ci/run` fetches: `node --conditions=@millrace/source --import tsx packages/streams/scripts/apache-results.ts`
+ * the jars that `.ci/install` fetches: `node --conditions=@millrace/source --import tsx packages/streams/scripts/apache-results.ts`
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

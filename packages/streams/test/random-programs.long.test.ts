@@ -8,7 +8,7 @@ import { randomPrograms } from './random-programs.js';
 const SELF_JOIN_SEED = 2_912;
 /** Java places a repartition topic elsewhere. Following it would strand records of running applications: see `ancestorOf`. */
 const MERGE_SEED = 4_268;
-const allSeeds = seeds({ short: 300, full: 5_000, failedOnce: [1_243, 2_874, SELF_JOIN_SEED, 3_246, MERGE_SEED] });
+const allSeeds = seeds({ ci: 60, short: 300, full: 5_000, failedOnce: [1_243, 2_874, SELF_JOIN_SEED, 3_246, MERGE_SEED] });
 const missing = missingApache();
 
 test.skipIf(missing !== null)(
