@@ -46,6 +46,7 @@ const sections = [
     text: 'Operations',
     paths: ['docs/operations', 'docs/recovery', 'docs/containers', 'docs/kubernetes', 'docs/security', 'docs/monitoring', 'docs/*'],
   },
+  { text: 'Upgrading', paths: ['docs/upgrading', 'docs/upgrading/*'] },
   { text: 'Connect', paths: ['packages/connect/README', 'apps/*connect*', 'connectors/connect-*'] },
   { text: 'Examples', paths: ['examples/README', 'examples/*/README', 'examples/*'] },
   { text: 'Reference', paths: ['docs/configuration', 'docs/reference/*', 'docs/protocol'] },
