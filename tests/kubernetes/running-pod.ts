@@ -6,6 +6,7 @@ import { type ControlPlane, CORE, NODE } from './control-plane.js';
 import type { Image, Mount } from './image.js';
 import type { Container, Pod, Probe } from './objects.js';
 import type { Volumes } from './volumes.js';
+import { watchLog } from '../settings/logged-errors.js';
 
 export interface Machine {
   readonly plane: ControlPlane;
@@ -114,6 +115,7 @@ export class RunningPod {
       container.command.map((text) => expanded(text, this.#environment(container))),
     );
     this.#current = child;
+    watchLog(child);
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (this.log += text));
     if (container !== this.#pod.spec.containers[0]) return (await result).code;
     this.isRunning = true;

@@ -187,6 +187,7 @@ test.each(seeds({ short: 6, full: 120 }))('doctor names exactly the dedicated co
 });
 
 test('a node that super.users lacks at its first start is the one finding, and stays a risk with an ACL', async () => {
+  expectLoggedErrors('deny the requests of this node');
   const cluster = new SimulatedCluster(1, clusterShapes.three);
   terminal.cluster = cluster;
   cluster.hasAcls = true;

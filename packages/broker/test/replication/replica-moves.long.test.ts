@@ -4,6 +4,8 @@ import { describe, expect, test } from 'vitest';
 import { alterPartitionReassignments, alterReplicaLogDirs, describeLogDirs, incrementalAlterConfigs } from '../apis.js';
 import { tellCluster } from '../cluster-story.js';
 import { batch, type Story, valuesIn, withBroker } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks, ofFullDisks } from '@millrace/tests/settings/storage-errors.js';
 
 const directories = { 'log.dirs': '/data,/more', 'log.flush.interval.messages': '1', 'replica.fetch.backoff.ms': '10' };
 
@@ -128,6 +130,7 @@ describe('a move to a directory that fails', () => {
       await story.createTopic('t');
       await story.produceTo('t', 0, batch(['a']));
       story.host.disk.failNext('write', 'EIO', '-future/0');
+      expectLoggedErrors(...ofFailedDisks);
       expect(await move(story, '/more')).toBe(ErrorCode.NONE);
       await until(story, () => story.node.node.logs.directories[1]!.error !== null);
       expect(await story.produceTo('t', 0, batch(['b']))).toMatchObject({ errorCode: 0, baseOffset: 1 });
@@ -149,6 +152,7 @@ describe('a move to a directory that fails', () => {
       await until(story, () => moves.targetOf(story.partition('t', 0)!) !== null);
       expect(await story.produceTo('t', 0, batch(['b']))).toMatchObject({ errorCode: 0 });
       for (let count = 0; count < 100; count++) story.host.disk.failNext('write', code, '-future/0');
+      expectLoggedErrors(...ofFailedDisks, ...ofFullDisks);
       onTargetChanged!(story.partition('t', 0)!);
       await until(story, () => logs.futureLogs().length === 0);
       await story.stop();
