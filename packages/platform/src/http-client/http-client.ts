@@ -113,6 +113,11 @@ export function reasonOfFetch(error: Error): Error {
   return error.name === 'TypeError' && typeof cause?.message === 'string' ? cause : error;
 }
 
+/** `fetch` decodes a status text as UTF-8, but the constructor of `Response` takes only Latin-1. */
+export function statusTextOf({ statusText = '' }: { readonly statusText?: string }): string {
+  return statusText.replaceAll(/[^\t -~\x80-\xff]/g, '?');
+}
+
 function runtimeTimer(delayMs: number, run: () => void): Timer {
   const timer = setTimeout(run, Math.min(delayMs, MAX_TIMER_MS));
   return { cancel: () => clearTimeout(timer) };
@@ -133,7 +138,7 @@ async function completeResponse(response: Response, options: HttpClientOptions):
     if (cutsLongResponses) break;
     throw new NetworkError('EMSGSIZE', `the response has more than ${maxBytes} bytes`);
   }
-  const { status, statusText, headers } = response;
+  const { status, headers } = response;
   // Browsers give an empty body to a status such as 204, for which the constructor takes only null.
-  return new Response(bytes === 0 ? null : new Blob(chunks), { status, statusText, headers });
+  return new Response(bytes === 0 ? null : new Blob(chunks), { status, statusText: statusTextOf(response), headers });
 }

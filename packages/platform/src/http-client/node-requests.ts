@@ -8,7 +8,7 @@ import type { ConnectionOptions } from 'node:tls';
 import type { default as Undici, Dispatcher } from 'undici';
 import { NetworkError } from '../network.js';
 import { connectToProxy, credentialsOf, openConnection, proxyRefusal, tlsOptions } from './connections.js';
-import { reasonOfFetch, type HttpRequest, type HttpTls, type HttpTransport } from './http-client.js';
+import { reasonOfFetch, statusTextOf, type HttpRequest, type HttpTls, type HttpTransport } from './http-client.js';
 import { loadUndici } from './load-undici.js';
 import { RequestWaits, type RequestTimeouts } from './request-timeouts.js';
 
@@ -30,6 +30,10 @@ const PROXY_AUTHENTICATION_REQUIRED = 407;
 const MAX_IDLE_MS = 4000;
 /** `fetch` sees this port in place of one that it blocks. Nothing connects to it. */
 const STAND_IN_PORT = '65535';
+/** `fetch` sees this method in place of a GET or HEAD with a body, which it refuses. Only a 303 redirect removes its body. */
+const STAND_IN_METHOD = 'PUT';
+/** undici refuses these headers. A request means the same without them. */
+const CONNECTION_HINTS = ['expect', 'keep-alive'];
 
 export async function nodeRequests(settings: RequestSettings): Promise<Pick<HttpTransport, 'send'>> {
   return new NodeRequests(await loadUndici(), settings);
@@ -60,20 +64,25 @@ class NodeRequests {
 
   /** Requests for the origin of `url` go to `origin`. */
   async #fetch(url: URL, origin: string, request: Request): Promise<Response> {
-    const { method = 'GET', rawPath, redirect = 'follow', signal } = request;
+    const { rawPath, redirect = 'follow', signal } = request;
+    const body = bodyOf(request);
+    const wanted = request.method?.toUpperCase() ?? 'GET';
+    const method = body !== null && (wanted === 'GET' || wanted === 'HEAD') ? STAND_IN_METHOD : wanted;
     let exchanges = 0;
     const dispatcher = this.#agent.compose((dispatch) => (options, handler) => {
       const target = new URL(options.origin === url.origin ? origin : options.origin!);
       const path = exchanges === 0 ? (rawPath ?? options.path) : options.path;
+      const sent = options.method === method ? wanted : options.method;
       exchanges++;
-      return dispatch(...this.#exchange(target, { ...options, origin: target.origin, path }, handler, signal));
+      return dispatch(...this.#exchange(target, { ...options, origin: target.origin, path, method: sent }, handler, signal));
     });
     const headers = new this.#undici.Headers(request.headers);
     if (!headers.has('user-agent')) headers.set('user-agent', 'node');
+    for (const name of CONNECTION_HINTS) headers.delete(name);
     try {
-      const response = await this.#undici.fetch(url, { method, headers, body: bodyOf(request), redirect, signal, dispatcher });
-      const { status, statusText } = response;
-      return new Response(response.body as ReadableStream | null, { status, statusText, headers: [...response.headers] });
+      const response = await this.#undici.fetch(url, { method, headers, body, redirect, signal, dispatcher });
+      const head = { status: response.status, statusText: statusTextOf(response), headers: [...response.headers] };
+      return new Response(response.body as ReadableStream | null, head);
     } catch (error) {
       if (exchanges > 0 || url.port === STAND_IN_PORT || reasonOfFetch(error as Error).message !== 'bad port') throw error;
       // `fetch` blocks ports such as 6000 and 10080 to protect browsers, but a worker or a registry may listen there.
@@ -107,9 +116,9 @@ class NodeRequests {
   }
 }
 
-/** A forwarded request may have a body that `fetch` refuses, or no content type, which `fetch` would add for a string. */
-function bodyOf({ method = 'GET', body = '' }: Request): Uint8Array | URLSearchParams | null {
-  if (body === '' || method === 'GET' || method === 'HEAD') return null;
+/** A forwarded request may have no content type, which `fetch` would add for a string. */
+function bodyOf({ body = '' }: Request): Uint8Array | URLSearchParams | null {
+  if (body === '') return null;
   return typeof body === 'string' ? Buffer.from(body) : body;
 }
 
