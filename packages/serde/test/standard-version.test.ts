@@ -25,6 +25,20 @@ test.each([
   expect([closings(), onWarning.mock.calls]).toEqual([expected, []]);
 });
 
+test('leaves a new subject open at level FULL, where a closed one would lock out producers of 0.5', async () => {
+  const { deploy, closings, onWarning } = subjectAt('FULL');
+  for (const schema of [dated, dated.extend({ note: z.unknown().optional() })]) await deploy(schema);
+  expect([closings(), onWarning.mock.calls]).toEqual([[false, false], []]);
+});
+
+test('keeps a subject closed whose level becomes FULL', async () => {
+  const { fake, deploy, closings } = subjectAt('BACKWARD');
+  await deploy(dated);
+  fake.level = 'FULL';
+  await deploy(dated.describe('An event'));
+  expect(closings()).toEqual([true, true]);
+});
+
 test('leaves an existing subject and the schemas of keys open', async () => {
   const { fake, deploy, closings } = subjectAt('NONE');
   fake.register('t-value', { schemaType: 'JSON', schema: JSON.stringify(z.toJSONSchema(dated, { io: 'input' })) });

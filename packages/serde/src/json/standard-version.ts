@@ -62,6 +62,8 @@ export class StandardVersion {
   }
 
   async #registerFirst(level: CompatibilityLevel | undefined): Promise<RegisteredSchema> {
+    // At the full levels, a closed object takes no new property either, and it locks out producers that register the open one.
+    if (level?.startsWith('FULL') === true) return this.#registerAsPrinted();
     const schema = this.#closed(this.#converted.text);
     const registered = await this.#send('register', schema);
     if (this.#converted.describesInput && level !== 'NONE' && hasOpenObject(schema))
