@@ -6,6 +6,7 @@ import { fork } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { bundleTestScript } from '../processes/program.js';
+import { watchLog } from '../settings/logged-errors.js';
 
 export interface BrokerUnderTest {
   readonly bootstrap: string;
@@ -19,8 +20,9 @@ export async function startBrokerUnderTest(): Promise<BrokerUnderTest> {
   if (running !== undefined) return { bootstrap: running, stop: () => Promise.resolve() };
   const broker = fork(bundleTestScript(join(import.meta.dirname, 'broker-process.ts')), {
     execArgv: [],
-    stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
+    stdio: ['ignore', 'pipe', 'inherit', 'ipc'],
   });
+  watchLog(broker);
   const ended = new Promise<void>((resolve) => broker.once('exit', () => resolve()));
   const port = await new Promise<number>((resolve, reject) => {
     const late = setTimeout(() => {

@@ -17,6 +17,7 @@ import { missingPostgres } from './postgres-server.js';
 import { sql, startMariadb, startPostgres, startSqlite, type Database } from './sql-database.js';
 import { workerProperties } from './worker-properties.js';
 import { byForm } from '../settings/seeds.js';
+import { watchLog } from '../settings/logged-errors.js';
 
 const rowsPerRound = byForm({ short: 8_000, full: 100_000 }) / 4;
 const missing = missingPostgres ?? missingMariadb;
@@ -82,7 +83,8 @@ test.skipIf(missing !== null)(titled('copies tables between PostgreSQL, MariaDB 
     );
     return path;
   });
-  const startWorker = (): ChildProcess => spawn(process.execPath, [program.path, ...files], { stdio: ['ignore', 'ignore', 'inherit'] });
+  const startWorker = (): ChildProcess =>
+    watchLog(spawn(process.execPath, [program.path, ...files], { stdio: ['ignore', 'pipe', 'inherit'] }));
 
   await everywhere('CREATE TABLE items (id int PRIMARY KEY, size int, changed timestamp NULL)');
   await everywhere('CREATE INDEX changes ON items (changed, id)');

@@ -8,7 +8,7 @@ import { appendFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 
 const MAX_LINES = 10;
-const errorPrefix = /^.{0,30}?\[\d{4}-[^\]]+\] ERROR /;
+const errorPrefix = /^.{0,30}?\[\d{4}-[^\]]+\] ERROR |^(?=\{"level":50,)/;
 /** These are bugs even inside an expected message, unless the expectation names them. */
 const programmingError = /\b(?:Type|Reference|Assertion)Error\b/;
 /** The code of a simulated node runs on for a moment after its crash. A real process would not have logged that. */
@@ -29,8 +29,9 @@ export function forgetExpectedErrors(): void {
 }
 
 /** Includes the output of one of our programs in the check. */
-export function watchLog({ stdout, stderr }: ChildProcess): void {
-  for (const input of [stdout, stderr]) if (input !== null) createInterface({ input }).on('line', note);
+export function watchLog(child: ChildProcess): ChildProcess {
+  for (const input of [child.stdout, child.stderr]) if (input !== null) createInterface({ input }).on('line', note);
+  return child;
 }
 
 /** @throws Error with the unexpected lines since the last check */

@@ -17,6 +17,7 @@ import { changeTiedRows, TIED_ROWS, TIED_TABLES } from './tied-tables.js';
 import { startConnect } from '@millrace/tests/connect/worker-process.js';
 import { workerProperties } from '@millrace/tests/connect/worker-properties.js';
 import { firstSeed } from '@millrace/tests/settings/seeds.js';
+import { watchLog } from '@millrace/tests/settings/logged-errors.js';
 
 const FIRST_ROWS = 20_000;
 const ROUNDS = 5;
@@ -100,7 +101,7 @@ test.skipIf(missingPostgres !== null)(titled('a database follows another one thr
     }),
     file('sink.properties', { name: 'sink', 'connector.class': 'PostgresSink', ...server.options('copy'), topics: 'bank.public.accounts' }),
   ];
-  const start = (): ChildProcess => spawn(process.execPath, [program.path, ...files], { stdio: ['ignore', 'ignore', 'inherit'] });
+  const start = (): ChildProcess => watchLog(spawn(process.execPath, [program.path, ...files], { stdio: ['ignore', 'pipe', 'inherit'] }));
   let worker: ChildProcess | null = null;
   /** The number of rows and a sum over their contents. */
   const digest = async (database: string): Promise<unknown> => {
