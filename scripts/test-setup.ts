@@ -1,7 +1,7 @@
 /** Runs before each test file. */
 import { devNull } from 'node:os';
 import fc from 'fast-check';
-import { afterAll, afterEach, beforeEach, expect, vi } from 'vitest';
+import { afterAll, afterEach, vi } from 'vitest';
 import { checkLoggedErrors, forgetExpectedErrors } from '../tests/settings/logged-errors.js';
 import { firstSeed } from '../tests/settings/seeds.js';
 import { holdOutput } from './test-output.js';
@@ -10,8 +10,6 @@ holdOutput();
 
 forgetExpectedErrors();
 afterEach(() => checkLoggedErrors());
-process.env['TEST_NAME'] = expect.getState().testPath;
-beforeEach(({ task }) => void (process.env['TEST_NAME'] = `${task.file.filepath} > ${task.name}`));
 
 // Property tests get the same values in each run, so that only a change can make them fail. `MILLRACE_SEED=n` tries other values.
 fc.configureGlobal({ seed: firstSeed() });

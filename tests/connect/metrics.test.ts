@@ -7,6 +7,7 @@ import { nodePlatform } from '@millrace/platform';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { request } from './requests.js';
 import { workerProperties } from './worker-properties.js';
+import { expectLoggedErrors } from '../settings/logged-errors.js';
 
 const source = defineSource({
   name: 'test.Source',
@@ -59,6 +60,7 @@ afterAll(async () => {
 });
 
 test('counts records before and after the transformations, and errors', async () => {
+  expectLoggedErrors('a record failed', 'a task has failed');
   await expect
     .poll(bean('source-task-metrics,connector=in,task=0'))
     .toMatchObject({ 'source-record-poll-total': 4, 'source-record-write-total': 3, 'source-record-active-count': 0 });

@@ -9,6 +9,7 @@ import { mirrorCheckpoint, mirrorHeartbeat, mirrorSource } from '@millrace/conne
 import { expect, test } from 'vitest';
 import { runSession, steps, type Response } from './rest-session.js';
 import { workerProperties } from './worker-properties.js';
+import { expectLoggedErrors } from '../settings/logged-errors.js';
 
 const recorded = JSON.parse(gunzipSync(readFileSync(new URL('rest-session.json.gz', import.meta.url))).toString()) as Response[];
 
@@ -19,6 +20,7 @@ const withoutDebezium = (responses: Response[]): Response[] =>
   );
 
 test('the REST API responds as that of an Apache worker', async () => {
+  expectLoggedErrors('a request has failed');
   const directory = mkdtempSync(join(tmpdir(), 'millrace-connect-'));
   writeFileSync(join(directory, 'lines.txt'), 'one\ntwo\nthree\n');
   const broker = await startBroker();

@@ -13,6 +13,7 @@ test('each rule of doctor that a metric shows has an alert, and each alert about
     'leftoverThrottles',
     'controllersWithoutSuperUser',
     'replicasOnOneMachine',
+    'strayDirectories',
     'differingSettings',
     'ineffectivePolicies',
   ];

@@ -16,7 +16,7 @@ test('finds a handler that throws once in a silent broker, although the client r
   await using broker = await startBroker({ logLevel: 'silent' });
   await using producer = new Producer({ bootstrapServers: broker.bootstrapServers });
   expect(await producer.send({ topic: 'orders', value: 'lamp' })).toMatchObject({ offset: 0 });
-  expect(() => checkLoggedErrors()).toThrow(/Produce failed .*TypeError: planted/);
+  expect(() => checkLoggedErrors()).toThrow(/ProduceRequest failed .*TypeError: planted/);
 });
 
 test('an expected message excuses neither another message nor a TypeError', () => {

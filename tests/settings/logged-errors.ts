@@ -4,7 +4,6 @@
  */
 import type { ChildProcess } from 'node:child_process';
 import { subscribe } from 'node:diagnostics_channel';
-import { appendFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 
 const MAX_LINES = 10;
@@ -57,9 +56,7 @@ function note(line: string): void {
   if (!errorPrefix.test(line) || afterCrash.test(line)) return;
   const text = line.replace(errorPrefix, '');
   if (isExpected(text)) return;
-  const inventory = process.env['MILLRACE_ERROR_INVENTORY'];
-  if (inventory !== undefined) appendFileSync(inventory, `${JSON.stringify([process.env['TEST_NAME'], text.slice(0, 700)])}\n`);
-  else if (unexpected.size < MAX_LINES) unexpected.add(text);
+  if (unexpected.size < MAX_LINES) unexpected.add(text);
 }
 
 function isExpected(text: string): boolean {

@@ -31,6 +31,6 @@ test('the simulation finds a handler that throws once, although its client retri
     });
     return { remove: () => spy.mockRestore() };
   };
-  const bug = { name: 'a handler throws once', found: /Fetch failed .*TypeError: planted/, plant };
+  const bug = { name: 'a handler throws once', found: /FetchRequest failed .*TypeError: planted/, plant };
   expect(await firstFailure(bug, runMixed, 1)).toMatch(bug.found);
 });

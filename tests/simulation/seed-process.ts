@@ -48,7 +48,6 @@ export type Reply = { readonly result: unknown } | { readonly failure: string };
 process.on('message', ([job, seed]: [Job, number]) => {
   const reply = (message: Reply): void => void process.send!(message);
   forgetExpectedErrors();
-  process.env['TEST_NAME'] = `job ${job} > ${seed}`;
   withCheckedLog<unknown>(`${job}, seed ${seed}`, () => jobs[job](seed)).then(
     (result) => reply({ result }),
     (error: Error) => reply({ failure: error.message }),

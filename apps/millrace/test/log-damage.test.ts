@@ -6,8 +6,11 @@ import { expect, test, vi } from 'vitest';
 import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
 import { startPatientCluster } from './test-cluster.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofDamagedLogs, ofFullDisks } from '@millrace/tests/settings/storage-errors.js';
 
 test('shows damage without an intact copy in the tool, the metrics and the console, and skips it', async () => {
+  expectLoggedErrors(...ofDamagedLogs);
   const properties = { 'millrace.log.scrubber.interval.ms': 100, 'metrics.port': 0, 'metrics.host': '127.0.0.1', 'min.insync.replicas': 1 };
   await using cluster = await startPatientCluster(2, properties);
   const [first, second] = cluster.nodes;
@@ -54,6 +57,7 @@ test('shows damage without an intact copy in the tool, the metrics and the conso
 });
 
 test('asks for the outcome of a transaction whose marker is lost', async () => {
+  expectLoggedErrors(...ofDamagedLogs);
   await using cluster = await startPatientCluster(1, {});
   const [node] = cluster.nodes;
   const client = { bootstrapServers: `127.0.0.1:${node.port}`, logLevel: 'silent' } as const;
@@ -86,6 +90,7 @@ test('asks for the outcome of a transaction whose marker is lost', async () => {
 });
 
 test('names the replicas that cannot append', async () => {
+  expectLoggedErrors(...ofFullDisks);
   await using cluster = await startPatientCluster(1, {});
   const [node] = cluster.nodes;
   const bootstrapServers = `127.0.0.1:${node.port}`;

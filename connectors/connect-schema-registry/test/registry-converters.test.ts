@@ -18,6 +18,7 @@ import { startRegistry, type RunningRegistry } from '@millrace/schema-registry';
 import { avroDeserializer, SchemaRegistryClient } from '@millrace/serde';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { workerProperties } from '@millrace/tests/connect/worker-properties.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 
 let broker: RunningBroker;
 let registry: RunningRegistry;
@@ -129,6 +130,7 @@ test('records keep their schemas and values', async () => {
 });
 
 test('a failed task names the converter and the record', async () => {
+  expectLoggedErrors('a connector has failed', 'a record failed', 'a task has failed');
   await using producer = new Producer({ bootstrapServers: broker.bootstrapServers });
   await producer.send({ topic: 'plain', key: 'ada', value: null });
   const sink = defineSink({ name: 'test.Nowhere', version: '1', options: {}, open: () => ({ put: () => {} }) });
@@ -146,6 +148,7 @@ test('a failed task names the converter and the record', async () => {
 });
 
 test('a refused schema fails the task despite errors.tolerance=all, with its field and a remedy that works', async () => {
+  expectLoggedErrors('a connector has failed', 'a record failed', 'a task has failed');
   const eventOf = (fields) => {
     const row = structOf({ id: schemaOf('int32'), ...fields }, { name: 'my-shop.t.Value', isOptional: true });
     return structOf({ before: row, after: row }, { name: 'my-shop.t.Envelope' });

@@ -11,6 +11,7 @@ import { seeds } from '@millrace/tests/settings/seeds.js';
 import { describe, expect, test } from 'vitest';
 import { Consumer, ShareConsumer, type AcknowledgementResult, type ConsumerRecord, type ShareConsumerOptions } from '../src/index.js';
 import { findCoordinator, TOPIC_ID } from './group-world.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 
 const text = new TextEncoder();
 
@@ -383,6 +384,7 @@ test('stays in its group while its polls return only renewed records', async () 
 });
 
 test('logs a callback that throws, and commit still returns its results', async () => {
+  expectLoggedErrors('acknowledgementCommitCallback failed');
   const world = new ShareWorld(9, 1, 5);
   const consumer = world.consumer({
     acknowledgementCommitCallback: () => {

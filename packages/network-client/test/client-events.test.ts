@@ -4,6 +4,7 @@ import { heartbeatApi } from '@millrace/protocol/messages/heartbeat';
 import { expect, test } from 'vitest';
 import { clientSettings, NetworkClient, type ClientOptions } from '../src/index.js';
 import { FakeBroker } from '../src/fake-broker.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 
 const request = { groupId: 'g', generationId: 1, memberId: 'm' };
 
@@ -43,6 +44,7 @@ test('reports connections, requests and throttling to listeners and to diagnosti
 });
 
 test('a listener that throws is logged and does not fail the request', async () => {
+  expectLoggedErrors("a listener for 'request' failed");
   const { simulation, broker, client, logger } = world();
   client.events.on('request', () => {
     throw new Error('my own fault');

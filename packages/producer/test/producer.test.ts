@@ -1,5 +1,6 @@
 import { expect, test } from 'vitest';
 import { ProducerWorld } from './producer-world.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 
 const numbers = (count: number): string[] => Array.from({ length: count }, (_, index) => String(index));
 
@@ -71,6 +72,7 @@ test('close sends waiting records and refuses later ones', async () => {
 });
 
 test('close with a short timeoutMs fails all open records and ends running flushes', async () => {
+  expectLoggedErrors('records were not written, and nobody awaited them');
   const world = new ProducerWorld(40);
   const producer = world.producer({ bufferMemory: 1_000, batchSize: 200 });
   await world.run(async () => {

@@ -2,6 +2,9 @@ import { ErrorCode } from '@millrace/protocol';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import type { FailedRecords } from '../src/index.js';
 import { ProducerWorld } from './producer-world.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+
+expectLoggedErrors('onError has failed');
 
 const unhandled: unknown[] = [];
 const note = (reason: unknown): void => {
@@ -73,6 +76,7 @@ test('sends the records that onError received again', async () => {
 });
 
 test('logs the failure when there is no onError', async () => {
+  expectLoggedErrors('records were not written, and nobody awaited them');
   const world = new ProducerWorld(32);
   world.fault = () => ErrorCode.INVALID_RECORD;
   const producer = world.producer();
@@ -107,6 +111,7 @@ test('reports no failure that the caller handles, at once or during a flush, als
 const logOf = (world: ProducerWorld) => world.simulation.node('client').logger.lines.join('\n');
 
 test('logs a record that onError keeps sending to the closed producer', async () => {
+  expectLoggedErrors('records were not written, and nobody awaited them');
   const world = new ProducerWorld(35);
   world.fault = () => ErrorCode.INVALID_RECORD;
   const producer = world.producer({ onError: (_error, { records }) => void producer.send(records[0]) });
@@ -151,6 +156,7 @@ test.each([
 });
 
 test('warns of a close that waits in an outage, and ends it at timeoutMs', async () => {
+  expectLoggedErrors('records were not written, and nobody awaited them');
   const world = new ProducerWorld(37);
   world.fault = () => ErrorCode.NOT_ENOUGH_REPLICAS;
   const [patient, hurried] = [world.producer(), world.producer()];

@@ -4,6 +4,8 @@ import { BATCH_HEADER_BYTES, ErrorCode } from '@millrace/protocol';
 import { deleteRecords, findCoordinator, listOffsets, offsetForLeaderEpoch } from '../apis.js';
 import { tellCluster } from '../cluster-story.js';
 import { batch, withBroker, valuesIn, type Story } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofDamagedLogs, ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 
 const { UNSUPPORTED_VERSION, UNKNOWN_TOPIC_OR_PARTITION, OFFSET_OUT_OF_RANGE } = ErrorCode;
 
@@ -53,6 +55,7 @@ describe('ListOffsets', () => {
 
   test('reports a disk failure during a search by timestamp', () =>
     withBroker({}, async (story) => {
+      expectLoggedErrors(...ofFailedDisks);
       await story.createTopic('t');
       await story.produceTo('t', 0, batch([{ value: 'a', timestamp: 100 }]));
       story.host.disk.failNext('read', 'EACCES', '/t-0/');
@@ -62,6 +65,7 @@ describe('ListOffsets', () => {
 
   test('reports a damaged batch without taking the log offline', () =>
     withBroker({}, async (story) => {
+      expectLoggedErrors(...ofDamagedLogs);
       await story.createTopic('t');
       await story.produceTo('t', 0, batch([{ value: 'a'.repeat(100), timestamp: 100 }], { codec: 1 }));
       await story.produceTo('t', 0, batch([{ value: 'b', timestamp: 200 }]));

@@ -6,6 +6,8 @@ import { CoordinatorMetrics } from '../../src/metrics/coordinator-metrics.js';
 import { CoordinatorRuntime } from '../../src/coordinators/coordinator-runtime.js';
 import { createTopics, deleteTopics, findCoordinator, joinGroup, offsetCommit, syncGroup } from '../apis.js';
 import { committedOffset, type Story, withBroker } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 
 const onePartition = { 'offsets.topic.num.partitions': '1' };
 
@@ -49,6 +51,7 @@ function newRuntime(story: Story) {
 
 test('a log that cannot be read when its coordinator loads goes offline, so that another broker can lead it', () =>
   withBroker(onePartition, async (story) => {
+    expectLoggedErrors(...ofFailedDisks);
     await groupWithMember(story);
     const { log } = groupsPartition(story);
     const read = log.read.bind(log);
@@ -64,6 +67,7 @@ test('a log that cannot be read when its coordinator loads goes offline, so that
 
 test('a coordinator whose records cannot be written closes, and fails the requests that wait', () =>
   withBroker(onePartition, async (story) => {
+    expectLoggedErrors(...ofFailedDisks);
     await groupWithMember(story);
     const runtime = newRuntime(story);
     await runtime.load();

@@ -16,6 +16,8 @@ import {
   txnOffsetCommit,
 } from '../apis.js';
 import { batch, committedOffset, type Story, valuesIn, withBroker } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFullDisks } from '@millrace/tests/settings/storage-errors.js';
 
 interface Producer {
   readonly producerId: number;
@@ -284,6 +286,7 @@ test('gives a producer a new ID after its last epoch, also on a broker that has 
 
 test('commits a transaction whose marker found no room on the disk', () =>
   withBroker({}, async (story) => {
+    expectLoggedErrors(...ofFullDisks);
     await story.createTopic('t');
     const producer = await begin(story);
     expect(await send(story, producer, 'a', newVersions.produce)).toBe(ErrorCode.NONE);
@@ -482,6 +485,7 @@ test('a coordinator returns COORDINATOR_LOAD_IN_PROGRESS while it loads, and NOT
 
 test('an abort that cannot be logged leaves the epoch, whether a new producer or the timeout requests it', () =>
   withBroker({}, async (story) => {
+    expectLoggedErrors('cannot append to');
     await story.createTopic('t');
     const producer = await begin(story);
     expect(await send(story, producer, 'a', newVersions.produce)).toBe(0);

@@ -3,6 +3,8 @@ import { metadataRecord } from '@millrace/metadata';
 import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
 import { expect, test } from 'vitest';
 import { withBroker } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 
 test('rejects if the decision throws', () =>
   withBroker({}, async ({ node }) => {
@@ -30,6 +32,7 @@ test('does not append records that do not fit the image, which would prevent the
 
 test('a refused append leaves the image unchanged', () =>
   withBroker({}, async (story) => {
+    expectLoggedErrors(...ofFailedDisks);
     const { node, activeController } = story.node;
     const { topics } = node.image;
     story.host.disk.failNext('write', 'EIO', '__cluster_metadata-0');

@@ -3,6 +3,7 @@ import { memoryFiles } from '@millrace/platform/memory';
 import { readMetaProperties, writeMetaProperties } from '@millrace/storage';
 import { expect, test } from 'vitest';
 import { batch, type Story, valuesIn, withBroker } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 
 const TOPIC_FILE = '/data/orders-0/partition.metadata';
 const properties = { version: 1, clusterId: 'MkU3OEVBNTcwNTJENDM2Qk', nodeId: 1, directoryId: 'J8aAPcfLQt2bqs1JT_rMgQ' };
@@ -36,6 +37,7 @@ test.each([
 
 test('a partition without any topic ID is set aside with a remedy, which brings its records back', () =>
   withBroker({}, async (story) => {
+    expectLoggedErrors('has no topic ID in its partition.metadata; moved to');
     const files = await withRecord(story);
     const intact = files.readAll(TOPIC_FILE);
     for (const name of files.list('/data/orders-0')) if (/^(log-|partition)/.test(name)) files.removeSync(`/data/orders-0/${name}`);

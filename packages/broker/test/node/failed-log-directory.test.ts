@@ -3,6 +3,10 @@ import { describe, expect, test } from 'vitest';
 import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
 import { deleteTopics, describeTopicPartitions, findCoordinator, heartbeat, metadata, offsetCommit } from '../apis.js';
 import { batch, committedOffset, withBroker, type Story, valuesIn } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofFailedDisks);
 
 const twoDirectories = { 'log.dirs': '/data,/more', 'offsets.topic.num.partitions': '2' };
 

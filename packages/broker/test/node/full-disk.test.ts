@@ -6,6 +6,10 @@ import { readinessProblem } from '../../src/node/node-checks.js';
 import { alterReplicaLogDirs, deleteRecords, deleteTopics, findCoordinator, offsetCommit } from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch, committedOffset, type Story, valuesIn, withBroker } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks, ofFullDisks } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofFailedDisks, ...ofFullDisks);
 
 const { KAFKA_STORAGE_ERROR, NONE } = ErrorCode;
 const large = 'x'.repeat(20_000);

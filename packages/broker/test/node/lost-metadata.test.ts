@@ -6,6 +6,10 @@ import { expect, test } from 'vitest';
 import { createTopics } from '../apis.js';
 import { ClusterStory } from '../cluster-story.js';
 import { batch, type Story, valuesIn, withBroker } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofDamagedLogs, ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofDamagedLogs);
 
 const METADATA = '/data/__cluster_metadata-0';
 const SEGMENT = `${METADATA}/00000000000000000000.log`;
@@ -122,6 +126,7 @@ test('a node without any of its volumes does not start if it may not create a cl
 
 test('a node does not start without a volume whose replacement fails at once', () =>
   withBroker({ 'log.dirs': '/data,/more' }, async (story) => {
+    expectLoggedErrors(...ofFailedDisks);
     await fill(story);
     await story.stop();
     const { files } = story.host.platform;
@@ -200,6 +205,7 @@ function withSeparateBroker(run: (story: ClusterStory) => Promise<void>): Promis
 
 test('a broker sets damaged metadata aside, and fetches it again', () =>
   withSeparateBroker(async (story) => {
+    expectLoggedErrors('is damaged at offset');
     await story.stop(2);
     const { files } = story.member(2).host.platform;
     flipBit(files, SEGMENT, 'orders');
@@ -229,6 +235,7 @@ test('an only voter without its volume creates a new cluster, unless a setting f
 
 test('a broker stops at the snapshot of an unrelated quorum, also after a restart', () =>
   withSeparateBroker(async (story) => {
+    expectLoggedErrors('stopping: the metadata quorum cannot go on: the leader has a snapshot with none');
     story.simulation.network.partition('n1', 'n2');
     await story.stop(1);
     Object.assign(story.member(1), { directory: '/new', properties: { ...snapshots, 'metadata.max.retention.bytes': '0' } });

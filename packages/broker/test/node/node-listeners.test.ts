@@ -6,6 +6,7 @@ import { expect, test, vi } from 'vitest';
 import { incrementalAlterConfigs, metadata } from '../apis.js';
 import { tellCluster } from '../cluster-story.js';
 import { type Properties, type Story, withBroker } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 
 // Loading a module takes real time, during which the simulation would continue.
 await import('../../src/node/node-security.js');
@@ -84,6 +85,7 @@ test('a new listener with SASL requires a login', () =>
 
 test('a new listener with TLS stays closed until it has a key', () =>
   withBroker({}, async (story) => {
+    expectLoggedErrors('listener OUTSIDE stays closed: Listener OUTSIDE needs a private key and its');
     const { files, network } = story.host.platform;
     const listen = vi.spyOn(network, 'listen');
     await alter(story, withOutside('SSL'));

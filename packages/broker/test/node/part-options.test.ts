@@ -9,6 +9,9 @@ import { expect, test, vi } from 'vitest';
 import { deleteTopics, incrementalAlterConfigs } from '../apis.js';
 import { tellCluster } from '../cluster-story.js';
 import { batch, withBroker } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+
+expectLoggedErrors('stopping: the node did not start within');
 
 test.each([
   [{}, 0],
@@ -135,6 +138,7 @@ test.each([
 
 test('a broker stops if no controller learns of its failed log directory within log.dir.failure.timeout.ms', () =>
   tellCluster(3, { 'log.dirs': '/data,/more', 'log.dir.failure.timeout.ms': '8000' }, async (story) => {
+    expectLoggedErrors('log directory is offline', 'stopping: no controller learned of a failed log directory within');
     const reasons: string[] = [];
     const fail = (id: number): void => {
       void story.node(id).failed.then(({ message }) => reasons.push(`${id}: ${message}`));

@@ -4,6 +4,10 @@ import { Simulation } from '@millrace/platform/simulated';
 import { ensureCodec } from '@millrace/protocol';
 import { beforeAll, expect, test } from 'vitest';
 import { apiTable, embeddedDefaults, formatIfNew, startNode } from '../../src/index.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofFailedDisks);
 
 // Load modules first. Loading them takes real time, during which the simulation would continue.
 beforeAll(async () => {

@@ -3,10 +3,13 @@ import { describe, expect, test } from 'vitest';
 import { ErrorCode } from '@millrace/protocol';
 import { describeLogDirs, listOffsets } from '../apis.js';
 import { batch, withBroker, valuesIn, type Story } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofDamagedLogs, ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 
 describe('a failed disk', () => {
   test('stops a node without another log directory, after failing the waiting requests', () =>
     withBroker({}, async (story) => {
+      expectLoggedErrors(...ofFailedDisks);
       await story.createTopic('t');
       await story.produceTo('t', 0, batch(['a']));
       story.host.disk.failNext('write', 'EIO', '/data/t-0');
@@ -22,6 +25,7 @@ describe('a failed disk', () => {
 
   test('stops a node whose metadata log cannot be written', () =>
     withBroker({}, async (story) => {
+      expectLoggedErrors(...ofFailedDisks);
       story.host.disk.failNext('write', 'EIO', '__cluster_metadata-0');
       await expect(story.createTopic('t')).rejects.toThrow();
       const reason = await story.node.failed;
@@ -30,6 +34,7 @@ describe('a failed disk', () => {
 
   test('takes only the partitions of that directory offline', () =>
     withBroker({ 'log.dirs': '/data,/more' }, async (story) => {
+      expectLoggedErrors(...ofFailedDisks);
       await story.createTopic('t', {}, 4);
       const { logs } = story.node.node;
       const inMore = [0, 1, 2, 3].filter((partition) => logs.get('t', partition)!.directory.startsWith('/more/'));
@@ -50,6 +55,7 @@ describe('a failed disk', () => {
 describe('a damaged header', () => {
   test('returns CORRUPT_MESSAGE for that batch, and serves the others', () =>
     withBroker({}, async (story) => {
+      expectLoggedErrors(...ofDamagedLogs);
       await story.createTopic('t', { 'segment.bytes': '1048576', 'max.message.bytes': '2000000' });
       const large = 'x'.repeat(600_000);
       for (const timestamp of [1, 2, 3]) await story.produceTo('t', 0, batch([{ value: large, timestamp }]));

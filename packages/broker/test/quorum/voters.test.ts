@@ -8,6 +8,9 @@ import { whyNodeIsBehind } from '../../src/node/node-checks.js';
 import { describeQuorum, updateFeatures } from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+
+expectLoggedErrors('deny the requests of this node');
 
 const votersOf = (story: ClusterStory, id: number): readonly Voter[] => story.node(id).node.quorum.voters;
 const idsOf = (story: ClusterStory, id: number): number[] =>

@@ -3,6 +3,10 @@ import { ErrorCode } from '@millrace/protocol';
 import { expect, test } from 'vitest';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch, valuesIn } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofDamagedLogs } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofDamagedLogs);
 
 const settings = { 'min.insync.replicas': '1', 'broker.session.timeout.ms': '1500' };
 const DIRECTORY = '/data/t-0';

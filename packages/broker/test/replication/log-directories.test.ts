@@ -3,9 +3,12 @@ import { expect, test } from 'vitest';
 import { alterPartitionReassignments } from '../apis.js';
 import { tellCluster } from '../cluster-story.js';
 import { batch, valuesIn } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 
 test('the leadership moves to another broker when the log directory of the leader fails', () =>
   tellCluster(3, { 'log.dirs': '/data,/more', 'min.insync.replicas': '2' }, async (story) => {
+    expectLoggedErrors(...ofFailedDisks);
     await story.createTopic('a');
     await story.createTopic('t');
     const first = await story.leaderOf('t');
@@ -27,6 +30,7 @@ test('the leadership moves to another broker when the log directory of the leade
 
 test('a broker with a directory that cannot be read takes new replicas, and leaves those offline that may be in it', () =>
   tellCluster(3, { 'log.dirs': '/data,/more', 'min.insync.replicas': '1' }, async (story) => {
+    expectLoggedErrors(...ofFailedDisks);
     await story.createTopic('old', 2);
     await story.wait(1_000);
     const stateOf = (topic: string, index = 0) => story.node(1).node.image.topicByName(topic)!.partitions[index]!;

@@ -9,6 +9,10 @@ import { ReplicationMetrics } from '../../src/metrics/replication-metrics.js';
 import { Partition } from '../../src/replication/partition.js';
 import { ReplicaFetchers } from '../../src/replication/replica-fetcher.js';
 import { openOrders, registration, testNode } from './replica-node.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors('cannot be appended: CORRUPT_MESSAGE', ...ofFailedDisks);
 
 async function follower(platform: Platform, index: number): Promise<Partition> {
   const partition = new Partition(await openOrders(platform, index), testNode());

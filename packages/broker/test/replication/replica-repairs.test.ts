@@ -7,6 +7,10 @@ import { expect, test } from 'vitest';
 import { alterReplicaLogDirs, describeConfigs, incrementalAlterConfigs } from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch, valuesIn } from '../story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofDamagedLogs } from '@millrace/tests/settings/storage-errors.js';
+
+expectLoggedErrors(...ofDamagedLogs);
 
 const settings = { 'min.insync.replicas': '1', 'millrace.log.scrubber.interval.ms': '300', 'replica.fetch.backoff.ms': '50' };
 const compacted = { 'cleanup.policy': 'compact', 'delete.retention.ms': '100', 'min.cleanable.dirty.ratio': '0' };

@@ -5,6 +5,8 @@ import { writeDeadLetters } from '../../src/share-groups/dead-letters.js';
 import { alterReplicaLogDirs, deleteRecords, deleteTopics, electLeaders, fetch } from '../apis.js';
 import { batch, valuesIn } from '../story.js';
 import { range, tellTiered } from './tiered-story.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { ofDamagedLogs } from '@millrace/tests/settings/storage-errors.js';
 
 const [EARLIEST, MAX_TIMESTAMP, EARLIEST_LOCAL, LATEST_TIERED, EARLIEST_PENDING_UPLOAD] = [-2, -3, -4, -5, -6];
 const committedOnly = { isolationLevel: 1 };
@@ -34,6 +36,7 @@ describe('reads', () => {
 
   test('repair the only replica from remote storage', () =>
     tellTiered(1, {}, async (story) => {
+      expectLoggedErrors(...ofDamagedLogs);
       await story.create({ 'local.retention.bytes': '-1' });
       await story.produce(10);
       await story.cluster.until(() => story.log().copiedOffset === 9);
