@@ -5,6 +5,7 @@ const followerCannotAppend = /records of broker \d+ cannot be appended: KAFKA_ST
 export const ofFailedDisks: readonly RegExp[] = [
   /^(log failed|log directory is offline|stopping:|cannot |\S+ is offline: its log cannot be opened).*\((EIO|EACCES|ENOSPC|EROFS)\)/,
   /is offline: its log cannot be opened .*no log directory is online/,
+  /^cannot append to \S+: KAFKA_STORAGE_ERROR/,
   followerCannotAppend,
 ];
 

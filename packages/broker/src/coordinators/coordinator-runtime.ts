@@ -11,7 +11,7 @@ import {
   type RequestMeans,
 } from '@millrace/coordinator';
 import type { Platform, Timer } from '@millrace/platform';
-import { ErrorCode, ProtocolError, RecordBatchBuilder } from '@millrace/protocol';
+import { ErrorCode, errorName, ProtocolError, RecordBatchBuilder } from '@millrace/protocol';
 import { logEvents } from '../events/log-event.js';
 import type { CoordinatorMetrics } from '../metrics/coordinator-metrics.js';
 import type { Partition } from '../replication/partition.js';
@@ -238,11 +238,12 @@ export class CoordinatorRuntime<Core extends CoordinatorCore<Record, Event, Effe
     }
     const appended = this.#partition.append(batch, 'coordinator', now);
     if (appended.errorCode !== ErrorCode.NONE) {
+      // A failover can leave too few replicas for a moment, and the client retries.
+      const usualLevel = appended.errorCode === ErrorCode.NOT_ENOUGH_REPLICAS ? 'warn' : 'error';
       // A full disk is reported once, by its log directory.
-      const level = this.#partition.log.space?.isFull === true ? 'debug' : 'error';
-      this.#platform.logger[level](`cannot append to ${this.#partition.name}: error ${appended.errorCode}`, {
-        reason: appended.errorMessage,
-      });
+      const level = this.#partition.log.space?.isFull === true ? 'debug' : usualLevel;
+      const fields = appended.errorMessage ? { reason: appended.errorMessage } : {};
+      this.#platform.logger[level](`cannot append to ${this.#partition.name}: ${errorName(appended.errorCode)}`, fields);
       return appended.errorCode;
     }
     records.forEach((record, index) => this.#core.replay(record, { offset: appended.baseOffset + index, ...producer }));

@@ -485,7 +485,6 @@ test('a coordinator returns COORDINATOR_LOAD_IN_PROGRESS while it loads, and NOT
 
 test('an abort that cannot be logged leaves the epoch, whether a new producer or the timeout requests it', () =>
   withBroker({}, async (story) => {
-    expectLoggedErrors('cannot append to');
     await story.createTopic('t');
     const producer = await begin(story);
     expect(await send(story, producer, 'a', newVersions.produce)).toBe(0);
