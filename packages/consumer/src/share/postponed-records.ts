@@ -4,18 +4,21 @@
  */
 import type { Clock } from '@millrace/platform';
 import type { AcquiredRecords } from './acquired-records.js';
+import { FEW_RECORDS, WINDOW, type OpenRecord } from './blocked-partition.js';
 import type { Delivery } from './share-fetcher.js';
 
 /** By the number of deliveries that are left. There are two long waits, because a restart of the worker ends one of them. */
 const waitsMs: Readonly<Record<number, number>> = { 3: 10_000, 2: 300_000, 1: 300_000 };
-/** Half the default of `share.partition.max.record.locks`. A partition delivers nothing beyond that limit from its oldest open record. */
-const MAX_LEAD = 1_000;
+const MAX_LEAD = WINDOW / 2;
+const LOOKUP_INTERVAL_MS = 5_000;
 
 interface Postponed {
   readonly acquired: AcquiredRecords;
   readonly offset: number;
   readonly failedMs: number;
   readonly deliveriesLeft: number;
+  nextLookupMs: number;
+  isBlocking: boolean;
 }
 
 export function longestWaitMs(deliveriesLeft: number): number {
@@ -24,18 +27,20 @@ export function longestWaitMs(deliveriesLeft: number): number {
 
 export class PostponedRecords {
   readonly #clock: Clock;
+  readonly #blocksPartition: (record: OpenRecord) => Promise<boolean>;
   /** Each has spent its backoff in a slot, which limits their number. They hold no keys or values. */
   readonly #records = new Set<Postponed>();
   /** For each partition, the offset of the new record that has ended last, if that one has succeeded. */
   readonly #succeeded = new Map<string, number>();
   #lastSuccessBeganMs = -Infinity;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, blocksPartition: (record: OpenRecord) => Promise<boolean>) {
     this.#clock = clock;
+    this.#blocksPartition = blocksPartition;
   }
 
   add({ acquired, record }: Delivery, failedMs: number, deliveriesLeft: number): void {
-    this.#records.add({ acquired, offset: record.offset, failedMs, deliveriesLeft });
+    this.#records.add({ acquired, offset: record.offset, failedMs, deliveriesLeft, nextLookupMs: failedMs, isBlocking: false });
   }
 
   onSuccess({ record, acquired }: Delivery, beganMs: number): void {
@@ -49,14 +54,24 @@ export class PostponedRecords {
 
   releaseDue(): void {
     for (const postponed of this.#records) if (this.#isDue(postponed)) this.#release(postponed);
+    if (this.#records.size > FEW_RECORDS) return;
+    for (const postponed of this.#records) if (this.#clock.monotonic() >= postponed.nextLookupMs) void this.#lookUp(postponed);
   }
 
   releaseAll(): void {
     for (const postponed of this.#records) this.#release(postponed);
   }
 
-  #isDue({ acquired, offset, failedMs, deliveriesLeft }: Postponed): boolean {
-    if (acquired.isLost || !acquired.isRenewable) return true;
+  /** If other workers have taken all later records, this one sees no success that would end the wait. */
+  async #lookUp(postponed: Postponed): Promise<void> {
+    const { topic, partition } = postponed.acquired;
+    postponed.nextLookupMs = Infinity;
+    postponed.isBlocking = await this.#blocksPartition({ topic, partition, offset: postponed.offset });
+    postponed.nextLookupMs = this.#clock.monotonic() + LOOKUP_INTERVAL_MS;
+  }
+
+  #isDue({ acquired, offset, failedMs, deliveriesLeft, isBlocking }: Postponed): boolean {
+    if (isBlocking || acquired.isLost || !acquired.isRenewable) return true;
     // This is no outage, and the record would soon block its partition.
     if ((this.#succeeded.get(acquired.key) ?? 0) - offset >= MAX_LEAD) return true;
     // The outage may be over. The last delivery is not risked on that, because some records may not need the service that is down.

@@ -40,6 +40,7 @@ import { isCalledByStream } from '../stream-caller.js';
 import { ensureTopics } from '../subscription.js';
 import { TopicRefresher } from '../topic-refresher.js';
 import { acknowledgeTypes, type AcknowledgeType } from './acquired-records.js';
+import { blocksPartition } from './blocked-partition.js';
 import { DEFAULT_LIMIT, deliveryLimit } from './delivery-limit.js';
 import { shareConsumerSettings, type ShareConsumerOptions, type ShareConsumerSettings } from './share-consumer-options.js';
 import { ShareFetcher, type Delivery } from './share-fetcher.js';
@@ -277,6 +278,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       changed: this.#changed,
       calls: this.#calls,
       deliveryLimit: () => deliveryLimit(this.#client, this.#settings.groupId),
+      blocksPartition: (record) => blocksPartition(this.#client, this.#settings.groupId, record),
       isStopping: () => this.#isStopping || this.#closing !== null,
     });
     this.#runner = runner;

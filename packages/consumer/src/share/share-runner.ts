@@ -9,6 +9,7 @@ import { errorText } from '../run/dead-letter.js';
 import { verdictOn } from '../run/failure-policy.js';
 import type { HandlerCalls } from '../run/handler-calls.js';
 import type { AcknowledgeType } from './acquired-records.js';
+import type { OpenRecord } from './blocked-partition.js';
 import { Pace } from './pace.js';
 import { longestWaitMs, PostponedRecords } from './postponed-records.js';
 import type { Delivery } from './share-fetcher.js';
@@ -68,6 +69,8 @@ export interface ShareRunParts {
   readonly calls: HandlerCalls<ShareCall>;
   /** Never rejects. */
   deliveryLimit(): Promise<number>;
+  /** Never rejects. */
+  blocksPartition(record: OpenRecord): Promise<boolean>;
   /** `stop` or `close` has been called. */
   isStopping(): boolean;
 }
@@ -105,7 +108,7 @@ export class ShareRunner {
     this.#parts = parts;
     this.#hasOwnBackoff = options.retryBackoffMs !== undefined || options.retryBackoffMaxMs !== undefined;
     this.pace = new Pace(parts.platform.clock);
-    this.postponed = new PostponedRecords(parts.platform.clock);
+    this.postponed = new PostponedRecords(parts.platform.clock, (record) => parts.blocksPartition(record));
   }
 
   get isIdle(): boolean {
