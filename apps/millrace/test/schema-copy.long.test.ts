@@ -42,7 +42,7 @@ async function newRegistry(properties = {}, hasOnlyConfluentsApi = false) {
   return {
     send,
     exported: async () => (await run(['export'])).printed(),
-    load: async (file) => (await run(['import', 'file'], file)).complaints.join('\n'),
+    load: async (file, ...flags) => (await run(['import', 'file', ...flags], file)).complaints.join('\n'),
   };
 }
 
@@ -84,7 +84,7 @@ test.each(seeds({ ci: 2, short: 8, full: 300, failedOnce: [5, 7] }))('a copy has
   const copy = await newRegistry();
   for (const isFirst of [true, false]) {
     for (let step = 0; step < 40; step++) await source.send(...randomRequest(random, isFirst));
-    await copy.load(await source.exported());
+    await copy.load(await source.exported(), '--replace-settings');
     expect(await copy.send('GET', EVERYTHING)).toEqual(await source.send('GET', EVERYTHING));
     expect(await copy.exported()).toBe(await source.exported());
   }
@@ -104,7 +104,7 @@ test.each([false, true])("copies deleted versions, levels and used IDs, with onl
   for (const version of ['2', '3', '3?permanent=true']) await source.send('DELETE', `/subjects/a/versions/${version}`);
   await source.send('PUT', '/config/a', { compatibility: 'FULL' });
   await source.send('PUT', '/config', { compatibility: 'NONE' });
-  for (let round = 0; round < 2; round++) await copy.load(await source.exported());
+  for (let round = 0; round < 2; round++) await copy.load(await source.exported(), '--replace-settings');
   expect(await copy.send('GET', EVERYTHING)).toMatchObject([
     { id: 1, deleted: false },
     { id: 2, deleted: true },
@@ -139,4 +139,32 @@ test('leaves the level of a context that has other subjects', async () => {
   await copy.send('POST', '/subjects/b/versions', { schema: '"int"' });
   expect(await copy.load(await source.exported())).toContain('the default context keeps its settings');
   expect(await copy.send('GET', '/config')).toEqual({ compatibilityLevel: 'BACKWARD' });
+});
+
+test("keeps the registry's own configs and modes, unless it is told to replace them", async () => {
+  const source = await newRegistry();
+  const copy = await newRegistry();
+  for (const subject of ['a', 'b']) await source.send('POST', `/subjects/${subject}/versions`, { schema: '"int"' });
+  await source.send('PUT', '/config/a', { compatibility: 'NONE' });
+  for (const path of ['/mode/a', '/mode']) await source.send('PUT', path, { mode: 'READONLY' });
+  await copy.send('PUT', '/config', { compatibility: 'FULL_TRANSITIVE' });
+  await copy.send('PUT', '/config/b', { compatibility: 'FULL' });
+  const file = await source.exported();
+  expect((await copy.load(file)).match(/--replace-settings/g)).toHaveLength(4);
+  const configs = await Promise.all(['/config', '/config/a', '/config/b'].map((path) => copy.send('GET', path)));
+  expect(configs.map(({ compatibilityLevel }) => compatibilityLevel)).toEqual(['FULL_TRANSITIVE', 'NONE', 'FULL']);
+  expect(await copy.send('GET', '/mode/a?defaultToGlobal=true')).toEqual({ mode: 'READWRITE' });
+  await copy.load(file, '--replace-settings');
+  expect(await copy.exported()).toBe(file);
+});
+
+test.each([
+  [{}, 'NONE'],
+  [{ 'schema.compatibility.level': 'FULL' }, 'FULL'],
+])('a registry with the server settings %j has the level %s after an import', async (properties, compatibilityLevel) => {
+  const source = await newRegistry();
+  const copy = await newRegistry(properties);
+  await source.send('PUT', '/config', { compatibility: 'NONE' });
+  await copy.load(await source.exported());
+  expect(await copy.send('GET', '/config')).toEqual({ compatibilityLevel });
 });

@@ -21,7 +21,7 @@ import { argument, type SchemaCall } from './schema-call.js';
 import { readExport } from './transfer-schemas.js';
 
 export async function importSchemas(call: SchemaCall): Promise<number> {
-  const { client, io } = call;
+  const { client, flags, io } = call;
   const { versions, settings } = readExport(call, argument(call, 0, 'file'));
   const subjects = new Set(versions.map(({ subject }) => subject));
   const existing = await allSubjects(client);
@@ -33,7 +33,8 @@ export async function importSchemas(call: SchemaCall): Promise<number> {
   const others = existing.filter((subject) => !subjects.has(subject));
   const target = new ImportTarget(call, present, current);
   target.check(versions);
-  const wanted = settings.filter(({ scope, config, mode }) => {
+  const allowed = flags.replaceSettings ? settings : settings.map((one) => keepingOwn(call, one, current));
+  const wanted = allowed.filter(({ scope, config, mode }) => {
     const old = current.get(scope);
     if (old === undefined || (isDeepStrictEqual(config, old.config) && mode === old.mode)) return false;
     const other = others.find((subject) => scope === ALL_CONTEXTS || scope === contextScopeOf(subject));
@@ -44,7 +45,7 @@ export async function importSchemas(call: SchemaCall): Promise<number> {
     return other === undefined;
   });
   try {
-    if (settings.length > 0 && others.length === 0) await target.liftOverride();
+    if (flags.replaceSettings && settings.length > 0 && others.length === 0) await target.liftOverride();
     for (const one of wanted) await target.configure(one).catch(warning(call, `the settings of ${scopeName(one.scope)} are not copied`));
     await target.write(versions);
     for (const { scope, maxId = 0 } of settings) {
@@ -61,6 +62,28 @@ export async function importSchemas(call: SchemaCall): Promise<number> {
       io.err(`Warning: the settings of ${scopeName(scope)} are not in the file, and stay.`);
   io.out(`${versions.length} schemas of ${subjects.size} subjects imported`);
   return 0;
+}
+
+/** Takes the file's config only where the registry has none. It takes no mode, which could block or allow registrations. */
+function keepingOwn({ io }: SchemaCall, copied: ScopeSettings, current: ReadonlyMap<string, ScopeSettings>): ScopeSettings {
+  const { scope } = copied;
+  const old = current.get(scope);
+  if (old === undefined) return copied;
+  const warn = (kept: string, inFile: string = 'none'): void =>
+    io.err(`Warning: ${scopeName(scope)} keeps ${kept}, but the file has ${inFile}. To copy that, use --replace-settings.`);
+  // A config of a context would hide the one for all contexts.
+  const isHiding = scope === contextScopeOf(scope) && copied.config !== undefined;
+  const own = ownConfig(old) ?? (isHiding ? ownConfig(current.get(ALL_CONTEXTS)) : undefined);
+  if (own !== undefined && !isDeepStrictEqual(own, copied.config)) warn(`the config ${JSON.stringify(own)}`, JSON.stringify(copied.config));
+  if ((old.mode ?? 'READWRITE') !== (copied.mode ?? 'READWRITE'))
+    warn(old.mode === undefined ? 'its mode' : `the mode ${old.mode}`, copied.mode);
+  return { scope, config: own === undefined ? copied.config : old.config, mode: old.mode };
+}
+
+/** The widest scope shows the default level even if nobody has set one. */
+function ownConfig(settings: ScopeSettings | undefined): ScopeSettings['config'] {
+  const isDefault = settings?.scope === ALL_CONTEXTS && isDeepStrictEqual(settings.config, { compatibilityLevel: 'BACKWARD' });
+  return isDefault ? undefined : settings?.config;
 }
 
 /** An account that may import schemas may lack the permission for the rest. */

@@ -140,7 +140,7 @@ const actions: Readonly<Record<string, Action>> = {
   import: {
     usage: '<file>',
     summary: 'import schemas that `export` wrote, with the same IDs and versions',
-    declare: (command) => command,
+    declare: (command) => command.option('--replace-settings', "replace the registry's own configs and modes with those of the file"),
     load: async () => (await import('./import-schemas.js')).importSchemas,
   },
 };
