@@ -82,3 +82,24 @@ test.each([
   for (const schema of [few, more, any]) await deploy(schema);
   expect(fake.stored).toHaveLength(3);
 });
+
+class Hidden {
+  readonly #text: string;
+  constructor(text: string) {
+    this.#text = text;
+  }
+  text(): string {
+    return this.#text;
+  }
+}
+const lower = z.object({ a: z.string().transform((text) => text.toLowerCase()) });
+const hiding = z.object({ a: z.string().transform((text) => new Hidden(text)), b: z.object({ c: z.string().optional() }) });
+
+test.each([
+  ['a member that overwrite adds', lower.overwrite((one) => ({ ...one, n: 1 })), { a: 'X' }, { a: 'x', n: 1 }],
+  ['one that it adds deeper', z.array(lower).overwrite(([one]) => [{ ...one, n: 1 }]), [{ a: 'X' }], [{ a: 'x', n: 1 }]],
+  ['only unknown members beside a private field', hiding, { a: 'x', b: { q: 1 } }, { a: 'x', b: { q: 1 } }],
+])('a new subject takes %s', async (_name, schema, value, expected) => {
+  const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema, onWarning: () => {} });
+  expect(JSON.parse(String((await serializer.serialize('t', value)).subarray(5)))).toEqual(expected);
+});

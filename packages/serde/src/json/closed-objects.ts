@@ -9,23 +9,45 @@ const walked = ['items', 'prefixItems', 'additionalProperties', 'anyOf', 'oneOf'
  * Closes the objects that are closed in `output`, the schema's output side. An object that is open in the `earlier` version stays open,
  * because the records of that version may have any member. A new object follows the one that contains it.
  */
-export function closedObjects(schema: unknown, output: unknown, earlier: unknown, mayClose: boolean = earlier === undefined): unknown {
+export function closedObjects(schema: unknown, output: unknown, earlier: unknown, describesInput: boolean): unknown {
+  // A transformation may store an inner object in a private field, so a record can hold all of one that has only unknown members.
+  const staysOpen = (node: SchemaObject): boolean => describesInput && node !== schema && !hasRequired(node);
+  return closedPart(staysOpen, schema, output, earlier, earlier === undefined);
+}
+
+function hasRequired({ required }: SchemaObject): boolean {
+  return Array.isArray(required) && required.length > 0;
+}
+
+function closedPart(
+  staysOpen: (node: SchemaObject) => boolean,
+  schema: unknown,
+  output: unknown,
+  earlier: unknown,
+  mayClose: boolean,
+): unknown {
   if (Array.isArray(schema) && Array.isArray(output))
-    return schema.map((item, index) => closedObjects(item, output[index], Array.isArray(earlier) ? earlier[index] : undefined, mayClose));
+    return schema.map((item, index) =>
+      closedPart(staysOpen, item, output[index], Array.isArray(earlier) ? earlier[index] : undefined, mayClose),
+    );
   if (!hasMembers(schema) || !hasMembers(output)) return schema;
   const isClosing = hasMembers(earlier) && 'properties' in earlier ? earlier['additionalProperties'] === false : mayClose;
   const node: SchemaObject = { ...schema };
   for (const keyword of walked)
-    if (keyword in node) node[keyword] = closedObjects(node[keyword], output[keyword], memberOf(earlier, keyword), isClosing);
+    if (keyword in node) node[keyword] = closedPart(staysOpen, node[keyword], output[keyword], memberOf(earlier, keyword), isClosing);
   const { properties } = schema;
   const made = output['properties'];
   if (!hasMembers(properties) || !hasMembers(made)) return node;
   const known = memberOf(earlier, 'properties');
   node['properties'] = Object.fromEntries(
-    Object.entries(properties).map(([name, one]) => [name, closedObjects(one, memberOf(made, name), memberOf(known, name), isClosing)]),
+    Object.entries(properties).map(([name, one]) => [
+      name,
+      closedPart(staysOpen, one, memberOf(made, name), memberOf(known, name), isClosing),
+    ]),
   );
   const strips = output['additionalProperties'] === false && Object.keys(made).every((name) => Object.hasOwn(properties, name));
-  if (isClosing && strips) node['additionalProperties'] ??= false;
+  const wasClosed = memberOf(earlier, 'additionalProperties') === false;
+  if (isClosing && strips && (wasClosed || !staysOpen(schema))) node['additionalProperties'] ??= false;
   return node;
 }
 

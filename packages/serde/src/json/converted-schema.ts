@@ -67,7 +67,9 @@ export function convertedSchema(schema: StandardSchema, draft?: JsonSchemaDraft,
   let stripping: unknown;
   const closed = (form: string, earlier?: string): string => {
     stripping ??= sideOf(jsonSchema, 'output', tried, strippingOptions(vendor));
-    return JSON.stringify(closedObjects(JSON.parse(form), stripping, earlier === undefined ? undefined : JSON.parse(earlier)));
+    return JSON.stringify(
+      closedObjects(JSON.parse(form), stripping, earlier === undefined ? undefined : JSON.parse(earlier), describesInput),
+    );
   };
   return { text, libraryText: JSON.stringify(json), textsAfter, closed, describesInput, isOwnPattern };
 }

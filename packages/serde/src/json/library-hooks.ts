@@ -77,7 +77,7 @@ export function inputOptions(vendor: string): object | undefined {
 
 /** The `libraryOptions` with which the output side closes each object that strips members, and says nothing about a transformed value. */
 export function strippingOptions(vendor: string): object | undefined {
-  if (vendor === 'zod') return { unrepresentable: 'any', override: widenToInput };
+  if (vendor === 'zod') return { unrepresentable: 'any', override: hideChanged };
   if (vendor === 'arktype') return { fallback: () => ({}) };
   if (vendor !== 'valibot') return undefined;
   return {
@@ -87,6 +87,14 @@ export function strippingOptions(vendor: string): object | undefined {
     overrideSchema: ({ valibotSchema, jsonSchema }: { valibotSchema: { readonly type: string }; jsonSchema: SchemaObject }) =>
       valibotSchema.type === 'object' ? { ...jsonSchema, additionalProperties: false } : undefined,
   };
+}
+
+/** `overwrite` may add members at any depth, which zod's output side does not show. */
+function hideChanged(context: ZodContext): void {
+  const { zodSchema, jsonSchema } = context;
+  widenToInput(context);
+  if (zodSchema._zod.def.checks?.some(({ _zod }) => _zod.def.check === 'overwrite') !== true) return;
+  for (const keyword of Object.keys(jsonSchema)) if (!annotations.has(keyword)) delete jsonSchema[keyword];
 }
 
 /** Even on the input side, zod describes a value as it is after a coercion, `preprocess`, `catch`, or a check such as `trim`. */

@@ -1,6 +1,6 @@
 /** Finds the changes of an input with which a reader still gets the same output. */
 import { ValueError } from '../../serde-error.js';
-import { suspectsOf, withChanges, type FieldChange } from './field-changes.js';
+import { hasSameMembers, pathKey, suspectsOf, withChanges, type FieldChange } from './field-changes.js';
 import { failuresOf, type RecordRules, type Steps } from '../read-back.js';
 import type { KeptInput } from './stripped-input.js';
 
@@ -13,7 +13,7 @@ export interface ChangeLimits {
 /** Each trial validates the whole value. Usually there are one or two, because one trial settles all fields that a failure names. */
 const MAX_TRIALS = 2_000;
 
-/** @throws ValueError at the limit, because a change that was not tried may be the one that strips or masks a secret */
+/** @throws ValueError at the limit, if a change that was not tried may strip or mask a secret */
 export function* withReadableChanges(
   { kept, varying }: KeptInput,
   wanted: readonly FieldChange[],
@@ -33,6 +33,7 @@ export function* withReadableChanges(
   };
   plan(wanted);
   for (let count = 0; trials.length > 0; count++) {
+    if (count === MAX_TRIALS && trials.flat().every((change) => isDispensable(change, kept, varying))) break;
     if (count === MAX_TRIALS)
       throw new ValueError(
         [],
@@ -56,4 +57,11 @@ export function* withReadableChanges(
     plan(trial.filter((change) => !suspects.has(change)));
   }
   return withChanges(kept, accepted);
+}
+
+/** A record may hold the input in place of a change that strips no member, rewrites no string and fixes no random value. */
+function isDispensable({ path, output }: FieldChange, kept: unknown, varying: ReadonlySet<string>): boolean {
+  const given = path.reduce<unknown>((parent, step) => Reflect.get(parent as object, step), kept);
+  const mayMask = typeof given === 'string' && typeof output === 'string';
+  return hasSameMembers(given, output) && !mayMask && !varying.has(pathKey(path));
 }
