@@ -5,9 +5,11 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { httpClient } from '@millrace/platform';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 
 const server = http.createServer((request, response) => {
   const status = Number(request.url!.slice(1) || 200);
+  if (status === 202) response.writeContinue();
   response.writeHead(status, status === 201 ? 'Créé' : 'Fine', { location: '/' });
   void text(request).then((body) => response.end(Buffer.from(`${request.method} ${body}`)));
 });
@@ -35,4 +37,9 @@ test.each([
 test.each([{}, { readTimeoutMs: 30_000 }])('accepts a status text outside of ASCII, with %j', async (options) => {
   const response = await httpClient(options).fetch(`${url}/201`, { method: 'POST', body: 'a' });
   expect([response.status, await response.text()]).toEqual([201, 'POST a']);
+});
+
+knownBug('ignores a 100 Continue that it did not ask for', 'bad response', async () => {
+  const response = await httpClient({ readTimeoutMs: 30_000 }).fetch(`${url}/202`, { method: 'POST', body: 'a' });
+  expect([response.status, await response.text()]).toEqual([202, 'POST a']);
 });
