@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { expect, onTestFinished, test } from 'vitest';
+// @boundaries-ignore The scripts are not a package.
 import { lighten } from '../../scripts/light-packages.mjs';
 
 const packages = join(import.meta.dirname, '../../packages');

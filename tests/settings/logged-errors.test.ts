@@ -10,7 +10,7 @@ afterEach(forgetExpectedErrors);
 
 test('finds a handler that throws once in a silent broker, although the client retries', async () => {
   const produce = await apiTable.find(({ name }) => name === 'Produce').load();
-  using _planted = vi.spyOn(produce, 'handle').mockImplementationOnce(() => {
+  vi.spyOn(produce, 'handle').mockImplementationOnce(() => {
     throw new TypeError('planted');
   });
   await using broker = await startBroker({ logLevel: 'silent' });

@@ -2,7 +2,6 @@
 import type { RunningBroker } from '@millrace/broker';
 import { Kafka, type Consumer, type ConsumerOptions, type ShareConsumer } from '@millrace/client';
 import type { Simulation } from '@millrace/platform/simulated';
-import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { describe, expect, test } from 'vitest';
 import { knownBug } from '../settings/known-bug.js';
 import { bootstrapServers, protocols, withBroker } from './recipes/deployment.js';

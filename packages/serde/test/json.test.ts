@@ -243,11 +243,12 @@ test('reads a record that violates only a format with one warning, unless valida
   const value = { at: '2026-01-31T12:00:00.123456' };
   const unchecked = jsonSerializer({ registry, schema, validate: false });
   const bytes = await unchecked.serialize('t', value);
-  const warnings = [];
+  const warnings: string[] = [];
   const reader = jsonDeserializer({ registry, onWarning: (message) => warnings.push(message) });
   expect([await reader.deserialize('t', bytes), reader.deserialize('t', bytes)]).toEqual([value, value]);
   expect(warnings).toEqual([expect.stringMatching(/format .* \$\.at.*validate: true/)]);
-  expect(() => reader.deserialize('t', unchecked.serialize('t', { ...value, count: 'x' }))).toThrow('at $.count');
+  const invalid = await unchecked.serialize('t', { ...value, count: 'x' });
+  expect(() => reader.deserialize('t', invalid)).toThrow('at $.count');
   await expect(jsonDeserializer({ registry, validate: true }).deserialize('t', bytes)).rejects.toThrow('the format date-time');
   await expect(jsonSerializer({ registry, schema }).serialize('t', value)).rejects.toThrow('the format date-time');
 });

@@ -20,20 +20,20 @@ test('writes the recorded bytes', async () => {
 
 const date = z.string().transform((text) => new Date(text));
 const codec = z.codec(z.string(), z.date(), { decode: (text) => new Date(text), encode: (made) => made.toISOString() });
-const local = '2026-03-01T00:30:00.123456+02:00';
-const utc = '2026-02-28T22:30:00.123Z';
+const LOCAL = '2026-03-01T00:30:00.123456+02:00';
+const UTC = '2026-02-28T22:30:00.123Z';
 const asGiven = /at \$\.at\S* into a Date.*writes: 'output'/;
 const changed = /changes the value at \$\.at.*writes: 'input'/;
 
 test.each([
-  ['a parsed date', date, local, {}, local, asGiven],
+  ['a parsed date', date, LOCAL, {}, LOCAL, asGiven],
   ['a day', codec, '2026-03-01', {}, '2026-03-01', asGiven],
-  ['a list of dates', z.array(date), [utc, local], {}, [utc, local], asGiven],
-  ['a date in UTC', date, utc, {}, utc, undefined],
-  ['a declared output', date, local, { writes: 'output' }, utc, undefined],
-  ['a declared input', date, local, { writes: 'input' }, local, undefined],
-  ['what may be a key', date, local, { subjectName: () => 's' }, utc, changed],
-  ['a masked date', z.string().transform((text) => new Date(text.slice(0, 4))), local, {}, '2026-01-01T00:00:00.000Z', changed],
+  ['a list of dates', z.array(date), [UTC, LOCAL], {}, [UTC, LOCAL], asGiven],
+  ['a date in UTC', date, UTC, {}, UTC, undefined],
+  ['a declared output', date, LOCAL, { writes: 'output' }, UTC, undefined],
+  ['a declared input', date, LOCAL, { writes: 'input' }, LOCAL, undefined],
+  ['what may be a key', date, LOCAL, { subjectName: () => 's' }, UTC, changed],
+  ['a masked date', z.string().transform((text) => new Date(text.slice(0, 4))), LOCAL, {}, '2026-01-01T00:00:00.000Z', changed],
   ['a changed string', z.string().transform((text) => text.toLowerCase()), 'Ab', {}, 'ab', changed],
 ])('warns where releases write different texts: %s', async (_name, at, given, options, expected, warning) => {
   for (const others of [{ unit: 'kg' }, { secret: 'x' }]) {
@@ -54,6 +54,6 @@ test.each([{}, { writes: 'input' }, { part: 'key' }])('strips members that need 
 
 test('keeps the string of a date beside a field that holds its input, without a registry', async () => {
   const topic = serde.defineTopic('t', { value: z.object({ cents: z.number().transform((euros) => euros * 100), at: date }) });
-  const value = { cents: 3, at: local };
+  const value = { cents: 3, at: LOCAL };
   expect(Buffer.from((await topic.encode({ value })).value).toString()).toBe(JSON.stringify(value));
 });

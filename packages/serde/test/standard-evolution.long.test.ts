@@ -11,16 +11,16 @@ import { FakeRegistry } from './fake-registry.js';
 
 const toDate = (text) => new Date(text);
 const text = (...actions) => v.pipe(v.string(), ...actions);
-const at = '2026-01-31T12:00:00.000Z';
+const INSTANT = '2026-01-31T12:00:00.000Z';
 const leaves = [
   { value: 'order-1', zod: z.string(), valibot: v.string(), arktype: type('string') },
   { value: 'ann@example.com', zod: z.email(), valibot: text(v.email()), arktype: type('string.email') },
   { value: 'f81d4fae-7dec-41d0-a765-00a0c91e6bf6', zod: z.uuid(), valibot: text(v.uuid()), arktype: type('string.uuid') },
   { value: '01ARZ3NDEKTSV4RRFFQ69G5FAV', zod: z.ulid() },
   { value: '2026-01-31', zod: z.iso.date(), valibot: text(v.isoDate()) },
-  { value: at, zod: z.iso.datetime(), valibot: text(v.isoTimestamp()), arktype: type('string.date.iso') },
+  { value: INSTANT, zod: z.iso.datetime(), valibot: text(v.isoTimestamp()), arktype: type('string.date.iso') },
   {
-    value: at,
+    value: INSTANT,
     zod: z.iso.datetime().transform(toDate),
     valibot: text(v.isoTimestamp(), v.transform(toDate)),
     arktype: type('string.date.iso').pipe(toDate),

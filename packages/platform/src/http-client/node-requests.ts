@@ -33,7 +33,7 @@ const STAND_IN_PORT = '65535';
 /** `fetch` sees this method in place of a GET or HEAD with a body, which it refuses. Only a 303 redirect removes its body. */
 const STAND_IN_METHOD = 'PUT';
 /** undici refuses these headers. A request means the same without them. */
-const CONNECTION_HINTS = ['expect', 'keep-alive'];
+const connectionHints = ['expect', 'keep-alive'];
 
 export async function nodeRequests(settings: RequestSettings): Promise<Pick<HttpTransport, 'send'>> {
   return new NodeRequests(await loadUndici(), settings);
@@ -78,7 +78,7 @@ class NodeRequests {
     });
     const headers = new this.#undici.Headers(request.headers);
     if (!headers.has('user-agent')) headers.set('user-agent', 'node');
-    for (const name of CONNECTION_HINTS) headers.delete(name);
+    for (const name of connectionHints) headers.delete(name);
     try {
       const response = await this.#undici.fetch(url, { method, headers, body, redirect, signal, dispatcher });
       const head = { status: response.status, statusText: statusTextOf(response), headers: [...response.headers] };
