@@ -16,7 +16,7 @@ import { Pipeline, startServices } from './pipeline/pipeline.js';
 import { followRecipe } from './pipeline/recipe.js';
 import { missingPostgres } from './postgres-server.js';
 
-const missing = missingPostgres ?? missingServer('mariadb') ?? missingServer('mysql');
+const missing = missingPostgres ?? missingServer('mariadb') ?? (isCiList() ? null : missingServer('mysql'));
 /** The targets of each source, which the seeds take in turn. */
 const targets = {
   postgres: ['postgres', 'mariadb'],
