@@ -283,7 +283,10 @@ export class SlidingWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V
     const update = (record: StreamRecord<K, VIn>, start: number, old: { value: V | null; timestamp: number }): void => {
       const { key, value } = record;
       const window = { start, end: start + sizeMs };
-      if (window.end < closeMs) return void changes.push({ window, late: graceMs + closeMs - window.end });
+      if (window.end < closeMs) {
+        changes.push({ window, late: graceMs + closeMs - window.end });
+        return;
+      }
       const newValue: V | null = aggregator(key, value, old.value as V);
       const timestamp = old.value === null ? record.timestamp : Math.max(record.timestamp, old.timestamp);
       changes.push({ window, newValue, oldValue: old.value, timestamp });
