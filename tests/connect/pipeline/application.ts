@@ -87,7 +87,6 @@ export class Application {
   readonly #columnNames = ['id'];
   /** The columns whose names a table has given up. */
   readonly #former = new Map<Table, Column[]>();
-  readonly #lastKeyRewrites = new Map<Table, string>();
   #count = 0;
   #isStopped = false;
   #breaksAvro = false;
@@ -160,12 +159,6 @@ export class Application {
   compareAsIs(tables: readonly Table[]): void {
     this.setStopped(false);
     this.#steps.push({ tables: structuredClone(tables) });
-  }
-
-  /** PostgreSQL's catalog shows a wider key with other values just as one with the same values, so the source must see each step. */
-  beforeKeyRewrite(table: Table, kind: 'widen' | 'renumber'): void {
-    if (this.dialect === 'postgres' && (this.#lastKeyRewrites.get(table) ?? kind) !== kind) this.#compare();
-    this.#lastKeyRewrites.set(table, kind);
   }
 
   awaitPublication(name: string): void {
@@ -292,7 +285,6 @@ export class Application {
 
   /** Django's move to `BigAutoField`. */
   #widenKey(table: Table): void {
-    if (table.columns[0].type !== 'bigint') this.beforeKeyRewrite(table, 'widen');
     table.columns[0].type = 'bigint';
     this.#retype(table, table.columns[0]);
   }

@@ -48,7 +48,6 @@ function renumber(app: Application, table: Table): void {
   if (table.key.length !== 1 || table.key[0] !== id) return;
   const isMysql = app.dialect === 'mysql';
   if (!isMysql && app.pick([true, false])) {
-    app.beforeKeyRewrite(table, 'renumber');
     app.alter(table, `ALTER COLUMN ${id.name} TYPE ${id.type} USING ${id.name} + 1000`);
     return;
   }

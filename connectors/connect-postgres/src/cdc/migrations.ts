@@ -1,5 +1,5 @@
 /** Compares captured tables with their last known shapes, and has those read again whose values DDL has changed. */
-import { fullName, refreshTable } from '@millrace/connect-sql/internal';
+import { fullName, refreshTable, reportUndelivered } from '@millrace/connect-sql/internal';
 import { endOfLog, findKeys, select, type Table } from './catalog.js';
 import { generatedRemedy, readsGenerated } from './generated-columns.js';
 import type { Relation } from './pgoutput.js';
@@ -41,6 +41,8 @@ interface Columns {
 /** The arguments pair each table with those that hold its rows. */
 const LEAVES = 'unnest($1::oid[], $2::oid[]) leaves(root, leaf)';
 const MAX_FORMER_KEYS = 10;
+const UNKNOWN_REWRITE =
+  'was rewritten, and gets no truncate event. If the migration has also changed keys with USING, or truncated a partition, empty the copies and signal a snapshot. Set truncate.rewritten.tables=true if your migrations do that, or false to clear this message.';
 
 export async function trackMigrations(session: Session, tables: Iterable<Table> = session.selection.captured): Promise<void> {
   const { progress, selection, setup, stamps } = session;
@@ -128,11 +130,12 @@ function unloggedDeletes(session: Session, table: Table, earlier: Shape, found: 
     return [`its key has changed to (${keyNamesOf(found, key).join(', ')})`];
   const identifiers = identifiersOf(session, table, found.columns, key);
   const causes = unloggedKeyChanges(earlier, successorOf(earlier, found), identifiers);
-  if (causes.length === 0 && earlier.files !== found.files && (lostFiles.length > 0 || hasWiderKey(earlier, found, identifiers)))
-    session.setup.warn(
-      `${found.name} was rewritten, and gets no truncate event. If the migration has also changed keys with USING, or truncated a partition, empty the copies and signal a snapshot.`,
-    );
-  return causes;
+  const mayHideDeletes = earlier.files !== found.files && (lostFiles.length > 0 || hasWiderKey(earlier, found, identifiers));
+  if (causes.length > 0 || !mayHideDeletes) return causes;
+  // Neither the catalog nor the log has the expression of USING, and the old rows are gone. So only the user knows.
+  const truncates = session.setup.options['truncate.rewritten.tables'];
+  if (truncates === null) reportUndelivered(session, `old keys in ${found.name}`, `${found.name} ${UNKNOWN_REWRITE}`);
+  return truncates === true ? ['ALTER TABLE has rewritten its rows'] : [];
 }
 
 /** ATTACH PARTITION updates each column in the catalog. So only a table that was created as a partition has one from its first command. */

@@ -106,6 +106,34 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     ]);
   });
 
+  const RENUMBER = 'ALTER TABLE t ALTER id TYPE bigint USING id + 1000';
+
+  knownBug('a copy loses the old keys when USING changes them in a wider type', 'expected [ 1, 1001 ]', async () => {
+    const { capture, migrate } = await started(TABLE, strict);
+    await migrate(RENUMBER);
+    await capture.until(() => isIdle(capture));
+    expect(capture.copyOf('t')).toEqual([1001]);
+  });
+
+  test('truncates on request when a rewrite may hide that keys are gone', async () => {
+    const definitions = `CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id);
+      CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1); CREATE TABLE t2 PARTITION OF t DEFAULT; INSERT INTO t VALUES (1), (2)`;
+    const options = { ...strict, 'truncate.rewritten.tables': 'true', 'publish.via.partition.root': 'true' };
+    await expectCopies(await started(definitions, options), [[['TRUNCATE t1', 'ALTER TABLE t ADD n serial'], [2], true]]);
+    await expectCopies(await started(TABLE, options), [
+      [['ALTER TABLE t ALTER n TYPE bigint'], [1], false],
+      [[RENUMBER], [1001], true],
+    ]);
+  });
+
+  test.each([
+    [{}, [expect.stringContaining('truncate.rewritten.tables=true')]],
+    [{ 'truncate.rewritten.tables': 'false' }, []],
+  ])('reports a wider key unless the user has decided: %j', async (options, warnings) => {
+    const { migrate } = await started(TABLE, { ...strict, ...options });
+    expect(await migrate('ALTER TABLE t ALTER id TYPE bigint')).toEqual(warnings);
+  });
+
   test.each(['warn', 'fail'])('reads the rows again that were updated just before DDL, with the mode %s', async (mode) => {
     const definitions = 'CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t SELECT id, id FROM generate_series(1, 20) id';
     // With small batches, the task sees the DDL in the catalog while most of the updates still wait in the log.
