@@ -83,8 +83,8 @@ export function testTruncations(databaseOf: () => Database): void {
     expect([sink.skipped, await sql(database, `SELECT ${field} FROM rekeyed_${field}`)]).toEqual([[], []]);
   });
 
-  test('lets a TRUNCATE statement cascade, but not the truncate event of a snapshot', async () => {
-    const { database, open, ids } = setUp('owners');
+  test('reports a cascade from the truncate event of a snapshot, but not from a TRUNCATE statement', async () => {
+    const { database, reports, open, ids } = setUp('owners');
     await sql(
       database,
       'CREATE TABLE owners (id int PRIMARY KEY)',
@@ -93,14 +93,12 @@ export function testTruncations(databaseOf: () => Database): void {
       'INSERT INTO pets VALUES (1)',
     );
     const sink = await open();
-    const ofSnapshot = truncate(0, [0, 0]);
-    await sink.task.put([{ ...ofSnapshot, value: { ...ofSnapshot.value, source: { snapshot: 'incremental' } } }]);
-    expect([sink.skipped, await sql(database, 'SELECT id FROM pets')]).toEqual([
-      [expect.stringMatching(/drop the foreign key of \S*pets/)],
-      ['1'],
-    ]);
-    await sink.task.put([truncate(0, [1, 0])]);
-    expect(await ids()).toEqual([]);
+    await sink.task.put([truncate(0, [0, 0]), row(0, 1, 2)]);
+    expect([await ids(), reports]).toEqual([[2], []]);
+    await sql(database, 'INSERT INTO pets VALUES (2)');
+    const ofSnapshot = truncate(0, [2, 0]);
+    await sink.task.put([{ ...ofSnapshot, value: { ...ofSnapshot.value, source: { snapshot: 'incremental' } } }, row(0, 3, 3)]);
+    expect([await ids(), sink.skipped, reports]).toEqual([[3], [], [expect.stringMatching(/signal one of \S*pets/)]]);
   });
 
   test('writes the records of a topic that was created again', async () => {

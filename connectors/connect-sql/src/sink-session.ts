@@ -136,7 +136,7 @@ export class SinkSession {
       if ((await this.#offsets?.covers(connection, origin)) !== true) await table.cutoffs.truncate(origin, cutoff);
       return true;
     }
-    await table.cutoffs.refuseCascades(origin);
+    await table.cutoffs.reportCascades(origin);
     if (partitionCount === 1) return false;
     const problem = `a truncate event does not say which records of the other partitions of ${topic} precede it`;
     if (cutoff !== null) {

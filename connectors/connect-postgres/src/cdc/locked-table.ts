@@ -27,7 +27,7 @@ export async function lockTable(client: Client, table: Table): Promise<void> {
 }
 
 export async function describeLocked(session: Session, client: Client, table: Table): Promise<LockedTable> {
-  await checkReadable(session, table);
+  await checkReadable(session, table, session.progress.incremental.awaitsTruncate(fullName(table)));
   const { condition, hasColumn } = (await mayBeLimited(client, table))
     ? (await Selection.read(client, session.setup, table.oid)).limitsOf(table)
     : { condition: null, hasColumn: () => true };

@@ -10,14 +10,18 @@ const ACCESS = `SELECT NOT has_any_column_privilege($1::oid, 'SELECT') AS "isDen
   FROM (SELECT polpermissive, pg_get_expr(polqual, polrelid) = 'true' AS is_open FROM pg_policy WHERE polrelid = $1::oid AND polcmd IN ('r', '*')
     AND EXISTS (SELECT FROM unnest(polroles) role WHERE role = 0 OR pg_has_role(role, 'USAGE'))) policies`;
 
-/** If queries may miss rows of the table, the copy mode throws, and any other task reports it. */
-export async function checkReadable(session: Session, table: TableName & { readonly oid: number }): Promise<void> {
+/** Reports that queries may miss rows of the table. @param mayDestroy whether to throw instead, because copies would lose their values */
+export async function checkReadable(
+  session: Session,
+  table: TableName & { readonly oid: number },
+  mayDestroy: boolean = true,
+): Promise<void> {
   const { client, setup } = session;
   const [access] = await select<Record<'isDenied' | 'isFiltered', boolean | null>>(client, ACCESS, [table.oid]);
   const name = fullName(table);
   const user = quoted(setup.options['database.user']);
   if (access!.isDenied) throw new Error(`permission denied for table ${name}. Remedy: grant SELECT on it to ${user}.`);
   const problem = `Row-level security may hide rows of ${name} from the connector. Remedy: run \`ALTER ROLE ${user} BYPASSRLS\``;
-  if (access!.isFiltered && setup.keepsCopiesEqual) throw new Error(`${problem}, and restart the task.`);
+  if (access!.isFiltered && mayDestroy) throw new Error(`${problem}, and restart the task.`);
   reportUndelivered(session, `snapshot of ${name}`, access!.isFiltered ? `${problem}, and take a new snapshot.` : null);
 }

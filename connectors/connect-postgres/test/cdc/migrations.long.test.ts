@@ -210,6 +210,11 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect([capture.events, capture.warnings]).toEqual(isFiltered ? [[], [expect.stringContaining('BYPASSRLS')]] : [['t r1'], []]);
   });
 
+  test('copies a table whose policy lets the connector see all rows, although the catalog does not prove that', async () => {
+    const { capture } = await asReader('named', `${SECURED}; CREATE POLICY p ON t USING (current_user = 'named')`, strict);
+    expect([capture.events, capture.warnings]).toEqual([['t r1'], [expect.stringContaining('BYPASSRLS')]]);
+  });
+
   test.each([
     ['filtered', SECURED, 'BYPASSRLS', 'ALTER ROLE filtered BYPASSRLS'],
     ['denied', 'REVOKE SELECT ON t FROM denied', 'grant SELECT', 'GRANT SELECT ON t TO denied'],
