@@ -117,24 +117,12 @@ const mysqlOptions = {
     check: '[minimal, minimal_percona, minimal_percona_no_table_locks, none]',
     doc: '`none`: MySQL does not pause writers while a snapshot notes its position, and some changes may follow rows that already show them. MariaDB needs no lock.',
   },
-  'snapshot.lock.timeout.ms': {
-    type: 'LONG',
-    default: 10_000,
-    check: '[0,...]',
-    doc: 'How long the task waits for a lock before it connects again.',
-  },
   'cascade.snapshot.max.rows': {
     type: 'INT',
     default: null,
     fallback: (config: Config): string | undefined => (hasOlderCopyMode(config) ? '100000' : undefined),
     validate: (value: unknown): string | null => (Number(value) < 0 ? 'expected at least 0' : null),
     doc: 'If it is set, the copy mode reads a table of up to this many rows again whenever a foreign key may have changed it. The status names a larger one. `unlogged.changes.handling.mode=fail` sets it to 100,000.',
-  },
-  'decimal.handling.mode': {
-    type: 'STRING',
-    default: 'precise',
-    check: '[precise, double, string]',
-    doc: 'The form of `DECIMAL`: Connect decimals, floating-point numbers or text.',
   },
   'bigint.unsigned.handling.mode': {
     type: 'STRING',
@@ -149,12 +137,6 @@ const mysqlOptions = {
     doc: "The form of `DATE`, `TIME` and `DATETIME`. `connect`: Kafka's types, in milliseconds.",
   },
   'enable.time.adjuster': { type: 'BOOLEAN', default: true, doc: 'Moves dates in the years 0 to 99 to the years 1970 to 2069.' },
-  'binary.handling.mode': {
-    type: 'STRING',
-    default: 'bytes',
-    check: '[bytes, base64, base64-url-safe, hex]',
-    doc: 'The form of binary columns.',
-  },
   'extended.headers.enabled': { type: 'BOOLEAN', default: true, doc: 'Adds the headers `__debezium.context.*`, which name the connector.' },
 } as const;
 

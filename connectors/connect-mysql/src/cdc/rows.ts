@@ -1,18 +1,13 @@
 /** Queries for the rows of a table. Each value has the same text as in a change. */
-import { emptyRow, type Row } from '@millrace/connect-sql/internal';
+import { emptyRow, type ChunkRange, type Row } from '@millrace/connect-sql/internal';
 import { kindOf, labelsOf, type Column } from '../ddl/table.js';
 import { quoted, textLiteral, type Client } from '../wire/client.js';
 import type { Described } from './definitions.js';
 
-export interface Range {
+export interface Range extends Partial<ChunkRange> {
   /** A query that stands for the table. */
   readonly source?: string | null;
   readonly condition?: string | null;
-  readonly order?: readonly string[];
-  readonly after?: readonly string[] | null;
-  readonly upTo?: readonly string[] | null;
-  readonly isDescending?: boolean;
-  readonly limit?: number;
   readonly isLocking?: boolean;
 }
 

@@ -88,18 +88,6 @@ const postgresOptions = {
     check: '[none, shared]',
     doc: '`shared`: a snapshot blocks changes to the definitions of all its tables from its start.',
   },
-  'snapshot.lock.timeout.ms': {
-    type: 'LONG',
-    default: 10_000,
-    check: '[0,...]',
-    doc: 'How long the task waits for a lock before it connects again.',
-  },
-  'decimal.handling.mode': {
-    type: 'STRING',
-    default: 'precise',
-    check: '[precise, double, string]',
-    doc: 'How `numeric` columns are represented: as Connect decimals, floating-point numbers or text.',
-  },
   'money.fraction.digits': {
     type: 'SHORT',
     default: null,
@@ -112,7 +100,6 @@ const postgresOptions = {
     check: '[adaptive, adaptive_time_microseconds, connect, isostring, microseconds, nanoseconds]',
     doc: "The form of times without a zone. `adaptive`: milliseconds or microseconds, as the column needs. `connect`: Kafka's types, in milliseconds.",
   },
-  'binary.handling.mode': { type: 'STRING', default: 'bytes', check: '[bytes, base64, base64-url-safe, hex]', doc: 'The form of `bytea`.' },
   'interval.handling.mode': {
     type: 'STRING',
     default: 'text',

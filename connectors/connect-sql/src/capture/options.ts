@@ -198,6 +198,24 @@ export const captureOptions = {
     check: '[1,...]',
     doc: 'The maximum number of rows that an incremental snapshot reads at once.',
   },
+  'snapshot.lock.timeout.ms': {
+    type: 'LONG',
+    default: 10_000,
+    check: '[0,...]',
+    doc: 'How long the task waits for a lock before it connects again.',
+  },
+  'decimal.handling.mode': {
+    type: 'STRING',
+    default: 'precise',
+    check: '[precise, double, string]',
+    doc: 'How decimal columns are represented: as Connect decimals, floating-point numbers or text.',
+  },
+  'binary.handling.mode': {
+    type: 'STRING',
+    default: 'bytes',
+    check: '[bytes, base64, base64-url-safe, hex]',
+    doc: 'The form of binary columns.',
+  },
   'max.batch.size': { type: 'INT', default: 2048, check: '[1,...]', doc: 'The maximum number of rows or changes per batch.' },
   'max.queue.size': {
     type: 'INT',
