@@ -1,5 +1,8 @@
 /** The recipe of the guide, with the tables that Prisma 5 and Drizzle create. No task may need an operator. */
+import { exec } from 'node:child_process';
+import { promisify } from 'node:util';
 import { expect, onTestFinished } from 'vitest';
+import { blockWith, edited } from '../../end-to-end/samples/page-samples.js';
 import { request } from '../requests.js';
 import type { Server } from './databases.js';
 import { guideSink, guideSource, guideWorker } from './pipeline.js';
@@ -27,7 +30,8 @@ export async function followRecipe({ worker, registry, bootstrapServers }, from:
   await source.query(`CREATE TABLE drizzle.__drizzle_migrations (id serial PRIMARY KEY); INSERT INTO drizzle.__drizzle_migrations VALUES (1);
     CREATE TABLE _prisma_migrations (id varchar(36) PRIMARY KEY); INSERT INTO _prisma_migrations VALUES ('a');
     CREATE TABLE "Post" (id serial PRIMARY KEY, code int); INSERT INTO "Post" VALUES (1, 1), (2, 2); ${joinTable('_PostToTag')}`);
-  await request(registry, 'PUT', '/config', { compatibility: 'NONE' });
+  const { code } = blockWith('docs/guides/copy-a-database.md', 'curl ');
+  await promisify(exec)(edited(code, { 'http://localhost:8081': registry.url }));
   const converters = {
     ...guideWorker,
     'key.converter.schema.registry.url': registry.url,
