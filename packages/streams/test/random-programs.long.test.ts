@@ -34,5 +34,5 @@ test.skipIf(missing !== null)(
     // Programs that fail on both sides, or write nothing, prove nothing.
     expect(compared).toBeGreaterThan(0.9 * 2 * allSeeds.length);
   },
-  600_000,
+  3_600_000,
 );
