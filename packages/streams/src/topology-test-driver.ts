@@ -37,6 +37,8 @@ export interface TestDriverOptions {
   onFailedRecord?: FailedAttemptHandler | undefined;
   /** As in `StreamsOptions`. */
   deadLetterTopic?: string | undefined;
+  /** As in `StreamsOptions`. */
+  requireKeyAndTime?: boolean | undefined;
 }
 
 /** A test may pass the options of its application. */
@@ -91,6 +93,7 @@ export class TopologyTestDriver {
       openEntries: null,
       systemTimeMs: () => this.#wallClockTimeMs,
       emitIntervalMs: 0,
+      requireKeyAndTime: options.requireKeyAndTime,
       onLate: options.onLateRecord,
       warn: () => {},
     };

@@ -1,5 +1,5 @@
 /** A record that is given up is failed or late, and reaches that handler. */
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { JoinWindows, SessionWindows, SlidingWindows, StreamsBuilder, TimeWindows, TopologyTestDriver } from '../src/index.js';
 import { runTask } from './run-task.js';
 
@@ -52,6 +52,57 @@ test.each([
     [null, 1],
     ['deleted', null],
   ]);
+});
+
+const rethrow = ({ error }) => {
+  throw error;
+};
+
+test.each([() => 'fail', () => 'retry', rethrow])(
+  'a handler learns of a missing time, and cannot stop or block the task (%#)',
+  (respond) => {
+    for (const missing of [null, undefined, NaN]) {
+      const onFailedRecord = vi.fn(respond);
+      const topology = build((b) => b.stream('in', { timestampExtractor: ({ value }) => value ?? missing }).to('out'));
+      using driver = new TopologyTestDriver(topology, { onFailedRecord });
+      for (const value of [null, 5]) driver.createInputTopic('in').pipeInput('a', value);
+      expect(driver.createOutputTopic('out').readKeyValues()).toEqual([['a', 5]]);
+      expect(onFailedRecord.mock.calls).toMatchObject([[{ offset: 0, canRetry: false }]]);
+    }
+  },
+);
+
+const keyless = (use) => build((b) => use(b.stream('in'), b));
+const regrouped = keyless((stream) => stream.groupBy((_key, value) => value.city).count());
+const windowed = (windows) => keyless((stream) => stream.groupByKey().windowedBy(windows).count());
+
+test.each([
+  ['has the time NaN', timed(null)],
+  ['has the time -1', timed(-1)],
+  ['needs a key', regrouped],
+  ['needs a key', keyless((stream) => stream.groupByKey().count())],
+  ['needs a key', windowed(TimeWindows.ofSize(10))],
+  ['needs a key', windowed(SessionWindows.ofInactivityGap(10))],
+  ['needs a key', windowed(SlidingWindows.ofTimeDifference(10))],
+  ['needs a key', keyless((stream) => stream.toTable())],
+  ['needs a key', keyless((stream, b) => stream.join(b.table('other'), () => 1))],
+  ['needs a key', keyless((stream, b) => stream.join(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(5)))],
+])('with requireKeyAndTime, a record fails that %s (%#)', (message, topology) => {
+  const start = (options) => new TopologyTestDriver(topology, { requireKeyAndTime: true, ...options });
+  for (const options of [{}, { onFailedRecord: () => 'fail' }])
+    expect(() => start(options).createInputTopic('in').pipeInput(null, 1)).toThrow(message);
+  using driver = start({ deadLetterTopic: 'dead' });
+  driver.createInputTopic('in').pipeInput(null, 1);
+  expect(driver.createOutputTopic('dead').readKeyValues()).toEqual([[null, 1]]);
+});
+
+test('records for which groupBy returns no key are all counted, and a few are logged', () => {
+  const logged = [];
+  const onDropped = vi.fn();
+  const { pipe } = runTask(regrouped, { warn: (_message, { count }) => logged.push(count), onDropped });
+  for (let time = 0; time < 120; time++) pipe('in', 'a', { town: 'Oslo' }, time);
+  expect(logged).toEqual([1, 10, 100]);
+  expect(onDropped).toHaveBeenCalledTimes(117);
 });
 
 const counted = (windows) => (b, grace) => b.stream('in').groupByKey().windowedBy(windows.withGrace(grace)).count();

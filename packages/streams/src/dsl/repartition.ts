@@ -1,6 +1,7 @@
 /** Repartition topics: they bring records with the same new key to the same task. */
 import type { Serde } from '@millrace/serialization';
 import type { ProcessorSupplier } from '../processor.js';
+import type { TaskContext } from '../task/stream-task.js';
 import type { StreamPartitioner } from '../topology/topology.js';
 import { GraphNode, type Repartition, type TopologyGraph } from './topology-graph.js';
 
@@ -41,7 +42,8 @@ const all: ProcessorSupplier = (context) => ({ process: (record) => context.forw
 
 const withKey: ProcessorSupplier = (context) => ({
   process: (record) => {
-    if (record.key !== null) context.forward(record);
+    if (record.key === null) (context as TaskContext).dropKeyless();
+    else context.forward(record);
   },
 });
 

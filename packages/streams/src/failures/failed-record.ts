@@ -83,6 +83,14 @@ export class ClusterFailure extends Error {
   }
 }
 
+export class InvalidTime extends TypeError {
+  constructor(source: string, timestamp: number) {
+    super(
+      `a record of ${source} has the time ${timestamp}: expected milliseconds since the epoch. Check the timestampExtractor. Such a record can stop the application only with requireKeyAndTime`,
+    );
+  }
+}
+
 /** Anything can be thrown. */
 export function errorOf(thrown: unknown): Error {
   const isError = typeof (thrown as Partial<Error> | null | undefined)?.message === 'string';

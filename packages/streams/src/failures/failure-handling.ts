@@ -11,6 +11,8 @@ export interface Attempt {
   /** Including the one that has failed. */
   readonly attempts: number;
   readonly canRetry: boolean;
+  /** Whether the handler only learns of the record, and cannot stop the task. */
+  readonly isAlwaysSkipped?: boolean;
 }
 
 /** 'retry': `wait` resolves when it is time. 'end': `act` skips the record or throws, and is called in the turn of the record. */
@@ -35,19 +37,20 @@ export class FailureHandling {
   decide(thrown: unknown, attempt: Attempt, origin: Origin | null = null): Verdict {
     const { policy, cursor, backOff } = this.#options;
     if (policy === null || isTaskError(thrown) || !isSkippable(thrown)) return this.#stop(placeOf(cursor.frame.record.metadata), thrown);
-    const { processor, phase, attempts, canRetry } = attempt;
+    const { processor, phase, attempts, canRetry, isAlwaysSkipped = false } = attempt;
     const error = errorOf(thrown);
     const failed: FailedRecord = { phase, error, processor, ...(origin ?? this.originOf(cursor.frame)) };
+    const skip: Verdict = { kind: 'end', act: () => this.#skip(failed) };
     try {
       const response = policy.decide({ ...failed, attempts, canRetry });
-      if (response === 'continue') return { kind: 'end', act: () => this.#skip(failed) };
+      if (response === 'continue' || isAlwaysSkipped) return skip;
       if (response !== 'retry') return this.#stop(placeOf(failed), error);
       if (canRetry) return { kind: 'retry', wait: backOff(error, attempts - 1) };
       const cause = 'part of its work is done, or it has buffers: true';
       const reason = `onFailedRecord returned 'retry', but ${processor} cannot be called again for this record, because ${cause}`;
       return this.#stop(placeOf(failed), new ProgramError(`${reason}: check canRetry. It failed with: ${error.message}`, { cause: error }));
     } catch (ofHandler) {
-      return this.#stop(placeOf(failed), ofHandler);
+      return isAlwaysSkipped ? skip : this.#stop(placeOf(failed), ofHandler);
     }
   }
 

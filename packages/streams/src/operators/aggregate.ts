@@ -59,7 +59,8 @@ export class StreamAggregate<K, VIn, V> extends AggregateOperator<K, VIn, K, V> 
     return {
       process: (record) => {
         const { key, value } = record;
-        if (key === null || value === null) return context.drop('it has no key or no value, and cannot be aggregated');
+        if (key === null) return context.dropKeyless();
+        if (value === null) return context.drop('it has no value, and cannot be aggregated');
         const old = table.get(key);
         const oldValue = old === null ? initializer() : old.value;
         const timestamp = old === null ? record.timestamp : Math.max(record.timestamp, old.timestamp);
@@ -146,7 +147,7 @@ export class TimeWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V> {
     };
     return {
       process: (record) => {
-        if (record.key === null) return context.drop('it has no key, and cannot be aggregated');
+        if (record.key === null) return context.dropKeyless();
         const closeMs = writer.closeMsWith(record.timestamp - this.#windows.graceMs);
         const windows = this.#windows.windowsFor(record.timestamp);
         if (windows.length === 1) return writer.apply(record, closeMs, [changeOf(record, windows[0]!, closeMs)]);
@@ -244,7 +245,7 @@ export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windo
     });
     return {
       process: (record) => {
-        if (record.key === null) return context.drop('it has no key, and cannot be aggregated');
+        if (record.key === null) return context.dropKeyless();
         const closeMs = writer.closeMsWith(record.timestamp - graceMs - gapMs);
         return writer.apply(record, closeMs, aggregate(record, closeMs));
       },
@@ -365,7 +366,8 @@ export class SlidingWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V
     return {
       process: (record) => {
         const { key, value, timestamp } = record;
-        if (key === null || value === null) return context.drop('it has no key or no value, and cannot be aggregated');
+        if (key === null) return context.dropKeyless();
+        if (value === null) return context.drop('it has no value, and cannot be aggregated');
         closeMs = writer.closeMsWith(timestamp - graceMs);
         if (timestamp + sizeMs < closeMs)
           return context.late(record, { start: timestamp, end: timestamp + sizeMs }, graceMs + closeMs - timestamp);

@@ -39,8 +39,9 @@ export function streamTableJoin<K, V, KTable, VTable, VOut>(
     return {
       process: (record) => {
         const { key, value } = record;
-        const tableKey = value === null ? null : (keyOf(key, value) ?? null);
-        if (value === null || (tableKey === null && !isLeft)) return context.drop('it has no key or no value, and cannot be joined');
+        if (value === null) return context.drop('it has no value, and cannot be joined');
+        const tableKey = keyOf(key, value) ?? null;
+        if (tableKey === null && !isLeft) return context.dropKeyless();
         // A record without a key has nothing to wait for.
         if (held === null || key === null || !held.put(record)) return joinWith(tableKey, record);
         return new Steps(null, joinDue);

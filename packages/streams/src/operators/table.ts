@@ -146,7 +146,7 @@ export class TableSource<K, V> implements TableOperator<K, V> {
       keepsWrites: true,
       process: (record) => {
         const { key, value } = record;
-        if (key === null) return context.drop('the record of a table has no key');
+        if (key === null) return context.dropKeyless();
         table.update(record, value, this.#sendsOldValues ? (table.get(key)?.value ?? null) : null);
       },
     };

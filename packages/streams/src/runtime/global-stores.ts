@@ -40,6 +40,7 @@ export class GlobalStores {
       systemTimeMs: () => platform.clock.now(),
       emitIntervalMs: 0,
       failures: policy === null ? null : { ...policy, rollsBack: false },
+      requireKeyAndTime: settings.requireKeyAndTime,
       backOff: (error, attempts, signal) => this.#failures.backOff(error, attempts, signal),
       onMistake: (message, fields) => platform.logger.warn(message, fields),
       warn: (message, fields) => platform.logger.warn(message, fields),

@@ -1,5 +1,5 @@
 /** The options of an application. Names and defaults are Kafka's, in camelCase. */
-import { checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
+import { booleanOption, checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
 import type { AutoOffsetReset, ConsumerOptions, TopicPartition } from '@millrace/consumer';
 import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
 import type { ProducerOptions } from '@millrace/producer';
@@ -51,6 +51,7 @@ export interface StreamsOptions extends ClientOptions {
   metricsRecordingLevel?: RecordingLevel;
   onFailedRecord?: FailedAttemptHandler;
   deadLetterTopic?: string;
+  requireKeyAndTime?: boolean;
   onLateRecord?: LateRecordHandler;
   onStateChange?: (state: StreamsState, previous: StreamsState) => void;
   onRestore?: (progress: RestoreProgress) => void;
@@ -157,6 +158,13 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
     kafka: 'errors.dead.letter.queue.topic.name',
     about: 'The dead letter queue (DLQ): a topic for skipped records, with the error in their headers.',
   },
+  requireKeyAndTime: {
+    type: 'boolean',
+    default: false,
+    kafka: '–',
+    about:
+      'Treats a record without a valid time, or without a key that an operator needs, as failed. Otherwise it is [dropped](#records-without-a-key-or-a-time).',
+  },
   onLateRecord: {
     type: '(late: LateRecord) => unknown',
     kafka: '–',
@@ -186,6 +194,7 @@ export interface StreamsSettings extends ClientSettings {
   readonly applicationServer: string | null;
   readonly onFailedRecord: FailedAttemptHandler | null;
   readonly deadLetterTopic: string | null;
+  readonly requireKeyAndTime: boolean;
   readonly onLateRecord: LateRecordHandler | undefined;
   readonly stopTimeoutMs: number;
   readonly replicationFactor: number | undefined;
@@ -230,6 +239,7 @@ export function streamsSettings(options: StreamsOptions): StreamsSettings {
     applicationServer: options.applicationServer ?? null,
     onFailedRecord: options.onFailedRecord ?? null,
     deadLetterTopic: options.deadLetterTopic ?? null,
+    requireKeyAndTime: booleanOption(streamsOptionTable, options, 'requireKeyAndTime'),
     onLateRecord: options.onLateRecord,
     stopTimeoutMs: numberOption(streamsOptionTable, options, 'stopTimeoutMs'),
     replicationFactor: replicationFactor === undefined ? undefined : numberOption(streamsOptionTable, options, 'replicationFactor'),

@@ -78,6 +78,7 @@ export class TaskInstance {
       openEntries: state === null ? null : (store) => state.entries(store),
       systemTimeMs: () => platform.clock.now(),
       failures: failures.policy(() => metrics.dropped.record(1)),
+      requireKeyAndTime: settings.requireKeyAndTime,
       onLate: settings.onLateRecord,
       onDropped: () => metrics.dropped.record(1),
       onMistake: (message, fields) => platform.logger.warn(message, { taskId: this.id, ...fields }),

@@ -2,6 +2,9 @@
 const NO_TIME =
   'skipped a record for which the timestampExtractor returned no valid time. Set deadLetterTopic or onFailedRecord to get such records';
 
+export const NO_KEY =
+  'skipped a record without a key, which the operator needs. Filter such records out, or set requireKeyAndTime to treat them as failed';
+
 const BACKLOG =
   'a record is late after a repartition, which mixes partitions that can be as far apart in time as the backlog is long. Set a grace period that covers the longest backlog';
 

@@ -1,5 +1,6 @@
 /** Takes records through the nodes of a task, depth first. A node that cannot run at once, or that returns a promise, leaves a pending call. */
 import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { InvalidTime } from '../failures/failed-record.js';
 import { FailureHandling } from '../failures/failure-handling.js';
 import { Rollback } from '../failures/rollback.js';
 import { allKeys } from '../failures/unit-of-work.js';
@@ -108,7 +109,10 @@ export class NodeRunner {
     const { topic, partition, offset, key, value, timestamp, headers } = raw;
     const { phase, error } = failure!;
     const origin = { taskId: this.#options.taskId, topic, partition, offset, key, value, timestamp, headers };
-    const attempt = { processor: phase === 'deserialization' ? null : source.name, phase, attempts, canRetry: true };
+    // Correct programs have no time for records that they ignore, such as deletions, and a handler that stops at any unknown error.
+    const isAlwaysSkipped = error instanceof InvalidTime && this.#options.requireKeyAndTime !== true;
+    const processor = phase === 'deserialization' ? null : source.name;
+    const attempt = { processor, phase, attempts, canRetry: !isAlwaysSkipped, isAlwaysSkipped };
     return this.#enter(this.cursor.newFrame({ timestamp, headers, metadata: { topic, partition, offset } }), () => {
       const verdict = this.failures.decide(error, attempt, origin);
       if (verdict.kind === 'retry') return verdict.wait;

@@ -5,7 +5,7 @@
 import { valueText } from '@millrace/config/internal/options';
 import { isDate, isPromise } from '@millrace/platform/internal/value-kinds';
 import type { RecordHeader } from '@millrace/protocol';
-import { errorOf, serdeFailure, type Retry } from '../failures/failed-record.js';
+import { errorOf, InvalidTime, serdeFailure, type Retry } from '../failures/failed-record.js';
 import { immediate } from '../promises.js';
 import type { SourceNode } from '../topology/topology.js';
 import { JavaHeap } from './java-heap.js';
@@ -32,8 +32,8 @@ export interface InputRecord {
 }
 
 export interface QueueOptions {
-  /** Whether a record without a valid time fails. Otherwise it is dropped, like one with a negative time. */
-  readonly requiresTime: boolean;
+  /** Whether a record with this time, which is negative or NaN, fails. Otherwise it is dropped. */
+  readonly failsAt: (timestamp: number) => boolean;
   readonly drop: (record: RawRecord, timestamp: number) => void;
   readonly retry: Retry;
   /** Called when a record that had to wait is read. */
@@ -150,10 +150,14 @@ export class RecordQueues {
         this.#reading.add(queue);
         return;
       }
-      if (input.failure === null) extractTime(queue, input, this.#options.requiresTime);
+      if (input.failure === null) extractTime(queue, input);
       if (input.failure === null && !(input.timestamp >= 0)) {
-        this.#options.drop(input.raw, input.timestamp);
-        continue;
+        if (!this.#options.failsAt(input.timestamp)) {
+          this.#options.drop(input.raw, input.timestamp);
+          continue;
+        }
+        input.failure = { phase: 'processing', error: new InvalidTime(queue.source.name, input.timestamp) };
+        input.timestamp = -1;
       }
       queue.head = input;
       return this.#filled.offer(queue);
@@ -227,16 +231,12 @@ function unreadable(raw: RawRecord, error: unknown): InputRecord {
   };
 }
 
-function extractTime({ source, time }: Queue, input: InputRecord, requiresTime: boolean): void {
+function extractTime({ source, time }: Queue, input: InputRecord): void {
   if (source.timestampExtractor === undefined) return;
   const { raw, key, value, timestamp, headers } = input;
   const record = { topic: raw.topic, partition: raw.partition, offset: raw.offset, key, value, timestamp, headers };
   try {
     input.timestamp = wholeMs(source.name, source.timestampExtractor(record, time));
-    if (requiresTime && Number.isNaN(input.timestamp))
-      throw new TypeError(
-        `the timestampExtractor of ${source.name} returned no valid time: expected milliseconds since the epoch, a Date, or -1 to drop the record`,
-      );
   } catch (error) {
     input.timestamp = -1;
     input.failure = { phase: 'processing', error: errorOf(error) };

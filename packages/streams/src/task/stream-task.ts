@@ -17,7 +17,7 @@ import type { StateStore, StoreContext } from '../state/state-store.js';
 import { ProgramError, StreamsError } from '../streams-error.js';
 import type { SinkNode, TopologyNode } from '../topology/topology.js';
 import { milliseconds, type Duration, type Window } from '../windows.js';
-import { lateWarning, timeWarning } from './dropped-records.js';
+import { lateWarning, NO_KEY, timeWarning } from './dropped-records.js';
 import { noRecord, placeOf } from './frame.js';
 import { NodeRunner } from './node-runner.js';
 import { OperatorTimes, revertible, type OperatorTime } from './operator-times.js';
@@ -84,7 +84,7 @@ export class StreamTask {
     const topics = sources.flatMap((source) => source.topics.map((topic) => [topicName(topology, applicationId, topic), source] as const));
     const onProgress = (): void => this.#onProgress();
     this.queues = new RecordQueues(new Map(topics), {
-      requiresTime: options.failures !== null,
+      failsAt: (timestamp) => options.requireKeyAndTime === true || (options.failures !== null && Number.isNaN(timestamp)),
       drop: ({ topic, partition, offset }, timestamp) => warn(timeWarning(timestamp), { taskId, topic, partition, offset, timestamp }),
       retry: this.#retry,
       onProgress,
@@ -422,6 +422,14 @@ export class StreamTask {
     const { stores } = node;
     const metadata = (): RecordContext['metadata'] => runner.frameOf(node).record.metadata;
     const drop = (reason: string): void => warn(`skipped a record: ${reason}`, { taskId, processor: node.name, ...metadata() });
+    let keyless = 0;
+    const dropKeyless = (): void => {
+      if (this.#options.requireKeyAndTime === true) throw new TypeError(`${node.name} needs a key, and the record has none`);
+      keyless++;
+      // A program can filter most of its input in this way, so only the 1st, 10th, 100th record and so on are logged.
+      if (Number.isInteger(Math.log10(keyless))) warn(NO_KEY, { taskId, processor: node.name, ...metadata(), count: keyless });
+      else this.#options.onDropped?.();
+    };
     // It is the maximum so far, so that any warning names a grace period that would have kept all earlier records too.
     let sufficientGraceMs = 0;
     const warnOfLate = ({ start, end }: Window, graceMs: number): void => {
@@ -477,6 +485,7 @@ export class StreamTask {
         this.isCommitRequested = true;
       },
       drop,
+      dropKeyless,
       warn: (message) => this.#options.onMistake?.(message, { processor: node.name }),
       late: (record, window, graceMs) => {
         if (onLate === undefined) return warnOfLate(window, graceMs);

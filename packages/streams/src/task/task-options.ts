@@ -79,7 +79,8 @@ export interface TaskOptions {
   /** Null: the first failure ends the task. */
   readonly failures: FailurePolicy | null;
   readonly onLate?: LateRecordHandler | undefined;
-  /** Counts a record that went to `onLate`. */
+  readonly requireKeyAndTime?: boolean | undefined;
+  /** Counts a record that is given up without a warning. */
   readonly onDropped?: () => void;
   /** Reports a mistake of a processor that has no caller to throw to. */
   readonly onMistake?: (message: string, fields: Readonly<Record<string, string>>) => void;
@@ -97,8 +98,10 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
   /** The time before which all windows have passed on their final results, by store. */
   readonly closedMs: Map<string, number>;
   readonly emitIntervalMs: number;
-  /** Logs and counts a record that an operator ignores by definition, such as one without a key. */
+  /** Logs and counts a record that an operator ignores by definition, such as one without a value. */
   drop(reason: string): void;
+  /** The same for a record without a key. @throws TypeError with `requireKeyAndTime` */
+  dropKeyless(): void;
   /** Logs a warning that names the operator. */
   warn(message: string): void;
   /** Reports a record whose window is closed, with the grace period that would have kept it open. */

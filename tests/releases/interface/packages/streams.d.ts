@@ -726,6 +726,7 @@ interface StreamsOptions extends ClientOptions {
   metricsRecordingLevel?: RecordingLevel;
   onFailedRecord?: FailedAttemptHandler;
   deadLetterTopic?: string;
+  requireKeyAndTime?: boolean;
   onLateRecord?: LateRecordHandler;
   onStateChange?: (state: StreamsState, previous: StreamsState) => void;
   onRestore?: (progress: RestoreProgress) => void;
@@ -785,6 +786,7 @@ interface TestDriverOptions {
   onLateRecord?: LateRecordHandler;
   onFailedRecord?: FailedAttemptHandler | undefined;
   deadLetterTopic?: string | undefined;
+  requireKeyAndTime?: boolean | undefined;
 }
 declare class TestInputTopic<K, V> {
   readonly topic: string;
