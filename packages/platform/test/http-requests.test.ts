@@ -1,11 +1,11 @@
 /** Requests and responses that are valid in HTTP, but that `fetch` or `Response` refuses. */
 import { once } from 'node:events';
 import http from 'node:http';
-import type { AddressInfo } from 'node:net';
+import net, { type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { setImmediate } from 'node:timers/promises';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { httpClient } from '@millrace/platform';
-import { knownBug } from '@millrace/tests/settings/known-bug.js';
 
 const server = http.createServer((request, response) => {
   const status = Number(request.url!.slice(1) || 200);
@@ -39,7 +39,56 @@ test.each([{}, { readTimeoutMs: 30_000 }])('accepts a status text outside of ASC
   expect([response.status, await response.text()]).toEqual([201, 'POST a']);
 });
 
-knownBug('ignores a 100 Continue that it did not ask for', 'bad response', async () => {
+test('ignores a 100 Continue that it did not ask for', async () => {
   const response = await httpClient({ readTimeoutMs: 30_000 }).fetch(`${url}/202`, { method: 'POST', body: 'a' });
   expect([response.status, await response.text()]).toEqual([202, 'POST a']);
+});
+
+const CONTINUE = 'HTTP/1.1 100 Continue\r\n\r\n';
+
+/** Answers each request with these bytes, in parts of the given size. */
+async function rawServer(answer: string, partSize: number, closes: boolean): Promise<{ address: string; sockets: net.Socket[] }> {
+  const sockets: net.Socket[] = [];
+  const respond = async (socket: net.Socket): Promise<void> => {
+    for (let start = 0; start < answer.length; start += partSize) {
+      await setImmediate();
+      socket.write(answer.slice(start, start + partSize));
+    }
+    if (closes) socket.end();
+  };
+  const raw = net.createServer({ noDelay: true }, (socket) => {
+    sockets.push(socket);
+    socket.on('error', () => {});
+    socket.on('data', () => void respond(socket));
+  });
+  onTestFinished(() => {
+    for (const socket of sockets) socket.destroy();
+    raw.close();
+  });
+  await once(raw.listen(0, '127.0.0.1'), 'listening');
+  return { address: `http://127.0.0.1:${(raw.address() as AddressInfo).port}`, sockets };
+}
+
+test.each([1, 7, 25, 1000])('skips interim responses in parts of %i bytes, but no body that looks like one', async (partSize) => {
+  const interim = `${CONTINUE}HTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n${CONTINUE}`;
+  const { address, sockets } = await rawServer(`${interim}HTTP/1.1 200 OK\r\ncontent-length: 25\r\n\r\n${CONTINUE}`, partSize, false);
+  const client = httpClient({ readTimeoutMs: 30_000 });
+  for (let count = 0; count < 3; count++) {
+    expect(await (await client.fetch(address, {})).text()).toBe(CONTINUE);
+    await setImmediate();
+  }
+  expect(sockets).toHaveLength(1);
+});
+
+test('reads a body that ends with the connection after a 100 Continue', async () => {
+  const { address } = await rawServer(`${CONTINUE}HTTP/1.0 200 OK\r\n\r\nall`, 1000, true);
+  expect(await (await httpClient({ readTimeoutMs: 30_000 }).fetch(address, {})).text()).toBe('all');
+});
+
+test.each([
+  ['is the only response', CONTINUE, true, 'other side closed'],
+  ['has no end', `HTTP/1.1 100 Continue\r\nx: ${'x'.repeat(100_000)}`, false, 'Headers Overflow'],
+])('fails if a 100 Continue %s', async (_name, answer, closes, message) => {
+  const { address } = await rawServer(answer, 10_000, closes);
+  await expect(httpClient({ readTimeoutMs: 30_000 }).fetch(address, {})).rejects.toThrow(message);
 });

@@ -9,6 +9,7 @@ import type { default as Undici, Dispatcher } from 'undici';
 import { NetworkError } from '../network.js';
 import { connectToProxy, credentialsOf, openConnection, proxyRefusal, tlsOptions } from './connections.js';
 import { reasonOfFetch, statusTextOf, type HttpRequest, type HttpTls, type HttpTransport } from './http-client.js';
+import { skipInterimResponses } from './interim-responses.js';
 import { loadUndici } from './load-undici.js';
 import { RequestWaits, type RequestTimeouts } from './request-timeouts.js';
 
@@ -18,6 +19,7 @@ type Request = HttpRequest & { readonly signal: AbortSignal };
 interface Exchange extends Dispatcher.DispatchOptions {
   /** Called if no connection is idle. So the request that waits for a new connection is the one that can abort it. */
   readonly open: () => Promise<Socket>;
+  readonly onInterimResponse: () => void;
 }
 
 export interface RequestSettings extends RequestTimeouts {
@@ -99,7 +101,7 @@ class NodeRequests {
   ): [Exchange, Dispatcher.DispatchHandler] {
     const proxy = this.#settings.proxyOf(url);
     const waits = new RequestWaits(this.#settings);
-    const options = { ...given, body: watchedBody(given.body, waits) };
+    const options = { ...given, body: watchedBody(given.body, waits), onInterimResponse: () => waits.awaitResponse() };
     const watched = watchedHandler(handler, waits, signal);
     if (proxy === null || url.protocol === 'https:')
       return [{ ...options, open: () => openConnection({ url, secure: this.#secure, proxy }, waits) }, watched];
@@ -125,7 +127,8 @@ function bodyOf({ body = '' }: Request): Uint8Array | URLSearchParams | null {
 /** A pool gives a client only one exchange at a time, so a client that connects does so for its last one. */
 function agentOfExchanges({ Agent, Client, Pool }: typeof Undici): Dispatcher {
   class ExchangeClient extends Client {
-    #open: Exchange['open'] | null = null;
+    #connect: (() => Promise<Socket>) | null = null;
+    #socket: Socket | null = null;
 
     constructor(origin: URL) {
       super(origin, {
@@ -133,7 +136,7 @@ function agentOfExchanges({ Agent, Client, Pool }: typeof Undici): Dispatcher {
         bodyTimeout: 0,
         keepAliveMaxTimeout: MAX_IDLE_MS,
         connect: (_options, done) =>
-          void this.#open!().then(
+          void this.#connect!().then(
             (socket) => done(null, socket),
             (error: Error) => done(error, null),
           ),
@@ -141,7 +144,13 @@ function agentOfExchanges({ Agent, Client, Pool }: typeof Undici): Dispatcher {
     }
 
     override dispatch(exchange: Exchange, handler: Dispatcher.DispatchHandler): boolean {
-      this.#open = exchange.open;
+      const { open, onInterimResponse } = exchange;
+      if (this.#socket?.destroyed === false) skipInterimResponses(this.#socket, onInterimResponse);
+      this.#connect = async () => {
+        this.#socket = await open();
+        skipInterimResponses(this.#socket, onInterimResponse);
+        return this.#socket;
+      };
       return super.dispatch(exchange, handler);
     }
   }
