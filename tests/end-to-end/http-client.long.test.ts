@@ -23,7 +23,7 @@ describe.skipIf(!hasOpenssl)('the HTTP client', () => {
   const proxied = [];
   /** The port of the server for each connection that was accepted. */
   const accepted = [];
-  let certificates, tls, plain, secure, proxy, keys;
+  let certificates, tls, plain, secure, proxy, keys, aborting;
 
   function serve(request, response) {
     void respond(request, response);
@@ -33,7 +33,8 @@ describe.skipIf(!hasOpenssl)('the HTTP client', () => {
     const { pathname, searchParams } = new URL(request.url, 'http://localhost');
     const body = await text(request);
     if (pathname === '/silent') return;
-    if (pathname === '/stalled') response.write('x');
+    if (pathname === '/aborted') aborting.abort(new DOMException('too late', 'TimeoutError'));
+    else if (pathname === '/stalled') response.write('x');
     else if (pathname === '/large') response.end('x'.repeat(200_000));
     else if (pathname === '/gzip') response.setHeader('content-encoding', 'gzip').end(gzipSync('x'.repeat(200_000)));
     else if (pathname === '/headers') response.end(JSON.stringify(request.headers));
@@ -164,7 +165,9 @@ describe.skipIf(!hasOpenssl)('the HTTP client', () => {
       for (const path of ['/silent', '/stalled'])
         await expect(send(path, {}, { timeoutMs: 60 })).rejects.toMatchObject({ code: 'ETIMEDOUT', message: 'no response within 60 ms' });
       await expect(send('/large', {}, { maxResponseBytes: 1000 })).rejects.toThrow('the response has more than 1000 bytes');
-      await expect(send('/silent', { signal: AbortSignal.timeout(20) })).rejects.toMatchObject({ name: 'TimeoutError' });
+      // After an earlier abort, the request could reach the proxy during the next test.
+      aborting = new AbortController();
+      await expect(send('/aborted', { signal: aborting.signal })).rejects.toMatchObject({ name: 'TimeoutError' });
     });
   });
 
