@@ -4,6 +4,7 @@
  * leader-claims.ts for why a replaced leader does no harm.
  */
 import type { Logger, Platform, Timer } from '@millrace/platform';
+import { withTimeout } from '@millrace/platform/internal/waiting';
 import type { Md5 } from '@millrace/schema';
 import { deletionRecords } from '../core/exporter-deletions.js';
 import { LeaderClaims, type Writer } from '../core/leader-claims.js';
@@ -114,12 +115,9 @@ export class RegistryStore {
       return this.reachEnd(timeoutMs);
     }));
     this.#lastCatchUp = caughtUp.catch(() => {});
-    return new Promise((resolve, reject) => {
-      const fail = (cause?: unknown): void =>
-        reject(storeFailed('This instance lacks the schema, and cannot read the newest schemas from the Kafka store', cause));
-      const timer = platform.timers.schedule(timeoutMs, () => fail(), { keepAlive: false });
-      void caughtUp.then(resolve, fail).finally(() => timer.cancel());
-    });
+    const fail = (cause?: unknown): Promise<never> =>
+      Promise.reject(storeFailed('This instance lacks the schema, and cannot read the newest schemas from the Kafka store', cause));
+    return withTimeout(platform.timers, timeoutMs, caughtUp.catch(fail), fail, { keepAlive: false });
   }
 
   /** Called after the election. Claims the log at once, so that it is repaired before the first write. */
