@@ -4,6 +4,7 @@
  */
 import { isPromise } from '@millrace/platform/internal/value-kinds';
 import { ValueError } from '../serde-error.js';
+import type { Warn } from '../warnings.js';
 import { differences, isSameJson, type Path } from './output-differences.js';
 import { pathOf, type StandardResult } from './standard-result.js';
 
@@ -13,6 +14,7 @@ export interface RecordRules {
   readonly throughJson: (value: unknown) => unknown;
   /** Returns the place at which a record violates the registered schema, if that describes the input. */
   readonly misfitOf: ((record: unknown) => string | undefined) | undefined;
+  readonly warn: Warn;
 }
 
 export type Steps<T> = Generator<StandardResult | Promise<StandardResult>, T, StandardResult>;

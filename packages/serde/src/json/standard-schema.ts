@@ -70,7 +70,7 @@ export function standardSerializer(
   { writes, warn, misfitOf, throughJson = throughPlainJson, mayWriteKeys = part === 'key' }: StandardWriting,
 ): Serializer<unknown> {
   const standard = schema['~standard'];
-  const rules: RecordRules = { validate: (value) => standard.validate(value), throughJson, misfitOf };
+  const rules: RecordRules = { validate: (value) => standard.validate(value), throughJson, misfitOf, warn };
   const stepsOf =
     writes === 'input' ? inputRecords(rules, new DeclaredDefaults(standard), warn) : recordSteps(writes, part, rules, warn, mayWriteKeys);
   const recordOf = (input: unknown, output: unknown): unknown => (isSameJson(input, output) ? input : resultOf(stepsOf(input, output)));

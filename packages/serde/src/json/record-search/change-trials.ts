@@ -1,5 +1,4 @@
 /** Finds the changes of an input with which a reader still gets the same output. */
-import { ValueError } from '../../serde-error.js';
 import { hasSameMembers, pathKey, suspectsOf, withChanges, type FieldChange } from './field-changes.js';
 import { failuresOf, type RecordRules, type Steps } from '../read-back.js';
 import type { KeptInput } from './stripped-input.js';
@@ -11,9 +10,11 @@ export interface ChangeLimits {
 }
 
 /** Each trial validates the whole value. Usually there are one or two, because one trial settles all fields that a failure names. */
-const MAX_TRIALS = 2_000;
+const MAX_TRIALS = 200;
+const SLOW_TRIALS = 2_000;
+const SLOW_SEARCH = `a value needs over ${SLOW_TRIALS} validations to show what the schema strips or masks, which is slow. Transform the value before you write it, and set writes: 'output'`;
 
-/** @throws ValueError at the limit, if a change that was not tried may strip or mask a secret */
+/** Beyond `MAX_TRIALS`, it tries only the changes that may strip or mask a secret, or fix a random value. */
 export function* withReadableChanges(
   { kept, varying }: KeptInput,
   wanted: readonly FieldChange[],
@@ -32,14 +33,12 @@ export function* withReadableChanges(
     reject(changes.filter(isBarred));
   };
   plan(wanted);
-  for (let count = 0; trials.length > 0; count++) {
-    if (count === MAX_TRIALS && trials.flat().every((change) => isDispensable(change, kept, varying))) break;
-    if (count === MAX_TRIALS)
-      throw new ValueError(
-        [],
-        `${MAX_TRIALS} validations did not show which members the schema strips; transform the value before you write it, and set writes: 'output'`,
-      );
-    const trial = trials.pop()!;
+  let count = 0;
+  while (trials.length > 0) {
+    const trial = trials.pop()!.filter((change) => count < MAX_TRIALS || !isDispensable(change, kept, varying));
+    if (trial.length === 0) continue;
+    if (count === SLOW_TRIALS) rules.warn(SLOW_SEARCH);
+    count++;
     const record = withChanges(kept, [...accepted, ...trial]);
     const { places, isRejected } = yield* failuresOf(record, output, rules);
     const groups = suspectsOf(trial, places, isRejected ? new Set() : varying);
