@@ -174,7 +174,14 @@ describe('with a subject', () => {
     await expect(exportedFor('codes-value', 'z.uuid()')).rejects.toThrow(reason);
     const file = await exported('exports.code = z.uuid();');
     expect(await run('check', 'codes-value', file)).toMatchObject({ code: 0, errors: expect.stringContaining(reason) });
-    expect(await run('check', 'codes-value', file, '--strict')).toMatchObject({ code: 1, printed: expect.stringContaining(reason) });
+    expect(await run('check', 'codes-value', file, '--strict')).toMatchObject({
+      code: 0,
+      errors: expect.stringContaining('--strict-formats'),
+    });
+    expect(await run('check', 'codes-value', file, '--strict-formats')).toMatchObject({
+      code: 1,
+      printed: expect.stringContaining(reason),
+    });
     await run('register', 'codes-value', file);
     expect(await exportedFor('codes-value', 'z.uuid()')).toEqual(file);
   });
@@ -189,12 +196,21 @@ describe('with a subject', () => {
         'new/id.json': '{"type":"string","format":"uuid"}',
       },
     });
-    expect(await runSchema(['check', 'new', '--against', 'old', '--strict'], io)).toBe(1);
+    expect(await runSchema(['check', 'new', '--against', 'old', '--strict-formats'], io)).toBe(1);
     expect(io.printed()).toMatch(/order.json: not compatible\n.*requires a format or value at #\/properties\/id/);
   });
 
   test('closes an object with a transformed field for a new subject', async () => {
     expect(await exportedFor('days-value', 'z.object({ at: z.string().transform(Date) })')).toMatchObject({ additionalProperties: false });
+  });
+
+  test('opens a closed subject with the file that is exported without --subject', async () => {
+    const source = 'z.object({ at: z.string().transform(Date) })';
+    await run('register', 'opened-value', await exportedFor('opened-value', source));
+    const open = await exported(`exports.day = ${source};`);
+    expect(open).not.toHaveProperty('additionalProperties');
+    expect(await run('register', 'opened-value', open)).toMatchObject({ code: 0 });
+    expect(await exportedFor('opened-value', source)).toEqual(open);
   });
 
   test('exports the plain form for a new subject, and registers nothing', async () => {

@@ -20,7 +20,7 @@ export function uncompared(reason: string): Verdict {
   return { isCompatible: true, isCompared: false, messages: [reason] };
 }
 
-/** A registry accepts these changes, and not every reader checks formats. So only `--strict` fails for them. */
+/** A registry accepts these changes, and not every reader checks formats. So only `--strict-formats` fails for them. */
 export function withFormatChanges(
   { flags, io }: Pick<SchemaCall, 'flags' | 'io'>,
   name: string,
@@ -28,8 +28,8 @@ export function withFormatChanges(
   changes: readonly string[],
 ): Verdict {
   if (changes.length === 0 || !verdict.isCompatible) return verdict;
-  if (flags.strict) return { ...verdict, isCompatible: false, messages: changes };
-  for (const change of changes) io.err(`Warning: ${name}: ${change}. With --strict, the check fails for this.`);
+  if (flags.strictFormats) return { ...verdict, isCompatible: false, messages: changes };
+  for (const change of changes) io.err(`Warning: ${name}: ${change}. With --strict-formats, the check fails for this.`);
   return verdict;
 }
 

@@ -30,6 +30,7 @@ export interface SchemaFlags extends HttpFlags {
   level?: 'BACKWARD' | 'FORWARD' | 'FULL';
   allowNew?: true;
   strict?: true;
+  strictFormats?: true;
   replaceSettings?: true;
   exclude?: readonly string[];
   part?: 'key' | 'value';

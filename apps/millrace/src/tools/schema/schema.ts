@@ -80,7 +80,8 @@ const actions: Readonly<Record<string, Action>> = {
         )
         .addOption(excludeOption())
         .option('--allow-new', 'let a directory pass although files have no subject, or nothing was compared')
-        .option('--strict', 'fail if a schema was not compared, for example because its subject does not exist, or if it narrows a format')
+        .option('--strict', 'fail if a schema was not compared, for example because its subject does not exist')
+        .option('--strict-formats', 'fail if a JSON Schema narrows a format, which a registry accepts')
         .option('--normalize', 'compare the normalized form of the schema')
         .option('--json', 'print JSON'),
     load: async () => (await import('./check-schemas.js')).checkSchemas,
