@@ -166,6 +166,36 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
       expect(scene.simulation.timeMs - endedMs).toBeLessThan(25_000);
     }));
 
+  test.each([
+    { options: {}, seeks: false, hasOffsets: false, stays: true },
+    { options: { commitWaitMs: 5_000 }, seeks: false, hasOffsets: false, stays: false },
+    { options: { commitWaitMs: 0 }, seeks: false, hasOffsets: true, stays: false },
+    { options: {}, seeks: true, hasOffsets: false, stays: false },
+    { options: {}, seeks: true, hasOffsets: true, stays: true },
+    { options: { commitWaitMs: 60_000 }, seeks: true, hasOffsets: false, stays: true },
+  ])('a stop with uncommitted records in a stable group of two: %j', ({ options, seeks, hasOffsets, stays }) =>
+    inScene({ ...protocol, enableAutoCommit: false }, async (scene) => {
+      if (hasOffsets) await scene.kafka.admin().alterConsumerGroupOffsets('g', [{ ...first, offset: 0 }]);
+      let records = 0;
+      const members = [0, 1].map(() => {
+        const onAssigned = (): void => member.assignment().forEach((one) => member.seek(one, 0));
+        const member = scene.consumer(seeks ? { rebalanceListener: { onAssigned } } : {});
+        void member.run({ ...options, eachMessage: () => void records++ });
+        return member;
+      });
+      await scene.wait(15_000);
+      const owner = members.find((member) => member.assignment().length > 0)!;
+      await owner.stop();
+      records = 0;
+      await scene.wait(stays ? 40_000 : 11_000);
+      expect(records).toBe(stays ? 0 : 20);
+      expect(scene.log.filter((line) => line.includes('commitWaitMs'))).toHaveLength(stays ? 1 : 0);
+      if (!stays) return expect(owner.commit()).rejects.toThrow('raise commitWaitMs');
+      await owner.commit();
+      expect(await scene.committed()).toBe(20);
+    }),
+  );
+
   test('hands its partition on as soon as a late flush has committed', () =>
     inScene(protocol, async (scene) => {
       const consumer = scene.consumer({ enableAutoCommit: false });

@@ -52,6 +52,8 @@ export class Departure {
   /** The calls that have outlasted the stop. Nothing else in this consumer has their records until it reads again. */
   #lastCalls = new WeakSet<HandlerCall>();
   #hasJoined = false;
+  /** The application has said where a partition starts, before the group's offset was read. */
+  #hasChosenStart = false;
   /** How many runs in a row have ended before the join. It stays at `SHORT_RUNS`. */
   #shortRuns = 0;
   #leaving: Promise<void> | null = null;
@@ -92,7 +94,8 @@ export class Departure {
       if (this.#shortRuns < SHORT_RUNS) this.#shortRuns = this.#hasJoined || end.hasFailed ? 0 : this.#shortRuns + 1;
       const runsAgain = this.#shortRuns === SHORT_RUNS && !end.hasFailed;
       if (commits.isTransactional && !runsAgain) return this.#leave(membership);
-      this.#stay = new Stay({ ...this.#parts, ...end, membership, runsAgain, leave: () => void this.#leave(membership) });
+      const hasOwnOffsets = this.#hasChosenStart && !commits.isInUse;
+      this.#stay = new Stay({ ...this.#parts, ...end, membership, runsAgain, hasOwnOffsets, leave: () => void this.#leave(membership) });
     }
     await commits.autoCommit();
     await commits.flush();
@@ -127,6 +130,7 @@ export class Departure {
 
   onSeek(state: PartitionState): void {
     if (this.state !== 'reading' || !state.isAssigned) this.#sought.add(state);
+    else if (!state.hasPosition) this.#hasChosenStart = true;
   }
 
   /** Hands on what the application has done to the former partitions. With KIP-848, the first assignment of a member can be empty. */
@@ -171,7 +175,7 @@ export class Departure {
     });
     await commits.commit(news, signal).catch((error: unknown) => {
       if (!(error instanceof KafkaError) || error.code !== ErrorCode.UNKNOWN_MEMBER_ID) throw error;
-      const message = `commit: this consumer left group '${groupId}' when its run ended, and the group has other members. Commit earlier, or raise stopTimeoutMs`;
+      const message = `commit: this consumer left group '${groupId}' when its run ended, and the group has other members. Commit earlier, or raise commitWaitMs and stopTimeoutMs`;
       throw new KafkaError(error.code, message, { cause: error });
     });
   }

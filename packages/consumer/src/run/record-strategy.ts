@@ -53,7 +53,7 @@ export function recordStrategy(
     },
     onEnded: () =>
       departure.afterRun(
-        { hasFailed: runner.failure !== null, stopTimeoutMs },
+        { hasFailed: runner.failure !== null, stopTimeoutMs, commitWaitMs: parts.settings.commitWaitMs },
         offsets.calls.running.filter((call) => !earlierCalls.has(call)),
       ),
   };

@@ -69,6 +69,8 @@ export interface RunOptions<Transaction extends RunTransaction = never> {
   retryBackoffMaxMs?: number;
   /** Default 15000. */
   stopTimeoutMs?: number;
+  /** Default: `maxPollIntervalMs`. */
+  commitWaitMs?: number;
   /** Needs `deadLetter`, whose producer writes to these topics too. See docs/guides/retries.md. */
   retryTopics?: readonly RetryTopic[];
   deadLetter?: DeadLetterOptions | TransactionalDeadLetters<Transaction>;
@@ -121,6 +123,11 @@ export const runOptionTable: OptionTable<RunOptions> = {
     default: 15_000,
     about: 'How long a stop or a rebalance waits for calls in progress. After that they are abandoned and their `signal` is aborted.',
   },
+  commitWaitMs: {
+    type: 'number',
+    about:
+      'How long the consumer keeps its partitions after the run, while processed records are uncommitted. Default: `maxPollIntervalMs`.',
+  },
   retryTopics: {
     type: '{ topic, delayMs }[]',
     about:
@@ -153,6 +160,7 @@ export interface RunSettings {
   retryBackoffMs: number;
   retryBackoffMaxMs: number;
   stopTimeoutMs: number;
+  commitWaitMs: number | null;
   retryTopics: readonly RetryTopic[];
   deadLetter: DeadLetterOptions | undefined;
   signal: AbortSignal | undefined;
@@ -197,6 +205,7 @@ export function runSettings(options: RunOptions): RunSettings {
     retryBackoffMs: number('retryBackoffMs'),
     retryBackoffMaxMs: number('retryBackoffMaxMs'),
     stopTimeoutMs: number('stopTimeoutMs'),
+    commitWaitMs: options.commitWaitMs === undefined ? null : number('commitWaitMs'),
     retryTopics,
     deadLetter,
     signal: checkSignal('run', options.signal),

@@ -5,8 +5,8 @@
  * | reason        | the application may still            | limit                                                           |
  * | ------------- | ------------------------------------ | --------------------------------------------------------------- |
  * | `short runs`  | run again, too briefly for a join    | `maxPollIntervalMs`                                             |
- * | `uncommitted` | flush and commit its handled records | `maxPollIntervalMs`, and `stopTimeoutMs` once the group waits   |
- * | `failure`     | commit past the failed record        | `stopTimeoutMs`                                                 |
+ * | `uncommitted` | flush and commit its handled records | `commitWaitMs`, and `stopTimeoutMs` once the group waits        |
+ * | `failure`     | commit past the failed record        | the shorter of those two                                        |
  *
  * A reason never keeps the process alive: when that has nothing else to do, no commit can follow, and the member leaves.
  */
@@ -30,6 +30,7 @@ type Reason = 'short runs' | 'uncommitted' | 'failure';
 export interface RunEnd {
   readonly hasFailed: boolean;
   readonly stopTimeoutMs: number;
+  readonly commitWaitMs: number | null;
 }
 
 export interface StayParts extends RunEnd {
@@ -38,6 +39,8 @@ export interface StayParts extends RunEnd {
   readonly assigned: Assignment;
   readonly membership: GroupMembership;
   readonly runsAgain: boolean;
+  /** The application has chosen its start with a seek, and has never called `commit`. */
+  readonly hasOwnOffsets: boolean;
   leave(): void;
 }
 
@@ -57,7 +60,7 @@ export class Stay {
     const delayMs = enableAutoCommit && groupInstanceId === null ? SHORT_LEAVE_DELAY_MS : LEAVE_DELAY_MS;
     this.#parts = parts;
     this.#sinceMs = clock.monotonic();
-    this.#timer = timers.schedule(delayMs, () => void this.#review());
+    this.#timer = timers.schedule(Math.min(delayMs, parts.commitWaitMs ?? Infinity), () => void this.#review());
     this.#forgetExit = beforeExit(() => this.#leave());
   }
 
@@ -84,8 +87,8 @@ export class Stay {
     if (reason === null || clock.monotonic() >= this.#deadlineMs(reason)) return this.#leave();
     if (reason === 'uncommitted' && this.#reason === null)
       logger.warn(
-        'the run has ended with uncommitted records, so the consumer keeps its partitions for up to maxPollIntervalMs. Call commit, unsubscribe or close to hand them on',
-        { group: settings.groupId },
+        'the run has ended with uncommitted records, so the consumer keeps its partitions. Call commit, unsubscribe or close to hand them on, or limit the wait with the option commitWaitMs of run',
+        { group: settings.groupId, waitMs: Math.round(this.#deadlineMs(reason) - this.#sinceMs) },
       );
     this.#reason = reason;
     client.pool.limitIdleTime(IDLE_MS);
@@ -99,14 +102,21 @@ export class Stay {
     const isBehind = [...assigned.values()].some(
       (state) => Math.min(state.handledUntil, state.position) > Math.max(0, state.committedOffset),
     );
-    if (isBehind && !settings.enableAutoCommit) return 'uncommitted';
+    if (isBehind && !settings.enableAutoCommit && this.#expectsCommit()) return 'uncommitted';
     return hasFailed && !this.#hasCommitted && !membership.isAlone ? 'failure' : null;
   }
 
+  /** Other members need not wait for an application that neither reads nor writes the group's offsets. */
+  #expectsCommit(): boolean {
+    const { assigned, membership, hasOwnOffsets, commitWaitMs } = this.#parts;
+    if (!hasOwnOffsets || commitWaitMs !== null || membership.isAlone) return true;
+    return [...assigned.values()].some((state) => state.committedOffset >= 0);
+  }
+
   #deadlineMs(reason: Reason): number {
-    const { settings, stopTimeoutMs } = this.#parts;
-    const waitedForSinceMs = reason === 'short runs' ? Infinity : this.#awaitedSinceMs;
-    return Math.min(this.#sinceMs + settings.maxPollIntervalMs, waitedForSinceMs + stopTimeoutMs);
+    const { settings, stopTimeoutMs, commitWaitMs } = this.#parts;
+    if (reason === 'short runs') return this.#sinceMs + settings.maxPollIntervalMs;
+    return Math.min(this.#sinceMs + (commitWaitMs ?? settings.maxPollIntervalMs), this.#awaitedSinceMs + stopTimeoutMs);
   }
 
   /** Only the coordinator knows what the application has committed in its own transactions. */
