@@ -4,13 +4,18 @@
  */
 import type { Clock } from '@millrace/platform';
 import type { AcquiredRecords } from './acquired-records.js';
-import { FEW_RECORDS, WINDOW, type OpenRecord } from './blocked-partition.js';
+import { WINDOW, type OpenRecord } from './blocked-partition.js';
 import type { Delivery } from './share-fetcher.js';
 
 /** By the number of deliveries that are left. There are two long waits, because a restart of the worker ends one of them. */
 const waitsMs: Readonly<Record<number, number>> = { 3: 10_000, 2: 300_000, 1: 300_000 };
 const MAX_LEAD = WINDOW / 2;
 const LOOKUP_INTERVAL_MS = 5_000;
+/** This many new records that fail in a row suggest an outage. */
+const OUTAGE_FAILURES = 3;
+/** How many records of a full window are taken for bad ones, by whether the worker's new records succeed. */
+const MAX_OPEN_IF_HEALTHY = WINDOW / 10;
+const MAX_OPEN_IN_DOUBT = 10;
 
 interface Postponed {
   readonly acquired: AcquiredRecords;
@@ -33,6 +38,8 @@ export class PostponedRecords {
   /** For each partition, the offset of the new record that has ended last, if that one has succeeded. */
   readonly #succeeded = new Map<string, number>();
   #lastSuccessBeganMs = -Infinity;
+  /** The new records that have failed since the last success. A worker without any success may have started in an outage. */
+  #failuresInRow = Infinity;
 
   constructor(clock: Clock, blocksPartition: (record: OpenRecord) => Promise<boolean>) {
     this.#clock = clock;
@@ -45,28 +52,41 @@ export class PostponedRecords {
 
   onSuccess({ record, acquired }: Delivery, beganMs: number): void {
     this.#lastSuccessBeganMs = Math.max(this.#lastSuccessBeganMs, beganMs);
+    this.#failuresInRow = 0;
     if (record.deliveryCount === 1) this.#succeeded.set(acquired.key, record.offset);
   }
 
   onFailure({ record, acquired }: Delivery): void {
-    if (record.deliveryCount === 1) this.#succeeded.delete(acquired.key);
+    if (record.deliveryCount !== 1) return;
+    this.#succeeded.delete(acquired.key);
+    this.#failuresInRow++;
   }
 
   releaseDue(): void {
     for (const postponed of this.#records) if (this.#isDue(postponed)) this.#release(postponed);
-    if (this.#records.size > FEW_RECORDS) return;
-    for (const postponed of this.#records) if (this.#clock.monotonic() >= postponed.nextLookupMs) void this.#lookUp(postponed);
+    for (const postponed of this.#oldest()) if (this.#clock.monotonic() >= postponed.nextLookupMs) void this.#lookUp(postponed);
   }
 
   releaseAll(): void {
     for (const postponed of this.#records) this.#release(postponed);
   }
 
+  /** Only the oldest record of each partition can block it. */
+  #oldest(): Iterable<Postponed> {
+    const oldest = new Map<string, Postponed>();
+    for (const postponed of this.#records) {
+      const { key } = postponed.acquired;
+      if (postponed.offset < (oldest.get(key)?.offset ?? Infinity)) oldest.set(key, postponed);
+    }
+    return oldest.values();
+  }
+
   /** If other workers have taken all later records, this one sees no success that would end the wait. */
   async #lookUp(postponed: Postponed): Promise<void> {
     const { topic, partition } = postponed.acquired;
+    const maxOpen = this.#failuresInRow < OUTAGE_FAILURES ? MAX_OPEN_IF_HEALTHY : MAX_OPEN_IN_DOUBT;
     postponed.nextLookupMs = Infinity;
-    postponed.isBlocking = await this.#blocksPartition({ topic, partition, offset: postponed.offset });
+    postponed.isBlocking = await this.#blocksPartition({ topic, partition, offset: postponed.offset, maxOpen });
     postponed.nextLookupMs = this.#clock.monotonic() + LOOKUP_INTERVAL_MS;
   }
 
