@@ -276,6 +276,7 @@ interface RunOptions<Transaction extends RunTransaction = never> {
   retryBackoffMs?: number;
   retryBackoffMaxMs?: number;
   stopTimeoutMs?: number;
+  commitWaitMs?: number;
   retryTopics?: readonly RetryTopic[];
   deadLetter?: DeadLetterOptions | TransactionalDeadLetters<Transaction>;
   signal?: AbortSignal | undefined;
