@@ -273,3 +273,30 @@ test('the hook waits for a reason that it does not know, and reads the text of M
   const below = refusal('partitions would have fewer in-sync replicas than min.insync.replicas: a-0');
   expect([await passes(below, allowed), await passes(below)]).toEqual([true, false]);
 });
+
+test('every entrance can skip an offline partition whose other replica never returns', async () => {
+  const cluster = await startedCluster(1, clusterShapes.separate);
+  await cluster.run(`millrace configs --alter --user watcher --add-config '${MECHANISM}=[password=watcher-secret]' ${cluster.flags}`);
+  await cluster.run(`millrace acls --add --cluster --operation Describe --allow-principal User:watcher ${cluster.flags}`);
+  await cluster.run(`millrace topics --delete --topic orders ${cluster.flags}`);
+  await cluster.run(`millrace topics --create --topic pair --replica-assignment 4:3 --config min.insync.replicas=2 ${cluster.flags}`);
+  for (const id of [3, 4]) {
+    cluster.machine(id).crash({ powerLost: false });
+    await cluster.wait(15_000);
+  }
+  await cluster.start(3);
+  await cluster.wait(15_000);
+
+  for (const user of ['admin', 'watcher']) {
+    expect(await ask(cluster, 3, 1, ['skip-unavoidable'], user)).toMatchObject({ code: 0 });
+    const refusal = expect.stringMatching('offline partitions .* Start those replicas first, or .* --skip-unavoidable');
+    expect(await ask(cluster, 3, 1, [], user)).toMatchObject({ code: 1, err: refusal });
+  }
+  const checks = nodeChecks(cluster.running.get(3).node, () => true);
+  const pages = new Map();
+  for (const path of flagSets.map(pathOf)) pages.set(path, await cluster.simulation.complete(checks.get(path)(), { maxTimeMs: 60_000 }));
+  expect(Array.from(pages.values(), ({ passes }) => passes)).toEqual([false, true, false, true]);
+  // The tool and the hook of release 0.5 can skip this kind too.
+  expect(pages.get('/can-stop').reasons).toEqual(['no-spare-replica']);
+  expect(await hookPasses(pages)).toBe(true);
+});

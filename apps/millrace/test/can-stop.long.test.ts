@@ -95,8 +95,11 @@ test('a broker that offline partitions wait for must not stop, although its rest
   await cluster.wait(10_000);
   const ask = (id: number) => cluster.run(`millrace health --can-stop ${id} ${cluster.flags}`);
   const answer = await ask(awaitedId);
-  const page = nodeChecks(cluster.running.get(awaitedId).node, () => true).get('/can-stop/skip-unavoidable');
-  expect(await cluster.simulation.complete(page(), { maxTimeMs: 60_000 })).toMatchObject({ reasons: ['offline-partitions'] });
+  const page = nodeChecks(cluster.running.get(awaitedId).node, () => true).get('/can-stop');
+  expect(await cluster.simulation.complete(page(), { maxTimeMs: 60_000 })).toMatchObject({
+    passes: false,
+    text: expect.stringContaining('offline partitions'),
+  });
   expect(await ask(11)).toMatchObject({ code: 0, err: expect.not.stringContaining('orders-0') });
 
   await cluster.simulation.complete(cluster.running.get(awaitedId).stop(), { maxTimeMs: 60_000 });

@@ -45,19 +45,14 @@ export interface StopReason {
    * - `unknown`: the state of the cluster could not be read.
    * - `lockout`: the node could not connect again, or nothing proves that it could.
    * - `quorum`, `partitions`: too few voters or replicas are in sync now.
-   * - `offline-partitions`: partitions without a leader need this node for their election.
    * - `no-spare-voter`, `no-spare-replica`: there are too few even if all are in sync, so no waiting helps.
+   *
+   * The tools and Helm hooks of other releases read these, and have no flag that skips a kind that they do not know.
    */
-  readonly kind:
-    | 'not-running'
-    | 'unknown'
-    | 'lockout'
-    | 'quorum'
-    | 'partitions'
-    | 'offline-partitions'
-    | 'no-spare-voter'
-    | 'no-spare-replica';
+  readonly kind: 'not-running' | 'unknown' | 'lockout' | 'quorum' | 'partitions' | 'no-spare-voter' | 'no-spare-replica';
   readonly text: string;
+  /** With `no-spare-replica`: the partitions have no leader, and their election needs this node and others, which may never return. */
+  readonly isOffline?: true;
 }
 
 /** The risks that the caller accepts. */
@@ -139,12 +134,12 @@ export function offlineReasons(stoppingIds: readonly number[], partitions: reado
   const waiting = partitions
     .filter(({ candidates, offlineReplicas }) => stoppingIds.some((id) => candidates.includes(id) && !offlineReplicas.includes(id)))
     .map(({ topic, partition }) => `${topic}-${partition}`);
-  return waiting.length === 0 ? [] : [{ kind: 'offline-partitions', text: `${STAY_OFFLINE}: ${listed(waiting)}` }];
+  return waiting.length === 0 ? [] : [{ kind: 'no-spare-replica', text: `${STAY_OFFLINE}: ${listed(waiting)}`, isOffline: true }];
 }
 
 /** For a user who may not see the topics. */
-export function withoutTopicNames({ kind }: StopReason): StopReason {
-  if (kind === 'offline-partitions') return { kind, text: STAY_OFFLINE };
+export function withoutTopicNames({ kind, isOffline }: StopReason): StopReason {
+  if (isOffline) return { kind, text: STAY_OFFLINE, isOffline };
   return {
     kind,
     text: `${BELOW_MINIMUM}, as the node itself reports. Another broker may be slow to respond, or this user may lack Describe on their topics`,

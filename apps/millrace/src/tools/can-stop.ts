@@ -74,7 +74,7 @@ export async function checkCanStop(admin: Admin, node: number | string, options:
   const reported = reasonsIn(answer, isAlive, nodeId, options).filter(({ kind }) => seen.every((reason) => reason.kind !== kind));
   const reasons = blockingReasons([...seen, ...reported], options);
   if (reasons.length > 0) throw new ToolError(refusalText(nodeId, reasons));
-  // The node's replicas of these lag or are on a failed disk, but may be the last resort.
+  // Even a replica that lags or is on a failed disk may be the last resort.
   const names = offline.map(({ topic, partition }) => `${topic}-${partition}`);
   if (offline.length > 0)
     options.warn(`Warning: partitions without a leader may stay offline until node ${nodeId} returns with its data: ${named(names)}.`);
@@ -97,8 +97,8 @@ function refusalText(nodeId: number, reasons: readonly StopReason[]): string {
     const ofLogins = `a restart of node ${nodeId} may cause a lockout: ${lockout.text}. Run millrace doctor, or add --allow-lockout if the restart repairs that`;
     return others.length === 0 ? ofLogins : `${ofLogins}. Also, ${ofReplicas}`;
   }
-  const hint = '. Waiting does not help: add replicas, or accept the outage with --skip-unavoidable';
-  return others.every(isUnavoidable) ? `${ofReplicas}${hint}` : ofReplicas;
+  const remedy = others.every(({ isOffline }) => isOffline) ? 'Start those replicas first' : 'Waiting does not help: add replicas';
+  return others.every(isUnavoidable) ? `${ofReplicas}. ${remedy}, or accept the outage with --skip-unavoidable` : ofReplicas;
 }
 
 /** Apache Kafka and Millrace 0.4 do not report the brokers that respond. Then a broker counts if it fetches the metadata log. */

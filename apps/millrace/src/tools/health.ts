@@ -63,7 +63,7 @@ function healthCommand(io: ToolIo): Command {
   return withJson(withController(toolCommand('Check that a node responds and has a quorum: exit code 0 or 1.', io)))
     .option('--timeout <ms>', 'how long to wait', wholeNumber, 5000)
     .option('--can-stop [node-id]', 'check instead that the quorum and min.insync.replicas hold without this node', wholeNumber)
-    .option('--skip-unavoidable', 'with --can-stop: ignore partitions and quorums that never have a spare replica')
+    .option('--skip-unavoidable', 'with --can-stop: ignore offline partitions, and partitions and quorums that never have a spare replica')
     .option('--allow-lockout', 'with --can-stop: ignore that the node could not authenticate again');
 }
 
