@@ -65,7 +65,7 @@ test('finds settings, throttles and a dead node as the console does, and its com
   await expect
     .poll(lines)
     .toEqual([
-      'error: Broker 3: fenced: the controller gets no heartbeats from it. It has 3 replicas',
+      'error: Broker 3: fenced: it is down, or cannot follow the metadata. It has 3 replicas',
       'error: 1 partition without a leader: in single',
       'error: 1 partition below min.insync.replicas: in strict',
       'warning: 1 partition under-replicated: in orders',
@@ -155,7 +155,7 @@ test('treats the processes of a machine as one broker', async () => {
   await admin.createTopics([{ topic: 'orders', assignments: [[1, 2]] }]);
   await expect.poll(lines).toEqual(['warning: 1 partition with several replicas on one machine: in orders']);
   await cluster.nodes[1].stop();
-  await expect.poll(lines).toContain('error: Broker 1, process 2: fenced: the controller gets no heartbeats from it. It has 1 replica');
+  await expect.poll(lines).toContain('error: Broker 1, process 2: fenced: it is down, or cannot follow the metadata. It has 1 replica');
 });
 
 test('reports an old transaction only if no coordinator knows it, and its command aborts it', async () => {

@@ -128,7 +128,7 @@ function deadIds({ brokers, partitions }: ClusterFacts): number[] {
 function stateOf(broker: BrokerFacts | undefined, isRunning: boolean): string {
   if (broker?.failure) return failures[broker.failure.kind];
   if (broker === undefined) return isRunning ? 'it runs, but is not registered' : 'not running';
-  return isRunning ? 'it runs, but is fenced' : 'fenced: the controller gets no heartbeats from it';
+  return isRunning ? 'it runs, but is fenced' : 'fenced: it is down, or cannot follow the metadata';
 }
 
 type Advice = Pick<Finding, 'advice' | 'remedy'>;

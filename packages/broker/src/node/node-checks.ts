@@ -39,7 +39,7 @@ export function nodeChecks(node: NodeServices, isRunning: () => boolean, compani
       return {
         passes: false,
         text: `do not stop: ${reasons.map(({ text }) => text).join('; ')}`,
-        reasons: reasons.map(({ kind }) => kind),
+        reasons: [...new Set(reasons.map(({ kind }) => kind))],
       };
     });
   return new Map([
@@ -58,8 +58,8 @@ function shared(run: Check): Check {
 /** For a node that has started and does not stop. */
 export function readinessProblem(node: NodeServices): string | null {
   const { quorum, image, nodeId, dynamicConfig } = node;
-  if (quorum.msWithoutLeader > 0) return 'the node has no contact with a leader of the quorum';
   if (quorum.isWaitingForRoom) return 'the disk of the metadata log is full';
+  if (quorum.msWithoutLeader > 0) return 'the node has no contact with a leader of the quorum';
   return dynamicConfig.broker.isBroker && image.brokers.get(nodeId)?.fenced !== false ? 'the broker is fenced' : whyBrokerIsUnfit(node);
 }
 

@@ -293,6 +293,24 @@ describe('in a cluster', () => {
       expect(host.logger.lines.filter((line) => line.includes('ERROR'))).toEqual([expect.stringContaining('no room for quorum-state')]);
     }));
 
+  test('a node without room for the metadata names that cause, and its unreplicated partition returns with the room', () =>
+    tellCluster(3, {}, async (story) => {
+      await story.createTopic('t', 1, 1);
+      const full = await story.leaderOf('t');
+      await story.produceTo(full, 't', batch(['a']));
+      const other = story.node((full % 3) + 1).node;
+      const leader = (): number => other.image.topicByName('t')!.partitions[0]!.leader;
+      const { host } = story.member(full);
+      for (let count = 0; count < 1000; count++) host.disk.failNext('write', 'ENOSPC', '__cluster_metadata-0/0');
+      story.node(other.quorum.leaderId).node.quorum.resign();
+      await story.wait(30_000);
+      expect([leader(), readinessProblem(story.node(full).node)]).toEqual([-1, 'the disk of the metadata log is full']);
+      host.disk.forgetFailures();
+      await story.until(() => leader() === full);
+      await story.wait(2_000);
+      expect(valuesIn((await story.fetchFrom(full, 't')).records)).toEqual(['0:a']);
+    }));
+
   test('a leader hands the partition over', () =>
     tellCluster(3, {}, async (story) => {
       const [full] = await withFullDisk(story, 'leader');
