@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { seeds } from '../settings/seeds.js';
 import { runDeployment } from './streams-deployments.js';
 
-test.each(seeds({ ci: 2, short: 16, full: 400, failedOnce: [1, 3, 9, 13, 17, 65, 100] }))(
+test.each(seeds({ ci: 2, short: 16, full: 400, failedOnce: [1, 3, 9, 13, 17, 39, 65, 100] }))(
   'no order is lost or joined without its table in deployment %i',
   async (seed) => {
     expect(await runDeployment(seed)).toBeGreaterThanOrEqual(6);

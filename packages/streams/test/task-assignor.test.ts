@@ -1,4 +1,6 @@
 import type { GroupMember, TopicPartition } from '@millrace/consumer';
+import { seededRandom } from '@millrace/platform/simulated';
+import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { taskAssignor } from '../src/runtime/task-assignor.js';
 import { layoutId } from '../src/runtime/task-layout.js';
@@ -81,6 +83,40 @@ test('gives tasks without an owner to the members that have their state', () => 
       { server: 'b:80', active: ['0_1', '2_0', '2_1'], standby: ['2_2', '2_3'] },
     ],
   });
+});
+
+test.each(['memory', 'disk'])('the rebalances after a member joins or leaves come to an end, with state in %s', (kind) => {
+  for (const seed of seeds({ short: 40, full: 2_000 })) {
+    const random = seededRandom(seed);
+    const groups = Array.from({ length: 1 + random.below(5) }, (_, id) => ({ id, topics: [`t${id}`], hasState: random.below(4) > 0 }));
+    const own = { groups, parts: [] };
+    const sizes = new Map(groups.map(({ topics }) => [topics[0], 1 + random.below(8)]));
+    const taskCount = [...sizes.values()].reduce((sum, size) => sum + size);
+    const standbyReplicas = random.below(3);
+    const leader = taskAssignor({ layout: own, standbyReplicas, instance: () => ({ server: null, states: [] }), onPlan: () => {} });
+    const instances = [];
+    /** Returns the number of tasks that run afterwards. */
+    const rebalance = (): number => {
+      const members = instances.map(({ id, owned, states }) => ({
+        ...member(id, owned),
+        topics: [...sizes.keys()],
+        userData: dataOf({ layout: own, states }),
+      }));
+      const assignment = leader.assign(members, sizes);
+      const plans = leader.assignmentData!(members, assignment, sizes);
+      for (const [index, instance] of instances.entries()) {
+        const { active, standby } = JSON.parse(Buffer.from(plans.get(instance.id)!).toString()).instances[index];
+        instance.owned = assignment.get(instance.id);
+        instance.states = kind === 'memory' ? standby : [...new Set([...instance.states, ...active, ...standby])];
+      }
+      return [...assignment.values()].flat().length;
+    };
+    for (let step = 0; step < 7; step++) {
+      if (instances.length > 1 && random.below(3) === 0) instances.splice(random.below(instances.length), 1);
+      else instances.push({ id: `${random.below(10)}-${step}`, owned: [], states: [] });
+      for (let rounds = 1; rebalance() < taskCount; rounds++) expect(rounds, `seed ${seed}, ${standbyReplicas} standbys`).toBeLessThan(20);
+    }
+  }
 });
 
 const otherLayout = { groups: [{ id: 0, topics: ['orders'], hasState: true }], parts: ['store sums'] };

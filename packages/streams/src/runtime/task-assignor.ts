@@ -132,8 +132,13 @@ function shareOut(
       const [least, most] = [sorted[0]!, sorted.at(-1)!];
       const difference = most.tasks.length - least.tasks.length;
       if (difference < 1 || (difference === 1 && most.total - least.total < 2)) break;
-      const moved = most.tasks.findLast(({ id }) => least.states.has(id)) ?? most.tasks.findLast(({ id }) => !most.states.has(id));
-      give(least, most.tasks.splice(moved === undefined ? -1 : most.tasks.indexOf(moved), 1)[0]!);
+      // Giving up a running task takes another rebalance. A member that did so to keep a new one could swap the two for ever.
+      const added = most.tasks.filter(({ owner }) => owner !== most.memberId);
+      const movable = added.length > 0 ? added : most.tasks;
+      const preferred = movable.findLast(({ id }) => least.states.has(id)) ?? movable.findLast(({ id }) => !most.states.has(id));
+      const moved = preferred ?? movable.at(-1)!;
+      most.tasks.splice(most.tasks.indexOf(moved), 1);
+      give(least, moved);
       most.total--;
     }
     for (const { tasks, assigned } of shares) assigned.push(...tasks);
