@@ -145,6 +145,7 @@ export class StorageFaults {
     const { disk } = host.node;
     const directory = `${this.#metadataVolume}/__cluster_metadata-0`;
     const { highWatermark } = host.running!.node.quorum;
+    expectLoggedErrors(/Moved the metadata to \S+; fetching it again from the controllers/);
     const steps = [
       (): void => {
         const names = namesOn(disk, directory).filter((name) => /\.(log|checkpoint)$/.test(name));

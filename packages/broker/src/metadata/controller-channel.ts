@@ -329,6 +329,8 @@ export class ControllerChannel {
       try {
         return await attempt(Math.max(1, Math.min(this.#options.socketTimeoutMs, deadline - clock.monotonic())));
       } catch (error) {
+        // For its callers, a node that stops is one whose controller does not respond.
+        if (this.#closed && error instanceof NetworkError) throw new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'The node is stopping.');
         if (this.#closed || !isWanted() || !isRetriableFailure(error) || clock.monotonic() + this.#options.retryBackoffMs >= lastRetry)
           throw error;
         await new Promise<void>((resolve) => {
