@@ -12,9 +12,9 @@ export function installPackages() {
   return install(null);
 }
 
-/** Installs what the workspaces at these paths need at run time, and the bundler. */
-export function installToRun(workspaces) {
-  return install({ workspaces, tools: ['esbuild'], isWithDev: false });
+/** Installs what the workspaces at these paths need at run time, the bundler, and these further development tools. */
+export function installToRun(workspaces, tools = []) {
+  return install({ workspaces, tools: ['esbuild', ...tools], isWithDev: false });
 }
 
 /** Installs what it takes to compile and pack the workspaces at these paths. */

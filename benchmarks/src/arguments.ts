@@ -13,6 +13,7 @@ export const allParts = [
   'memory',
   'librdkafka',
   'counts',
+  'overview',
 ] as const;
 export type Part = (typeof allParts)[number];
 export const allLoads = [
@@ -31,6 +32,10 @@ export const allLoads = [
 export type LoadName = (typeof allLoads)[number];
 export const clusterParts = ['replication', 'catch-up', 'reassignment', 'controller'] as const;
 export type ClusterPart = (typeof clusterParts)[number];
+export const allWorkloads = ['omb-16', 'omb-100', 'keys'] as const;
+export type WorkloadName = (typeof allWorkloads)[number];
+
+const MAX_CLIENT_PROCESSES = 256;
 
 export interface Address {
   host: string;
@@ -67,6 +72,16 @@ export interface BenchOptions {
   source: boolean;
   /** Whether pages of memory are used and freed before each round that writes: see `warmPages`. */
   warmPages: boolean;
+  /** The user's cluster, as addresses with commas between them. */
+  bootstrapServer: string | null;
+  commandConfig: string | null;
+  workloads: readonly WorkloadName[] | null;
+  /** Records a second, or 0 for peak throughput. Null for the rate of each workload. */
+  rate: number | null;
+  replicationFactor: number | null;
+  clientProcesses: number | null;
+  /** Directory for report.json and report.html. */
+  report: string | null;
 }
 
 /** Wrong arguments. The message is one line for the user. */
@@ -76,15 +91,16 @@ export class ArgumentError extends Error {
 
 export const usage = `npm run bench -- [options]
 
-  --quick                 one to two minutes: one short round of each
-  --only a,b              of ${allParts.join(', ')}
+  --quick                 the overview, in about a minute: throughput, latency, limits and the machines for a load;
+                          with --only, --json, --loads, --compare, --broker or --warm-pages: one short round of each table
+  --only a,b              all, or of ${allParts.join(', ')}
   --cluster               measure clusters of three nodes instead, of Millrace and of Apache Kafka if its jars are in
                           MILLRACE_KAFKA_JARS or tests/.cache/kafka; --only is then
                           of ${clusterParts.join(', ')}
   --rounds N              measure each load N times
   --seconds S             the measured time of a round of throughput; the sustained load takes six times as long
   --loads a,b             for applications, of ${allLoads.join(', ')}
-  --json FILE             write the results as JSON too
+  --json FILE             write the tables as JSON too
   --chart FILE            with --compare: draw the ratios as SVG
   --compare HOST:PORT     run the same load on another broker, in turns
   --compare-pid PID       its process, when it is on this machine, for its memory
@@ -94,6 +110,18 @@ export const usage = `npm run bench -- [options]
   --warm-pages            use and free memory before each round that writes; for virtual machines that return free memory to their host
   --source                run the broker from sources even if it is built
   --help                  this text
+
+Your own cluster, of Millrace or any other Kafka:
+  --bootstrap-server HOST:PORT   run a workload on a new topic, for --seconds (default 60, with --quick 10), and delete the topic
+  --command-config FILE          client properties for TLS and authentication
+  --workload a,b                 omb-16 (default): 16 partitions, 50,000 records/s; omb-100: 100 partitions, 200,000 records/s;
+                                 keys: 100 partitions, 50,000 records/s with keys
+  --rate N                       records/s of 1 KiB in place of the workload's, or max for peak throughput
+  --replication-factor N         default 3, or the number of brokers if there are fewer
+
+For the overview and your own cluster:
+  --client-processes N           spread the producers and consumers over N processes
+  --report DIR                   for report.html and report.json; default: a new directory in benchmarks/reports
 `;
 
 /** @throws ArgumentError */
@@ -115,10 +143,19 @@ export function parseArguments(argv: readonly string[]): BenchOptions {
     directory: null,
     source: false,
     warmPages: false,
+    bootstrapServer: null,
+    commandConfig: null,
+    workloads: null,
+    rate: null,
+    replicationFactor: null,
+    clientProcesses: null,
+    report: null,
   };
   let only: string | null = null;
+  const flags: string[] = [];
   for (let i = 0; i < argv.length; i++) {
     const [name, attached] = splitFlag(argv[i]!);
+    flags.push(name);
     const value = (): string => {
       const given = attached ?? argv[++i];
       if (given === undefined || given === '') throw new ArgumentError(`${name} needs a value`);
@@ -141,8 +178,16 @@ export function parseArguments(argv: readonly string[]): BenchOptions {
     else if (name === '--compare-pid') options.comparePid = parsePid(name, value());
     else if (name === '--broker') options.broker = parseAddress(name, value());
     else if (name === '--broker-pid') options.brokerPid = parsePid(name, value());
+    else if (name === '--bootstrap-server') options.bootstrapServer = parseServers(name, value());
+    else if (name === '--command-config') options.commandConfig = value();
+    else if (name === '--workload') options.workloads = parseParts(value(), allWorkloads, name);
+    else if (name === '--rate') options.rate = parseRate(name, value());
+    else if (name === '--replication-factor') options.replicationFactor = parseCount(name, value());
+    else if (name === '--client-processes') options.clientProcesses = parseCount(name, value());
+    else if (name === '--report') options.report = value();
     else throw new ArgumentError(`unknown argument ${argv[i]}; --help lists them`);
   }
+  if (options.quick && !flags.some((flag) => forTables.includes(flag))) options.only = ['overview'];
   if (only !== null && options.cluster === null) options.only = parseParts(only, allParts);
   if (only !== null && options.cluster !== null) options.cluster = parseParts(only, clusterParts);
   if (options.cluster !== null && (options.compare ?? options.broker) !== null)
@@ -155,10 +200,33 @@ export function parseArguments(argv: readonly string[]): BenchOptions {
   if (options.comparePid !== null && options.compare === null) throw new ArgumentError('--compare-pid needs --compare');
   if (options.brokerPid !== null && options.broker === null) throw new ArgumentError('--broker-pid needs --broker');
   if (options.broker !== null && options.source) throw new ArgumentError('--source cannot be used with --broker');
+  checkWorkloadFlags(options, flags);
   return options;
 }
 
+const forTables = ['--only', '--cluster', '--json', '--loads', '--compare', '--broker', '--warm-pages'];
+const forUsersCluster = ['--bootstrap-server', '--command-config', '--workload', '--rate', '--replication-factor'];
+const forReports = ['--client-processes', '--report'];
+
+function checkWorkloadFlags(options: BenchOptions, flags: readonly string[]): void {
+  const refuse = (names: readonly string[], reason: string): void => {
+    const flag = flags.find((name) => names.includes(name));
+    if (flag !== undefined) throw new ArgumentError(`${flag} ${reason}`);
+  };
+  const isOnlyOverview = options.only.every((part) => part === 'overview');
+  const hasOverview = options.only.includes('overview') && (options.cluster ?? options.compare ?? options.broker) === null;
+  if (isOnlyOverview || options.bootstrapServer !== null)
+    refuse(['--json'], 'is for the tables: this run writes report.json to --report DIR');
+  if (options.bootstrapServer === null) refuse(forUsersCluster, 'needs --bootstrap-server');
+  else refuse([...forTables, '--directory', '--source'], 'cannot be used with --bootstrap-server');
+  if (isOnlyOverview) refuse(['--warm-pages'], 'does not apply to the overview');
+  if (!hasOverview) refuse(forReports, 'needs the part overview or --bootstrap-server');
+  if ((options.clientProcesses ?? 0) > MAX_CLIENT_PROCESSES) refuse(['--client-processes'], `can be at most ${MAX_CLIENT_PROCESSES}`);
+}
+
 const valued = new Set([
+  ...forUsersCluster,
+  ...forReports,
   '--only',
   '--loads',
   '--rounds',
@@ -183,6 +251,7 @@ function splitFlag(argument: string): [name: string, value: string | undefined] 
 }
 
 function parseParts<P extends string>(text: string, parts: readonly P[], flag = '--only'): P[] {
+  if (text === 'all') return [...parts];
   const named = new Set(text.split(','));
   for (const name of named) {
     if (!parts.some((part) => part === name)) throw new ArgumentError(`${flag}: ${JSON.stringify(name)} is not one of ${parts.join(', ')}`);
@@ -194,6 +263,15 @@ function parseAddress(flag: string, text: string): Address {
   const address = remoteAddressOf(text);
   if (address === null) throw new ArgumentError(`${flag}: ${JSON.stringify(text)} is not an address (host:port)`);
   return address;
+}
+
+function parseServers(flag: string, text: string): string {
+  for (const server of text.split(',')) parseAddress(flag, server.trim());
+  return text;
+}
+
+function parseRate(flag: string, text: string): number {
+  return text === 'max' ? 0 : parseCount(flag, text, 'a number of records a second, or max');
 }
 
 function parseSeconds(text: string): number {

@@ -12,6 +12,7 @@ const LIMITS = 30;
 /** With its topic and its warm-up, a round takes this many times as long as its measured time. */
 const APPLICATION_FACTOR = 5;
 const LIBRDKAFKA_FACTOR = 4;
+const OVERVIEW_FACTOR = 8;
 const TLS_LOADS = 4;
 /** For all loads of the counts together. */
 const PER_COUNTED_MS = 5;
@@ -45,6 +46,8 @@ function planned(part: Part, profile: Profile, targets: number, loads: number): 
       };
     case 'counts':
       return { what: 'system calls, copies and requests of three nodes', estimatedMs: profile.countedRequests * PER_COUNTED_MS };
+    case 'overview':
+      return { what: 'one node, three nodes and the sizing estimate', estimatedMs: rounds * OVERVIEW_FACTOR * profile.overviewMs };
     case 'micro':
       return { what: 'codec and batches in one process', estimatedMs: MICRO_TASKS * profile.microMs * 2 };
     case 'produce': {

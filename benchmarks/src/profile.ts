@@ -40,6 +40,8 @@ export interface Profile {
   durationMs: number;
   /** The measured time of a round with real clients. */
   applicationMs: number;
+  /** The same in the overview. */
+  overviewMs: number;
   /** Warm-up before anything counts, so that the code is compiled. */
   brokerWarmupMs: number;
   /** Requests per second of the latency measurements. */
@@ -71,6 +73,7 @@ export const full: Profile = {
   warmupMs: 400,
   durationMs: 1200,
   applicationMs: 2500,
+  overviewMs: 10_000,
   brokerWarmupMs: 5000,
   rates: [500, 3000, 10_000],
   latencyMs: 4000,
@@ -109,6 +112,7 @@ export const quick: Profile = {
   warmupMs: 200,
   durationMs: 600,
   applicationMs: 1000,
+  overviewMs: 6000,
   brokerWarmupMs: 1500,
   rates: [500, 3000],
   latencyMs: 1500,

@@ -1,7 +1,5 @@
 /** Runs the whole benchmark. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync, writeFileSync } from 'node:fs';
 import { addressText } from '@millrace/text/internal/address';
 import { measureBesideLibrdkafka } from './applications/librdkafka.js';
 import { loadsOf, measureApplications } from './applications/measure-applications.js';
@@ -13,13 +11,13 @@ import { describeMachine, machineLine } from './machine.js';
 import { respondsToApiVersions } from './macro/broker-calls.js';
 import { measureBrokers } from './macro/measure-brokers.js';
 import { brokerCommand } from './macro/millrace-process.js';
-import { ratioChart } from './chart.js';
 import { measureMicro } from './micro/measure-micro.js';
 import { planOf } from './plan.js';
 import { compared, full, type Profile, quick } from './profile.js';
 import { brokersTable, failures, ratios, limitsTable, microTable, type Results } from './report.js';
-import { sizingTable } from './sizing.js';
 import { summaryTable } from './summary.js';
+import { workDirectory } from './work-directory.js';
+import { runOverview } from './workloads/overview.js';
 
 const NOTE = `Medians of the rounds, lowest–highest in brackets. MB is 10^6 bytes of record batches. "of limit": the result over the
 limit beside it; for times and memory, how many times the limit. Absolute numbers vary between machines and from minute
@@ -28,20 +26,24 @@ to minute, by a factor of two on shared ones: trust ratios of one run.`;
 /** Returns the exit code: 1 if something failed. */
 export async function runBench(options: BenchOptions, print: (line: string) => void, status: (text: string) => void): Promise<number> {
   const profile = profileOf(options);
+  const isOnlyOverview = options.only.every((part) => part === 'overview');
   const machine = describeMachine();
   await ensureAnswering('--broker', options.broker);
   await ensureAnswering('--compare', options.compare);
   // These parts start brokers of their own, so they would not measure the one that the user has named.
   const leftOut =
     options.broker !== null
-      ? ['applications', 'librdkafka', 'counts', 'start', 'tls']
+      ? ['applications', 'librdkafka', 'counts', 'start', 'tls', 'overview']
       : options.compare !== null
-        ? ['applications', 'librdkafka', 'counts']
+        ? ['applications', 'librdkafka', 'counts', 'overview']
         : [];
   if (options.only.every((part) => leftOut.includes(part)))
     throw new ArgumentError(`--only ${options.only.join()} starts its own brokers: leave out --broker and --compare`);
+  if (isOnlyOverview) return runOverview(options, profile);
   const parts = options.only.filter((part) => !leftOut.includes(part));
-  // Every run measures the limits, whatever `--only` says.
+  // `--only counts` is also a way to get the sizing estimate.
+  if (parts.includes('counts') && !parts.includes('overview')) parts.push('overview');
+  // The tables need the limits, whatever `--only` says.
   const planned = [...new Set(['limits' as const, ...parts])];
   const plan = planOf(planned, profile, options.compare === null ? 1 : 2, loadsOf({ options }).length);
   const seconds = Math.ceil(plan.reduce((sum, { estimatedMs }) => sum + estimatedMs, 0) / 1000);
@@ -70,8 +72,6 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
     if (counts.length > 0) print(`\n${countsTable(counts)}`);
     const summary = summaryTable(rows, limits);
     if (summary !== null) print(`\n${summary}`);
-    const sizing = sizingTable(counts, limits, options.directory ?? tmpdir());
-    if (sizing !== null) print(`\n${sizing}`);
     const failed = [applications, { targets, rows }, librdkafka].flatMap((table) =>
       table === null ? [] : failures(table.targets, table.rows),
     );
@@ -92,9 +92,13 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
       rows,
     };
     if (options.json !== null) writeFileSync(options.json, `${JSON.stringify(results, null, 2)}\n`);
-    if (options.chart !== null)
+    if (options.chart !== null) {
+      // Its library is large, and is installed only for this flag.
+      const { ratioChart } = await import('./chart.js');
       writeFileSync(options.chart, ratioChart('Millrace over the other broker (times and memory inverted)', ratios(rows)));
-    return failed.length > 0 ? 1 : 0;
+    }
+    const code = parts.includes('overview') ? await runOverview(options, profile) : 0;
+    return failed.length > 0 ? 1 : code;
   } finally {
     await generator.stop();
     rmSync(directory, { recursive: true, force: true });
@@ -105,17 +109,11 @@ function profileOf({ quick: isQuick, compare, rounds, durationMs }: BenchOptions
   return {
     ...(isQuick ? quick : compare === null ? full : compared),
     ...(rounds !== null && { rounds, latencyRounds: rounds }),
-    ...(durationMs !== null && { durationMs, applicationMs: durationMs }),
+    ...(durationMs !== null && { durationMs, applicationMs: durationMs, overviewMs: durationMs }),
   };
 }
 
 async function ensureAnswering(flag: string, address: Address | null): Promise<void> {
   if (address === null || (await respondsToApiVersions(address))) return;
   throw new ArgumentError(`${flag}: no broker responds at ${addressText(address)}`);
-}
-
-/** Creates a temporary directory inside the given one. It is deleted at the end. */
-function workDirectory(parent: string | null): string {
-  if (parent !== null) mkdirSync(parent, { recursive: true });
-  return mkdtempSync(join(parent ?? tmpdir(), 'millrace-bench-'));
 }

@@ -1,47 +1,62 @@
-/** Estimates what one broker process accepts on this machine, and what its disk and its network allow. */
-import { type CountedLoad, replicasName, shapeName } from './counts/measure-counts.js';
-import type { MachineLimits } from './limits/measure-limits.js';
-import { MIB } from './profile.js';
-import { formatNumber, formatTable } from './table.js';
+/** Estimates the machines for a load from the CPU time of saturated brokers. sizing-check.ts tests the model. */
+import { sizeName } from './profile.js';
+import { lowestLimit } from './rows.js';
+import { formatMegabytes } from './table.js';
+import { bytesPerSecond, type Measurement, sum } from './workloads/measure-workload.js';
 
-const MEGABYTE = 1e6;
-/** 10 Gbit/s in each direction. */
-const LINK_BYTES_PER_SECOND = 1.25e9;
-const MODEL = `Sizing estimate. Model: the event loop of a process has a core of its own, and its CPU time in the counts above is the limit.
-Leaders are spread evenly, and one consumer reads each record. With R replicas, each produced byte is then written R times and sent R times.
-TLS and compression need more CPU time. A busy process shares work among requests, so it can accept several times more small ones.`;
-const STEPS = `To size a cluster, take the MB/s that all your producers send at their peak, after compression.
-- Processes: divide it by "produced, per process". Use 1 × 1 KiB if you await each send of a small record, and 16 KiB if producers fill their default batches.
-- Machines: divide it by the lower limit of a machine. Take at least as many as replicas, a core for each process, and room for a machine to fail.`;
+/** The check covers no more. */
+const MAX_PROCESSES = 2;
+/** Requests get smaller as a cluster grows, so three nodes say little about a large one. */
+const MAX_MACHINES = 12;
+const PLANNED_SHARE = 0.5;
+const GIGABIT = 125e6;
+const linksGbit = [10, 1];
+const loadsMegabytes = [10, 50, 100, 250];
 
-/** `directory` is where the disk was measured. Returns null without counts. */
-export function sizingTable(
-  counted: readonly CountedLoad[],
-  { syncedWrite }: Pick<MachineLimits, 'syncedWrite'>,
-  directory: string,
-): string | null {
-  const loads = counted.filter(({ isFirst }) => !isFirst).toSorted(byReplicasAndSize);
-  if (loads.length === 0) return null;
-  const limits = [syncedWrite[MIB]!, LINK_BYTES_PER_SECOND];
-  const ofProcess = loads.map((load) => {
-    const produced = (load.batchBytes / load.perBatch.mainThreadMicros) * 1e6;
-    return [shapeName(load), rate(produced), ...limits.map((limit) => String(Math.ceil(limit / (load.replicas * produced))))];
-  });
-  const replicaCounts = [...new Set(loads.map(({ replicas }) => replicas))];
-  const ofMachine = replicaCounts.map((replicas) => [replicasName(replicas), ...limits.map((limit) => rate(limit / replicas))]);
-  const disk = `The disk is that of ${directory}, with a sync after each MiB. To measure the disk of your data, pass --directory.`;
+export interface Sizing {
+  readonly introduction: string;
+  readonly header: readonly string[];
+  readonly lines: readonly (readonly string[])[];
+  readonly notes: string;
+}
+
+/** The produced bytes that one second of the brokers' CPU time takes in, replicates and serves. */
+export function bytesPerCore(saturated: Measurement): number {
+  return bytesPerSecond(saturated) / sum(saturated.cores.brokers);
+}
+
+/** `disk` is in bytes a second. Returns null without a replicated workload at peak throughput. */
+export function sizingOf(measurements: readonly Measurement[], cores: number, disk: number): Sizing | null {
+  const saturated = measurements.filter((one) => one.replicas > 1 && one.workload.rate === 0 && bytesPerCore(one) > 0);
+  if (saturated.length === 0) return null;
+  const processes = Math.min(MAX_PROCESSES, cores);
+  const { replicas } = saturated[0]!;
+  return {
+    introduction: `How many machines like this one? With ${replicas} replicas, one consumer group, and --processes ${processes} on each:`,
+    header: ['batches, network', 'per machine', 'limit', ...loadsMegabytes.map((load) => `for ${load} MB/s`)],
+    lines: saturated.flatMap((one) => linksGbit.map((gbit) => lineOf(one, processes, disk, gbit))),
+    notes: `Take the first row if a few busy producers fill their default batches, and 1 KiB if many send single records.
+For another load, divide the MB/s that you produce by "per machine", and take at least ${replicas} machines.
+"Per machine" is half of the limit, which leaves room for peaks and a failed machine. This is an estimate
+without TLS, and the network is assumed. Check your real cluster with --bootstrap-server.`,
+  };
+}
+
+function lineOf(saturated: Measurement, processes: number, disk: number, gbit: number): string[] {
+  const { replicas, workload } = saturated;
+  // With one consumer group, a cluster receives, writes and sends each produced byte once for each replica.
+  const limit = lowestLimit([
+    { name: 'CPU', value: processes * bytesPerCore(saturated) },
+    { name: 'disk', value: disk / replicas },
+    { name: 'network', value: (gbit * GIGABIT) / replicas },
+  ]);
+  const planned = PLANNED_SHARE * limit.value;
+  // Rounding errors must not add a machine.
+  const machines = loadsMegabytes.map((load) => Math.max(replicas, Math.ceil((load * 1e6) / planned - 1e-9)));
   return [
-    `${MODEL}\n${disk}`,
-    formatTable(['batches in a request', 'produced, per process', 'processes to fill the disk', 'to fill 10 Gbit/s'], ofProcess),
-    formatTable(['produced, per machine', 'limit of the disk', 'limit of 10 Gbit/s'], ofMachine),
-    STEPS,
-  ].join('\n\n');
-}
-
-function byReplicasAndSize(one: CountedLoad, other: CountedLoad): number {
-  return other.replicas - one.replicas || one.batches * one.batchBytes - other.batches * other.batchBytes;
-}
-
-function rate(bytesPerSecond: number): string {
-  return `${formatNumber(bytesPerSecond / MEGABYTE)} MB/s`;
+    `${sizeName(workload.batchBytes)}, ${gbit} Gbit/s`,
+    formatMegabytes(planned),
+    limit.name,
+    ...machines.map((count) => (count > MAX_MACHINES ? `over ${MAX_MACHINES}` : `${count} machines`)),
+  ];
 }

@@ -17,3 +17,15 @@ export function formatNumber(value: number): string {
   if (magnitude >= 10) return value.toFixed(1);
   return magnitude >= 1 ? value.toFixed(2) : value.toFixed(3);
 }
+
+export function formatCount(value: number): string {
+  return Math.round(value).toLocaleString('en-US');
+}
+
+export function formatPercent(share: number): string {
+  return `${Math.round(100 * share)} %`;
+}
+
+export function formatMegabytes(bytesPerSecond: number): string {
+  return `${formatNumber(bytesPerSecond / 1e6)} MB/s`;
+}

@@ -33,6 +33,17 @@ describe('the command line', () => {
     expect(parseArguments(['--only', 'controller,catch-up', '--cluster']).cluster).toEqual(['catch-up', 'controller']);
   });
 
+  test('--quick runs only the overview, unless a flag is for the tables', () => {
+    expect(parseArguments(['--quick', '--directory=/data', '--rounds=2']).only).toEqual(['overview']);
+    for (const flag of ['--only=all', '--json=a', '--loads=go', '--compare=a:1', '--broker=a:1', '--warm-pages'])
+      expect(parseArguments(['--quick', flag]).only).toEqual(allParts);
+  });
+
+  test("accepts the user's cluster", () => {
+    const options = parseArguments(['--bootstrap-server=a:1,b:2', '--rate=max', '--workload=keys', '--client-processes=8']);
+    expect(options).toMatchObject({ bootstrapServer: 'a:1,b:2', rate: 0, workloads: ['keys'], clientProcesses: 8 });
+  });
+
   test('accepts an IPv6 address in brackets', () => {
     expect(parseArguments(['--broker', '[::1]:9092']).broker).toEqual({ host: '::1', port: 9092 });
   });
@@ -46,11 +57,11 @@ describe('the command line', () => {
     [['--quick=yes'], '--quick takes no value'],
     [
       ['--only', 'produce,consume'],
-      '--only: "consume" is not one of limits, applications, micro, produce, fetch, tls, latency, start, memory, librdkafka, counts',
+      '--only: "consume" is not one of limits, applications, micro, produce, fetch, tls, latency, start, memory, librdkafka, counts, overview',
     ],
     [
       ['--only', 'produce,'],
-      '--only: "" is not one of limits, applications, micro, produce, fetch, tls, latency, start, memory, librdkafka, counts',
+      '--only: "" is not one of limits, applications, micro, produce, fetch, tls, latency, start, memory, librdkafka, counts, overview',
     ],
     [['--compare', 'kafka'], '--compare: "kafka" is not an address (host:port)'],
     [['--compare', 'kafka:0'], '--compare: "kafka:0" is not an address (host:port)'],
@@ -66,6 +77,13 @@ describe('the command line', () => {
     [['--only', 'micro', '--loads', 'go'], '--loads needs the part applications, without --cluster, --compare and --broker'],
     [['--cluster', '--compare', 'a:1'], '--cluster starts its own brokers: leave out --broker and --compare'],
     [['--broker', 'a:1', '--source'], '--source cannot be used with --broker'],
+    [['--rate=5'], '--rate needs --bootstrap-server'],
+    [['--rate=0'], '--rate: "0" is not a number of records a second, or max'],
+    [['--bootstrap-server=a:1,b'], '--bootstrap-server: "b" is not an address (host:port)'],
+    [['--bootstrap-server=a:1', '--only=fetch'], '--only cannot be used with --bootstrap-server'],
+    [['--bootstrap-server=a:1', '--json=a'], '--json is for the tables: this run writes report.json to --report DIR'],
+    [['--only=fetch', '--report=a'], '--report needs the part overview or --bootstrap-server'],
+    [['--client-processes=257'], '--client-processes can be at most 256'],
   ])('refuses %j in one line', (argv, message) => {
     expect(refusal(...argv)).toBe(message);
   });

@@ -1,45 +1,30 @@
 import { expect, test } from 'vitest';
-import { sizingTable } from '../src/sizing.js';
+import { sizingOf } from '../src/sizing.js';
+import { round } from './measurements.js';
 
-const limits = { syncedWrite: { 1048576: 600e6 } };
-const load = (replicas, batches, kib, mainThreadMicros) => ({ replicas, batches, batchBytes: kib * 1024, perBatch: { mainThreadMicros } });
-const counted = [
-  { ...load(3, 1, 1, 5000), isFirst: true },
-  load(3, 10, 1, 128),
-  load(3, 1, 1, 512),
-  load(3, 8, 64, 1310.72),
-  load(1, 8, 64, 327.68),
-  load(3, 8, 16, 512),
-];
-const [model, ofProcess, ofMachine] = sizingTable(counted, limits, '/data').split('\n\n');
-const rowsOf = (table) =>
-  table
-    .split('\n')
-    .slice(2)
-    .map((line) => line.split(/ {2,}/));
+const brokers = [0.5, 0.5, 0.5];
+const saturated = [round({ replicas: 3, megabytes: 90, brokers }), round({ replicas: 3, megabytes: 18, kib: 1, brokers })];
 
-test('has a row for each warm load, counts each replica against the disk and the link, and rounds processes up', () => {
-  expect(rowsOf(ofProcess)).toEqual([
-    ['1 × 1 KiB, 3 replicas', '2.00 MB/s', '100', '209'],
-    ['10 × 1 KiB, 3 replicas', '8.00 MB/s', '25', '53'],
-    ['8 × 16 KiB, 3 replicas', '32.0 MB/s', '7', '14'],
-    ['8 × 64 KiB, 3 replicas', '50.0 MB/s', '4', '9'],
-    ['8 × 64 KiB, 1 replica', '200 MB/s', '3', '7'],
+test('has rows for each saturated load, counts each replica against the link, and rounds machines up', () => {
+  expect(sizingOf([round(), ...saturated], 2, 600e6).lines).toEqual([
+    ['16 KiB, 10 Gbit/s', '60.0 MB/s', 'CPU', '3 machines', '3 machines', '3 machines', '5 machines'],
+    ['16 KiB, 1 Gbit/s', '20.8 MB/s', 'network', '3 machines', '3 machines', '5 machines', '12 machines'],
+    ['1 KiB, 10 Gbit/s', '12.0 MB/s', 'CPU', '3 machines', '5 machines', '9 machines', 'over 12'],
+    ['1 KiB, 1 Gbit/s', '12.0 MB/s', 'CPU', '3 machines', '5 machines', '9 machines', 'over 12'],
   ]);
 });
 
-test('gives the limits of a machine in produced bytes', () => {
-  expect(rowsOf(ofMachine)).toEqual([
-    ['3 replicas', '200 MB/s', '417 MB/s'],
-    ['1 replica', '600 MB/s', '1,250 MB/s'],
-  ]);
+test('gives the limit of a disk in produced bytes', () => {
+  expect(sizingOf(saturated, 2, 60e6).lines[0].slice(1, 5)).toEqual(['10.0 MB/s', 'disk', '3 machines', '5 machines']);
 });
 
-test('states the model, and which disk it measured', () => {
-  expect(model).toMatch(/^Sizing estimate\. Model: /);
-  expect(model).toContain('The disk is that of /data,');
+test('states the model, which has a core for each process and at most two processes', () => {
+  expect(sizingOf(saturated, 64, 600e6)).toEqual(sizingOf(saturated, 2, 600e6));
+  const { introduction, lines } = sizingOf(saturated, 1, 600e6);
+  expect(introduction).toContain('3 replicas, one consumer group, and --processes 1');
+  expect(lines[0][1]).toBe('30.0 MB/s');
 });
 
-test('is left out without counts', () => {
-  expect(sizingTable([], limits, '/data')).toBeNull();
+test('is left out without saturated replicas', () => {
+  expect(sizingOf([round(), round({ replicas: 3, rate: 1000 }), round({ replicas: 3, megabytes: 0 })], 2, 600e6)).toBeNull();
 });

@@ -230,7 +230,7 @@ describe('a fresh clone', { timeout: 1_800_000 }, () => {
     expect(existsSync(join(clone, 'packages/broker/dist'))).toBe(false);
   });
 
-  test.runIf(isFull)('runs a benchmark, for which it installs the development tools (needs --full)', async () => {
+  test.runIf(isFull)('runs a benchmark, for which it installs what is missing (needs --full)', async () => {
     const { code, out } = await run('npm', ['run', '-s', 'bench', '--', '--quick', '--only', 'latency'], clone);
     expect({ code, out }).toMatchObject({ code: 0, out: expect.stringMatching(/^summary .*\n.*\nlatency p50.*\nlatency p99.* ms\n$/m) });
   });

@@ -49,10 +49,6 @@ export interface Application {
   stop(): void;
 }
 
-export function nodeApplication(script: string): Application {
-  return start('our client', process.execPath, [script]);
-}
-
 export function javaApplication(jars: string): Application {
   const file = join(import.meta.dirname, 'JavaApplication.java');
   return start("Java's client", 'java', ['-Xms1g', '-Xmx2g', '-XX:+UseParallelGC', '-cp', join(jars, '*'), file]);

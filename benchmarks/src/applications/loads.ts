@@ -1,17 +1,22 @@
 /** Loads as applications make them: idempotent producers with acks=all and keys, and a group that reads at the same time. */
 import { execFileSync } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { Admin } from '@millrace/admin';
+import type { Admin } from '@millrace/admin';
 import { addressText } from '@millrace/text/internal/address';
-import { untilServed } from '../cluster/cluster-topic.js';
 import type { RunningBroker } from '../macro/millrace-process.js';
 import { processorMs } from '../macro/resident-memory.js';
 import { MIB } from '../profile.js';
 import { type Application, type Job, type JobResult, RECORD_BYTES } from './application.js';
+import { onOwnTopic } from './own-topic.js';
 
 export const FIXED_RATE = 10_000;
+export const brokerSettings: readonly string[] = [
+  'group.initial.rebalance.delay.ms=0',
+  'log.segment.delete.delay.ms=1000',
+  'log.initial.task.delay.ms=1000',
+  'log.retention.check.interval.ms=1000',
+];
 const CLIENTS = 2;
 const truststore = fileURLToPath(new URL('../../../packages/key-stores/test/stores/ca.pem', import.meta.url));
 
@@ -108,28 +113,17 @@ async function measured(
   return { ...result, megabytes: (records * RECORD_BYTES) / elapsedMs / 1000, processor: ((edges[1]! - edges[0]!) * 1000) / records };
 }
 
-async function onNewTopic<T>(
+function onNewTopic<T>(
   { nodes }: Brokers,
   { partitions, codec, usesTls, configs = {} }: Load,
   timing: Timing,
   run: (job: Job, admin: Admin) => Promise<T>,
 ): Promise<T> {
   const { address, tlsPort } = nodes[0]!;
-  const topic = `bench-${randomUUID()}`;
-  const admin = new Admin({ bootstrapServers: addressText(address), logLevel: 'error' });
-  try {
-    const [created] = await admin.createTopics([{ topic, partitions, replicationFactor: nodes.length, configs }]);
-    if (created?.error) throw created.error;
-    await untilServed(admin, topic, partitions);
+  const destination = { bootstrapServers: addressText(address), properties: null };
+  return onOwnTopic(destination, { partitions, replicationFactor: nodes.length, configs }, (topic, admin) => {
     const broker = addressText({ host: address.host, port: usesTls ? tlsPort! : address.port });
     const clients = { producers: CLIENTS, consumers: Math.min(CLIENTS, partitions), maxUnread: Number.MAX_SAFE_INTEGER };
-    const result = await run(
-      { ...timing, ...clients, broker, topic, codec, truststore: usesTls ? truststore : '', rate: 0, backlog: 0 },
-      admin,
-    );
-    await admin.deleteTopics([topic]);
-    return result;
-  } finally {
-    await admin.close();
-  }
+    return run({ ...timing, ...clients, broker, topic, codec, truststore: usesTls ? truststore : '', rate: 0, backlog: 0 }, admin);
+  });
 }

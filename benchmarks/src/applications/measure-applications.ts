@@ -9,25 +9,32 @@ import { residentBytes } from '../macro/resident-memory.js';
 import { inTurns, type Outcome } from '../macro/target.js';
 import { MIB } from '../profile.js';
 import { type Limit, lowestLimit, row, type Row } from '../rows.js';
-import { type Application, goApplication, isInstalled, javaApplication, nodeApplication } from './application.js';
+import { type Application, goApplication, isInstalled, javaApplication } from './application.js';
 import { compiled } from './compiled.js';
-import { type Brokers, FIXED_RATE, type Load, loads, runCatchUp, runLoad, runPeak, runSustained, type Timing, usualLoad } from './loads.js';
+import {
+  type Brokers,
+  brokerSettings,
+  FIXED_RATE,
+  type Load,
+  loads,
+  runCatchUp,
+  runLoad,
+  runPeak,
+  runSustained,
+  type Timing,
+  usualLoad,
+} from './loads.js';
+import { NodeApplication } from './node-processes.js';
 
 /** As in the start script of Apache Kafka. */
 const HEAP = '1g';
 const MEGABYTE = 1e6;
-const settings = [
-  'group.initial.rebalance.delay.ms=0',
-  'log.segment.delete.delay.ms=1000',
-  'log.initial.task.delay.ms=1000',
-  'log.retention.check.interval.ms=1000',
-];
 
 export async function measureApplications(run: BrokersRun): Promise<{ targets: string[]; rows: Row[] }> {
   const programs = (formatArguments: readonly string[]): ClusterProgram[] =>
     [millraceProgram(run.command), run.options.quick ? null : apacheProgram(HEAP, formatArguments)].filter((program) => program !== null);
   const targets = programs([]).map(({ name }) => name);
-  const ours = nodeApplication(compiled('node-application', run.directory));
+  const ours = new NodeApplication(compiled('node-application', run.directory));
   // The first one runs every load, and the other only the usual one.
   const applications = [...(targets.length > 1 ? [javaApplication(apacheJars())] : []), ours];
   try {
@@ -45,7 +52,7 @@ async function onOneNode(run: BrokersRun, programs: readonly ClusterProgram[], a
   try {
     for (const program of programs) {
       const directory = join(run.directory, `one-node-${all.length}`);
-      const node = await startSingleNode((file, port) => program.start(file, port), directory, settings, true);
+      const node = await startSingleNode((file, port) => program.start(file, port), directory, brokerSettings, true);
       all.push({ name: program.name, nodes: [node], directory });
     }
     await warmUp(run, first, all);
@@ -119,7 +126,7 @@ async function onThreeNodes(run: BrokersRun, programs: readonly ClusterProgram[]
   try {
     for (const program of programs) {
       const directory = join(run.directory, `three-nodes-${all.length}`);
-      const cluster = await startCluster(program, directory, settings);
+      const cluster = await startCluster(program, directory, brokerSettings);
       all.push({ ...cluster, nodes: [1, 2, 3].map((id) => cluster.node(id)), directory });
     }
     await warmUp(run, application, all);

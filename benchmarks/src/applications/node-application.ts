@@ -1,118 +1,137 @@
-/** The application with our clients. JavaApplication.java does the same, with the same settings. */
-import { createInterface } from 'node:readline';
+/** One process of the application with our clients, which node-processes.ts directs. JavaApplication.java has the same default settings. */
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
-import { percentile } from '../percentiles.js';
-import { eventText, type Job, type JobResult, RECORD_BYTES } from './application.js';
+import { eventText, RECORD_BYTES } from './application.js';
+import { connectionOptions } from './connection.js';
+import { addLatency, newBuckets } from './latencies.js';
+import type { Command, Share, Status } from './node-processes.js';
+import { addStamp, sharedNowMs, STAMP_BYTES, type Tally } from './stamps.js';
 
-const BATCH_BYTES = 131_072;
 const MAX_UNACKNOWLEDGED = 16_000;
-const MAX_WAIT_MS = 120_000;
 
 const values = Array.from({ length: 512 }, () => Buffer.from(eventText(RECORD_BYTES)));
 
 class Run {
-  readonly #job: Job;
-  readonly #latencies: number[] = [];
+  readonly #share: Share;
+  readonly #producers: Producer[];
+  readonly #consumers: Consumer[];
+  readonly #reading: Promise<void>[];
+  readonly #latencies = { produce: newBuckets(), endToEnd: newBuckets() };
+  readonly #sent: Tally = { records: 0, checksum: 0 };
+  readonly #arrived: Tally = { records: 0, checksum: 0 };
   #acknowledged = 0;
   #read = 0;
   #measuredFromMs = Infinity;
   #isProducing = true;
   #isReading = true;
-  #failure: unknown = null;
+  #failure: string | null = null;
 
-  constructor(job: Job) {
-    this.#job = job;
+  constructor(share: Share) {
+    this.#share = share;
+    const { job, groupId } = share;
+    const tls = job.truststore === '' ? {} : { securityProtocol: 'SSL' as const, ssl: { truststoreLocation: job.truststore } };
+    const common = { ...connectionOptions(job.broker, job.properties), ...tls };
+    const group = { groupId, heartbeatIntervalMs: 100, autoOffsetReset: 'earliest' } as const;
+    const batching = { compression: job.codec, lingerMs: job.lingerMs, batchSize: job.batchBytes };
+    this.#producers = Array.from({ length: share.producers }, () => new Producer({ ...common, ...batching }));
+    this.#consumers = Array.from({ length: share.consumers }, () => new Consumer({ ...common, ...group }));
+    this.#reading = this.#consumers.map((consumer) => this.#consume(consumer).catch(this.#fail));
   }
 
-  async result(): Promise<JobResult> {
-    const job = this.#job;
-    const tls = job.truststore === '' ? {} : { ssl: { truststoreLocation: job.truststore } };
-    const common = { bootstrapServers: job.broker, logLevel: 'error', ...tls } as const;
-    const group = { groupId: `${job.topic}-${job.rate}`, heartbeatIntervalMs: 100, autoOffsetReset: 'earliest' } as const;
-    const consumers = Array.from({ length: job.consumers }, () => new Consumer({ ...common, ...group }));
-    const settings = { ...common, compression: job.codec, lingerMs: 5, batchSize: BATCH_BYTES };
-    const producers = Array.from({ length: job.producers }, () => new Producer(settings));
-    const reading = consumers.map((consumer) => this.#consume(consumer).catch(this.#fail));
-    try {
-      await this.#until(() => consumers.every((consumer) => consumer.assignment().length > 0));
-      if (job.producers > 0) await this.#until(() => this.#read >= job.backlog);
-      return await this.#measure(producers);
-    } finally {
-      this.#isProducing = this.#isReading = false;
-      await Promise.all(reading);
-      await Promise.all([...producers, ...consumers].map((client) => client.close()));
-    }
+  async execute(command: Command): Promise<Status> {
+    if (command.kind === 'produce') for (const producer of this.#producers) this.#produce(producer).catch(this.#fail);
+    if (command.kind === 'measure' && this.#share.job.rate > 0) this.#measuredFromMs = command.fromMs;
+    if (command.kind === 'drain') this.#isProducing = false;
+    if (command.kind === 'close') await this.#close();
+    const { user, system } = process.cpuUsage();
+    return {
+      atMs: sharedNowMs(),
+      cpuMs: (user + system) / 1000,
+      assigned: this.#consumers.map((consumer) => consumer.assignment().length),
+      acknowledged: this.#acknowledged,
+      read: this.#read,
+      sent: this.#sent,
+      arrived: this.#arrived,
+      latencies: command.kind === 'latencies' ? this.#latencies : null,
+      failure: this.#failure,
+    };
   }
 
-  async #measure(producers: readonly Producer[]): Promise<JobResult> {
-    const job = this.#job;
-    const producing = producers.map((producer) => this.#produce(producer).catch(this.#fail));
-    await setTimeout(job.warmupMs);
-    console.log('edge');
-    this.#measuredFromMs = performance.now();
-    const first = { acknowledged: this.#acknowledged, read: this.#read };
-    await (job.producers > 0 ? setTimeout(job.durationMs) : this.#until(() => this.#read >= job.backlog));
-    console.log('edge');
-    const elapsedMs = performance.now() - this.#measuredFromMs;
-    const records = Math.min(
-      job.producers > 0 ? this.#acknowledged - first.acknowledged : Infinity,
-      job.consumers > 0 ? this.#read - first.read : Infinity,
-    );
+  async #close(): Promise<void> {
     this.#isProducing = false;
-    await Promise.all(producing);
-    await this.#until(() => job.consumers === 0 || this.#read >= job.backlog + this.#acknowledged);
-    const sorted = Float64Array.from(job.rate > 0 ? this.#latencies : [0]).toSorted();
-    return { records, elapsedMs, acknowledged: this.#acknowledged, p50: percentile(sorted, 0.5), p99: percentile(sorted, 0.99) };
+    this.#isReading = false;
+    await Promise.allSettled([...this.#producers.splice(0).map((producer) => producer.close({ timeoutMs: 0 })), ...this.#reading]);
+    await Promise.allSettled(this.#consumers.splice(0).map((consumer) => consumer.close()));
   }
 
   async #produce(producer: Producer): Promise<void> {
-    const { topic, rate, producers, backlog, maxUnread } = this.#job;
-    const beganMs = performance.now();
+    const { topic, rate, producers, backlog, maxUnread, hasKeys } = this.#share.job;
+    const intervalMs = (producers * 1000) / rate;
+    const beganMs = sharedNowMs();
+    let sent = 0;
     let done = 0;
     const onAcknowledged = (): void => {
       done++;
       this.#acknowledged++;
     };
-    for (let sent = 0; this.#isProducing; sent++) {
-      const dueMs = rate > 0 ? beganMs + (sent * producers * 1000) / rate : performance.now();
-      while (this.#isProducing && (dueMs > performance.now() || sent - done >= MAX_UNACKNOWLEDGED)) await setTimeout(1);
-      while (this.#isProducing && backlog + this.#acknowledged - this.#read > maxUnread) await setTimeout(1);
-      if (sent % 1000 === 0) await setImmediate();
-      const key = Buffer.allocUnsafe(8);
-      key.writeDoubleBE(dueMs);
-      producer.send({ topic, key, value: values[sent % values.length]! }).then(onAcknowledged, this.#fail);
+    const timedFrom = (dueMs: number) => (): void => {
+      onAcknowledged();
+      if (dueMs >= this.#measuredFromMs) addLatency(this.#latencies.produce, sharedNowMs() - dueMs);
+    };
+    while (this.#isProducing) {
+      const nowMs = sharedNowMs();
+      const dueMs = rate > 0 ? beganMs + sent * intervalMs : nowMs;
+      if (dueMs > nowMs || sent - done >= MAX_UNACKNOWLEDGED || backlog + this.#acknowledged - this.#read > maxUnread) {
+        await setTimeout(1);
+        continue;
+      }
+      const value = values[sent % values.length]!;
+      const stamped = hasKeys ? Buffer.allocUnsafe(STAMP_BYTES) : Buffer.from(value);
+      stamped.writeDoubleBE(dueMs);
+      addStamp(this.#sent, stamped);
+      const record = hasKeys ? { topic, key: stamped, value } : { topic, value: stamped };
+      producer.send(record).then(rate > 0 ? timedFrom(dueMs) : onAcknowledged, this.#fail);
+      if (++sent % 1000 === 0) await setImmediate();
     }
-    await producer.flush();
+    if (rate > 0) this.#countUnsent(beganMs + sent * intervalMs, intervalMs);
+  }
+
+  /** Records that were due but never sent count with their wait so far. Otherwise an overloaded cluster would look fast. */
+  #countUnsent(firstDueMs: number, intervalMs: number): void {
+    const records = Math.ceil(1 / intervalMs);
+    for (let waitMs = sharedNowMs() - Math.max(firstDueMs, this.#measuredFromMs); waitMs > 0; waitMs -= records * intervalMs) {
+      addLatency(this.#latencies.produce, waitMs, records);
+      addLatency(this.#latencies.endToEnd, waitMs, records);
+    }
   }
 
   async #consume(consumer: Consumer): Promise<void> {
-    consumer.subscribe(this.#job.topic);
+    const { job, openedMs } = this.#share;
+    consumer.subscribe(job.topic);
     while (this.#isReading) {
       const records = await consumer.poll({ timeoutMs: 50, maxRecords: 10_000 });
-      const nowMs = performance.now();
-      for (const { key } of records) {
-        const dueMs = (key as Buffer).readDoubleBE();
-        if (this.#job.rate > 0 && dueMs >= this.#measuredFromMs) this.#latencies.push(nowMs - dueMs);
+      const nowMs = sharedNowMs();
+      for (const record of records) {
+        const stamped = (job.hasKeys ? record.key : record.value) as Buffer;
+        const dueMs = stamped.readDoubleBE();
+        if (dueMs >= this.#measuredFromMs) addLatency(this.#latencies.endToEnd, nowMs - dueMs);
+        if (dueMs >= openedMs) addStamp(this.#arrived, stamped);
         this.#read++;
       }
     }
   }
 
   readonly #fail = (error: unknown): void => {
-    this.#failure ??= error;
+    this.#failure ??= String(error);
   };
-
-  async #until(isTrue: () => boolean): Promise<void> {
-    const endMs = performance.now() + MAX_WAIT_MS;
-    while (this.#failure === null && !isTrue()) {
-      if (performance.now() > endMs) throw new Error(`the group has read only ${this.#read} records`);
-      await setTimeout(5);
-    }
-    if (this.#failure !== null) throw this.#failure;
-  }
 }
 
-for await (const line of createInterface({ input: process.stdin }))
-  console.log(await new Run(JSON.parse(line) as Job).result().then(JSON.stringify, (error: unknown) => `failed with ${String(error)}`));
+let run: Run;
+process.on('message', (command: Command) => {
+  if (command.kind === 'open') run = new Run(command.share);
+  void run.execute(command).then((status) => process.send!(status));
+});
+process.once('disconnect', () => process.exit(0));
+// The parent closes the clients at Ctrl-C, because it can delete their group only after they have left it.
+for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => {});

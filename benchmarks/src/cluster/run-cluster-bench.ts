@@ -1,6 +1,5 @@
 /** Measures clusters of three nodes: Millrace, and in turns with it Apache Kafka if its jars are here. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BenchOptions } from '../arguments.js';
 import { LoadGenerator } from '../load/load-generator.js';
@@ -9,6 +8,7 @@ import { brokerCommand } from '../macro/millrace-process.js';
 import { full, quick } from '../profile.js';
 import { brokersTable, failures } from '../report.js';
 import type { Row } from '../rows.js';
+import { workDirectory } from '../work-directory.js';
 import { type ClusterBench, measureCatchUp, measureReassignment, measureReplication, warmUp } from './copying.js';
 import { measureController } from './many-partitions.js';
 import { apacheProgram, type ClusterProgram, millraceProgram, type RunningCluster, startCluster } from './three-nodes.js';
@@ -33,8 +33,7 @@ export async function runClusterBench(
   const programs = [millraceProgram(command), ...(apache === null ? [] : [apache])];
   print(`Machine: ${machineLine(machine)}`);
   if (apache === null) print('Without the jars of Apache Kafka only Millrace is measured; see tests/README.md.');
-  if (options.directory !== null) mkdirSync(options.directory, { recursive: true });
-  const directory = mkdtempSync(join(options.directory ?? tmpdir(), 'millrace-bench-'));
+  const directory = workDirectory(options.directory);
   const generator = new LoadGenerator();
   try {
     const copying = parts.filter((part) => part !== 'controller');

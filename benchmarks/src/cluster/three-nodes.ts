@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Admin } from '@millrace/admin';
 import { addressText } from '@millrace/text/internal/address';
-import { type BrokerCommand, freePorts, HOST, type RunningBroker, startBroker } from '../macro/millrace-process.js';
+import { type BrokerCommand, freePorts, HOST, propertyPath, type RunningBroker, startBroker } from '../macro/millrace-process.js';
 import { processorMs } from '../macro/resident-memory.js';
 
 export const NODES = 3;
@@ -117,7 +117,7 @@ function properties(id: number, port: number, controllerPort: number, voters: st
     `advertised.listeners=PLAINTEXT://${HOST}:${port}`,
     'controller.listener.names=CONTROLLER',
     `controller.quorum.voters=${voters}`,
-    `log.dirs=${directory}`,
+    `log.dirs=${propertyPath(directory)}`,
     '',
   ].join('\n');
 }

@@ -79,10 +79,10 @@ export function countsTable(counted: readonly CountedLoad[]): string {
   return formatTable([...header, 'event loop', 'all threads'], lines);
 }
 
-export function shapeName({ batches, batchBytes, replicas }: Shape): string {
+function shapeName({ batches, batchBytes, replicas }: Shape): string {
   return `${batches} × ${sizeName(batchBytes)}, ${replicasName(replicas)}`;
 }
 
-export function replicasName(replicas: number): string {
+function replicasName(replicas: number): string {
   return replicas === 1 ? '1 replica' : `${replicas} replicas`;
 }

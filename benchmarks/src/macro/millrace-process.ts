@@ -5,6 +5,7 @@ import net from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Address } from '../arguments.js';
+import { interruption } from '../interruption.js';
 import { respondsToApiVersions } from './broker-calls.js';
 
 const START_LIMIT_MS = 300_000;
@@ -94,7 +95,7 @@ export async function startBroker(
   }
   const startMs = performance.now() - startedAt;
   const whenEnded = (code: number | null, signal: string | null): void => {
-    process.stderr.write(`the broker ended by itself (${signal ?? code}): ${output.trim()}\n`);
+    if (!interruption.aborted) process.stderr.write(`the broker ended by itself (${signal ?? code}): ${output.trim()}\n`);
   };
   child.once('exit', whenEnded);
   const end = (signal: 'SIGTERM' | 'SIGKILL'): Promise<void> => {
@@ -126,13 +127,14 @@ function properties(port: number, controllerPort: number, tlsPort: number | null
 }
 
 /** A backslash begins an escape in a properties file. */
-function propertyPath(path: string): string {
+export function propertyPath(path: string): string {
   return path.replaceAll('\\', '\\\\');
 }
 
 async function untilAnswering(child: ChildProcess, address: Address, output: () => string): Promise<void> {
   const deadline = performance.now() + START_LIMIT_MS;
   while (performance.now() < deadline) {
+    interruption.throwIfAborted();
     if (child.exitCode !== null || child.signalCode !== null) throw new Error(`the broker did not start: ${output().trim()}`);
     if (await respondsToApiVersions(address)) return;
     await new Promise((resolve) => setTimeout(resolve, POLL_MS));

@@ -1,0 +1,225 @@
+/** The application with our clients. Its producers and the consumers of its one group are spread over any number of processes. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { interruption, unlessInterrupted } from '../interruption.js';
+import { ChildModule } from '../load/child-process.js';
+import type { Application, Job, JobResult } from './application.js';
+import type { Properties } from './connection.js';
+import { type Percentiles, percentilesOf } from './latencies.js';
+import { ensureAllArrived, sharedNowMs, type Tally, totalOf } from './stamps.js';
+
+const POLL_MS = 10;
+const SAMPLE_MS = 250;
+const MAX_SAMPLES = 600;
+const MAX_STALL_MS = 120_000;
+const MAX_CLOSE_MS = 15_000;
+
+/** What only our clients offer. `maxUnread` of the job works only in a single process. */
+export interface NodeSettings {
+  readonly properties: Properties | null;
+  readonly hasKeys: boolean;
+  readonly lingerMs: number;
+  readonly batchBytes: number;
+  /** The job ends early at about this many records, so that it cannot fill a disk. */
+  readonly maxRecords: number;
+}
+
+export const usualBatching = { hasKeys: true, lingerMs: 5, batchBytes: 131_072 } as const;
+
+/** The clients of one process. */
+export interface Share {
+  readonly job: Job & NodeSettings;
+  readonly groupId: string;
+  /** Older records are the backlog. */
+  readonly openedMs: number;
+  readonly producers: number;
+  readonly consumers: number;
+}
+
+export type Command =
+  | { readonly kind: 'open'; readonly share: Share }
+  | { readonly kind: 'measure'; readonly fromMs: number }
+  | { readonly kind: 'status' | 'produce' | 'drain' | 'latencies' | 'close' };
+
+/** The response of a process to each command. */
+export interface Status {
+  readonly atMs: number;
+  readonly cpuMs: number;
+  /** The number of partitions of each consumer. */
+  readonly assigned: readonly number[];
+  readonly acknowledged: number;
+  /** Unlike `arrived`, this includes the backlog. */
+  readonly read: number;
+  readonly sent: Tally;
+  readonly arrived: Tally;
+  readonly latencies: Readonly<Record<'produce' | 'endToEnd', number[]>> | null;
+  readonly failure: string | null;
+}
+
+/** The sum of all processes. */
+interface Sample extends Omit<Status, 'cpuMs' | 'latencies' | 'failure'> {
+  readonly processes: readonly Status[];
+}
+
+/** Records a second. */
+export interface Rates {
+  readonly produced: number;
+  readonly consumed: number;
+}
+
+export interface NodeResult extends JobResult {
+  readonly rates: Rates;
+  readonly timeline: readonly (Rates & { readonly seconds: number })[];
+  /** From the time when a record was due until it was acknowledged, and until it was consumed. Null at peak throughput. */
+  readonly latency: Readonly<Record<'produce' | 'endToEnd', Percentiles | null>>;
+  /** The cores that each process used. */
+  readonly clientCores: readonly number[];
+}
+
+export function groupOf({ topic, rate }: Pick<Job, 'topic' | 'rate'>): string {
+  return `${topic}-${rate}`;
+}
+
+export class NodeApplication implements Application {
+  readonly name = 'our client';
+  readonly #children: readonly ChildModule[];
+
+  /** `script` is the compiled node-application.ts. */
+  constructor(script: string, processes: number = 1) {
+    this.#children = Array.from({ length: processes }, () => new ChildModule(script));
+  }
+
+  async run(given: Job & Partial<NodeSettings>, onEdge: () => void): Promise<NodeResult> {
+    const job = { ...usualBatching, properties: null, maxRecords: Number.MAX_SAFE_INTEGER, ...given };
+    try {
+      await this.#open(job);
+      const samples = await this.#measure(job, onEdge);
+      return resultOf(job, samples, await this.#drain(job));
+    } finally {
+      // A client that outlives its job could create the deleted topic again.
+      const late = setTimeout(() => this.stop(), MAX_CLOSE_MS);
+      await Promise.allSettled(this.#children.map((child) => child.request({ kind: 'close' })));
+      clearTimeout(late);
+    }
+  }
+
+  stop(): void {
+    for (const child of this.#children) child.kill();
+  }
+
+  async #open(job: Share['job']): Promise<void> {
+    const common = { job, groupId: groupOf(job), openedMs: sharedNowMs() };
+    // Producers and then consumers are dealt to the processes in turn.
+    const dealt = (clients: number, index: number): number => Math.ceil((clients - index) / this.#children.length);
+    const opening = this.#children.map((child, index) => {
+      const producers = dealt(job.producers, index);
+      const consumers = dealt(job.producers + job.consumers, index) - producers;
+      return child.request({ kind: 'open', share: { ...common, producers, consumers } } satisfies Command);
+    });
+    await Promise.all(opening);
+    // A later rebalance would deliver records twice, so the assignment must be the final, even one.
+    await this.#until('the consumers have no partitions', ({ assigned }) =>
+      assigned.every((partitions) => partitions > 0 && partitions >= Math.max(...assigned) - 1),
+    );
+    if (job.producers > 0) await this.#readBacklog(job);
+  }
+
+  async #measure(job: Share['job'], onEdge: () => void): Promise<Sample[]> {
+    await this.#send({ kind: 'produce' });
+    // The first record of a new cluster can wait for seconds, for a producer ID.
+    if (job.producers > 0) await this.#until('no record is acknowledged', ({ acknowledged }) => acknowledged > 0);
+    await this.#watch(job.warmupMs, job.maxRecords / 3);
+    const first = await this.#send({ kind: 'measure', fromMs: sharedNowMs() });
+    onEdge();
+    const samples = job.producers > 0 ? await this.#watch(job.durationMs, job.maxRecords) : [await this.#readBacklog(job)];
+    // A round that is shorter than one request would have no throughput.
+    const hasRecords = (sample: Sample): boolean => recordsBetween(job, first, sample) > 0;
+    if (job.producers > 0 && !hasRecords(samples.at(-1)!)) samples.push(await this.#until('no record arrives', hasRecords));
+    onEdge();
+    return [first, ...samples];
+  }
+
+  async #drain(job: Job): Promise<Sample> {
+    await this.#send({ kind: 'drain' });
+    await this.#until('records are not acknowledged', ({ acknowledged, sent }) => acknowledged === sent.records);
+    if (job.consumers > 0) {
+      const last = await this.#until('records are missing', ({ arrived, sent }) => arrived.records >= sent.records);
+      ensureAllArrived(last.sent, last.arrived);
+    }
+    return this.#send({ kind: 'latencies' });
+  }
+
+  #readBacklog({ backlog }: Job): Promise<Sample> {
+    return this.#until('records of the backlog are missing', ({ read }) => read >= backlog);
+  }
+
+  async #watch(durationMs: number, maxRecords: number): Promise<Sample[]> {
+    const endMs = performance.now() + durationMs;
+    const stepMs = Math.max(Math.min(SAMPLE_MS, durationMs / 2), durationMs / MAX_SAMPLES);
+    const samples: Sample[] = [];
+    do {
+      await sleep(stepMs, undefined, { signal: interruption });
+      samples.push(await this.#send({ kind: 'status' }));
+    } while (performance.now() + stepMs / 2 < endMs && samples.at(-1)!.acknowledged < maxRecords);
+    return samples;
+  }
+
+  /** Waits for as long as the clients make progress. */
+  async #until(problem: string, isTrue: (sample: Sample) => boolean): Promise<Sample> {
+    let progress = { records: 0, atMs: sharedNowMs() };
+    for (;;) {
+      const sample = await this.#send({ kind: 'status' });
+      if (isTrue(sample)) return sample;
+      const { acknowledged, read, atMs } = sample;
+      if (acknowledged + read > progress.records) progress = { records: acknowledged + read, atMs };
+      if (atMs - progress.atMs > MAX_STALL_MS)
+        throw new Error(`${problem} after ${MAX_STALL_MS / 1000} s without progress: ${acknowledged} acknowledged, ${read} consumed`);
+      await sleep(POLL_MS);
+    }
+  }
+
+  async #send(command: Command): Promise<Sample> {
+    const processes = (await unlessInterrupted(Promise.all(this.#children.map((child) => child.request(command))))) as Status[];
+    for (const { failure } of processes)
+      if (failure !== null) throw new Error(`the application with ${this.name} has failed with ${failure}`);
+    const sum = (name: 'atMs' | 'acknowledged' | 'read'): number => processes.reduce((total, status) => total + status[name], 0);
+    return {
+      processes,
+      atMs: sum('atMs') / processes.length,
+      assigned: processes.flatMap(({ assigned }) => assigned),
+      acknowledged: sum('acknowledged'),
+      read: sum('read'),
+      sent: totalOf(processes.map(({ sent }) => sent)),
+      arrived: totalOf(processes.map(({ arrived }) => arrived)),
+    };
+  }
+}
+
+function resultOf(job: Job, samples: readonly Sample[], drained: Sample): NodeResult {
+  const first = samples[0]!;
+  const last = samples.at(-1)!;
+  const elapsedMs = last.atMs - first.atMs;
+  const produce = percentilesOf(drained.processes.map(({ latencies }) => latencies!.produce));
+  const endToEnd = percentilesOf(drained.processes.map(({ latencies }) => latencies!.endToEnd));
+  return {
+    records: recordsBetween(job, first, last),
+    elapsedMs,
+    acknowledged: drained.acknowledged,
+    p50: endToEnd?.p50 ?? NaN,
+    p99: endToEnd?.p99 ?? NaN,
+    rates: ratesBetween(first, last),
+    timeline: samples
+      .slice(1)
+      .map((sample, index) => ({ seconds: (sample.atMs - first.atMs) / 1000, ...ratesBetween(samples[index]!, sample) })),
+    latency: { produce, endToEnd },
+    clientCores: last.processes.map(({ cpuMs }, index) => (cpuMs - first.processes[index]!.cpuMs) / elapsedMs),
+  };
+}
+
+function recordsBetween({ producers, consumers }: Job, from: Sample, to: Sample): number {
+  return Math.min(producers > 0 ? to.acknowledged - from.acknowledged : Infinity, consumers > 0 ? to.read - from.read : Infinity);
+}
+
+function ratesBetween(from: Sample, to: Sample): Rates {
+  const seconds = (to.atMs - from.atMs) / 1000;
+  return { produced: (to.acknowledged - from.acknowledged) / seconds, consumed: (to.read - from.read) / seconds };
+}

@@ -1,0 +1,15 @@
+/** `npm run bench -- report A B`: shows two runs side by side. */
+import { parseArgs } from 'node:util';
+import { readReport, reportDirectory, writeComparison } from './report-files.js';
+
+const usage = 'npm run bench -- report FIRST SECOND [--report DIR], where each is the directory or the JSON file of a report';
+
+try {
+  const { values, positionals } = parseArgs({ options: { report: { type: 'string' }, help: { type: 'boolean' } }, allowPositionals: true });
+  if (values.help) console.log(usage);
+  else if (positionals.length !== 2) throw new Error(`expected two reports: ${usage}`);
+  else console.log(`Report: ${writeComparison(reportDirectory(values.report ?? null), positionals.map(readReport))}`);
+} catch (error) {
+  console.error(`bench: ${(error as Error).message}`);
+  process.exitCode = 1;
+}

@@ -1,0 +1,68 @@
+/** What the figures of a run mean: which resource was the limit, and whether they count. */
+import { RECORD_BYTES } from '../applications/application.js';
+import { formatCount, formatPercent } from '../table.js';
+import type { Hardware } from './hardware.js';
+import { bytesPerSecond, type Measurement, medianRound, sum } from './measure-workload.js';
+import type { RunReport } from './run-report.js';
+
+/** The kernel's own threads, which write the page cache to the disk, stay below this share of the cores. */
+const BUSY_SHARE = 0.25;
+const SATURATED = 0.8;
+const RATE_REACHED = 0.95;
+
+/** Of each resource, the share that was in use. Disk and network are unknown for the user's cluster. */
+export function sharesOf(
+  { rates, replicas, cores }: Measurement,
+  hardware: Hardware | null,
+): { CPU: number; disk?: number; network?: number } {
+  const CPU = Math.min(1, cores.used / cores.total);
+  if (hardware === null) return { CPU };
+  const written = rates.produced * replicas * RECORD_BYTES;
+  return { CPU, disk: written / hardware.disk, network: (written + rates.consumed * RECORD_BYTES) / hardware.loopback };
+}
+
+export function limitOf(measurement: Measurement, hardware: Hardware | null): string {
+  if (measurement.workload.rate > 0 && !isBehind(measurement)) return 'none: it kept the rate';
+  const { CPU, disk = 0, network = 0 } = sharesOf(measurement, hardware);
+  const { brokers, clients } = measurement.cores;
+  if (disk > 1) return 'disk, once the page cache is full';
+  const resources = [
+    { name: 'CPU of this machine', share: CPU },
+    { name: 'disk', share: disk },
+    { name: 'network', share: network },
+  ];
+  // A process is limited to one core, which matters only while the machine has others to spare.
+  if (CPU < SATURATED) {
+    resources.push({ name: 'CPU of a broker process', share: Math.max(0, ...brokers) });
+    resources.push({ name: 'CPU of a client process', share: Math.max(...clients) });
+  }
+  const { name, share } = resources.toSorted((one, other) => other.share - one.share)[0]!;
+  if (share >= SATURATED) return name;
+  return hardware === null ? 'the cluster, or the network to it' : `unclear; closest: ${name}`;
+}
+
+/** Null if other programs left the machine to the benchmark, before the run and in each round. */
+export function busyWarning(idleShare: number, rounds: readonly Measurement[]): string | null {
+  const inRounds = rounds.map(({ cores }) => (cores.used - sum(cores.brokers) - sum(cores.clients)) / cores.total);
+  const share = Math.min(1, Math.max(idleShare, ...inRounds));
+  if (share <= BUSY_SHARE) return null;
+  return `This machine was too busy for the figures to count: other programs used up to ${formatPercent(share)} of its CPU.`;
+}
+
+export function warningsOf({ idleShare, workloads, hardware, failure }: RunReport): string[] {
+  const warnings: string[] = [];
+  for (const { workload } of workloads.map(medianRound).filter(isBehind))
+    warnings.push(
+      `${workload.name}: fell behind ${formatCount(workload.rate)} records/s, so its latency grows with the length of the run.`,
+    );
+  if (hardware?.isInMemory)
+    warnings.push(`${hardware.directory} is in memory, so no disk was measured. Pass --directory with a path on your data disk.`);
+  const busy = busyWarning(idleShare, workloads.flat());
+  if (busy !== null) warnings.push(`${busy}\nRun it again on an idle machine${hardware === null ? ' that runs none of the brokers' : ''}.`);
+  if (failure !== null) warnings.push(`The run is incomplete: ${failure}`);
+  return warnings;
+}
+
+function isBehind(measurement: Measurement): boolean {
+  return bytesPerSecond(measurement) < RATE_REACHED * measurement.workload.rate * RECORD_BYTES;
+}

@@ -1,0 +1,73 @@
+/** What the overview and a run on the user's cluster share: rounds with progress, Ctrl-C, and the report. */
+import { rmSync } from 'node:fs';
+import { compiled } from '../applications/compiled.js';
+import { NodeApplication } from '../applications/node-processes.js';
+import type { BenchOptions } from '../arguments.js';
+import { interruptibly, interruption } from '../interruption.js';
+import { describeMachine } from '../machine.js';
+import { workDirectory } from '../work-directory.js';
+import { measureIdleShare } from './hardware.js';
+import { type Cluster, type Measurement, measureRound, warmupMsOf } from './measure-workload.js';
+import { reportDirectory, writeReport } from './report-files.js';
+import { FORMAT, reportText, type RunReport } from './run-report.js';
+import { spreadOver, type Workload } from './workloads.js';
+
+/** For the topic and the processes. */
+const PER_ROUND_MS = 3000;
+
+export interface RunPlan {
+  readonly workloads: number;
+  readonly rounds: number;
+  readonly durationMs: number;
+  /** Runs first. `directory` is deleted at the end. */
+  describe(directory: string): Promise<Pick<RunReport, 'cluster' | 'hardware'>>;
+  run(measure: (cluster: Cluster, workload: Workload, processes: number) => Promise<void>, directory: string): Promise<void>;
+}
+
+/** Returns the exit code. A run that fails or is interrupted still reports its finished rounds. */
+export function reportedRun(options: BenchOptions, plan: RunPlan): Promise<number> {
+  const output = reportDirectory(options.report);
+  const directory = workDirectory(options.directory);
+  return interruptibly(async () => {
+    try {
+      const report = await measureAll(plan, directory);
+      if (report.workloads.length > 0) console.log(`\n${reportText(report)}\n\nReport: ${writeReport(output, report)}`);
+      else if (!interruption.aborted) console.error(`bench: ${report.failure}`);
+      return report.failure === null ? 0 : 1;
+    } finally {
+      rmSync(directory, { recursive: true, force: true });
+    }
+  });
+}
+
+async function measureAll(plan: RunPlan, directory: string): Promise<RunReport> {
+  const { rounds, durationMs } = plan;
+  const takenAt = new Date().toISOString();
+  const idleShare = await measureIdleShare();
+  const description = await plan.describe(directory);
+  const script = compiled('node-application', directory);
+  const workloads: Measurement[][] = [];
+  const steps = plan.workloads * rounds;
+  const measure = async (cluster: Cluster, workload: Workload, processes: number): Promise<void> => {
+    const application = new NodeApplication(script, processes);
+    // Ctrl-C stops the benchmark's own brokers too, so their clients could not close in order.
+    if (cluster.properties === null) interruption.addEventListener('abort', () => application.stop());
+    const measured: Measurement[] = [];
+    try {
+      while (measured.length < rounds) {
+        const done = workloads.length * rounds + measured.length;
+        const leftMs = (steps - done) * (warmupMsOf(durationMs) + durationMs + PER_ROUND_MS);
+        console.error(`[${done + 1}/${steps}, about ${Math.round(leftMs / 1000)} s left] ${workload.name}`);
+        measured.push(await measureRound(application, cluster, spreadOver(workload, processes), durationMs));
+      }
+    } finally {
+      application.stop();
+      if (measured.length > 0) workloads.push(measured);
+    }
+  };
+  const failure = await plan.run(measure, directory).then(
+    () => null,
+    (error: Error) => (interruption.aborted ? 'it was interrupted' : error.message),
+  );
+  return { format: FORMAT, takenAt, ...description, machine: describeMachine(), idleShare, workloads, failure };
+}

@@ -1,0 +1,93 @@
+/** The result of a run, as report.json has it, and as text for one screen. */
+import { RECORD_BYTES } from '../applications/application.js';
+import type { Percentiles } from '../applications/latencies.js';
+import { type Machine, machineLine } from '../machine.js';
+import { sizeName } from '../profile.js';
+import { type Sizing, sizingOf } from '../sizing.js';
+import { formatCount, formatMegabytes, formatNumber, formatPercent, formatTable } from '../table.js';
+import { limitOf, sharesOf, warningsOf } from './findings.js';
+import type { Hardware } from './hardware.js';
+import { type Measurement, medianRound, sum } from './measure-workload.js';
+import type { Workload } from './workloads.js';
+
+export const FORMAT = 'millrace-bench-1';
+export const LATENCY_NOTE = 'Latency counts from when a record was due until it was acknowledged (produce) or read (consume).';
+
+export interface RunReport {
+  readonly format: typeof FORMAT;
+  readonly takenAt: string;
+  readonly cluster: string;
+  /** The machine of the clients. */
+  readonly machine: Machine;
+  /** Null for the user's cluster. */
+  readonly hardware: Hardware | null;
+  /** The share of the cores that other programs used before the run. */
+  readonly idleShare: number;
+  /** The rounds of each workload. */
+  readonly workloads: readonly (readonly Measurement[])[];
+  /** Why the run ended before its last round. */
+  readonly failure: string | null;
+}
+
+export function reportText(report: RunReport): string {
+  const { hardware, workloads } = report;
+  const medians = workloads.map(medianRound);
+  const rounds = workloads[0]!.length;
+  const records = formatCount(sum(workloads.flat().map(({ acknowledged }) => acknowledged)));
+  const rates = medians.flatMap((one) => [
+    [`${one.workload.name}: produce`, ...rateCells(one.rates.produced, one.latency.produce)],
+    [`${one.workload.name}: consume`, ...rateCells(one.rates.consumed, one.latency.endToEnd)],
+  ]);
+  const shares = medians.map((one) => [
+    one.workload.name,
+    ...Object.values(sharesOf(one, hardware)).map(formatPercent),
+    limitOf(one, hardware),
+  ]);
+  const sizing = sizingOfReport(report);
+  const paragraphs = [
+    Object.entries(factsOf(report)).map(([name, text]) => `${name}: ${text}`),
+    [
+      formatTable([rounds > 1 ? `median of ${rounds} rounds` : '', 'records/s', 'MB/s', 'p50', 'p99', 'p99.9'], rates),
+      `All ${records} records arrived (1 KiB each, acks=all). Latency is measured only at a steady rate.`,
+      LATENCY_NOTE,
+    ],
+    [formatTable(['share of this machine', ...Object.keys(sharesOf(medians[0]!, hardware)), 'the limit was'], shares)],
+    sizing === null ? [] : [sizing.introduction, formatTable(sizing.header, sizing.lines), sizing.notes],
+    warningsOf(report).map((warning) => `WARNING: ${warning}`),
+  ];
+  return paragraphs
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+}
+
+export function factsOf({ machine, cluster, hardware }: RunReport): Record<string, string> {
+  const facts = { Machine: machineLine(machine), Cluster: cluster };
+  if (hardware === null) return facts;
+  return {
+    ...facts,
+    Limits: `disk ${formatMegabytes(hardware.disk)} (${hardware.directory}), network ${formatMegabytes(hardware.loopback)} (loopback)`,
+  };
+}
+
+export function sizingOfReport({ workloads, machine, hardware }: RunReport): Sizing | null {
+  return hardware === null ? null : sizingOf(workloads.map(medianRound), machine.cores, hardware.disk);
+}
+
+export function workloadText({ rate, hasKeys, partitions, producers, consumers, batchBytes }: Workload, processes: number): string {
+  return [
+    `${rate === 0 ? 'peak throughput' : `${formatCount(rate)} records/s`} ${hasKeys ? 'with' : 'without'} keys`,
+    `${partitions} partitions`,
+    `batches up to ${sizeName(batchBytes)}`,
+    `${counted(producers, 'producer')} and ${counted(consumers, 'consumer')} in ${counted(processes, 'process', 'processes')}`,
+  ].join(', ');
+}
+
+export function counted(count: number, one: string, many: string = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`;
+}
+
+function rateCells(records: number, latency: Percentiles | null): string[] {
+  const times = latency === null ? [] : [latency.p50, latency.p99, latency['p99.9']];
+  return [formatCount(records), formatNumber((records * RECORD_BYTES) / 1e6), ...times.map((ms) => `${formatNumber(ms)} ms`)];
+}

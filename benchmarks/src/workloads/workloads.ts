@@ -1,0 +1,40 @@
+/** The workloads of reports. All have records of 1 KiB, idempotent producers with acks=all, and one consumer group. */
+import { FIXED_RATE, usualLoad } from '../applications/loads.js';
+import { type NodeSettings, usualBatching } from '../applications/node-processes.js';
+import type { WorkloadName } from '../arguments.js';
+import { KIB } from '../profile.js';
+
+export interface Workload extends Pick<NodeSettings, 'hasKeys' | 'lingerMs' | 'batchBytes'> {
+  readonly name: string;
+  readonly partitions: number;
+  readonly producers: number;
+  readonly consumers: number;
+  /** Records a second; 0 for peak throughput. */
+  readonly rate: number;
+}
+
+const usual = { ...usualBatching, partitions: usualLoad.partitions, producers: 2, consumers: 2, rate: 0 };
+const openMessaging = { hasKeys: false, lingerMs: 1, batchBytes: 128 * KIB };
+
+export const namedWorkloads: Readonly<Record<WorkloadName, Workload>> = {
+  'omb-16': { ...openMessaging, name: 'omb-16', partitions: 16, producers: 1, consumers: 1, rate: 50_000 },
+  'omb-100': { ...openMessaging, name: 'omb-100', partitions: 100, producers: 4, consumers: 4, rate: 200_000 },
+  keys: { ...usual, name: 'keys', rate: 50_000 },
+};
+
+export const onOneNode: readonly Workload[] = [
+  { ...usual, name: '1 node, peak' },
+  { ...usual, name: '1 node, steady rate', rate: FIXED_RATE },
+];
+
+/** The size of the batches decides what a byte costs a broker, so the estimate has the producer's default size and the smallest one. */
+export const forSizing: readonly Workload[] = [
+  { ...usual, name: '3 nodes, 16 KiB batches', batchBytes: 16 * KIB },
+  { ...usual, name: '3 nodes, 1 KiB batches', batchBytes: KIB },
+];
+
+/** Adds producers and consumers until each process has a client. The rate stays the same. */
+export function spreadOver(workload: Workload, processes: number): Workload {
+  const consumers = Math.min(workload.partitions, Math.max(workload.consumers, Math.floor(processes / 2)));
+  return { ...workload, consumers, producers: Math.max(workload.producers, processes - consumers) };
+}

@@ -1,0 +1,77 @@
+import { expect, test } from 'vitest';
+import { addLatency, newBuckets, percentilesOf } from '../src/applications/latencies.js';
+import { addStamp, ensureAllArrived, totalOf } from '../src/applications/stamps.js';
+import { limitOf, warningsOf } from '../src/workloads/findings.js';
+import { medianRound } from '../src/workloads/measure-workload.js';
+import { reportPage } from '../src/workloads/report-page.js';
+import { reportText } from '../src/workloads/run-report.js';
+import { namedWorkloads, spreadOver } from '../src/workloads/workloads.js';
+import { hardware, reportOf, round } from './measurements.js';
+
+test('the percentiles of several processes are at most 1 % too high', () => {
+  const processes = [newBuckets(), newBuckets()];
+  expect(percentilesOf(processes)).toBeNull();
+  for (let ms = 1; ms <= 1000; ms++) addLatency(processes[ms > 900 ? 1 : 0], ms);
+  for (const [name, ms] of Object.entries({ p50: 500, p90: 900, p99: 990, max: 1000 }))
+    expect(percentilesOf(processes)[name] / ms).toBeCloseTo(1.005, 2);
+});
+
+test('the check of arrival ignores the order, and finds lost records also among duplicates', () => {
+  const tallyOf = (...times: number[]) => {
+    const tally = { records: 0, checksum: 0 };
+    for (const ms of times) addStamp(tally, Buffer.from(Float64Array.of(5_000_000.1 + ms).buffer).swap64());
+    return tally;
+  };
+  const sent = tallyOf(1, 2, 3, 4);
+  expect(totalOf([tallyOf(4, 1), tallyOf(3, 2)])).toEqual(sent);
+  expect(() => ensureAllArrived(sent, tallyOf(1, 2, 3))).toThrow('4 records were acknowledged, but 3 were consumed');
+  expect(() => ensureAllArrived(sent, tallyOf(1, 1, 4, 4))).toThrow('some are missing or duplicated');
+});
+
+test.each([
+  ['CPU of this machine', { brokers: [1.1], clients: [1.3, 1.3] }, hardware],
+  ['CPU of a broker process', { brokers: [0.98] }, hardware],
+  ['CPU of a client process', { clients: [0.2, 0.98] }, hardware],
+  ['disk', { megabytes: 180, replicas: 3 }, hardware],
+  ['disk, once the page cache is full', { megabytes: 700, brokers: [1.2] }, hardware],
+  ['network', {}, { ...hardware, loopback: 220e6 }],
+  ['unclear; closest: CPU of a broker process', { brokers: [0.6] }, hardware],
+  ['none: it kept the rate', { rate: 100_000 }, hardware],
+  ['the cluster, or the network to it', { rate: 200_000, brokers: [] }, null],
+])('the limit is "%s"', (limit, figures, limits) => {
+  expect(limitOf(round(figures), limits)).toBe(limit);
+});
+
+test('warns of other programs, a missed rate and a directory in memory, but not of its own load', () => {
+  const quiet = reportOf(round({ brokers: [1], clients: [1.4, 1.4], others: 0.2 }));
+  expect(warningsOf(quiet)).toEqual([]);
+  expect(warningsOf({ ...quiet, idleShare: 0.4 })).toEqual([expect.stringMatching(/too busy .* 40 %/)]);
+  expect(warningsOf(reportOf(round(), round({ others: 2 })))).toEqual([expect.stringMatching(/too busy .* 50 %/)]);
+  expect(warningsOf(reportOf(round({ rate: 200_000 })))).toEqual([expect.stringContaining('fell behind 200,000 records/s')]);
+  expect(warningsOf({ ...quiet, hardware: { ...hardware, isInMemory: true } })).toEqual([expect.stringContaining('/data is in memory')]);
+});
+
+test('the median round is that of throughput at the peak, and of latency at a fixed rate', () => {
+  expect(medianRound([2, 3, 1].map((megabytes) => round({ megabytes })))).toEqual(round({ megabytes: 2 }));
+  expect(medianRound([7, 9, 8].map((p99) => round({ rate: 1, p99 })))).toEqual(round({ rate: 1, p99: 8 }));
+});
+
+test('each process gets a client, and each consumer a partition', () => {
+  expect(spreadOver(namedWorkloads['omb-100'], 8)).toEqual(namedWorkloads['omb-100']);
+  expect(spreadOver(namedWorkloads['omb-16'], 3)).toMatchObject({ producers: 2, consumers: 1, rate: 50_000 });
+  expect(spreadOver(namedWorkloads['omb-16'], 40)).toMatchObject({ producers: 24, consumers: 16 });
+});
+
+test('the text has rates, latencies, shares and the disk that was measured', () => {
+  const text = reportText(reportOf(round({ rate: 100_000 })));
+  expect(text).toMatch(/consume +100,000 +102 +2.00 ms +9.00 ms +20.0 ms$/m);
+  expect(text).toMatch(/ 25 % +17 % +10 % +none/);
+  expect(text).toContain('disk 600 MB/s (/data)');
+});
+
+test('the page keeps the text of a report as text', () => {
+  const text = '"><img src=x>';
+  const page = reportPage([{ name: text, report: { ...reportOf(round()), cluster: text, failure: text } }]);
+  expect(page).not.toContain('<img');
+  expect(page).toContain('<dd>&#34;&#62;&#60;img src=x&#62;</dd>');
+});
