@@ -133,7 +133,7 @@ function unloggedDeletes(session: Session, table: Table, earlier: Shape, found: 
   const mayHideDeletes = earlier.files !== found.files && (lostFiles.length > 0 || hasWiderKey(earlier, found, identifiers));
   if (causes.length > 0 || !mayHideDeletes) return causes;
   // Neither the catalog nor the log has the expression of USING, and the old rows are gone. So only the user knows.
-  const truncates = session.setup.options['truncate.rewritten.tables'];
+  const truncates = session.setup.options['truncate.rewritten.tables'] ?? session.progress.truncatesRewritten;
   if (truncates === null) reportUndelivered(session, `old keys in ${found.name}`, `${found.name} ${UNKNOWN_REWRITE}`);
   return truncates === true ? ['ALTER TABLE has rewritten its rows'] : [];
 }

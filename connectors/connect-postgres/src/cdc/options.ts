@@ -55,7 +55,7 @@ const postgresOptions = {
   'truncate.rewritten.tables': {
     type: 'BOOLEAN',
     default: null,
-    doc: 'Whether the copy mode sends a truncate event when `ALTER TABLE` widens a key or rewrites all partitions. Set it to `true` if such migrations also change keys with `USING`. If unset, the status names the table instead.',
+    doc: 'Whether the copy mode sends a truncate event when `ALTER TABLE` widens a key or rewrites all partitions. Set it to `true` if such migrations also change keys with `USING`. If unset, the status names the table instead. On by default if the offsets come from the copy mode of release 0.5.',
   },
   'offset.mismatch.strategy': {
     type: 'STRING',

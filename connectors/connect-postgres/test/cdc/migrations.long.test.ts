@@ -115,6 +115,33 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect(capture.copyOf('t')).toEqual([1001]);
   });
 
+  const olderName = { 'unlogged.changes.handling.mode': 'fail' };
+  const WIDEN = 'ALTER TABLE t ALTER id TYPE bigint';
+
+  test.each([
+    [olderName, {}, RENUMBER, [1001], true],
+    [olderName, { 'truncate.rewritten.tables': 'false' }, WIDEN, [1], false],
+    [{}, olderName, WIDEN, [1], false],
+  ])('follows a wider key after release 0.5 ran with %j, and then %j', async (first, next, statement, ids, truncates) => {
+    const running = await started(TABLE, first);
+    await running.capture.stop();
+    delete running.capture.offset['ordered_partitions'];
+    Object.assign(running.capture.config, next);
+    // The first run replaces the offset of release 0.5.
+    await running.migrate();
+    await expectCopies(running, [[[statement], ids, truncates]]);
+  });
+
+  test('does not truncate for a wider key after a new connector has reconnected', async () => {
+    const running = await started(TABLE, olderName);
+    await running.sql(
+      'SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()',
+    );
+    await running.sql('INSERT INTO t VALUES (2)');
+    await running.capture.untilEvent('t c2');
+    await expectCopies(running, [[[WIDEN], [1, 2], false]]);
+  });
+
   test('truncates on request when a rewrite may hide that keys are gone', async () => {
     const definitions = `CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id);
       CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1); CREATE TABLE t2 PARTITION OF t DEFAULT; INSERT INTO t VALUES (1), (2)`;
