@@ -4,6 +4,8 @@ import { logLine } from '../line-logger.js';
 import type { Logger } from '../logger.js';
 
 const loggedErrors = channel('millrace:internal:logged-error');
+/** A server's logger can write to that of a simulated node, which publishes too. */
+let depth = 0;
 
 export function publishingErrors(logger: Logger): Logger {
   if (!loggedErrors.hasSubscribers) return logger;
@@ -15,8 +17,13 @@ export function publishingErrors(logger: Logger): Logger {
     info: (...line) => logger.info(...line),
     warn: (...line) => logger.warn(...line),
     error: (message, fields) => {
-      loggedErrors.publish(logLine(0, 'error', message, fields ?? {}));
-      logger.error(message, fields);
+      if (depth === 0) loggedErrors.publish(logLine(0, 'error', message, fields ?? {}));
+      depth++;
+      try {
+        logger.error(message, fields);
+      } finally {
+        depth--;
+      }
     },
     child: (fields) => publishingErrors(logger.child(fields)),
   };
