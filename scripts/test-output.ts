@@ -1,6 +1,6 @@
 /** Holds back the logs of brokers and clients, and prints them only for a test that fails. Many tests cause errors on purpose. */
 import { format } from 'node:util';
-import { afterEach, beforeEach } from 'vitest';
+import { beforeEach } from 'vitest';
 
 const MAX_CHARACTERS = 20_000;
 let held = '';
@@ -16,8 +16,11 @@ function hold(text: string | Uint8Array, ...more: unknown[]): boolean {
 export function holdOutput(): void {
   process.stdout.write = process.stderr.write = hold;
   console.info = console.warn = console.error = (...values: unknown[]) => void hold(`${format(...values)}\n`);
-  beforeEach(() => void (held = ''));
-  afterEach(({ task }) => {
-    if (task.result?.state === 'fail' && held !== '') console.log(`Log of ${task.file.name} > ${task.name}:\n${held}`);
+  beforeEach(({ task, onTestFailed }) => {
+    held = '';
+    // Vitest would skip an `afterEach` hook once the check of the logs has thrown.
+    onTestFailed(() => {
+      if (held !== '') console.log(`Log of ${task.file.name} > ${task.name}:\n${held}`);
+    });
   });
 }

@@ -1,7 +1,7 @@
 /** Runs before each test file. */
 import { devNull } from 'node:os';
 import fc from 'fast-check';
-import { afterAll, afterEach, vi } from 'vitest';
+import { afterAll, beforeEach, vi } from 'vitest';
 import { checkLoggedErrors, forgetExpectedErrors } from '../tests/settings/logged-errors.js';
 import { firstSeed } from '../tests/settings/seeds.js';
 import { holdOutput } from './test-output.js';
@@ -9,7 +9,13 @@ import { holdOutput } from './test-output.js';
 holdOutput();
 
 forgetExpectedErrors();
-afterEach(() => checkLoggedErrors());
+beforeEach(({ task, onTestFinished }) => {
+  // This runs after the test's own cleanup, which can log errors too.
+  onTestFinished(() => {
+    // Vitest drops the errors of a test that skips itself, so its lines wait for the next check.
+    if (task.result?.state !== 'skip') checkLoggedErrors();
+  });
+});
 
 // Property tests get the same values in each run, so that only a change can make them fail. `MILLRACE_SEED=n` tries other values.
 fc.configureGlobal({ seed: firstSeed() });

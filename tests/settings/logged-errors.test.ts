@@ -1,8 +1,10 @@
 import { spawn } from 'node:child_process';
+import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { afterEach, expect, test, vi } from 'vitest';
 import { apiTable, startBroker } from '@millrace/broker';
 import { Producer } from '@millrace/client';
+import { publishingErrors } from '@millrace/platform/internal';
 import { Simulation } from '@millrace/platform/simulated';
 import { checkLoggedErrors, expectLoggedErrors, forgetExpectedErrors, watchLog } from './logged-errors.js';
 
@@ -28,6 +30,24 @@ test('an expected message excuses neither another message nor a TypeError', () =
   expect(() => checkLoggedErrors()).toThrow('the cleaner failed');
   logger.error('log failed', { error: new TypeError('planted') });
   expect(() => checkLoggedErrors()).toThrow('TypeError: planted');
+});
+
+test('an expected message does not excuse a TypeError that is logged without its type', () => {
+  const { logger } = new Simulation(1).node('worker').platform;
+  expectLoggedErrors('a task has failed');
+  logger.error('a task has failed', { error: "Cannot read properties of null (reading 'id')" });
+  expect(() => checkLoggedErrors()).toThrow('Cannot read properties');
+});
+
+test('a server on a simulated node publishes each error once', ({ onTestFinished }) => {
+  const listener = vi.fn();
+  subscribe('millrace:internal:logged-error', listener);
+  onTestFinished(() => void unsubscribe('millrace:internal:logged-error', listener));
+  expectLoggedErrors('log failed');
+  const logger = publishingErrors(new Simulation(1).node('broker').platform.logger);
+  logger.error('log failed');
+  logger.child({ node: 1 }).error('log failed');
+  expect(listener).toHaveBeenCalledTimes(2);
 });
 
 test('finds an error in the output of a process', async () => {

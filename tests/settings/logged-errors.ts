@@ -10,6 +10,8 @@ const MAX_LINES = 10;
 const errorPrefix = /^.{0,30}?\[\d{4}-[^\]]+\] ERROR |^(?=\{"level":50,)/;
 /** These are bugs even inside an expected message, unless the expectation names them. */
 const programmingError = /\b(?:Type|Reference|Assertion)Error\b/;
+/** A Connect worker logs only the message of an error. These are V8's most common ones for a `TypeError`. */
+const typeErrorMessage = /Cannot (?:read|set) properties of |Cannot destructure | is not (?:a function|iterable)/;
 /** The code of a simulated node runs on for a moment after its crash. A real process would not have logged that. */
 const afterCrash = /\bECRASHED\b/;
 
@@ -60,7 +62,7 @@ function note(line: string): void {
 }
 
 function isExpected(text: string): boolean {
-  const bug = programmingError.exec(text)?.[0] ?? '';
+  const bug = programmingError.exec(text)?.[0] ?? (typeErrorMessage.test(text) ? 'TypeError' : '');
   const matches = (pattern: string | RegExp): boolean => (typeof pattern === 'string' ? text.includes(pattern) : text.search(pattern) >= 0);
   return [...expected].some(([source, pattern]) => source.includes(bug) && matches(pattern));
 }
