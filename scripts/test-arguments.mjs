@@ -40,6 +40,7 @@ export function readArguments(args) {
     .filter(({ name }) => name in options)
     .flatMap(({ index, inlineValue }) => (inlineValue === false ? [index, index + 1] : [index]));
   const others = args.filter((_, index) => !own.includes(index));
+  if (values.long) checkLongFilters(others);
   const selectsTests = others.some((one) => !one.startsWith('-') || one.startsWith('--project'));
   const byDefault = selectsTests ? [] : defaultFiles(values);
   // Short tests run on the sources. Long ones load the built packages and start the built programs.
@@ -62,6 +63,18 @@ export function readArguments(args) {
       ...('days-ahead' in values && clockAhead(values['days-ahead'])),
     },
   };
+}
+
+/** Vitest ignores a filter that matches nothing if another one matches, so a misspelt suite would seem to pass. */
+function checkLongFilters(args) {
+  for (const [index, name] of args.entries()) {
+    const mayBeOptionValue = /^-[^=]+$/.test(args[index - 1] ?? '');
+    // Absolute paths and line numbers are left to vitest.
+    const isPlain = /^\w[\w./-]*$/.test(name);
+    if (mayBeOptionValue || !isPlain || suites.includes(name)) continue;
+    if (!longFiles().some((file) => file.toLowerCase().includes(name.toLowerCase())))
+      throw new Error(`${name} selects no long test: expected a part of a path, or one of ${suites.join(', ')}`);
+  }
 }
 
 function defaultFiles({ unit, ci }) {

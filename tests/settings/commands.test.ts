@@ -1,5 +1,7 @@
 import { execFileSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
 // @boundaries-ignore The scripts are not a package.
 import { workspacesToBuild } from '../../scripts/build-packages.mjs';
@@ -9,6 +11,8 @@ import { ciFiles, countTests } from '../../scripts/ci-list.mjs';
 import { root } from '../../scripts/prepare.mjs';
 // @boundaries-ignore The scripts are not a package.
 import { readArguments } from '../../scripts/test-arguments.mjs';
+// @boundaries-ignore The scripts are not a package.
+import ResultsReporter from '../../scripts/test-reporter.mjs';
 // @boundaries-ignore The scripts are not a package.
 import { suiteOf, suites } from '../../scripts/test-suites.mjs';
 import { needSources } from './need-sources.js';
@@ -66,6 +70,28 @@ test('the count of the tests that CI leaves out includes those of the full form'
 
 test('rejects a count that is not a number', () => {
   expect(() => readArguments(['--seeds', 'many'])).toThrow('--seeds many: expected a whole number');
+});
+
+test('rejects a misspelt suite, also beside a right one', () => {
+  expect(() => readArguments(['--long', 'crash', 'simulaton'])).toThrow('simulaton selects no long test');
+  const valid = ['storage/test/truncation', '-t', 'simulaton', '--shard', '1/3'];
+  expect(readArguments(['--long', ...valid]).vitestArguments).toEqual(valid);
+});
+
+test('the reporter counts a passed test with `retry` as failed', ({ onTestFinished }) => {
+  const directory = mkdtempSync(join(tmpdir(), 'millrace-reporter-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, 'results.jsonl');
+  vi.stubEnv('MILLRACE_TEST_RESULTS', file);
+  const log = vi.spyOn(console, 'log').mockImplementation(() => {});
+  onTestFinished(() => log.mockRestore());
+  const passed = { module: { relativeModuleId: 'a.test.ts' }, fullName: 'reads', result: () => ({ state: 'passed' }) };
+  for (const retry of [0, 2]) new ResultsReporter().onTestCaseResult({ ...passed, options: { retry } });
+  const lines = readFileSync(file, 'utf8').trim().split('\n');
+  expect(lines.map((line) => JSON.parse(line))).toEqual([
+    { passed: 1 },
+    { failed: 'a.test.ts > reads', message: 'a test must not have `retry`, which hides a rare bug' },
+  ]);
 });
 
 test('only the long tests need a build', () => {
