@@ -165,7 +165,7 @@ function parseBody(text: string): unknown {
 
 function sendError(reply: FastifyReply, error: Error & { readonly statusCode?: number }, logger: Logger): void {
   const status = error instanceof RequestError ? error.status : (error.statusCode ?? 500);
-  if (!(error instanceof RequestError)) logger.error('a request has failed', { error: error.message });
+  if (!(error instanceof RequestError) && status >= 500) logger.error('a request has failed', { error: error.message });
   void reply
     .code(status)
     .header('content-type', 'application/json')
