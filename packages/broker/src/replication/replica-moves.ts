@@ -71,8 +71,9 @@ export class ReplicaMoves {
   resume(partition: Partition): void {
     const { logs } = this.#options;
     const copies = logs.futureLogs().filter(({ topicId, partition: index }) => topicId === partition.topicId && index === partition.index);
-    const [future, ...surplus] = copies;
-    for (const copy of surplus) logs.deleteFuture(copy);
+    // A copy beside the replica is left from a failed attempt at a move that has succeeded since.
+    const future = copies.find((copy) => logs.directoryOf(copy) !== logs.directoryOf(partition.log));
+    for (const copy of copies) if (copy !== future) logs.deleteFuture(copy);
     if (future !== undefined) this.#begin(partition, future);
   }
 
