@@ -17,4 +17,5 @@ export const ofDamagedLogs: readonly RegExp[] = [
   /^no replica has an intact copy/,
   /^the oldest segments are missing on all replicas/,
   /^\S+ has a damaged batch/,
+  /records of broker \d+ cannot be appended: CORRUPT_MESSAGE/,
 ];

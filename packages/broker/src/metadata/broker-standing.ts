@@ -4,7 +4,7 @@
  * As long as no other broker goes on without it, it keeps serving what it has.
  */
 import { isActive } from '@millrace/controller';
-import { NetworkError, type Platform } from '@millrace/platform';
+import { NetworkError, type Platform, type Timer } from '@millrace/platform';
 import { sleep, withTimeout } from '@millrace/platform/internal/waiting';
 import { metadataApi } from '@millrace/protocol/messages/metadata';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.js';
@@ -44,6 +44,7 @@ export class BrokerStanding {
   #unfitSinceMs: number | null = null;
   #wantsFence = false;
   #isWatching = false;
+  #nextCheck: Timer | null = null;
   #isClosed = false;
 
   constructor(platform: Platform, options: BrokerStandingOptions) {
@@ -73,11 +74,20 @@ export class BrokerStanding {
     const wantsFence = now - (this.#unfitSinceMs ?? now) >= this.#options.heartbeatIntervalMs / 2;
     if (wantsFence && !this.#wantsFence) logger.warn(`asking the controller to fence this broker: ${problem}`);
     this.#wantsFence = wantsFence;
-    if (this.#isStalled() && !this.#isWatching) void this.#watchOthers();
+    this.#watchIfStalled();
   }
 
   close(): void {
     this.#isClosed = true;
+    this.#nextCheck?.cancel();
+  }
+
+  /** It repeats by itself, because a heartbeat that waits for a connection can take longer than a session. */
+  #watchIfStalled(): void {
+    if (this.#isClosed) return;
+    if (this.#isStalled() && !this.#isWatching) void this.#watchOthers();
+    this.#nextCheck?.cancel();
+    this.#nextCheck = this.#platform.timers.schedule(this.#options.heartbeatIntervalMs, () => this.#watchIfStalled(), unreferenced);
   }
 
   #problem(missingReplica: string | null): string | null {
