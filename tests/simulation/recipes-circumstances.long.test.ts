@@ -3,7 +3,7 @@ import { test } from 'vitest';
 import { seeds } from '../settings/seeds.js';
 import { runInCircumstances, services } from './recipes/circumstances.js';
 
-const cases = seeds({ ci: services.length, short: 4 * services.length, full: 1_000, failedOnce: [8, 19, 21, 29] }).map((seed) => {
+const cases = seeds({ ci: services.length, short: 4 * services.length, full: 1_000, failedOnce: [8, 19, 21, 29, 551] }).map((seed) => {
   const service = services[seed % services.length]!;
   return [service.name, seed, service] as const;
 });
