@@ -3,6 +3,7 @@ import { spawn } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { watchLog } from '../settings/logged-errors.js';
 import { Admin } from '@millrace/admin';
 import { freePort } from '../processes/free-port.js';
 import { bundleProgram } from '../processes/program.js';
@@ -25,6 +26,7 @@ test('the compose file of docs/containers.md has one address for services and on
   const quorum = here('--override=controller.quorum.bootstrap.servers=localhost:9093');
   const settings = [join(root, 'deploy/container/server.properties'), ...overrides, quorum, `--override=log.dirs=${directory}/data`];
   const broker = spawn(process.execPath, [program.path, '--format-if-new', ...settings]);
+  watchLog(broker);
   for (const stream of [broker.stdout, broker.stderr]) stream.on('data', (bytes) => process.stderr.write(bytes));
   const ended = new Promise((resolve) => broker.once('close', resolve));
   try {

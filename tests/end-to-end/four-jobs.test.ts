@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { watchLog } from '../settings/logged-errors.js';
 // @boundaries-ignore The scripts are not a package.
 import { npmCommand, root } from '../../scripts/prepare.mjs';
 import { tarballOf } from './tarballs/project.js';
@@ -23,6 +24,7 @@ async function run(cwd: string, [command, args]: [string, string[]]): Promise<st
 beforeAll(async () => {
   const ports = ['--port', '--schema-registry-port', '--console-port', '--metrics-port'].flatMap((flag) => [flag, '0']);
   server = spawn(...npmCommand(['start', '--', '--directory', join(home, 'data'), ...ports]), { cwd: root, env });
+  watchLog(server);
   let output = '';
   await new Promise<void>((resolve, reject) => {
     server.stderr!.setEncoding('utf8').on('data', (text) => (output += text));

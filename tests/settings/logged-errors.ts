@@ -54,6 +54,11 @@ export async function withCheckedLog<T>(name: string, run: () => Promise<T>): Pr
   }
 }
 
+/** The kind of programming error that a line shows. No fault excuses one. */
+export function bugIn(line: string): string | null {
+  return programmingError.exec(line)?.[0] ?? (typeErrorMessage.test(line) ? 'TypeError' : null);
+}
+
 function note(line: string): void {
   if (!errorPrefix.test(line) || afterCrash.test(line)) return;
   const text = line.replace(errorPrefix, '');
@@ -62,7 +67,7 @@ function note(line: string): void {
 }
 
 function isExpected(text: string): boolean {
-  const bug = programmingError.exec(text)?.[0] ?? (typeErrorMessage.test(text) ? 'TypeError' : '');
+  const bug = bugIn(text) ?? '';
   const matches = (pattern: string | RegExp): boolean => (typeof pattern === 'string' ? text.includes(pattern) : text.search(pattern) >= 0);
   return [...expected].some(([source, pattern]) => source.includes(bug) && matches(pattern));
 }

@@ -2,6 +2,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
 import { createInterface } from 'node:readline';
+import { bugIn } from '../settings/logged-errors.js';
 import { residentMemory } from '../hostile/process-memory.js';
 import { patiently, type Journal } from './journal.js';
 
@@ -72,6 +73,7 @@ export class Service {
         lastLines = [...lastLines, line].slice(-SHOWN_LINES);
         appendFileSync(logFile, `${line}\n`);
         if (ready.test(line)) resolve();
+        if (/\bERROR\b/.test(line) && bugIn(line) !== null) this.#journal.fail(`a bug in the log of ${name}: ${line}`);
         if (/\bERROR\b|Warning: /.test(line)) this.#journal.errors.add(`log of ${name}: ${line}`);
       };
       for (const input of [child.stdout, child.stderr]) createInterface({ input }).on('line', note);
