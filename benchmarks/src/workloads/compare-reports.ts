@@ -2,12 +2,12 @@
 import { parseArgs } from 'node:util';
 import { readReport, reportDirectory, writeComparison } from './report-files.js';
 
-const usage = 'npm run bench -- report FIRST SECOND [--report DIR], where each is the directory or the JSON file of a report';
+const USAGE = 'npm run bench -- report FIRST SECOND [--report DIR], where each is the directory or the JSON file of a report';
 
 try {
   const { values, positionals } = parseArgs({ options: { report: { type: 'string' }, help: { type: 'boolean' } }, allowPositionals: true });
-  if (values.help) console.log(usage);
-  else if (positionals.length !== 2) throw new Error(`expected two reports: ${usage}`);
+  if (values.help) console.log(USAGE);
+  else if (positionals.length !== 2) throw new Error(`expected two reports: ${USAGE}`);
   else console.log(`Report: ${writeComparison(reportDirectory(values.report ?? null), positionals.map(readReport))}`);
 } catch (error) {
   console.error(`bench: ${(error as Error).message}`);

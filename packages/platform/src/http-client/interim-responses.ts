@@ -3,7 +3,7 @@ import { maxHeaderSize } from 'node:http';
 import type { Readable } from 'node:stream';
 
 /** Another interim response may precede a 100. The status 101 is final, because it ends HTTP on the connection. */
-const INTERIM_STATUS = /^HTTP\/1\.[01] 1(?!01)\d\d/;
+const interimStatus = /^HTTP\/1\.[01] 1(?!01)\d\d/;
 const STATUS_LENGTH = 'HTTP/1.1 100'.length;
 const END_OF_HEAD = '\r\n\r\n';
 
@@ -24,5 +24,5 @@ export function skipInterimResponses(socket: Readable, onSkipped: () => void): v
 }
 
 function isInterim(bytes: Buffer): boolean {
-  return INTERIM_STATUS.test(bytes.toString('latin1', 0, STATUS_LENGTH));
+  return interimStatus.test(bytes.toString('latin1', 0, STATUS_LENGTH));
 }
