@@ -5,6 +5,7 @@ const followerCannotAppend = /records of broker \d+ cannot be appended: KAFKA_ST
 export const ofFailedDisks: readonly RegExp[] = [
   /^(log failed|log directory is offline|stopping:|cannot |\S+ is offline: its log cannot be opened).*\((EIO|EACCES|ENOSPC|EROFS)\)/,
   /is offline: its log cannot be opened .*no log directory is online/,
+  /(is not assigned to this node and cannot be moved|the metadata log refused a batch).*\(EIO\)/,
   /^cannot append to \S+: KAFKA_STORAGE_ERROR/,
   followerCannotAppend,
 ];
