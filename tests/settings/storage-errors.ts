@@ -7,6 +7,7 @@ export const ofFailedDisks: readonly RegExp[] = [
   /is offline: its log cannot be opened .*no log directory is online/,
   /(is not assigned to this node and cannot be moved|the metadata log refused a batch).*\(EIO\)/,
   /^cannot append to \S+: KAFKA_STORAGE_ERROR/,
+  /^cannot load \S+: its coordinator is not available .*failed with error 56/,
   followerCannotAppend,
 ];
 
