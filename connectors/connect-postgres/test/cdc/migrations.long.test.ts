@@ -115,6 +115,14 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect(capture.copyOf('t')).toEqual([1001]);
   });
 
+  knownBug('a swap of tables with the same keys sends no truncate event', "to not include 't t'", async () => {
+    const { capture, migrate } = await started(TABLE, strict);
+    const known = capture.events.length;
+    await migrate('CREATE TABLE u (LIKE t INCLUDING ALL); INSERT INTO u TABLE t; DROP TABLE t; ALTER TABLE u RENAME TO t');
+    await capture.until(() => isIdle(capture));
+    expect(capture.events.slice(known)).not.toContain('t t');
+  });
+
   const olderName = { 'unlogged.changes.handling.mode': 'fail' };
   const WIDEN = 'ALTER TABLE t ALTER id TYPE bigint';
 
