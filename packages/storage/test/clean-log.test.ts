@@ -114,6 +114,15 @@ describe('a cleaned log', () => {
     expect(log).toMatchObject({ logStartOffset: 0, logEndOffset: 5, cleanedOffset: 5 });
   });
 
+  test('applies a tombstone before the log start offset, which a crash can move back', async () => {
+    const log = create();
+    append(log, 'a=1 a b=1');
+    log.updateHighWatermark(3);
+    log.deleteRecordsBefore(2);
+    await clean(log);
+    expect(await contentOf(log)).toBe('1:a 2:b=1');
+  });
+
   test('joins small segments', async () => {
     const log = create();
     for (let count = 0; count < 10; count++) append(log, `a=${count}`);

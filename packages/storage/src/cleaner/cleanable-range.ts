@@ -17,8 +17,10 @@ export interface CleanableRange {
 /** The active segment, open transactions, records that are not replicated or synced, and young records are not cleaned. */
 export function cleanableRange(log: Log, nowMs: number): CleanableRange {
   const { segments, logStartOffset, logEndOffset, lastStableOffset, config } = log;
-  const isKnown = log.cleanedOffset >= logStartOffset && log.cleanedOffset <= logEndOffset;
-  const firstDirtyOffset = isKnown ? log.cleanedOffset : logStartOffset;
+  // A crash can undo a new log start offset. So a tombstone before it must remove its key's values too, or they would outlive it.
+  const firstOffset = Math.min(logStartOffset, segments.all[0]!.baseOffset);
+  const isKnown = log.cleanedOffset >= firstOffset && log.cleanedOffset <= logEndOffset;
+  const firstDirtyOffset = isKnown ? log.cleanedOffset : firstOffset;
   let cleanBytes = 0;
   let dirtyBytes = 0;
   let endOffset = firstDirtyOffset;
