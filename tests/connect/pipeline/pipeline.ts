@@ -256,6 +256,8 @@ export class Pipeline {
 
   async #remove(): Promise<void> {
     const name = this.#name;
+    // A deletion returns before the tasks have stopped, and they would then miss their databases.
+    for (const connector of this.#configs.keys()) await this.#stop(connector);
     for (const connector of this.#configs.keys()) await this.#call('DELETE', `/${connector}`);
     await this.#source.drop(name);
     await this.#target.drop(`${name}_copy`);
