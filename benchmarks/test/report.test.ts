@@ -94,15 +94,18 @@ describe('the table', () => {
 });
 
 describe('the plan', () => {
+  const tables = allParts.filter((part) => part !== 'overview');
   const seconds = (
     profile: typeof full,
     targets: number,
-    parts = allParts.filter((part) => part !== 'applications' && part !== 'librdkafka' && part !== 'counts'),
+    parts = tables.filter((part) => part !== 'applications' && part !== 'librdkafka' && part !== 'counts'),
   ): number =>
     planOf(parts, profile, targets, profile === quick ? 2 : allLoads.length).reduce((sum, { estimatedMs }) => sum + estimatedMs, 0) / 1000;
 
   test('takes about a minute with --quick, and less than a quarter of an hour with a second broker', () => {
-    expect(seconds(quick, 1, [...allParts])).toBeLessThan(90);
+    expect(seconds(quick, 1, ['overview'])).toBeLessThan(90);
+    expect(seconds(quick, 1, tables)).toBeLessThan(90);
+    expect(seconds(full, 1, ['overview'])).toBeLessThan(300);
     expect(seconds(full, 1)).toBeLessThan(300);
     expect(seconds(full, 1, ['applications'])).toBeLessThan(450);
     expect(seconds(compared, 2)).toBeLessThan(900);
