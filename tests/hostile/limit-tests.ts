@@ -132,7 +132,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Serializers: nesting of a value', 'packages/serde/test/avro.test.ts > of nested records end at a limit, when read and when written'],
   ['Serializers: nesting of Protobuf messages', 'packages/serde/test/protobuf.test.ts > messages nested too deep are refused, as by other libraries'],
   ['Serializers: nesting of JSON that `json()` writes', 'packages/serialization/test/limits.test.ts > refuses JSON that is nested more than 2,000 deep'],
-  ['Serializers: validations that search for stripped members', 'packages/serde/test/record-search.long.test.ts > rejects a value at the limit of trials, and so writes no member that the schema strips'],
+  ['Serializers: validations that search for stripped members', 'packages/serde/test/record-search.long.test.ts > writes no member that the schema strips beyond the limit of trials, and warns of the cost'],
   ['Serializers: schema text in each cache of a serializer or registry client', 'packages/serde/test/cache-limits.test.ts > a deserializer keeps 64 MiB of schemas for all topics together'],
   ['Serializers: Avro items that take no bytes, such as nulls', 'packages/serde/test/avro.test.ts > of items without content are refused beyond a limit'],
 ];
