@@ -1,38 +1,55 @@
-/** A leader epoch checkpoint that is older than its log. */
-import { nodeCompute, nodeRandom, nodeTimers } from '@millrace/platform';
-import { memoryFiles, memoryLogger } from '@millrace/platform/memory';
-import { RecordBatchBuilder } from '@millrace/protocol';
-import { defaultLogConfig, formatDirectory, LogManager } from '@millrace/storage';
+/** A leader epoch checkpoint that is older than its log and its recovery point, which only a copy or a restore can cause. */
+import { openLog } from '@millrace/storage';
+import { repairLog } from '@millrace/storage/internal';
 import { knownBug } from '@millrace/tests/settings/known-bug.js';
-import { expect } from 'vitest';
-import { START_MS } from './world.js';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { expect, test } from 'vitest';
+import { asClient, batchOf, logOptions, memoryEnvironment, newLog, valuesFrom } from './world.js';
 
-const CHECKPOINT = '/data/orders-0/leader-epoch-checkpoint';
+const DIRECTORY = '/data/orders-0';
+const LAST_EPOCH_BYTE = batchOf(['a']).length + 15;
+const FAULT = 'a batch has leader epoch 3, expected 1';
 
-knownBug('a batch is intact although the checkpoint lacks its epoch', 'a batch has leader epoch 1, expected 0', async () => {
-  const files = memoryFiles();
-  const clock = { now: () => START_MS, monotonic: () => 0 };
-  const logger = memoryLogger(clock);
-  const platform = { clock, files, logger, timers: nodeTimers(), random: nodeRandom(), compute: nodeCompute() };
-  const options = { platform, directories: ['/data'], clusterId: 'cluster', nodeId: 1, configOf: () => defaultLogConfig };
-  formatDirectory(files, '/data', { version: 1, clusterId: 'cluster', nodeId: 1, directoryId: 'AAAAAAAAAAAAAAAAAAAAAg' });
-  const first = await LogManager.open(options);
-  const log = first.create({ topic: 'orders', partition: 0, topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', config: defaultLogConfig });
-  for (const leaderEpoch of [0, 1, 2]) {
-    const builder = new RecordBatchBuilder({});
-    builder.append(START_MS, null, Uint8Array.of(1));
-    log.append(builder.build().slice(), { leaderEpoch, origin: 'client', now: START_MS });
-  }
+expectLoggedErrors(FAULT);
+
+async function crashedWith(epochs) {
+  const environment = memoryEnvironment();
+  const log = await newLog(environment);
+  for (const leaderEpoch of epochs) log.append(batchOf(['a']), { ...asClient, leaderEpoch });
   await log.flush();
-  log.updateHighWatermark(log.logEndOffset);
-  await first.shutdown(1);
-  // A crash leaves no summary that would contradict the checkpoint.
-  await files.remove('/data/.kafka_cleanshutdown');
-  for (const name of files.list('/data/orders-0')) if (name.startsWith('segment-')) await files.remove(`/data/orders-0/${name}`);
-  files.replace(CHECKPOINT, Buffer.from('0\n2\n0 0\n2 2\n'));
-  const second = await LogManager.open(options);
-  await second.get('orders', 0).damage.verify();
-  await second.shutdown(1);
-  const reports = logger.lines.filter((line) => line.includes('found damaged records'));
-  expect(reports, reports.join()).toEqual([]);
+  log.abandon();
+  return environment;
+}
+
+async function withOlderCheckpoint() {
+  const environment = await crashedWith([1, 3]);
+  const older = await crashedWith([1]);
+  const path = `${DIRECTORY}/leader-epoch-checkpoint`;
+  environment.files.replace(path, older.files.readAll(path));
+  return environment;
+}
+
+const contentOf = ({ files }) => new Map(files.list(DIRECTORY).map((name) => [name, [...files.readAll(`${DIRECTORY}/${name}`)]]));
+const recover = (environment) => openLog(environment, logOptions({}, { wasClosed: false, recoveryPoint: 2 }));
+
+test('an older checkpoint can leave the same files as a flipped bit in the epoch of the last batch', async () => {
+  const flipped = await crashedWith([1, 1]);
+  const path = `${DIRECTORY}/00000000000000000000.log`;
+  flipped.files.replace(path, flipped.files.readAll(path).with(LAST_EPOCH_BYTE, 3));
+  expect(contentOf(await withOlderCheckpoint())).toEqual(contentOf(flipped));
+});
+
+test('a sole replica with an older checkpoint repairs itself, and serves every record', async () => {
+  const log = await recover(await withOlderCheckpoint());
+  await repairLog(log, { sources: [], maySkip: () => false, mayMerge: false });
+  expect(log.damage.ranges).toEqual([]);
+  expect(await valuesFrom(log, 0)).toEqual(['a', 'a']);
+  log.abandon();
+});
+
+knownBug('a batch is intact although the checkpoint lacks its epoch', FAULT, async () => {
+  const log = await recover(await withOlderCheckpoint());
+  const reasons = log.damage.ranges.map(({ reason }) => reason);
+  log.abandon();
+  expect(reasons, reasons.join()).toEqual([]);
 });
