@@ -16,7 +16,7 @@ import { blocksOf, blockWith, edited, samplesOf, type Block, type Sample } from 
 const root = join(import.meta.dirname, '../..');
 const guides = readdirSync(join(root, 'docs/guides')).map((name) => `docs/guides/${name}`);
 const pages = ['README.md', 'docs/getting-started.md', 'docs/containers.md', ...guides];
-pages.push('docs/security.md', 'docs/migrating-from-platformatic.md', 'docs/migrating-from-confluent.md');
+pages.push('docs/security.md', 'docs/reference/warnings.md', 'docs/migrating-from-platformatic.md', 'docs/migrating-from-confluent.md');
 
 // Inside the repository, so that the programs can import the packages.
 mkdirSync(join(root, 'tests/.cache'), { recursive: true });

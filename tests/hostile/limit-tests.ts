@@ -118,6 +118,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Clients: a batch after decompression', `${CLIENTS} > a consumer reads a batch of up to 128 MiB after decompression`, `${CLIENTS} > a consumer reads a compressed batch of millions of records`],
   ['Clients: prefetched records (`fetchMaxBytes`)', `${CLIENTS} > a consumer fetches 50 MiB of the smallest records ahead`, 'packages/consumer/test/fetch-memory.test.ts > %s has at most fetchMaxBytes ahead, and every partition gets its turn'],
   ['Clients: deleted topics that a pattern remembers, to read them from the start if they return', 'packages/consumer/test/subscription-state.test.ts > a pattern remembers 1,000 deleted topics, and forgets the oldest'],
+  ['Clients: missing topics, or ignored members of records, that a client warns of', 'packages/platform/test/warnings.test.ts > remembers 100 names of up to 300 characters for each code'],
   ['Clients: open spans of a `consumerStream`', 'tests/end-to-end/trace-channels.long.test.ts > a stream that marks nothing keeps a limited number of spans open'],
   ["Clients: `run` by key: read beyond a partition's first unprocessed record (`readAheadBytes`)", 'packages/consumer/test/key-runner.test.ts > stops reading behind a slow record at %s, and goes on afterwards'],
   ['Clients: `run` by key: offsets read ahead, with 400 or more unprocessed records', 'packages/consumer/test/key-runner.test.ts > reads 20,000 offsets beyond a blocked key, and a stop there repeats no record'],

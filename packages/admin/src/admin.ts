@@ -19,6 +19,7 @@ import {
   type VersionRange,
 } from '@millrace/network-client';
 import { abortable, checkHealth, checkSharedOptions } from '@millrace/network-client/internal';
+import { warn } from '@millrace/platform/internal/warnings';
 import { createAcls, deleteAcls, describeAcls, type Acl, type AclFilter, type DeletedAcls } from './acls.js';
 import type { AdminContext, ItemResult, QuotaOptions } from './admin-context.js';
 import { alterReplicaLogDirs, type ReplicaMove } from './alter-replica-log-dirs.js';
@@ -150,7 +151,8 @@ export class Admin {
     const results = await this.#call(options, (context) => createTopics(context, topics, options));
     if (options?.validateOnly === true) return results;
     // A caller that ignores the result would not notice, and its next `send` could create the topic with the broker's defaults.
-    for (const error of creationFailures(results)) this.#context.client.platform.logger.warn(`a topic was not created: ${error.message}`);
+    for (const error of creationFailures(results))
+      warn(this.#context.client.platform.logger, 'MLR_TOPIC_NOT_CREATED', `a topic was not created: ${error.message}`);
     return results;
   }
 

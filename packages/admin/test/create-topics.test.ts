@@ -33,5 +33,7 @@ test('createTopics logs the topics that it could not create, and ensureTopics re
   await simulation.complete(admin.createTopics(topics, { validateOnly: true }));
   expect(warnings()).toEqual([]);
   expect(await simulation.complete(admin.createTopics(topics))).toHaveLength(4);
-  expect(warnings()).toEqual(['wide', 'odd'].map((topic) => `a topic was not created: creating topic '${topic}': the reason`));
+  expect(warnings()).toEqual(
+    ['wide', 'odd'].map((topic) => `a topic was not created: creating topic '${topic}': the reason (code=MLR_TOPIC_NOT_CREATED)`),
+  );
 });

@@ -21,6 +21,7 @@ import {
   type TopicPartition,
 } from '@millrace/network-client';
 import { abortable, checkHealth, checkSignal, onAbort, signalOf, waitForFarewell } from '@millrace/network-client/internal';
+import { warn } from '@millrace/platform/internal/warnings';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { closeSettings, pollSettings, type ConsumerCloseOptions, type GroupMembershipOperation, type PollOptions } from './call-options.js';
 import { ConsumerCore } from './consumer-core.js';
@@ -52,7 +53,6 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /** Aborted when `close` must stop waiting. */
   readonly #hurry = new AbortController();
   #closing: Promise<void> | null = null;
-  #hasWarnedOfDoubt = false;
   #stops = 0;
 
   /** Connects on first use. @throws TypeError or RangeError naming the wrong option */
@@ -60,7 +60,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#settings = consumerSettings(options);
     this.#client = new NetworkClient(clientSettings(options, 'millrace-consumer'));
     this.#client.metadata.allowAutoTopicCreation = this.#settings.allowAutoCreateTopics;
-    for (const problem of listenerProblems(this.#settings.rebalanceListener)) this.#client.platform.logger.warn(problem);
+    for (const problem of listenerProblems(this.#settings.rebalanceListener))
+      warn(this.#client.platform.logger, 'MLR_UNUSED_LISTENER', problem);
     this.#core = new ConsumerCore(this.#client, this.#settings, { isClosing: () => this.#closing !== null });
     this.#lookups = new Lookups(this.#client, this.#settings, (caller) => this.#ensureOpen(caller));
     feeds.set(this, this.#newFeed());
@@ -450,18 +451,22 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#core.commits.transactions = null;
     this.#core.spans.endAll();
     const doubt = this.#core.handed.readOn();
-    if (doubt === undefined || this.#hasWarnedOfDoubt || !this.#settings.enableAutoCommit) return;
-    this.#hasWarnedOfDoubt = true;
+    if (doubt === undefined || !this.#settings.enableAutoCommit) return;
     const advice = 'If the loop failed, call rewind first; if it was done, call commit';
-    this.#client.platform.logger.warn(
+    warn(
+      this.#client.platform.logger,
+      'MLR_LOOP_RESUMED',
       `${partitionText(doubt)}: a loop ended early at offset ${doubt.offset}. Reading on commits the records that it was given. ${advice}`,
+      { oncePer: this },
     );
   }
 
   #warnOfRepeat(): void {
     const doubt = this.#core.handed.inDoubt();
     if (doubt === undefined || !this.#settings.enableAutoCommit || this.#settings.groupId === null) return;
-    this.#client.platform.logger.warn(
+    warn(
+      this.#client.platform.logger,
+      'MLR_LOOP_UNCOMMITTED',
       `${partitionText(doubt)}: a loop ended at offset ${doubt.offset}, so that record is not committed and will be redelivered. If it was processed, call commit() before break or close`,
     );
   }

@@ -31,3 +31,4 @@ export type { ClientOptions, CommittedOffset, OffsetResponse, OffsetToCommit, To
 export type { Health, HealthOptions, SignalOptions } from '@millrace/network-client';
 export { ErrorCode, KafkaError, NetworkError, type ClientEvent, type ClientEvents, type ClientLogger } from '@millrace/network-client';
 export * from './deprecated.js';
+export { silenceWarnings, type WarningCode } from '@millrace/platform/internal/warnings';

@@ -3,6 +3,7 @@ import { AsyncResource } from 'node:async_hooks';
 import { type Duplex, Readable, type Writable } from 'node:stream';
 import { checkOptionNames, valueText } from '@millrace/config/internal/options';
 import { checkSignal, recordOutputs, recordScopes } from '@millrace/network-client/internal';
+import { warn } from '@millrace/platform/internal/warnings';
 import type { ConsumerRecord } from './consumer-record.js';
 import type { Consumer } from './consumer.js';
 import { feeds, type RecordFeed } from './record-feed.js';
@@ -45,7 +46,6 @@ export class ConsumerStream extends Readable {
   #lastMarked: ConsumerRecord | null = null;
   /** A marked record is not processed before all its chunks are written. */
   readonly #held = new Set<ConsumerRecord>();
-  #hasWarnedOfSplit = false;
 
   /** Call `consumerStream` instead. */
   constructor(consumer: Consumer, options: ConsumerStreamOptions) {
@@ -74,10 +74,12 @@ export class ConsumerStream extends Readable {
     // Settling the record at its own last chunk would make this call look like a second mark.
     if (record !== this.#lastMarked) this.#settle();
     const hasOutputs = recordOutputs.has(record);
-    if (record === this.#lastMarked && !this.#held.has(record) && !this.#hasWarnedOfSplit) {
-      this.#hasWarnedOfSplit = true;
-      this.#feed.platform.logger.warn(
+    if (record === this.#lastMarked && !this.#held.has(record)) {
+      warn(
+        this.#feed.platform.logger,
+        'MLR_PROCESSED_TWICE',
         'processed was called twice for a record. If a stage splits records, call it only for the last chunk, or a failure loses the others',
+        { oncePer: this },
       );
     }
     this.#lastMarked = record;
@@ -198,7 +200,11 @@ export class ConsumerStream extends Readable {
     const { clock, logger } = this.#feed.platform;
     if (clock.monotonic() < (this.#warningMs ?? Infinity)) return;
     this.#warningMs = Infinity;
-    logger.warn('no record of a stream is marked as processed, so none is committed. Call stream.processed(record) in the last stage');
+    warn(
+      logger,
+      'MLR_NEVER_PROCESSED',
+      'no record of a stream is marked as processed, so none is committed. Call stream.processed(record) in the last stage',
+    );
   }
 }
 

@@ -11,6 +11,7 @@ import {
   type NetworkClient,
 } from '@millrace/network-client';
 import { withTimeout, type ChangeSignal } from '@millrace/network-client/internal';
+import { warn } from '@millrace/platform/internal/warnings';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { Assignment } from './assignment.js';
 import type { AutoOffsetReset, ConsumerSettings } from './consumer-options.js';
@@ -35,7 +36,6 @@ export class Positions {
   readonly #isAdded: (state: PartitionState) => boolean;
   readonly #inLookup = new Set<PartitionState>();
   readonly #former = new WeakSet<PartitionState>();
-  readonly #warnedOf = new WeakSet<PartitionState>();
   #failure: Error | null = null;
 
   constructor(
@@ -154,11 +154,11 @@ export class Positions {
   }
 
   #warnOfPending(states: readonly PartitionState[], error: KafkaError): void {
-    if (states.every((state) => this.#warnedOf.has(state))) return;
-    for (const state of states) this.#warnedOf.add(state);
-    this.#client.platform.logger.warn(
+    warn(
+      this.#client.platform.logger,
+      'MLR_PENDING_OFFSETS',
       'the consumer waits for an open transaction that has offsets of its group. If that producer has crashed, start it again with the same transactionalId, or wait for its transactionTimeoutMs',
-      { group: this.#settings.groupId, error: error.message },
+      { oncePer: states.at(-1) ?? this, fields: { group: this.#settings.groupId, error: error.message } },
     );
   }
 

@@ -1,5 +1,6 @@
 /** The records of a consumer one by one, for `for await` and for Node streams. */
 import type { Platform } from '@millrace/platform';
+import { warn } from '@millrace/platform/internal/warnings';
 import type { ConsumerRecord } from './consumer-record.js';
 import type { HandedOut } from './handed-out.js';
 import type { ProcessSpans } from './process-spans.js';
@@ -72,7 +73,7 @@ async function* generate(
 ): AsyncGenerator<ConsumerRecord, void, void> {
   const { handed, spans } = feed;
   if (feed.closing() === null) feed.begin('for await');
-  if (feed.commitsByItself && isCalledByStream()) feed.platform.logger.warn(READ_AHEAD);
+  if (feed.commitsByItself && isCalledByStream()) warn(feed.platform.logger, 'MLR_READ_AHEAD', READ_AHEAD);
   state.isActive = true;
   try {
     while (feed.closing() === null && !state.isOver) {

@@ -3,6 +3,7 @@ import type { NetworkClient, TopicPartition } from '@millrace/network-client';
 import { type ChangeSignal, pacedRefresh } from '@millrace/network-client/internal';
 import { NetworkError, TLS_FAILED } from '@millrace/platform';
 import { Backoff } from '@millrace/platform/internal/waiting';
+import { warn } from '@millrace/platform/internal/warnings';
 import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
 
 export class TopicRefresher {
@@ -10,8 +11,6 @@ export class TopicRefresher {
   readonly #client: NetworkClient;
   readonly #topics: () => readonly string[];
   readonly #partitions: () => Iterable<TopicPartition>;
-  /** Warnings that were logged. */
-  readonly #warnings = new Set<string>();
   #fruitlessRefreshes = 0;
   #refusal: KafkaError | NetworkError | null = null;
 
@@ -74,9 +73,7 @@ export class TopicRefresher {
   }
 
   #warnOnce(what: string): void {
-    if (this.#warnings.has(what)) return;
-    this.#warnings.add(what);
-    this.#client.platform.logger.warn(`${what}, waiting until it is created`);
+    warn(this.#client.platform.logger, 'MLR_MISSING_TOPIC', `${what}, waiting until it is created`, { oncePer: this, name: what });
   }
 }
 

@@ -19,7 +19,10 @@ async function commitWithoutContext(isAssigned: boolean) {
 
 test('warns once of commits that may come from a handler that has lost its partition', async () => {
   expect(await commitWithoutContext(true)).toEqual({ warnings: [], commits: 2 });
-  expect((await commitWithoutContext(false)).warnings).toEqual([expect.stringContaining('t-0 is not fenced')]);
+  expect((await commitWithoutContext(false)).warnings).toEqual([
+    expect.stringContaining('t-0 is not fenced'),
+    { code: 'MLR_UNFENCED_COMMIT' },
+  ]);
 });
 
 knownBug('fences the commit of a handler without its context', 'expected 2 to be +0', async () => {

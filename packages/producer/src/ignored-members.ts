@@ -1,8 +1,9 @@
 /** Warns of members of records that are not sent, such as a misspelt `header`. They are no error, because programs pass objects with more. */
 import { similarOption, valueText } from '@millrace/config/internal/options';
 import type { Logger } from '@millrace/platform';
+import { hasWarned, warn } from '@millrace/platform/internal/warnings';
 
-/** The number of names that are remembered, and their length. Further ones get no warning. */
+/** The number of names that a stream remembers, and their length. Further ones get no warning. */
 const MAX_NAMES = 32;
 const MAX_NAME_LENGTH = 64;
 
@@ -10,8 +11,6 @@ const members = { topic: {}, partition: {}, key: {}, value: {}, headers: {}, tim
 
 export class IgnoredMembers {
   readonly #logger: Logger;
-  /** Consumed records can be sent as they are. */
-  readonly #seen = new Set(['offset', 'leaderEpoch', 'deliveryCount']);
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -22,8 +21,11 @@ export class IgnoredMembers {
       // Comparisons are faster than a lookup, and this runs for every record.
       if (name === 'value' || name === 'key' || name === 'headers' || name === 'partition' || name === 'timestamp') continue;
       if (name === 'topic' && (((record as { topic?: unknown }).topic ?? topic) === topic || 'offset' in record)) continue;
-      if (isFirst(this.#seen, name))
-        this.#logger.warn(`${caller}: the member ${valueText(name)} of a record is ignored. ${adviceFor(name)}`, { topic });
+      // Consumed records can be sent as they are.
+      if (name === 'offset' || name === 'leaderEpoch' || name === 'deliveryCount') continue;
+      if (hasWarned(this, 'MLR_IGNORED_MEMBER', name)) continue;
+      const message = `${caller}: the member ${valueText(name)} of a record is ignored. ${adviceFor(name)}`;
+      warn(this.#logger, 'MLR_IGNORED_MEMBER', message, { oncePer: this, name, fields: { topic } });
     }
   }
 }

@@ -11,3 +11,4 @@ export { ErrorCode, KafkaError, NetworkError } from '@millrace/network-client';
 export type { Health, HealthOptions, SignalOptions } from '@millrace/network-client';
 export type { ClientEvent, ClientEvents, ClientLogger, ClientOptions, LogLevel, OffsetToCommit } from '@millrace/network-client';
 export { bytes, json, SerdeError, text, type Serde, type Serializer } from '@millrace/serialization';
+export { silenceWarnings, type WarningCode } from '@millrace/platform/internal/warnings';

@@ -2,6 +2,7 @@
 import { CallContext, ChangeSignal, RunningCalls } from '@millrace/network-client/internal';
 import type { Platform } from '@millrace/platform';
 import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { warn } from '@millrace/platform/internal/warnings';
 
 export interface OnErrorCall {
   /** How many calls in a row have sent these records to the closed producer. */
@@ -69,7 +70,7 @@ export class OnErrorCalls {
       while (this.#running.has(call) && !(isFromOnError && call.isWaiting)) {
         const leftMs = deadlineMs - clock.monotonic();
         if (leftMs < 1) {
-          logger.warn(`onError has not finished within ${MAX_WAIT_MS} ms, so flush or close resolves without it`);
+          warn(logger, 'MLR_SLOW_ON_ERROR', `onError has not finished within ${MAX_WAIT_MS} ms, so flush or close resolves without it`);
           return false;
         }
         await this.#changed.wait(leftMs);

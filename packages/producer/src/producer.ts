@@ -12,6 +12,7 @@ import {
   type TracedRecord,
 } from '@millrace/network-client';
 import { abortable, checkHealth, checkSignal, onAbort, serialized, signalOf } from '@millrace/network-client/internal';
+import { warn } from '@millrace/platform/internal/warnings';
 import { BATCH_HEADER_BYTES, codecByName, encodeRecordSize, ErrorCode, KafkaError, partitionForKey } from '@millrace/protocol';
 import type { BlockedRecords } from './blocked-records.js';
 import { IgnoredMembers } from './ignored-members.js';
@@ -56,7 +57,6 @@ export class Producer<K = Data, V = Data> {
   readonly #transactions: TransactionQueue;
   /** Aborted when `close` must stop waiting. */
   readonly #hurry = new AbortController();
-  #hasWarnedOfValue = false;
   #closing: Promise<void> | null = null;
 
   /** Connects on first use. @throws TypeError or RangeError naming the option that is wrong */
@@ -69,7 +69,7 @@ export class Producer<K = Data, V = Data> {
     this.#client = new NetworkClient(clientSettings(options, 'millrace-producer'), this.#settings.maxInFlightRequests);
     const { platform, metadata } = this.#client;
     const warning = compressionLevelWarning(this.#settings);
-    if (warning !== null) platform.logger.warn(warning);
+    if (warning !== null) warn(platform.logger, 'MLR_COMPRESSION_LEVEL', warning);
     this.#metrics = new ProducerMetrics(this.#client, new ClientMetrics(this.#client, 'producer'), {
       bufferMemory: this.#settings.bufferMemory,
       usedBytes: () => this.#accumulator.usedBytes,
@@ -221,7 +221,10 @@ export class Producer<K = Data, V = Data> {
     this.#core.isClosing = true;
     const flushed = this.#core.transaction === null ? this.#flush() : this.#core.transaction.abandon();
     const timer = timeoutMs === undefined ? null : timers.schedule(timeoutMs, () => this.#hurry.abort());
-    const slow = timeoutMs === undefined ? timers.schedule(SLOW_CLOSE_MS, () => logger.warn(SLOW_CLOSE), { keepAlive: false }) : null;
+    const slow =
+      timeoutMs === undefined
+        ? timers.schedule(SLOW_CLOSE_MS, () => warn(logger, 'MLR_SLOW_CLOSE', SLOW_CLOSE), { keepAlive: false })
+        : null;
     await abortable(this.#hurry.signal, flushed).catch(() => {}); // only the end of the wait rejects
     slow?.cancel();
     const failure = new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'the producer was closed before the record was acknowledged');
@@ -324,11 +327,8 @@ export class Producer<K = Data, V = Data> {
   }
 
   #tombstone({ topic, partition, key, headers, timestamp }: ProducerRecord<unknown, unknown>): ProducerRecord<unknown, unknown> {
-    if (!this.#hasWarnedOfValue) {
-      const message = 'send: a record has no property value, so it is written as a tombstone. Pass value: null if that is intended';
-      this.#client.platform.logger.warn(message, { topic });
-    }
-    this.#hasWarnedOfValue = true;
+    const message = 'send: a record has no property value, so it is written as a tombstone. Pass value: null if that is intended';
+    warn(this.#client.platform.logger, 'MLR_MISSING_VALUE', message, { oncePer: this, fields: { topic } });
     return { topic, partition, key, value: null, headers, timestamp };
   }
 

@@ -1,6 +1,7 @@
 /** A producer has one transaction at a time, so concurrent calls of `producer.transaction` take turns, in the order of the calls. */
 import { abortable, withTimeout } from '@millrace/network-client/internal';
 import type { Platform } from '@millrace/platform';
+import { warn } from '@millrace/platform/internal/warnings';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 
 /** A nested call waits for itself. Only an asynchronous context could tell, and that slows down all promises, so a long wait is logged. */
@@ -11,7 +12,6 @@ export class TransactionQueue {
   readonly #maxBlockMs: number;
   /** The call that has its turn, followed by those that wait. Each is the function that lets it begin. */
   readonly #calls = new Set<() => void>();
-  #warnedOf: (() => void) | undefined;
 
   constructor(platform: Platform, maxBlockMs: number) {
     this.#platform = platform;
@@ -40,10 +40,12 @@ export class TransactionQueue {
     const [running] = this.#calls;
     const warning = timers.schedule(WARN_AFTER_MS, () => {
       // A queue that moves is only busy, and one warning is enough for all calls behind the same transaction.
-      if (!this.#calls.has(running!) || this.#warnedOf === running) return;
-      this.#warnedOf = running;
-      logger.warn(
+      if (!this.#calls.has(running!)) return;
+      warn(
+        logger,
+        'MLR_NESTED_TRANSACTION',
         'a transaction waits for the open one; transactions cannot be nested, so inside one, use the transaction that you were given',
+        { oncePer: running! },
       );
     });
     try {

@@ -152,7 +152,7 @@ test('warns once of each member that is not sent, but not of those of a consumed
   });
   expect(world.logs[0]!.values.join('')).toBe('abcde');
   expect(logger.lines).toEqual([
-    expect.stringContaining("send: the member 'header' of a record is ignored. Did you mean 'headers'?"),
+    expect.stringContaining("send: the member 'header' of a record is ignored. Did you mean 'headers'? (topic=t code=MLR_IGNORED_MEMBER)"),
     expect.stringContaining("sendBatch: the member 'acks' of a record is ignored. A record has topic, partition,"),
     expect.stringContaining("sendBatch: the member 'topic' of a record is ignored. Call send"),
   ]);

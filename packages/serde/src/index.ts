@@ -68,3 +68,4 @@ export { fieldEncryption } from './encryption/field-encryption.js';
 export type { DekStoreOptions } from './encryption/dek-store.js';
 export { localKms, type Kms, type LocalKmsOptions } from './encryption/kms.js';
 export * from './deprecated.js';
+export { silenceWarnings, type WarningCode } from '@millrace/platform/internal/warnings';

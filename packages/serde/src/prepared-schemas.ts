@@ -71,7 +71,8 @@ export class PreparedSchemas<K, V extends { readonly subject: string; readonly b
       loaded.finally(() => timer.cancel()).then(resolve, fail);
     });
     if (typeof outcome !== 'string') return outcome;
-    if (!known.isStale) warn(`cannot refresh subject ${known.value.subject}, so its known version stays in use: ${outcome}`);
+    if (!known.isStale)
+      warn('MLR_STALE_SUBJECT', `cannot refresh subject ${known.value.subject}, so its known version stays in use: ${outcome}`);
     known.isStale = true;
     return known.value;
   }

@@ -25,7 +25,6 @@ export class ReaderSchema<T> {
   readonly #options: ReaderSchemaOptions<T>;
   readonly #settings: SerdeSettings;
   readonly #conversions: BoundedMap<string, Conversion<T>>;
-  #hasWarned = false;
 
   constructor(options: ReaderSchemaOptions<T>, settings: SerdeSettings) {
     this.#options = options;
@@ -42,8 +41,10 @@ export class ReaderSchema<T> {
       try {
         const conversion = await this.#compiled({ ...target, schema: text, references: candidate });
         if (references === undefined && candidate.length > 0)
-          this.#warn(
+          this.#settings.warn(
+            'MLR_NO_REFERENCES',
             "the deserializer's schema uses types of other subjects, whose versions may differ from record to record; pass references",
+            { oncePer: this },
           );
         return conversion;
       } catch (error) {
@@ -55,7 +56,7 @@ export class ReaderSchema<T> {
     const message = `schema of the deserializer cannot be used: ${messageOf(failure)}${hint}`;
     // JSON is readable without the schema, and applications pass one just for its TypeScript type.
     if (writer.schemaType !== 'JSON' || references !== undefined) throw new TypeError(message, { cause: failure });
-    this.#warn(`defaults are not filled in, because the ${message}`);
+    this.#settings.warn('MLR_UNUSABLE_SCHEMA', `defaults are not filled in, because the ${message}`, { oncePer: this });
     return undefined;
   }
 
@@ -67,10 +68,5 @@ export class ReaderSchema<T> {
     const conversion = this.#options.compile(parsed);
     this.#conversions.set(key, conversion, schemaBytes(schema, parsed));
     return conversion;
-  }
-
-  #warn(message: string): void {
-    if (!this.#hasWarned) this.#settings.warn(message);
-    this.#hasWarned = true;
   }
 }

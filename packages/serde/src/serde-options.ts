@@ -7,7 +7,7 @@ import type { SchemaRegistry } from './registry/registry-api.js';
 import type { RuleOptions } from './rules/rule-context.js';
 import { RuleRunner } from './rules/rule-runner.js';
 import { topicNameStrategy, type SubjectNameStrategy } from './subject-name.js';
-import { emitWarning, type Warn } from './warnings.js';
+import { warnTo, type Warn } from './warnings.js';
 
 export interface SerdeOptions {
   registry: SchemaRegistry;
@@ -127,7 +127,8 @@ export function serdeSettings(options: SerdeOptions): SerdeSettings {
   };
 }
 
-export function warnOf({ onWarning = emitWarning }: Pick<SerdeOptions, 'onWarning'>): Warn {
-  if (typeof onWarning !== 'function') throw new TypeError(`onWarning: expected a function, got ${valueText(onWarning)}`);
-  return onWarning;
+export function warnOf({ onWarning }: Pick<SerdeOptions, 'onWarning'>): Warn {
+  if (onWarning !== undefined && typeof onWarning !== 'function')
+    throw new TypeError(`onWarning: expected a function, got ${valueText(onWarning)}`);
+  return warnTo(onWarning);
 }

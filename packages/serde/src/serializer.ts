@@ -217,7 +217,7 @@ export class RegistrySerializer<T> implements Serializer<T> {
     return this.#format.lossCheck?.(parsed, own?.parsed, {
       isStrict,
       earlierFields: needsHistory ? await earlierFields(registry, own, schema, parsed, fieldsOf) : new Set(),
-      warn: (loss) => warn(`schema ${schema.id} of subject ${schema.subject}: ${loss}`),
+      warn: (code, loss, once) => warn(code, `schema ${schema.id} of subject ${schema.subject}: ${loss}`, once),
     });
   }
 

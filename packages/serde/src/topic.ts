@@ -22,7 +22,7 @@ import {
   type StandardOutput,
   type StandardSchema,
 } from './json/standard-schema.js';
-import { emitWarning } from './warnings.js';
+import { warnTo, type Warn } from './warnings.js';
 import { headerOf } from './wire/headers.js';
 
 /** A record to write. A null value deletes the key in a compacted topic. */
@@ -185,7 +185,7 @@ function serdeOf(caller: string, part: Part, given: unknown, writes: StandardOpt
     return given;
   }
   const { serializer, deserializer } = json();
-  const warn = (message: string): void => emitWarning(`${caller}: ${message}`);
+  const warn: Warn = (code, message, once) => warnTo()(code, `${caller}: ${message}`, once);
   return {
     serializer: standardSerializer(given, serializer, part, { writes, warn }),
     deserializer: standardDeserializer(given, deserializer, part),

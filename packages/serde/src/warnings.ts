@@ -1,12 +1,18 @@
-/** Warnings are for things that work, but not as the application probably expects. */
+/** Serializers have no logger, so their warnings go to `onWarning` or to the process. */
+import { warn, type WarningCode, type WarningOptions } from '@millrace/platform/internal/warnings';
 import { shown } from './serde-error.js';
 
-export type Warn = (message: string) => void;
+export type Warn = (code: WarningCode, message: string, options?: WarningOptions) => void;
 
-export function emitWarning(message: string): void {
-  if (typeof globalThis.process?.emitWarning === 'function') process.emitWarning(message, 'MillraceWarning');
+export function warnTo(onWarning?: (message: string) => void): Warn {
+  return (code, message, options) =>
+    warn({ warn: () => (onWarning === undefined ? emitWarning(message, code) : onWarning(message)) }, code, message, options);
+}
+
+export function emitWarning(message: string, code?: WarningCode): void {
+  if (typeof globalThis.process?.emitWarning === 'function') process.emitWarning(message, 'MillraceWarning', code);
   // oxlint-disable-next-line no-console -- a browser has no other place for it
-  else console.warn(message);
+  else console.warn(message, { code });
 }
 
 export function skippedPatternText(pattern: string): string {

@@ -6,6 +6,7 @@
 import { partitionKey, partitionText, type Committer, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
 import type { ChangeSignal } from '@millrace/network-client/internal';
 import { sleep } from '@millrace/platform/internal/waiting';
+import { warn } from '@millrace/platform/internal/warnings';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { Assignment } from '../assignment.js';
 import type { Commits } from '../commits.js';
@@ -49,7 +50,6 @@ export class HandlerOffsets {
   readonly #parts: HandlerOffsetsParts;
   /** A commit that has waited sends these in place of its own, or it would undo the commits that have overtaken it. */
   readonly #latest = new WeakMap<PartitionState, OffsetToCommit>();
-  readonly #warnedOf = new WeakSet<HandlerCall>();
 
   constructor(parts: HandlerOffsetsParts) {
     this.#parts = parts;
@@ -104,11 +104,13 @@ export class HandlerOffsets {
   #warnOfLostCalls(offsets: readonly OffsetToCommit[]): void {
     for (const call of this.calls.running) {
       const { state } = call;
-      if (!this.isLost(call) || this.#warnedOf.has(call)) continue;
+      if (!this.isLost(call)) continue;
       if (!offsets.some(({ topic, partition }) => topic === state.topic && partition === state.partition)) continue;
-      this.#warnedOf.add(call);
-      this.#parts.client.platform.logger.warn(
+      warn(
+        this.#parts.client.platform.logger,
+        'MLR_UNFENCED_COMMIT',
         `a commit for ${partitionText(state)} is not fenced, although it may come from a handler that has lost this partition. Let run commit the offsets`,
+        { oncePer: call },
       );
     }
   }

@@ -13,6 +13,7 @@
 import { fetchCommitted, partitionKey, type NetworkClient } from '@millrace/network-client';
 import { beforeExit } from '@millrace/network-client/internal';
 import type { Timer } from '@millrace/platform';
+import { warn } from '@millrace/platform/internal/warnings';
 import type { Assignment } from '../assignment.js';
 import type { ConsumerSettings } from '../consumer-options.js';
 import type { GroupMembership } from '../group/group-membership.js';
@@ -86,9 +87,11 @@ export class Stay {
     const reason = this.#findReason();
     if (reason === null || clock.monotonic() >= this.#deadlineMs(reason)) return this.#leave();
     if (reason === 'uncommitted' && this.#reason === null)
-      logger.warn(
+      warn(
+        logger,
+        'MLR_RUN_UNCOMMITTED',
         'the run has ended with uncommitted records, so the consumer keeps its partitions. Call commit, unsubscribe or close to hand them on, or limit the wait with the option commitWaitMs of run',
-        { group: settings.groupId, waitMs: Math.round(this.#deadlineMs(reason) - this.#sinceMs) },
+        { fields: { group: settings.groupId, waitMs: Math.round(this.#deadlineMs(reason) - this.#sinceMs) } },
       );
     this.#reason = reason;
     client.pool.limitIdleTime(IDLE_MS);

@@ -26,6 +26,7 @@ import {
   waitForFarewell,
 } from '@millrace/network-client/internal';
 import type { Timer } from '@millrace/platform';
+import { warn } from '@millrace/platform/internal/warnings';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import { closeTimeoutMs, pollSettings, type CloseOptions, type PollOptions } from '../call-options.js';
@@ -244,7 +245,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   async *#records(options: SignalOptions | undefined): AsyncGenerator<ConsumerRecord, void, void> {
     const signal = signalOf('records', options);
     const { isExplicit, groupId } = this.#settings;
-    if (!isExplicit && isCalledByStream()) this.#client.platform.logger.warn(READ_AHEAD, { groupId });
+    if (!isExplicit && isCalledByStream()) warn(this.#client.platform.logger, 'MLR_READ_AHEAD', READ_AHEAD, { fields: { groupId } });
     while (this.#closing === null) {
       this.#ensureReady('for await');
       this.#endPolled();

@@ -1,6 +1,7 @@
 /** `kafka.consumer()`: checks the calls, and starts, stops and restarts the member. */
 import { isRegExp, partitionKey } from '@millrace/network-client';
 import { RetryPolicy } from '@millrace/network-client/internal';
+import { warn } from '@millrace/platform/internal/warnings';
 import { describeGroups } from '../admin/groups.js';
 import { checkFilledList, checkFunction, checkList, checkName, refuse, wholeNumber } from '../arguments.js';
 import { ClusterLink, type Shared } from '../cluster-link.js';
@@ -176,10 +177,13 @@ export function createConsumer(shared: Shared, config: ConsumerConfig): Consumer
       });
     },
     async run(given = {}) {
-      if (current !== null) return logger.warn('run was called again while the consumer runs, and has no effect', { groupId });
+      if (current !== null)
+        return warn(logger, 'MLR_SECOND_RUN', 'run was called again while the consumer runs, and has no effect', { fields: { groupId } });
       const run = runSettings(given);
       if (run.eachMessage === null && run.eachBatch === null)
-        logger.warn('run has neither eachMessage nor eachBatch, so the consumer processes no messages', { groupId });
+        warn(logger, 'MLR_NO_HANDLER', 'run has neither eachMessage nor eachBatch, so the consumer processes no messages', {
+          fields: { groupId },
+        });
       restarts?.end();
       const policy = (restarts = new RetryPolicy(shared.platform, { afterFailures: () => restartMs }));
       policy.run(() => start(run, policy)).catch(() => {}); // the event CRASH has reported it

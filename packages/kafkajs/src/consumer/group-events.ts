@@ -2,6 +2,7 @@
 import type { BrokerConnection, BrokerNode } from '@millrace/network-client';
 import type { ObservedRequest } from '@millrace/network-client/internal';
 import type { Clock } from '@millrace/platform';
+import { warn } from '@millrace/platform/internal/warnings';
 import { ErrorCode } from '@millrace/protocol';
 import type { Events } from '../events.js';
 import type { RequestWatcher } from '../request-events.js';
@@ -100,9 +101,11 @@ export class GroupEvents implements RequestWatcher {
       topicsNotSubscribed,
     };
     this.#events.emit('RECEIVED_UNSUBSCRIBED_TOPICS', () => payload);
-    this.#logger.warn(
+    warn(
+      this.#logger,
+      'MLR_UNSUBSCRIBED_TOPICS',
       'nobody reads some partitions: this member got them, but has not subscribed to their topics. Give all members the same topics',
-      payload,
+      { fields: payload },
     );
   }
 

@@ -1,4 +1,5 @@
 /** Finds what a value of the application's schema would lose if it were written with another version. */
+import { hasWarned } from '@millrace/platform/internal/warnings';
 import { logicalTypeOf, type AvroField, type AvroRecord, type AvroTypeNode } from '@millrace/schema';
 import type { LossPolicy } from '../codec.js';
 import { ValueError } from '../serde-error.js';
@@ -87,12 +88,11 @@ class LossCompiler {
 
   #warning(what: string, isLost: (value: unknown) => boolean): ValueCheck {
     this.canLose = true;
-    let isReported = false;
-    return (value) => {
-      if (isReported || !isLost(value)) return;
-      this.#policy.warn(`a value is ${what}`);
-      isReported = true;
+    const check: ValueCheck = (value) => {
+      if (hasWarned(check, 'MLR_LOSSY_VERSION') || !isLost(value)) return;
+      this.#policy.warn('MLR_LOSSY_VERSION', `a value is ${what}`, { oncePer: check });
     };
+    return check;
   }
 
   #union(types: readonly AvroTypeNode[], own: AvroTypeNode): ValueCheck {

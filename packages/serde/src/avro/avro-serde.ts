@@ -72,7 +72,10 @@ function avscTypeOf(options: AvroSerializerOptions | AvroDeserializerOptions): A
   if (!isAvscType(options.schema)) return undefined;
   const name = Object.keys(avroValueOptionNames).find((option) => Reflect.get(options, option) !== undefined);
   if (name === undefined) return options.schema;
-  warnOf(options)(`with the option ${name}, only the schema of the avsc type is used, and not its logical types, long type or unions`);
+  warnOf(options)(
+    'MLR_AVSC_SCHEMA_ONLY',
+    `with the option ${name}, only the schema of the avsc type is used, and not its logical types, long type or unions`,
+  );
   return undefined;
 }
 

@@ -36,6 +36,7 @@ export function avscSerializer(type: AvscType, options: SerializerOptions & Sche
       fits: (registered, parsed) => {
         if (writesOwnSchema(options) && lacksTags(registered, parsed))
           warnOf(options)(
+            'MLR_AVSC_NO_TAGS',
             `rules of subject ${registered.subject} apply to no field, because an avsc type has no tags; register the schema file first, or pass metadata.tags`,
           );
         return isPartOf(resolved(schema), resolved(parsed));
@@ -99,6 +100,7 @@ function compiled(type: AvscType, options: SerdeOptions): { text: string; schema
   const text = schemaTextOf(type);
   if (text.includes('"logicalType":"decimal"}'))
     warnOf(options)(
+      'MLR_AVSC_DECIMAL',
       "the avsc type has a decimal without precision and scale, so its scale is neither registered nor compared; implement the logical type's _export",
     );
   const schema = parseSchema('AVRO', { schema: text });

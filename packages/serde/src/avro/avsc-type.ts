@@ -1,4 +1,5 @@
 /** The schema and the values of a `Type` of avsc. The application may have another copy of avsc, so `instanceof` is never used. */
+import { hasWarned } from '@millrace/platform/internal/warnings';
 import { hasMembers, isWellFormed } from '@millrace/serialization/internal';
 import { fitsFloat, illFormedString, messageOf, mismatch, shown, ValueError } from '../serde-error.js';
 import type { Warn } from '../warnings.js';
@@ -159,14 +160,16 @@ function spellingCheck(
   const names = new Set(fields.map(({ name }) => name));
   const optional = fields.filter((field) => field.defaultValue() !== undefined).map(({ name }) => name);
   if (optional.length === 0) return undefined;
-  let hasWarned = false;
   return (value) => {
-    if (hasWarned) return;
+    if (hasWarned(names, 'MLR_AVSC_UNKNOWN_FIELD')) return;
     const missing = optional.find((name) => value[name] === undefined);
     const unknown = missing === undefined ? undefined : Object.keys(value).find((name) => !names.has(name));
     if (unknown === undefined) return;
-    hasWarned = true;
-    warn(`record ${record} has no field ${unknown}, and ${missing} is missing and gets its default; check the spelling`);
+    warn(
+      'MLR_AVSC_UNKNOWN_FIELD',
+      `record ${record} has no field ${unknown}, and ${missing} is missing and gets its default; check the spelling`,
+      { oncePer: names },
+    );
   };
 }
 

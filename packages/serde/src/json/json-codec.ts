@@ -1,4 +1,5 @@
 /** JSON with a schema: text in UTF-8, checked when written and when read. */
+import { hasWarned } from '@millrace/platform/internal/warnings';
 import { jsonValueCheck, type JsonCheck, type JsonSchema } from '@millrace/schema';
 import { equivalenceKey, formatlessValueCheck, jsonDefaults, untranslatedValueCheck, type FillDefaults } from '@millrace/schema/internal';
 import type { Codec, Decode, SchemaFormat } from '../codec.js';
@@ -6,7 +7,7 @@ import type { Conversion } from '../reader-schema.js';
 import { plainToCel } from '../rules/cel-values.js';
 import type { FieldVisitor } from '../rules/field-visitor.js';
 import { messageOf, ValueError } from '../serde-error.js';
-import { skippedPatternText, type Warn } from '../warnings.js';
+import { skippedPatternText, warnTo, type Warn } from '../warnings.js';
 import { checkWritten, parsedJson, valueToValidate, writtenJson, type InexactNumbers } from './exact-numbers.js';
 import { JsonFields } from './map-json-fields.js';
 
@@ -30,12 +31,15 @@ const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: false });
 
 export function jsonFormat(
   { validate, patterns = 'linear', inexactNumbers = 'refuse' }: JsonValueOptions,
-  warn: Warn | undefined,
+  warn: Warn = warnTo(() => {}),
 ): SchemaFormat<unknown> {
   if (inexactNumbers !== 'refuse' && inexactNumbers !== 'keep' && inexactNumbers !== 'round')
     throw new TypeError(`inexactNumbers: expected refuse, keep or round, got ${JSON.stringify(inexactNumbers)}`);
   const onSkippedPattern = (pattern: string): void =>
-    warn?.(`${skippedPatternText(pattern)}${patterns === 'native' ? '' : "; to run it as a RegExp, set patterns: 'native'"}`);
+    warn(
+      'MLR_SKIPPED_PATTERN',
+      `${skippedPatternText(pattern)}${patterns === 'native' ? '' : "; to run it as a RegExp, set patterns: 'native'"}`,
+    );
   return {
     schemaType: 'JSON',
     compile: (schema: JsonSchema) => {
@@ -48,32 +52,35 @@ export function jsonFormat(
 }
 
 /** Topics hold records of serializers that gave patterns RE2's meaning. What those accepted must stay readable. */
-function readingCheck(check: JsonCheck, schema: JsonSchema, patterns: 'linear' | 'native', warn: Warn | undefined): JsonCheck {
+function readingCheck(check: JsonCheck, schema: JsonSchema, patterns: 'linear' | 'native', warn: Warn): JsonCheck {
   let untranslated: JsonCheck | undefined;
-  let hasWarned = false;
   return (value) => {
     const problem = check(value);
     if (problem === undefined || (untranslated ??= untranslatedValueCheck(schema, { patterns }))(value) !== undefined) return problem;
-    if (!hasWarned)
-      warn?.(`a record violates a pattern of its schema at ${problem.place}; it is read because Millrace 0.3 accepts such values`);
-    hasWarned = true;
+    warn(
+      'MLR_PATTERN_VIOLATED',
+      `a record violates a pattern of its schema at ${problem.place}; it is read because Millrace 0.3 accepts such values`,
+      { oncePer: check },
+    );
     return undefined;
   };
 }
 
 /** Confluent's clients write such records by default, for example with a date-time of Python that has no time zone. */
-function withAnyFormat(strict: JsonCheck, schema: JsonSchema, patterns: 'linear' | 'native', warn: Warn | undefined): JsonCheck {
+function withAnyFormat(strict: JsonCheck, schema: JsonSchema, patterns: 'linear' | 'native', warn: Warn): JsonCheck {
   let formatless: JsonCheck | undefined;
-  let hasWarned = false;
   return (value) => {
-    if (hasWarned && formatless!(value) === undefined) return undefined;
+    if (hasWarned(strict, 'MLR_FORMAT_VIOLATED') && formatless!(value) === undefined) return undefined;
     const problem = strict(value);
     if (problem === undefined) return undefined;
     formatless ??= formatlessValueCheck(schema, { patterns });
     const other = formatless(value);
     if (other !== undefined) return other;
-    hasWarned = true;
-    warn?.(`a record violates a format of its schema at ${problem.place}, and is read anyway. To reject such records, set validate: true`);
+    warn(
+      'MLR_FORMAT_VIOLATED',
+      `a record violates a format of its schema at ${problem.place}, and is read anyway. To reject such records, set validate: true`,
+      { oncePer: strict },
+    );
     return undefined;
   };
 }

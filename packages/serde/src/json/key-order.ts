@@ -1,4 +1,5 @@
 /** The bytes of a key decide its partition, and the order of an object's members is a part of its bytes. */
+import { hasWarned } from '@millrace/platform/internal/warnings';
 import type { Warn } from '../warnings.js';
 import { hasToJson, isPlainObject } from './output-differences.js';
 import { asJson, type RecordRules } from './read-back.js';
@@ -24,17 +25,17 @@ export function sortedKey(key: unknown, rules: RecordRules): unknown {
 export function orderWatcher(warn: Warn): (key: unknown) => unknown {
   const layouts = new Set<string>();
   const sortedLayouts = new Set<string>();
-  let hasWarned = false;
   return (key) => {
-    if (hasWarned || typeof key !== 'object') return key;
+    if (typeof key !== 'object' || hasWarned(layouts, 'MLR_KEY_ORDER')) return key;
     const layout = layoutOf(key, Object.keys);
     if (layout.length > MAX_LAYOUT_LENGTH || layouts.has(layout)) return key;
     const sortedLayout = layoutOf(key, sortedNames);
     if (sortedLayouts.has(sortedLayout)) {
-      hasWarned = true;
       warn(
+        'MLR_KEY_ORDER',
         'two keys have the same members in different orders, so equal keys can go to different partitions. Build all keys in one order, ' +
           "or set writes: 'output' or writes: 'input' to sort their members. Setting writes can move existing keys to other partitions",
+        { oncePer: layouts },
       );
     } else if (layouts.size < MAX_LAYOUTS) {
       layouts.add(layout);

@@ -3,7 +3,6 @@ import { INCOMPATIBLE } from '../find-schema.js';
 import type { RegisteredSchema, SchemaToRegister } from '../registry/registry-api.js';
 import type { SchemaRegistryClient } from '../registry/registry-client.js';
 import { RegistryError, undefinedIfNotFound } from '../registry/registry-error.js';
-import { emitWarning, type Warn } from '../warnings.js';
 import type { ConvertedSchema } from './converted-schema.js';
 import { ownConverted } from './standard-contract.js';
 import type { ListingRegistry } from './standard-version.js';
@@ -15,7 +14,7 @@ export async function plannedSchema(
   client: SchemaRegistryClient,
   subject: string,
   converted: ConvertedSchema,
-  onWarning: Warn = emitWarning,
+  onWarning: (message: string) => void,
   part?: 'key' | 'value',
 ): Promise<PlannedSchema> {
   let reasons: readonly string[] | undefined;

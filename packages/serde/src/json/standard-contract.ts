@@ -27,6 +27,7 @@ export function ownConverted(converted: ConvertedSchema | undefined, options: Se
     if (options.part !== undefined || /-(?:key|value)$/.test(subject)) return undefined;
     return (version) =>
       warnOf(options)(
+        'MLR_UNDECLARED_PART',
         `subject ${subject} has this schema in another spelling as version ${version}. If it is for keys, a new version moves them to ` +
           "other partitions: delete that version, or do not register it, and set part: 'key' on the serializer, or --part key on `schema export`. For values, set part: 'value'",
       );

@@ -71,8 +71,7 @@ export function standardSerializer(
 ): Serializer<unknown> {
   const standard = schema['~standard'];
   const rules: RecordRules = { validate: (value) => standard.validate(value), throughJson, misfitOf, warn };
-  const stepsOf =
-    writes === 'input' ? inputRecords(rules, new DeclaredDefaults(standard), warn) : recordSteps(writes, part, rules, warn, mayWriteKeys);
+  const stepsOf = writes === 'input' ? inputRecords(rules, new DeclaredDefaults(standard)) : recordSteps(writes, part, rules, mayWriteKeys);
   const recordOf = (input: unknown, output: unknown): unknown => (isSameJson(input, output) ? input : resultOf(stepsOf(input, output)));
   let isAsync = false;
   const convert = (given: unknown): unknown => {
@@ -101,11 +100,10 @@ function recordSteps(
   writes: unknown,
   part: Part,
   rules: RecordRules,
-  warn: Warn,
   mayWriteKeys: boolean,
 ): (input: unknown, output: unknown) => Steps<unknown> {
   if (writes === 'output') return (input, output) => outputRecord(input, output, rules, rejectOutput);
-  if (writes === undefined) return part === 'key' ? undeclaredKeys(rules, warn) : undeclaredRecords(rules, warn, mayWriteKeys);
+  if (writes === undefined) return part === 'key' ? undeclaredKeys(rules) : undeclaredRecords(rules, mayWriteKeys);
   throw new TypeError(`writes: expected 'input' or 'output', got ${valueText(writes)}`);
 }
 

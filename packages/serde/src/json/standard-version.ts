@@ -52,7 +52,7 @@ export class StandardVersion {
       if (respelled !== undefined) return respelled;
       const message = `${change}. Use a new field. If all records fit, register the schema with \`millrace schema export <module>\` and \`schema register\``;
       // Without the level, or with groups, the versions that were compared may be the wrong ones.
-      if (level === undefined || config?.compatibilityGroup !== undefined) this.#warn(message);
+      if (level === undefined || config?.compatibilityGroup !== undefined) this.#warn('MLR_FORMAT_CHANGED', message);
       else throw new RegistryError(message, { status: INCOMPATIBLE, errorCode: INCOMPATIBLE, url: '' });
     }
     // At the forward levels, it is an open object that takes new properties.
@@ -118,7 +118,10 @@ export class StandardVersion {
   }
 
   #warnOfOpenObject(advice: string): void {
-    this.#warn(`subject ${this.#subject} gets an open object, to which no later version can add a property. To avoid that, ${advice}`);
+    this.#warn(
+      'MLR_OPEN_OBJECT',
+      `subject ${this.#subject} gets an open object, to which no later version can add a property. To avoid that, ${advice}`,
+    );
   }
 }
 

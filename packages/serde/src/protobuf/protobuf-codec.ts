@@ -49,7 +49,11 @@ function generatedCodeCheck(
     if (registered === undefined) continue;
     // These fields are written and nothing is lost, so they are no reason to reject a value.
     const unknown = unknownFields(registered, own);
-    if (unknown.length > 0) warn(`the registered schema lacks ${unknown.join(', ')}, so only readers with a newer schema see these fields`);
+    if (unknown.length > 0)
+      warn(
+        'MLR_UNREGISTERED_FIELDS',
+        `the registered schema lacks ${unknown.join(', ')}, so only readers with a newer schema see these fields`,
+      );
     if (hasChangedTypes(registered, own)) changed.set(name, { own, registered });
   }
   if (changed.size === 0) return undefined;

@@ -507,6 +507,7 @@ interface UserScramCredentials extends ItemResult {
     readonly iterations: number;
   }[];
 }
+type WarningCode = (typeof warningCodes)[number];
 declare const aclOperations: readonly [
   'all',
   'read',
@@ -550,11 +551,56 @@ declare const operations: {
   readonly append: 2;
   readonly subtract: 3;
 };
+declare function silenceWarnings(...codes: WarningCode[]): () => void;
 declare const upgradeTypes: {
   readonly upgrade: 1;
   readonly 'safe-downgrade': 2;
   readonly 'unsafe-downgrade': 3;
 };
+declare const warningCodes: readonly [
+  'MLR_COMPRESSION_LEVEL',
+  'MLR_IGNORED_MEMBER',
+  'MLR_MISSING_VALUE',
+  'MLR_NESTED_TRANSACTION',
+  'MLR_SLOW_CLOSE',
+  'MLR_SLOW_ON_ERROR',
+  'MLR_TOPIC_NOT_CREATED',
+  'MLR_LOOP_RESUMED',
+  'MLR_LOOP_UNCOMMITTED',
+  'MLR_MISSING_TOPIC',
+  'MLR_NEVER_PROCESSED',
+  'MLR_PENDING_OFFSETS',
+  'MLR_PROCESSED_TWICE',
+  'MLR_READ_AHEAD',
+  'MLR_RUN_UNCOMMITTED',
+  'MLR_UNFENCED_COMMIT',
+  'MLR_UNUSED_LISTENER',
+  'MLR_NO_HANDLER',
+  'MLR_SECOND_RUN',
+  'MLR_UNSUBSCRIBED_TOPICS',
+  'MLR_AVSC_DECIMAL',
+  'MLR_AVSC_NO_TAGS',
+  'MLR_AVSC_SCHEMA_ONLY',
+  'MLR_AVSC_UNKNOWN_FIELD',
+  'MLR_FORMAT_VIOLATED',
+  'MLR_LOSSY_VERSION',
+  'MLR_NO_REFERENCES',
+  'MLR_PATTERN_VIOLATED',
+  'MLR_SKIPPED_PATTERN',
+  'MLR_STALE_SUBJECT',
+  'MLR_UNREGISTERED_FIELDS',
+  'MLR_UNUSABLE_SCHEMA',
+  'MLR_DATE_AS_GIVEN',
+  'MLR_FORMAT_CHANGED',
+  'MLR_KEY_HOLDS_INPUT',
+  'MLR_KEY_ORDER',
+  'MLR_OPEN_OBJECT',
+  'MLR_SLOW_SEARCH',
+  'MLR_UNDECLARED_PART',
+  'MLR_UNKNOWN_DEFAULTS',
+  'MLR_WRITES_INPUT',
+  'MLR_WRITES_OUTPUT'
+];
 export type { Acl };
 export type { AclAction };
 export type { AclFilter };
@@ -643,4 +689,6 @@ export type { TransactionFilter };
 export type { TransactionListing };
 export type { UserScramCredentials };
 export type { VersionRange };
+export type { WarningCode };
 export { adminOptionTable };
+export { silenceWarnings };

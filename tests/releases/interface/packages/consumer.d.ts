@@ -364,6 +364,7 @@ type TransactionalDeadLetters<Transaction extends RunTransaction> = [
 interface TransactionalProducer<Transaction extends RunTransaction = RunTransaction> {
   transaction(work: (transaction: Transaction) => Promise<void>, options?: SignalOptions): Promise<unknown>;
 }
+type WarningCode = (typeof warningCodes)[number];
 declare const acknowledgeTypes: {
   readonly accept: 1;
   readonly release: 2;
@@ -378,6 +379,51 @@ declare function decodeMember(memberId: string, groupInstanceId: string | null, 
 declare const runOptionTable: OptionTable<RunOptions>;
 declare const shareConsumerOptionTable: OptionTable<ShareConsumerOptions>;
 declare const shareRunOptionTable: OptionTable<ShareRunOptions>;
+declare function silenceWarnings(...codes: WarningCode[]): () => void;
+declare const warningCodes: readonly [
+  'MLR_COMPRESSION_LEVEL',
+  'MLR_IGNORED_MEMBER',
+  'MLR_MISSING_VALUE',
+  'MLR_NESTED_TRANSACTION',
+  'MLR_SLOW_CLOSE',
+  'MLR_SLOW_ON_ERROR',
+  'MLR_TOPIC_NOT_CREATED',
+  'MLR_LOOP_RESUMED',
+  'MLR_LOOP_UNCOMMITTED',
+  'MLR_MISSING_TOPIC',
+  'MLR_NEVER_PROCESSED',
+  'MLR_PENDING_OFFSETS',
+  'MLR_PROCESSED_TWICE',
+  'MLR_READ_AHEAD',
+  'MLR_RUN_UNCOMMITTED',
+  'MLR_UNFENCED_COMMIT',
+  'MLR_UNUSED_LISTENER',
+  'MLR_NO_HANDLER',
+  'MLR_SECOND_RUN',
+  'MLR_UNSUBSCRIBED_TOPICS',
+  'MLR_AVSC_DECIMAL',
+  'MLR_AVSC_NO_TAGS',
+  'MLR_AVSC_SCHEMA_ONLY',
+  'MLR_AVSC_UNKNOWN_FIELD',
+  'MLR_FORMAT_VIOLATED',
+  'MLR_LOSSY_VERSION',
+  'MLR_NO_REFERENCES',
+  'MLR_PATTERN_VIOLATED',
+  'MLR_SKIPPED_PATTERN',
+  'MLR_STALE_SUBJECT',
+  'MLR_UNREGISTERED_FIELDS',
+  'MLR_UNUSABLE_SCHEMA',
+  'MLR_DATE_AS_GIVEN',
+  'MLR_FORMAT_CHANGED',
+  'MLR_KEY_HOLDS_INPUT',
+  'MLR_KEY_ORDER',
+  'MLR_OPEN_OBJECT',
+  'MLR_SLOW_SEARCH',
+  'MLR_UNDECLARED_PART',
+  'MLR_UNKNOWN_DEFAULTS',
+  'MLR_WRITES_INPUT',
+  'MLR_WRITES_OUTPUT'
+];
 export type { AcknowledgeType };
 export type { AcknowledgementResult };
 export type { Assignor };
@@ -430,6 +476,7 @@ export type { StreamsGroupTasks };
 export type { TopicPartition };
 export type { TopicPattern };
 export type { TransactionalProducer };
+export type { WarningCode };
 export { assignors };
 export { consumerOptionTable };
 export { PROTOCOL_TYPE as consumerProtocolType };
@@ -438,6 +485,7 @@ export { decodeMember };
 export { runOptionTable };
 export { shareConsumerOptionTable };
 export { shareRunOptionTable };
+export { silenceWarnings };
 export { ConsumerStream as './node-streams ConsumerStream' };
 export type { ConsumerStreamOptions as './node-streams ConsumerStreamOptions' };
 export { consumerStream as './node-streams consumerStream' };

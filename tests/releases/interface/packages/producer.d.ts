@@ -278,14 +278,60 @@ interface TransactionSettings {
   readonly maxBlockMs: number;
 }
 type TransactionStep = (typeof transactionSteps)[number];
+type WarningCode = (typeof warningCodes)[number];
 declare const producerOptionTable: OptionTable<ProducerOptions>;
 declare function producerStream<Chunk = any>(producer: RecordSender, options?: ProducerStreamOptions<Chunk>): Writable;
+declare function silenceWarnings(...codes: WarningCode[]): () => void;
 declare const transactionSteps: readonly [
   'begin',
   'init',
   'send-offsets',
   'commit',
   'abort'
+];
+declare const warningCodes: readonly [
+  'MLR_COMPRESSION_LEVEL',
+  'MLR_IGNORED_MEMBER',
+  'MLR_MISSING_VALUE',
+  'MLR_NESTED_TRANSACTION',
+  'MLR_SLOW_CLOSE',
+  'MLR_SLOW_ON_ERROR',
+  'MLR_TOPIC_NOT_CREATED',
+  'MLR_LOOP_RESUMED',
+  'MLR_LOOP_UNCOMMITTED',
+  'MLR_MISSING_TOPIC',
+  'MLR_NEVER_PROCESSED',
+  'MLR_PENDING_OFFSETS',
+  'MLR_PROCESSED_TWICE',
+  'MLR_READ_AHEAD',
+  'MLR_RUN_UNCOMMITTED',
+  'MLR_UNFENCED_COMMIT',
+  'MLR_UNUSED_LISTENER',
+  'MLR_NO_HANDLER',
+  'MLR_SECOND_RUN',
+  'MLR_UNSUBSCRIBED_TOPICS',
+  'MLR_AVSC_DECIMAL',
+  'MLR_AVSC_NO_TAGS',
+  'MLR_AVSC_SCHEMA_ONLY',
+  'MLR_AVSC_UNKNOWN_FIELD',
+  'MLR_FORMAT_VIOLATED',
+  'MLR_LOSSY_VERSION',
+  'MLR_NO_REFERENCES',
+  'MLR_PATTERN_VIOLATED',
+  'MLR_SKIPPED_PATTERN',
+  'MLR_STALE_SUBJECT',
+  'MLR_UNREGISTERED_FIELDS',
+  'MLR_UNUSABLE_SCHEMA',
+  'MLR_DATE_AS_GIVEN',
+  'MLR_FORMAT_CHANGED',
+  'MLR_KEY_HOLDS_INPUT',
+  'MLR_KEY_ORDER',
+  'MLR_OPEN_OBJECT',
+  'MLR_SLOW_SEARCH',
+  'MLR_UNDECLARED_PART',
+  'MLR_UNKNOWN_DEFAULTS',
+  'MLR_WRITES_INPUT',
+  'MLR_WRITES_OUTPUT'
 ];
 export type { ClientEvent };
 export type { ClientEvents };
@@ -316,9 +362,11 @@ export type { SignalOptions };
 export type { TopicRecord };
 export { Transaction };
 export { TransactionError };
+export type { WarningCode };
 export { bytes };
 export { json };
 export { producerOptionTable };
+export { silenceWarnings };
 export { text };
 export type { ProducerStreamOptions as './node-streams ProducerStreamOptions' };
 export type { RecordSender as './node-streams RecordSender' };

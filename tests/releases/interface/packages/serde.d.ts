@@ -666,6 +666,7 @@ type Value_2<S, Root> = S extends {
   readonly oneOf: readonly (infer Part)[];
 } ? Value_2<Part, Root> : Plain<S, Root>;
 type Versions = Pick<SchemaRegistry, 'version' | 'latestVersion'>;
+type WarningCode = (typeof warningCodes)[number];
 type Writable<T> = T extends readonly unknown[] | object ? {
   -readonly [K in keyof T]: Writable<T[K]>;
 } : T;
@@ -739,9 +740,54 @@ declare function protobufSerializer<T extends object = object>(options: Protobuf
 declare const qualifiedReferenceNameStrategy: ReferenceNameStrategy;
 declare const recordNameStrategy: SubjectNameStrategy;
 declare const referenceNameStrategy: ReferenceNameStrategy;
+declare function silenceWarnings(...codes: WarningCode[]): () => void;
 declare const textKey: Serde<string>;
 declare const topicNameStrategy: SubjectNameStrategy;
 declare const topicRecordNameStrategy: SubjectNameStrategy;
+declare const warningCodes: readonly [
+  'MLR_COMPRESSION_LEVEL',
+  'MLR_IGNORED_MEMBER',
+  'MLR_MISSING_VALUE',
+  'MLR_NESTED_TRANSACTION',
+  'MLR_SLOW_CLOSE',
+  'MLR_SLOW_ON_ERROR',
+  'MLR_TOPIC_NOT_CREATED',
+  'MLR_LOOP_RESUMED',
+  'MLR_LOOP_UNCOMMITTED',
+  'MLR_MISSING_TOPIC',
+  'MLR_NEVER_PROCESSED',
+  'MLR_PENDING_OFFSETS',
+  'MLR_PROCESSED_TWICE',
+  'MLR_READ_AHEAD',
+  'MLR_RUN_UNCOMMITTED',
+  'MLR_UNFENCED_COMMIT',
+  'MLR_UNUSED_LISTENER',
+  'MLR_NO_HANDLER',
+  'MLR_SECOND_RUN',
+  'MLR_UNSUBSCRIBED_TOPICS',
+  'MLR_AVSC_DECIMAL',
+  'MLR_AVSC_NO_TAGS',
+  'MLR_AVSC_SCHEMA_ONLY',
+  'MLR_AVSC_UNKNOWN_FIELD',
+  'MLR_FORMAT_VIOLATED',
+  'MLR_LOSSY_VERSION',
+  'MLR_NO_REFERENCES',
+  'MLR_PATTERN_VIOLATED',
+  'MLR_SKIPPED_PATTERN',
+  'MLR_STALE_SUBJECT',
+  'MLR_UNREGISTERED_FIELDS',
+  'MLR_UNUSABLE_SCHEMA',
+  'MLR_DATE_AS_GIVEN',
+  'MLR_FORMAT_CHANGED',
+  'MLR_KEY_HOLDS_INPUT',
+  'MLR_KEY_ORDER',
+  'MLR_OPEN_OBJECT',
+  'MLR_SLOW_SEARCH',
+  'MLR_UNDECLARED_PART',
+  'MLR_UNKNOWN_DEFAULTS',
+  'MLR_WRITES_INPUT',
+  'MLR_WRITES_OUTPUT'
+];
 export type { AsRead };
 export type { Association };
 export type { AvroBase };
@@ -831,6 +877,7 @@ export type { SubjectVersion };
 export { Topic };
 export type { TopicPart };
 export type { ValueKind };
+export type { WarningCode };
 export { associatedNameStrategy };
 export { avroDeserializer };
 export { avroLogicalTypes };
@@ -850,6 +897,7 @@ export { protobufSerializer };
 export { qualifiedReferenceNameStrategy };
 export { recordNameStrategy };
 export { referenceNameStrategy };
+export { silenceWarnings };
 export { text };
 export { textKey };
 export { topicNameStrategy };

@@ -37,7 +37,7 @@ export function* withReadableChanges(
   while (trials.length > 0) {
     const trial = trials.pop()!.filter((change) => count < MAX_TRIALS || !isDispensable(change, kept, varying));
     if (trial.length === 0) continue;
-    if (count === SLOW_TRIALS) rules.warn(SLOW_SEARCH);
+    if (count === SLOW_TRIALS) rules.warn('MLR_SLOW_SEARCH', SLOW_SEARCH);
     count++;
     const record = withChanges(kept, [...accepted, ...trial]);
     const { places, isRejected } = yield* failuresOf(record, output, rules);

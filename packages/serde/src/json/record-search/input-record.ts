@@ -3,7 +3,6 @@
  * compute others. No member of the input is replaced.
  */
 import { ValueError } from '../../serde-error.js';
-import type { Warn } from '../../warnings.js';
 import { withReadableChanges } from './change-trials.js';
 import type { DeclaredDefaults } from './declared-defaults.js';
 import { fieldChanges, hasSameMembers, type FieldChange } from './field-changes.js';
@@ -14,21 +13,12 @@ import { strippedInput, type KeptInput } from './stripped-input.js';
 const UNKNOWN_DEFAULTS =
   'the schema computes or renames members and offers no JSON Schema, so a default among them is left to each reader. If one comes from the clock or the process, pass its value, or wrap a Valibot schema in toStandardJsonSchema()';
 
-export function inputRecords(
-  rules: RecordRules,
-  declared: DeclaredDefaults,
-  warn: Warn,
-): (input: unknown, output: unknown) => Steps<unknown> {
-  let hasWarned = false;
-  const warnOnce = (message: string): void => {
-    if (!hasWarned) warn(message);
-    hasWarned = true;
-  };
-  return (input, output) => inputRecord(input, output, rules, declared, warnOnce);
+export function inputRecords(rules: RecordRules, declared: DeclaredDefaults): (input: unknown, output: unknown) => Steps<unknown> {
+  return (input, output) => inputRecord(input, output, rules, declared);
 }
 
 /** @throws ValueError if a reader would get another output */
-function* inputRecord(input: unknown, output: unknown, rules: RecordRules, declared: DeclaredDefaults, warn: Warn): Steps<unknown> {
+function* inputRecord(input: unknown, output: unknown, rules: RecordRules, declared: DeclaredDefaults): Steps<unknown> {
   const start = yield* strippedInput(input, output, rules);
   const withDefaults = (kept: unknown, defaults: FieldChange[]): Steps<unknown> =>
     withReadableChanges({ ...start, kept }, defaults, output, rules);
@@ -36,7 +26,7 @@ function* inputRecord(input: unknown, output: unknown, rules: RecordRules, decla
   const defaults = yield* defaultsOf(kept, output, rules);
   let record = yield* withDefaults(kept, defaults);
   if (!hasSameMembers(output, record)) {
-    if (!declared.areKnown) warn(UNKNOWN_DEFAULTS);
+    if (!declared.areKnown) rules.warn('MLR_UNKNOWN_DEFAULTS', UNKNOWN_DEFAULTS, { oncePer: rules });
     record = yield* withDefaults(record, declared.missingIn(record));
     if (declared.missingIn(record).length > 0) {
       declared.refresh();

@@ -2,8 +2,8 @@
  * The key of a program that does not set `writes`. Its bytes decide the partition, so they are those of Millrace 0.4, down to the order
  * of the members. Only the members that the schema strips are left out.
  */
+import { hasWarned } from '@millrace/platform/internal/warnings';
 import { hasMembers, pathText } from '@millrace/serialization/internal';
-import type { Warn } from '../../warnings.js';
 import { fieldChanges, pathKey, withChanges, type FieldChange } from './field-changes.js';
 import { neededInput } from './input-record.js';
 import { differences, hasToJson, isPlainObject, MAX_DEPTH, partsOf } from '../output-differences.js';
@@ -14,16 +14,16 @@ import { strippedInput } from './stripped-input.js';
 /** A value that hardly any declared field accepts. */
 const misfit = [[{}]];
 
-export function undeclaredKeys(rules: RecordRules, warn: Warn): (input: unknown, output: unknown) => Steps<unknown> {
-  let hasWarned = false;
+export function undeclaredKeys(rules: RecordRules): (input: unknown, output: unknown) => Steps<unknown> {
   function* fromInput(input: unknown, output: unknown): Steps<unknown> {
     const key = yield* inputKey(input, output, rules);
-    const [place] = hasWarned ? [] : differences(key, output);
+    const [place] = hasWarned(rules, 'MLR_KEY_HOLDS_INPUT') ? [] : differences(key, output);
     if (place === undefined) return key;
-    hasWarned = true;
-    warn(
+    rules.warn(
+      'MLR_KEY_HOLDS_INPUT',
       `keys hold the input of their schema at ${pathText(place)}, and not its output. ` +
         "Set writes: 'input' or writes: 'output' to choose. Either can change the bytes of a key, and move it to another partition",
+      { oncePer: rules },
     );
     return key;
   }

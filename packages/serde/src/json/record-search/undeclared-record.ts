@@ -2,8 +2,8 @@
  * Keeps programs of Millrace 0.4 working, which do not set `writes` and write values whose output a reader would not get back. Each
  * field holds its output if the record still reads back, and otherwise its input.
  */
+import { hasWarned } from '@millrace/platform/internal/warnings';
 import { hasMembers, pathText } from '@millrace/serialization/internal';
-import type { Warn } from '../../warnings.js';
 import { withReadableChanges } from './change-trials.js';
 import { fieldChanges, hasJsonOutput, withChanges, type FieldChange } from './field-changes.js';
 import { hasToJson, isPlainObject, isSameJson, MAX_DEPTH, type Path } from '../output-differences.js';
@@ -11,26 +11,18 @@ import { outputRecord } from '../output-record.js';
 import type { RecordRules, Steps } from '../read-back.js';
 import { strippedInput } from './stripped-input.js';
 
-export function undeclaredRecords(
-  rules: RecordRules,
-  warn: Warn,
-  mayWriteKeys: boolean,
-): (input: unknown, output: unknown) => Steps<unknown> {
-  const warned = new Set<keyof typeof warnings>();
-  const warnOnce = (kind: keyof typeof warnings, place: string): void => {
-    if (!warned.has(kind)) warn(warnings[kind](place));
-    warned.add(kind);
-  };
+export function undeclaredRecords(rules: RecordRules, mayWriteKeys: boolean): (input: unknown, output: unknown) => Steps<unknown> {
+  const warnOnce = (code: keyof typeof warnings, place: string): void => rules.warn(code, warnings[code](place), { oncePer: rules });
   // Another text would move a key to another partition.
   const isKeptDate = (one: ReplacedValue): boolean => !mayWriteKeys && isParsedDate(one);
   const warnOfReplaced = (replaced: readonly ReplacedValue[]): void => {
     for (const one of replaced) {
-      const kind = isKeptDate(one) ? 'date' : 'output';
-      if (!warned.has(kind) && one.given !== (hasToJson(one.made) ? one.made.toJSON() : one.made)) warnOnce(kind, pathText(one.path));
+      const code = isKeptDate(one) ? 'MLR_DATE_AS_GIVEN' : 'MLR_WRITES_OUTPUT';
+      if (!hasWarned(rules, code) && one.given !== (hasToJson(one.made) ? one.made.toJSON() : one.made)) warnOnce(code, pathText(one.path));
     }
   };
   const mixed = (input: unknown, output: unknown, place: string): Steps<unknown> => {
-    warnOnce('unreadable', place);
+    warnOnce('MLR_WRITES_INPUT', place);
     // With a registered input side, a mixed record holds no Date anyway.
     const dates = rules.misfitOf === undefined && hasDate(output) ? replacedValues(input, output, [], []).filter(isKeptDate) : [];
     warnOfReplaced(dates);
@@ -52,19 +44,20 @@ export function undeclaredRecords(
   }
   return (input, output) => {
     // Releases write different texts for a readable output only if the input side is registered. After a warning, only dates matter.
-    const isCompared = rules.misfitOf !== undefined && (!(warned.has('output') || warned.has('unreadable')) || hasDate(output));
+    const isKnown = hasWarned(rules, 'MLR_WRITES_OUTPUT') || hasWarned(rules, 'MLR_WRITES_INPUT');
+    const isCompared = rules.misfitOf !== undefined && (!isKnown || hasDate(output));
     return isCompared ? compared(input, output) : outputRecord(input, output, rules, (place) => mixed(input, output, place));
   };
 }
 
 const warnings = {
-  unreadable: (place: string) =>
+  MLR_WRITES_INPUT: (place: string) =>
     `a reader would not get the output of the schema back at ${place}, so records hold the input there. ` +
     "Set writes: 'input' to write the input of all fields, or writes: 'output' to reject such values",
-  date: (place: string) =>
+  MLR_DATE_AS_GIVEN: (place: string) =>
     `the schema turns the string at ${place} into a Date, and records hold the string as it was given. ` +
     "Set writes: 'input' to write the input of all fields, or writes: 'output' to write the Date in UTC",
-  output: (place: string) =>
+  MLR_WRITES_OUTPUT: (place: string) =>
     `the schema changes the value at ${place}, and records hold the changed value. ` +
     "Set writes: 'output' to confirm this, or writes: 'input' to write values as they were given",
 };
