@@ -231,6 +231,30 @@ test('names the remedy for a skipped row in a table that is restored from its in
   await expect.poll(() => message, patiently).toContain('build without topologyOptimization');
 });
 
+test.each([
+  ['table', '0_0'],
+  ['globalTable', 'global'],
+])('the incomplete records of a %s reach the handler and the metric', async (kind, taskId) => {
+  const { input, send, application, applicationId } = await scene();
+  await send([5, -1, 'none']);
+  await producer.send({ topic: input, value: '5' });
+  const platform = nodePlatform();
+  const offsets = [];
+  const onFailedRecord = ({ offset }) => {
+    offsets.push(offset);
+    return 'fail';
+  };
+  const describe = (b) => b[kind](input, { store: 'rows', timestampExtractor: ({ value }) => Number(value) });
+  const app = application(describe, { platform, logLevel: undefined, onFailedRecord });
+  await app.start();
+  await expect.poll(() => offsets, patiently).toEqual([1, 2, 3]);
+  const dropped = platform.metrics
+    .snapshot()
+    .filter(({ name, attribute }) => name.includes(applicationId) && attribute === 'dropped-records-total');
+  expect(dropped).toMatchObject([{ name: expect.stringContaining(`task-id=${taskId}`), value: 3 }]);
+  expect(app.state).toBe('RUNNING');
+});
+
 /** Runs the guide's hourly count on a day of records in six partitions, with one change to its text. */
 async function countBacklog(edit) {
   const { input, output, application } = await scene({ partitions: 6 });

@@ -6,7 +6,7 @@ import { checkOptionNames, valueText } from '@millrace/config/internal/options';
 import { nodePlatform } from '@millrace/platform';
 import { SerdeError, type Deserializer, type Serde, type Serializer } from '@millrace/serialization';
 import { prepareSerdes } from './runtime/prepare-serdes.js';
-import { deadLetterOf, decisionOf } from './runtime/record-failures.js';
+import { deadLetterOf, decisionOf, wouldLoop } from './runtime/record-failures.js';
 import { streamsOptionTable } from './runtime/streams-options.js';
 import type { KeyValueStore, ValueAndTimestamp } from './state/key-value-store.js';
 import { DEFAULT_CACHE_MAX_BYTES, RecordCache } from './state/record-cache.js';
@@ -38,7 +38,7 @@ export interface TestDriverOptions {
   /** As in `StreamsOptions`. */
   deadLetterTopic?: string | undefined;
   /** As in `StreamsOptions`. */
-  requireKeyAndTime?: boolean | undefined;
+  requireCompleteRecords?: boolean | undefined;
 }
 
 /** A test may pass the options of its application. */
@@ -93,7 +93,7 @@ export class TopologyTestDriver {
       openEntries: null,
       systemTimeMs: () => this.#wallClockTimeMs,
       emitIntervalMs: 0,
-      requireKeyAndTime: options.requireKeyAndTime,
+      requireCompleteRecords: options.requireCompleteRecords,
       onLate: options.onLateRecord,
       warn: () => {},
     };
@@ -212,7 +212,8 @@ export class TopologyTestDriver {
       rollsBack: topic !== undefined,
       decide: decisionOf(onFailedRecord),
       onSkipped: (skipped) => {
-        if (topic !== undefined) this.#send({ topic, partition: undefined, timestamp: this.#wallClockTimeMs, ...deadLetterOf(skipped) });
+        if (topic !== undefined && !wouldLoop(skipped, topic))
+          this.#send({ topic, partition: undefined, timestamp: this.#wallClockTimeMs, ...deadLetterOf(skipped) });
       },
       // A test does not wait, but its timers must still get their turn.
       backOff: () => new Promise((resolve) => nodePlatform().timers.soon(resolve)),

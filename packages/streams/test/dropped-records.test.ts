@@ -1,6 +1,6 @@
 /** A record that is given up is failed or late, and reaches that handler. */
 import { expect, test, vi } from 'vitest';
-import { JoinWindows, SessionWindows, SlidingWindows, StreamsBuilder, TimeWindows, TopologyTestDriver } from '../src/index.js';
+import { JoinWindows, json, SessionWindows, SlidingWindows, StreamsBuilder, TimeWindows, TopologyTestDriver } from '../src/index.js';
 import { runTask } from './run-task.js';
 
 function build(describe) {
@@ -29,8 +29,8 @@ test.each([
 
 test('without a failure policy, an invalid time causes only a warning', () => {
   const warnings = [];
-  runTask(timed(NaN), { warn: (message) => warnings.push(message) }).pipe('in', 'a', 1, 0);
-  expect(warnings).toEqual([expect.stringContaining('returned no valid time')]);
+  runTask(timed(NaN), { warn: (_message, fields) => warnings.push(fields) }).pipe('in', 'a', 1, 0);
+  expect(warnings).toMatchObject([{ missing: 'time', topic: 'in', offset: 0 }]);
 });
 
 test.each([
@@ -61,7 +61,7 @@ const rethrow = ({ error }) => {
 test.each([() => 'fail', () => 'retry', rethrow])(
   'a handler learns of a missing time, and cannot stop or block the task (%#)',
   (respond) => {
-    for (const missing of [null, undefined, NaN]) {
+    for (const missing of [null, undefined, NaN, -1]) {
       const onFailedRecord = vi.fn(respond);
       const topology = build((b) => b.stream('in', { timestampExtractor: ({ value }) => value ?? missing }).to('out'));
       using driver = new TopologyTestDriver(topology, { onFailedRecord });
@@ -77,8 +77,8 @@ const regrouped = keyless((stream) => stream.groupBy((_key, value) => value.city
 const windowed = (windows) => keyless((stream) => stream.groupByKey().windowedBy(windows).count());
 
 test.each([
-  ['has the time NaN', timed(null)],
-  ['has the time -1', timed(-1)],
+  ['needs a time', timed(null)],
+  ['needs a time', timed(-1)],
   ['needs a key', regrouped],
   ['needs a key', keyless((stream) => stream.groupByKey().count())],
   ['needs a key', windowed(TimeWindows.ofSize(10))],
@@ -87,13 +87,79 @@ test.each([
   ['needs a key', keyless((stream) => stream.toTable())],
   ['needs a key', keyless((stream, b) => stream.join(b.table('other'), () => 1))],
   ['needs a key', keyless((stream, b) => stream.join(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(5)))],
-])('with requireKeyAndTime, a record fails that %s (%#)', (message, topology) => {
-  const start = (options) => new TopologyTestDriver(topology, { requireKeyAndTime: true, ...options });
+])('with requireCompleteRecords, a record fails that %s (%#)', (message, topology) => {
+  const start = (options) => new TopologyTestDriver(topology, { requireCompleteRecords: true, ...options });
   for (const options of [{}, { onFailedRecord: () => 'fail' }])
     expect(() => start(options).createInputTopic('in').pipeInput(null, 1)).toThrow(message);
   using driver = start({ deadLetterTopic: 'dead' });
   driver.createInputTopic('in').pipeInput(null, 1);
   expect(driver.createOutputTopic('dead').readKeyValues()).toEqual([[null, 1]]);
+});
+
+const joinWindows = JoinWindows.ofTimeDifference(5);
+const grouping = (select) => (stream) => stream.toTable().groupBy(select).count();
+
+test.each([
+  ['key', null, 1, (stream) => stream.groupByKey().count()],
+  ['key', 'a', 1, (stream) => stream.groupBy(() => undefined).count()],
+  ['key', null, 1, (stream) => stream.groupByKey().windowedBy(TimeWindows.ofSize(10)).count()],
+  ['key', null, 1, (stream) => stream.groupByKey().windowedBy(SessionWindows.ofInactivityGap(10)).count()],
+  ['key', null, 1, (stream) => stream.groupByKey().windowedBy(SlidingWindows.ofTimeDifference(10)).count()],
+  ['key', null, 1, (stream) => stream.toTable()],
+  ['key', null, 1, (stream, b) => stream.join(b.table('other'), () => 1)],
+  ['key', null, 1, (stream, b) => stream.join(b.stream('other'), () => 1, joinWindows)],
+  ['key', 'a', 1, grouping(() => [null, 1])],
+  ['value', 'a', 1, grouping(() => ['group', null])],
+  ['value', 'a', null, (stream) => stream.groupByKey().count()],
+  ['value', 'a', null, (stream) => stream.groupByKey().windowedBy(SlidingWindows.ofTimeDifference(10)).count()],
+  ['value', 'a', null, (stream, b) => stream.leftJoin(b.table('other'), () => 1)],
+  ['value', 'a', null, (stream, b) => stream.leftJoin(b.stream('other'), () => 1, joinWindows)],
+])('a handler learns of a missing %s, and its answer changes no topic (%#)', (missing, key, value, use) => {
+  const topology = keyless((stream, b) => {
+    use(stream, b);
+    stream.to('out');
+  });
+  for (const respond of [() => 'continue', () => 'fail', () => 'retry', rethrow]) {
+    const onFailedRecord = vi.fn(respond);
+    using driver = new TopologyTestDriver(topology, { onFailedRecord, deadLetterTopic: 'dead', cacheMaxBytes: 0 });
+    driver.createInputTopic('in').pipeInput(key, value);
+    expect(onFailedRecord.mock.calls).toMatchObject([[{ topic: 'in', offset: 0, canRetry: false }]]);
+    expect(String(onFailedRecord.mock.calls[0][0].error)).toMatch(new RegExp(`^IncompleteRecordError: .* needs a ${missing}`));
+    expect(driver.createOutputTopic('out').readKeyValues()).toEqual([[key, value]]);
+    expect(driver.createOutputTopic('dead').readKeyValues()).toEqual([]);
+  }
+});
+
+test.each([false, true])('a row without a group leaves its previous one once, with requireCompleteRecords=%s', (requireCompleteRecords) => {
+  const topology = keyless((stream) =>
+    grouping((_key, row) => [row.city, 1])(stream)
+      .toStream()
+      .to('out', { value: json() }),
+  );
+  const onFailedRecord = vi.fn(() => 'continue');
+  using driver = new TopologyTestDriver(topology, { requireCompleteRecords, onFailedRecord, deadLetterTopic: 'dead' });
+  for (const row of [{ city: 'Oslo' }, {}, { city: 'Oslo' }, null]) driver.createInputTopic('in').pipeInput('a', row);
+  expect(driver.createOutputTopic('out').readKeyValues()).toEqual([1, 0, 1, 0].map((count) => ['Oslo', count]));
+  expect(onFailedRecord).toHaveBeenCalledOnce();
+  expect(driver.createOutputTopic('dead').readKeyValues()).toEqual(requireCompleteRecords ? [['a', {}]] : []);
+});
+
+test('an older version and a tombstone are processed by a join of tables, and not given up', () => {
+  const onDropped = vi.fn();
+  const topology = build((b) => b.table('in', { store: 'rows', historyRetention: 100 }).join(b.table('other'), () => 1));
+  const { pipe } = runTask(topology, { onDropped, requireCompleteRecords: true });
+  pipe('in', 'a', 1, 10);
+  pipe('in', 'a', 2, 5);
+  pipe('in', 'a', null, 20);
+  expect(onDropped).not.toHaveBeenCalled();
+});
+
+test('a record without a time that is read from the dead-letter topic is not written there again', () => {
+  const timestampExtractor = vi.fn(() => 5).mockReturnValueOnce(NaN);
+  const topology = build((b) => b.stream('dead', { timestampExtractor }).to('out'));
+  using driver = new TopologyTestDriver(topology, { deadLetterTopic: 'dead' });
+  driver.createInputTopic('dead').pipeInput('a', 1);
+  expect(timestampExtractor).toHaveBeenCalledOnce();
 });
 
 test('records for which groupBy returns no key are all counted, and a few are logged', () => {
@@ -102,7 +168,7 @@ test('records for which groupBy returns no key are all counted, and a few are lo
   const { pipe } = runTask(regrouped, { warn: (_message, { count }) => logged.push(count), onDropped });
   for (let time = 0; time < 120; time++) pipe('in', 'a', { town: 'Oslo' }, time);
   expect(logged).toEqual([1, 10, 100]);
-  expect(onDropped).toHaveBeenCalledTimes(117);
+  expect(onDropped).toHaveBeenCalledTimes(120);
 });
 
 const counted = (windows) => (b, grace) => b.stream('in').groupByKey().windowedBy(windows.withGrace(grace)).count();

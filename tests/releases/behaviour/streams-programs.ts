@@ -266,6 +266,8 @@ export async function runStreams({ streams }: Libraries, program: StreamsProgram
     ...(program.skipping === 'deadLetterTopic' && { deadLetterTopic: 'dead' }),
     ...(program.skipping !== 'none' && {
       onFailedRecord({ phase, processor: name, topic, offset, error }) {
+        // Earlier releases skip these records without a call. The results must be theirs, whatever the handler answers.
+        if (error.name === 'IncompleteRecordError') return 'fail';
         if (program.skipping === 'onFailedRecord') calls.push(`${phase} in ${name}, ${topic} at ${offset}: ${error.message}`);
         return 'continue';
       },

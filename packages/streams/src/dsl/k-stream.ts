@@ -218,7 +218,7 @@ export class KStream<K, V> {
     return new KTable({ graph, name, node: added, ...serdes, sources }, operator, options);
   }
 
-  /** Groups the records by a new key. Records whose key is null or undefined are dropped. */
+  /** Groups the records by a new key. Records whose key is null or undefined are skipped, and go to `onFailedRecord`. */
   groupBy<KOut>(mapper: ((key: K, value: V) => KOut | undefined) & TextKey<KOut>): KGroupedStream<KOut, V>;
   groupBy<KOut>(
     mapper: ((key: K, value: V) => KOut | undefined) & NoPromise<KOut>,

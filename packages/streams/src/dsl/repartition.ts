@@ -42,7 +42,7 @@ const all: ProcessorSupplier = (context) => ({ process: (record) => context.forw
 
 const withKey: ProcessorSupplier = (context) => ({
   process: (record) => {
-    if (record.key === null) (context as TaskContext).dropKeyless();
+    if (record.key === null) (context as TaskContext).incomplete('key');
     else context.forward(record);
   },
 });

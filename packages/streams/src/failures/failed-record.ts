@@ -83,11 +83,14 @@ export class ClusterFailure extends Error {
   }
 }
 
-export class InvalidTime extends TypeError {
-  constructor(source: string, timestamp: number) {
-    super(
-      `a record of ${source} has the time ${timestamp}: expected milliseconds since the epoch. Check the timestampExtractor. Such a record can stop the application only with requireKeyAndTime`,
-    );
+export type RecordPart = 'key' | 'value' | 'time';
+
+export class IncompleteRecordError extends TypeError {
+  override readonly name: string = 'IncompleteRecordError';
+
+  constructor(node: string, missing: RecordPart) {
+    const hint = missing === 'time' ? ': expected milliseconds since the epoch. Check the timestampExtractor' : '';
+    super(`${node} needs a ${missing}, and the record has none${hint}`);
   }
 }
 

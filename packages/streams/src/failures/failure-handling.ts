@@ -11,8 +11,6 @@ export interface Attempt {
   /** Including the one that has failed. */
   readonly attempts: number;
   readonly canRetry: boolean;
-  /** Whether the handler only learns of the record, and cannot stop the task. */
-  readonly isAlwaysSkipped?: boolean;
 }
 
 /** 'retry': `wait` resolves when it is time. 'end': `act` skips the record or throws, and is called in the turn of the record. */
@@ -37,21 +35,33 @@ export class FailureHandling {
   decide(thrown: unknown, attempt: Attempt, origin: Origin | null = null): Verdict {
     const { policy, cursor, backOff } = this.#options;
     if (policy === null || isTaskError(thrown) || !isSkippable(thrown)) return this.#stop(placeOf(cursor.frame.record.metadata), thrown);
-    const { processor, phase, attempts, canRetry, isAlwaysSkipped = false } = attempt;
+    const { processor, phase, attempts, canRetry } = attempt;
     const error = errorOf(thrown);
     const failed: FailedRecord = { phase, error, processor, ...(origin ?? this.originOf(cursor.frame)) };
-    const skip: Verdict = { kind: 'end', act: () => this.#skip(failed) };
     try {
       const response = policy.decide({ ...failed, attempts, canRetry });
-      if (response === 'continue' || isAlwaysSkipped) return skip;
+      if (response === 'continue') return { kind: 'end', act: () => this.#skip(failed) };
       if (response !== 'retry') return this.#stop(placeOf(failed), error);
       if (canRetry) return { kind: 'retry', wait: backOff(error, attempts - 1) };
       const cause = 'part of its work is done, or it has buffers: true';
       const reason = `onFailedRecord returned 'retry', but ${processor} cannot be called again for this record, because ${cause}`;
       return this.#stop(placeOf(failed), new ProgramError(`${reason}: check canRetry. It failed with: ${error.message}`, { cause: error }));
     } catch (ofHandler) {
-      return isAlwaysSkipped ? skip : this.#stop(placeOf(failed), ofHandler);
+      return this.#stop(placeOf(failed), ofHandler);
     }
+  }
+
+  /** Tells the handler that the current record, or `raw`, is skipped whatever it answers. */
+  notify(error: Error, processor: string, raw?: RawRecord): FailedRecord {
+    const { taskId, policy, cursor } = this.#options;
+    const origin = raw === undefined ? this.originOf(cursor.frame) : originOfInput(taskId, raw);
+    const failed: FailedRecord = { phase: 'processing', error, processor, ...origin };
+    try {
+      policy?.decide({ ...failed, attempts: 1, canRetry: false });
+    } catch {
+      // Correct programs have such records, and a handler that throws every error that it does not know.
+    }
+    return failed;
   }
 
   /** As `decide` and its action, for work that cannot be retried. @throws StreamsError */
@@ -84,6 +94,10 @@ export class FailureHandling {
     };
     return { kind: 'end', act };
   }
+}
+
+export function originOfInput(taskId: string, { topic, partition, offset, key, value, timestamp, headers }: RawRecord): Origin {
+  return { taskId, topic, partition, offset, key, value, timestamp, headers };
 }
 
 /** Null if the record of the frame was held back, and does not come from the input that is being processed. */

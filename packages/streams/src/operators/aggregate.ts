@@ -59,8 +59,8 @@ export class StreamAggregate<K, VIn, V> extends AggregateOperator<K, VIn, K, V> 
     return {
       process: (record) => {
         const { key, value } = record;
-        if (key === null) return context.dropKeyless();
-        if (value === null) return context.drop('it has no value, and cannot be aggregated');
+        if (key === null) return context.incomplete('key');
+        if (value === null) return context.incomplete('value');
         const old = table.get(key);
         const oldValue = old === null ? initializer() : old.value;
         const timestamp = old === null ? record.timestamp : Math.max(record.timestamp, old.timestamp);
@@ -147,7 +147,7 @@ export class TimeWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V> {
     };
     return {
       process: (record) => {
-        if (record.key === null) return context.dropKeyless();
+        if (record.key === null) return context.incomplete('key');
         const closeMs = writer.closeMsWith(record.timestamp - this.#windows.graceMs);
         const windows = this.#windows.windowsFor(record.timestamp);
         if (windows.length === 1) return writer.apply(record, closeMs, [changeOf(record, windows[0]!, closeMs)]);
@@ -245,7 +245,7 @@ export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windo
     });
     return {
       process: (record) => {
-        if (record.key === null) return context.dropKeyless();
+        if (record.key === null) return context.incomplete('key');
         const closeMs = writer.closeMsWith(record.timestamp - graceMs - gapMs);
         return writer.apply(record, closeMs, aggregate(record, closeMs));
       },
@@ -366,8 +366,8 @@ export class SlidingWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V
     return {
       process: (record) => {
         const { key, value, timestamp } = record;
-        if (key === null) return context.dropKeyless();
-        if (value === null) return context.drop('it has no value, and cannot be aggregated');
+        if (key === null) return context.incomplete('key');
+        if (value === null) return context.incomplete('value');
         closeMs = writer.closeMsWith(timestamp - graceMs);
         if (timestamp + sizeMs < closeMs)
           return context.late(record, { start: timestamp, end: timestamp + sizeMs }, graceMs + closeMs - timestamp);

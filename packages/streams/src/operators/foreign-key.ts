@@ -14,7 +14,7 @@ import { murmur3 } from './murmur3.js';
 import { skippingChanges } from './skipped-changes.js';
 import { SubscribedRows } from './subscribed-rows.js';
 import { TableReader } from './table-reader.js';
-import { SUPERSEDED_REASON, type Change, type TableView } from './table.js';
+import { type Change, type TableView } from './table.js';
 
 /** What the foreign side does with a subscription. The numbers are in the topics. */
 const instructions = { delete: 0, deleteAndRespond: 1, respond: 2, respondIfPresent: 3 } as const;
@@ -71,6 +71,7 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
     const isSame = (one: KForeign | null, other: KForeign | null): boolean =>
       (one === null) === (other === null) && Buffer.compare(bytesOf(one), bytesOf(other)) === 0;
     const subscribed = new SubscribedRows();
+    let hasWarned = false;
     const senderOf = (record: StreamRecord<K, Change<V>>): ((to: KForeign | null, instruction: Instruction) => void) => {
       const { newValue } = record.value;
       const hash = newValue === null ? null : murmur3(writeNow(valueSerde, `${topic}-vh`, newValue));
@@ -96,7 +97,7 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
       process: (record) => {
         const { key, value } = record;
         const { newValue, oldValue, isLatest } = value;
-        if (!isLatest) return context.drop(SUPERSEDED_REASON);
+        if (!isLatest) return;
         const send = senderOf(record);
         const before = keyOf(oldValue, key);
         let after: KForeign | null;
@@ -112,7 +113,10 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
           if (oldValue !== null || newValue !== null) send(after, instructions.respond);
           return;
         }
-        if (newValue !== null && after === null) context.drop('its foreign key is null');
+        if (newValue !== null && after === null && !hasWarned) {
+          hasWarned = true;
+          context.warn('a row has no foreign key, so the join has no result for it: use leftJoin() to keep such rows');
+        }
         if (before === null) {
           if (after !== null) send(after, instructions.respondIfPresent);
         } else if (after === null) send(before, instructions.deleteAndRespond);
@@ -143,7 +147,7 @@ export function receive<K, V, KForeign, VForeign, VOut>(
       process: (record) => {
         const { key, value, timestamp } = record;
         const { instruction } = value;
-        if (key === null && instruction !== instructions.respond) return context.drop('its foreign key is null');
+        if (key === null && instruction !== instructions.respond) return context.incomplete('key');
         if (key !== null) {
           const place = concat(prefixOf(options.foreignKey, topic, key), writeNow(primaryKey, `${topic}-pk`, value.primaryKey));
           const isDeleted = instruction === instructions.delete || instruction === instructions.deleteAndRespond;
@@ -193,8 +197,8 @@ export function publish<K, V, KForeign, VForeign, VOut>(
     const topic = `${context.applicationId}-${options.topic}`;
     return {
       process: ({ key, value, timestamp, headers }) => {
-        if (key === null) return context.drop('it has no key, and cannot be joined');
-        if (!value.isLatest) return context.drop(SUPERSEDED_REASON);
+        if (key === null) return context.incomplete('key');
+        if (!value.isLatest) return;
         const prefix = prefixOf(options.foreignKey, topic, key);
         return new Steps(value.newValue, function* (steps) {
           for (const { hash, primaryKey, primaryPartition } of subscriptionsOf(subscriptions, prefix))

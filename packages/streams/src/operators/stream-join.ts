@@ -49,8 +49,8 @@ export function selfJoin<K, V, VOut>(
     const failures = new JoinFailures();
     return joining<K, V>(context, store, function* (steps) {
       const { key, value, timestamp } = steps.data;
-      if (key === null) return context.dropKeyless();
-      if (value === null) return context.drop('it has no value, and cannot be joined');
+      if (key === null) return context.incomplete('key');
+      if (value === null) return context.incomplete('value');
       streamTime.ms = Math.max(streamTime.ms, timestamp);
       const pairs = new Pairs(context, failures, { own: store, other: store }, steps);
       const swapped = (same: K, own: V, other: V): VOut => join(same, other, own);
@@ -182,8 +182,7 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
       if (steps.data.key === null || steps.data.value === null) {
         const { key, value } = steps.data;
         if (isOuterSide && value !== null) context.forward({ ...steps.data, value: joined(key, value, null) });
-        else if (key === null) context.dropKeyless();
-        else context.drop('it has no value, and cannot be joined');
+        else context.incomplete(key === null ? 'key' : 'value');
         time.stream.ms = Math.max(time.stream.ms, timestamp);
         return;
       }

@@ -6,7 +6,7 @@ import type { JoinBuffer } from './join-buffer.js';
 import { JoinedPairs, type Pair, type Side } from './joined-pairs.js';
 import { skippingChanges } from './skipped-changes.js';
 import { passOnChange, TableReader, withPassingChanges } from './table-reader.js';
-import { openTable, storeView, SUPERSEDED_REASON, type Change, type TableOperator, type TableView } from './table.js';
+import { openTable, storeView, type Change, type TableOperator, type TableView } from './table.js';
 
 export interface StreamTableJoinOptions<K, V, KTable, VTable, VOut> {
   readonly isLeft: boolean;
@@ -39,9 +39,9 @@ export function streamTableJoin<K, V, KTable, VTable, VOut>(
     return {
       process: (record) => {
         const { key, value } = record;
-        if (value === null) return context.drop('it has no value, and cannot be joined');
+        if (value === null) return context.incomplete('value');
         const tableKey = keyOf(key, value) ?? null;
-        if (tableKey === null && !isLeft) return context.dropKeyless();
+        if (tableKey === null && !isLeft) return context.incomplete('key');
         // A record without a key has nothing to wait for.
         if (held === null || key === null || !held.put(record)) return joinWith(tableKey, record);
         return new Steps(null, joinDue);
@@ -89,8 +89,8 @@ export class TableJoin<K, VLeft, VRight, VOut> implements TableOperator<K, VOut>
       // A table that has not passed on a row need not pass on that it is absent.
       const willBeTold = (key: K, hasRow: boolean): boolean => hasRow || (this.#sendsOldValues && reader.passedOn(key) !== null);
       const process = ({ key, value, timestamp, headers }: StreamRecord<K, Change<unknown>>): void => {
-        if (key === null) return context.drop('it has no key, and cannot be joined');
-        if (!value.isLatest) return context.drop(SUPERSEDED_REASON);
+        if (key === null) return context.incomplete('key');
+        if (!value.isLatest) return;
         const { found, isCached, isPassing } = reader.latest(key);
         const isEarly = isCached || (isPassing && !pairs.isTold(key, opposite));
         const other = found?.value ?? null;

@@ -23,9 +23,6 @@ export interface Change<V> {
   readonly followsSkipped?: boolean;
 }
 
-/** Why joins drop a change that is not the latest one. */
-export const SUPERSEDED_REASON = 'its versioned table has a later value of the key';
-
 /** Reads the current values of a table inside a processor. */
 export interface TableView<K, V> {
   readonly stores: readonly string[];
@@ -146,7 +143,7 @@ export class TableSource<K, V> implements TableOperator<K, V> {
       keepsWrites: true,
       process: (record) => {
         const { key, value } = record;
-        if (key === null) return context.dropKeyless();
+        if (key === null) return context.incomplete('key');
         table.update(record, value, this.#sendsOldValues ? (table.get(key)?.value ?? null) : null);
       },
     };
@@ -249,26 +246,36 @@ export class TableMap<K, VIn, V> implements TableOperator<K, V> {
 export function tableRepartition<K, V, KOut, VOut>(
   select: (key: K, value: V) => readonly [KOut, VOut],
 ): ProcessorSupplier<K, Change<V>, KOut, Change<VOut>> {
-  return (context) =>
-    skippingChanges(context, select, {
+  const pairOf = (key: K, row: V | null): readonly [KOut, VOut] | null => {
+    const pair = row === null ? null : select(key, row);
+    if (pair !== null) checkedPair('groupBy() of a table', pair);
+    return pair;
+  };
+  return (given) => {
+    const context = given as TaskContext<KOut, Change<VOut>>;
+    return skippingChanges(context, select, {
       process: (record) => {
         const { key, value, timestamp, headers } = record;
         if (key === null) throw new StreamsError('Record key for the grouping KTable should not be null.');
         if (!value.isLatest) return;
-        const pairOf = (part: V | null): readonly [KOut, VOut] | null => {
-          const pair = part === null ? null : select(key, part);
-          if (pair !== null) checkedPair('groupBy() of a table', pair);
-          return pair === null || pair[0] === null || pair[0] === undefined || pair[1] === null ? null : pair;
-        };
-        const next = pairOf(value.newValue);
-        const previous = pairOf(value.oldValue);
+        const selected = pairOf(key, value.newValue);
+        const next = ifComplete(selected);
+        const previous = ifComplete(pairOf(key, value.oldValue));
         const forward = (to: KOut, newValue: VOut | null, oldValue: VOut | null): void =>
           context.forward({ key: to, value: { newValue, oldValue, isLatest: true }, timestamp, headers });
         if (next !== null && previous !== null && isEqualKey(next[0], previous[0])) return forward(next[0], next[1], previous[1]);
         if (previous !== null) forward(previous[0], null, previous[1]);
         if (next !== null) forward(next[0], next[1], null);
+        // It is detached, because the row has left its previous group also if this fails.
+        else if (value.newValue !== null)
+          context.detach(context.recordContext, () => context.incomplete(selected?.[1] === null ? 'value' : 'key'));
       },
     });
+  };
+}
+
+function ifComplete<K, V>(pair: readonly [K, V] | null): readonly [K, V] | null {
+  return pair === null || pair[0] === null || pair[0] === undefined || pair[1] === null ? null : pair;
 }
 
 /** Keys that are objects are compared by their content, as Java's `equals` does. */

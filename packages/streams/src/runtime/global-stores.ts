@@ -19,10 +19,10 @@ export class GlobalStores {
   #isClosed = false;
   #reading: Promise<void> = Promise.resolve();
 
-  constructor(topology: Topology, settings: StreamsSettings, options: ConsumerOptions, platform: Platform) {
+  constructor(topology: Topology, settings: StreamsSettings, options: ConsumerOptions, platform: Platform, onDropped: () => void) {
     // Every instance reads these records at every start, so they do not go to the dead-letter topic.
     this.#failures = new RecordFailures(settings, platform, () => null);
-    const policy = this.#failures.policy(() => {});
+    const policy = this.#failures.policy(onDropped);
     this.#slice = new TimeSlice(platform);
     const nodes = topology.subtopologies().flatMap((subtopology) => (subtopology.isGlobal ? subtopology.nodes : []));
     this.#topics = nodes.flatMap((node) => (node.kind === 'source' ? node.topics : []));
@@ -40,7 +40,8 @@ export class GlobalStores {
       systemTimeMs: () => platform.clock.now(),
       emitIntervalMs: 0,
       failures: policy === null ? null : { ...policy, rollsBack: false },
-      requireKeyAndTime: settings.requireKeyAndTime,
+      requireCompleteRecords: settings.requireCompleteRecords,
+      onDropped,
       backOff: (error, attempts, signal) => this.#failures.backOff(error, attempts, signal),
       onMistake: (message, fields) => platform.logger.warn(message, fields),
       warn: (message, fields) => platform.logger.warn(message, fields),

@@ -383,8 +383,6 @@ export class KafkaStreams {
     if (this.#stateDirectory !== null) await deleteOldState(check, this.#stateDirectory);
     await prepareSerdes(prepared.topology, applicationId);
     this.#stopping.signal.throwIfAborted();
-    this.#global = new GlobalStores(this.topology, this.#settings, this.#client, this.#platform);
-    await this.#global.start(admin, (error) => this.#fail(error));
     this.#metrics = new StreamsMetrics(this.#platform, this.#options.clientId ?? `${applicationId}-${this.#processId}`, {
       applicationId,
       processId: this.#processId,
@@ -392,6 +390,9 @@ export class KafkaStreams {
       recordingLevel,
       state: () => this.#state,
     });
+    const onDropped = this.topology.globalStores.size === 0 ? () => {} : this.#metrics.globalTask();
+    this.#global = new GlobalStores(this.topology, this.#settings, this.#client, this.#platform, onDropped);
+    await this.#global.start(admin, (error) => this.#fail(error));
     return prepared;
   }
 

@@ -5,7 +5,13 @@ import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millrace/protocol';
 import { immediate } from '../promises.js';
 import { ProgramError } from '../streams-error.js';
-import { isPassing, type FailedAttemptHandler, type FailurePolicy, type SkippedRecord } from '../failures/failed-record.js';
+import {
+  IncompleteRecordError,
+  isPassing,
+  type FailedAttemptHandler,
+  type FailurePolicy,
+  type SkippedRecord,
+} from '../failures/failed-record.js';
 import type { OutputRecord, RecordCollector } from '../task/stream-task.js';
 import { AttemptCounts } from './attempt-counts.js';
 import type { StreamsSettings } from './streams-options.js';
@@ -63,7 +69,7 @@ export class RecordFailures {
         const { phase, taskId, processor, topic, partition, offset, error } = skipped;
         const fields = { phase, taskId, processor, topic, partition, offset, error: error.message };
         this.#platform.logger.warn('skipped a record that cannot be processed', fields);
-        if (deadLetterTopic !== null) this.#sendDeadLetter(deadLetterTopic, skipped);
+        if (deadLetterTopic !== null && !wouldLoop(skipped, deadLetterTopic)) this.#sendDeadLetter(deadLetterTopic, skipped);
         onSkipped();
       },
     };
@@ -133,6 +139,11 @@ export class RecordFailures {
     if (recordBytes(whole) > this.#settings.maxRecordBytes) sendShort();
     else this.#send(whole, sendShort);
   }
+}
+
+/** An incomplete record that was read from the dead-letter topic is kept there already, and would come back for ever. */
+export function wouldLoop({ error, topic }: SkippedRecord, deadLetterTopic: string): boolean {
+  return topic === deadLetterTopic && error instanceof IncompleteRecordError;
 }
 
 export function decisionOf(handler: FailedAttemptHandler | null | undefined): FailedAttemptHandler {

@@ -58,6 +58,14 @@ export class StreamsMetrics {
     this.#add(`${process},${client}`, { 'recording-level': () => recordingLevels.indexOf(info.recordingLevel) });
   }
 
+  /** Adds the metric of the task that reads the global tables. Returns the function that counts a record that it gives up. */
+  globalTask(): () => void {
+    const dropped = new Measurement(this.#platform.clock);
+    const thread = mbeanValue(`${this.#clientId}-GlobalStreamThread`);
+    this.#add(`type=stream-task-metrics,thread-id=${thread},task-id=global`, sumOf('dropped-records', dropped));
+    return () => dropped.record(1);
+  }
+
   worker(): WorkerMetrics {
     const { processId, state } = this.#info;
     const [thread, updater] = ['StreamThread', 'StateUpdater'].map((name) => `thread-id=${mbeanValue(`${this.#clientId}-${name}-1`)}`);

@@ -51,7 +51,7 @@ export interface StreamsOptions extends ClientOptions {
   metricsRecordingLevel?: RecordingLevel;
   onFailedRecord?: FailedAttemptHandler;
   deadLetterTopic?: string;
-  requireKeyAndTime?: boolean;
+  requireCompleteRecords?: boolean;
   onLateRecord?: LateRecordHandler;
   onStateChange?: (state: StreamsState, previous: StreamsState) => void;
   onRestore?: (progress: RestoreProgress) => void;
@@ -158,12 +158,12 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
     kafka: 'errors.dead.letter.queue.topic.name',
     about: 'The dead letter queue (DLQ): a topic for skipped records, with the error in their headers.',
   },
-  requireKeyAndTime: {
+  requireCompleteRecords: {
     type: 'boolean',
     default: false,
     kafka: '–',
     about:
-      'Treats a record without a valid time, or without a key that an operator needs, as failed. Otherwise it is [dropped](#records-without-a-key-or-a-time).',
+      'Lets a record that [lacks a key, a value or a time](#incomplete-records) stop the application or become a dead letter. Otherwise it is reported and skipped.',
   },
   onLateRecord: {
     type: '(late: LateRecord) => unknown',
@@ -194,7 +194,7 @@ export interface StreamsSettings extends ClientSettings {
   readonly applicationServer: string | null;
   readonly onFailedRecord: FailedAttemptHandler | null;
   readonly deadLetterTopic: string | null;
-  readonly requireKeyAndTime: boolean;
+  readonly requireCompleteRecords: boolean;
   readonly onLateRecord: LateRecordHandler | undefined;
   readonly stopTimeoutMs: number;
   readonly replicationFactor: number | undefined;
@@ -239,7 +239,7 @@ export function streamsSettings(options: StreamsOptions): StreamsSettings {
     applicationServer: options.applicationServer ?? null,
     onFailedRecord: options.onFailedRecord ?? null,
     deadLetterTopic: options.deadLetterTopic ?? null,
-    requireKeyAndTime: booleanOption(streamsOptionTable, options, 'requireKeyAndTime'),
+    requireCompleteRecords: booleanOption(streamsOptionTable, options, 'requireCompleteRecords'),
     onLateRecord: options.onLateRecord,
     stopTimeoutMs: numberOption(streamsOptionTable, options, 'stopTimeoutMs'),
     replicationFactor: replicationFactor === undefined ? undefined : numberOption(streamsOptionTable, options, 'replicationFactor'),

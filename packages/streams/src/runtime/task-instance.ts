@@ -78,7 +78,7 @@ export class TaskInstance {
       openEntries: state === null ? null : (store) => state.entries(store),
       systemTimeMs: () => platform.clock.now(),
       failures: failures.policy(() => metrics.dropped.record(1)),
-      requireKeyAndTime: settings.requireKeyAndTime,
+      requireCompleteRecords: settings.requireCompleteRecords,
       onLate: settings.onLateRecord,
       onDropped: () => metrics.dropped.record(1),
       onMistake: (message, fields) => platform.logger.warn(message, { taskId: this.id, ...fields }),
@@ -88,10 +88,7 @@ export class TaskInstance {
       punctuate: (punctuator) => metrics.punctuate(punctuator),
       observe: (node, hasChildren) => metrics.addNode(node, hasChildren),
       details: recordingLevel === 'INFO' ? undefined : metrics.addDetails(state !== null, recordingLevel === 'TRACE'),
-      warn: (message, fields) => {
-        metrics.dropped.record(1);
-        platform.logger.warn(message, fields);
-      },
+      warn: (message, fields) => platform.logger.warn(message, fields),
     });
     if (state === null) for (const store of this.task.stores.values()) metrics.addMemoryStore(store);
     this.marks = new RestoreMarks(this.task.stores.values(), topology.stores);

@@ -1,7 +1,7 @@
 /** Takes records through the nodes of a task, depth first. A node that cannot run at once, or that returns a promise, leaves a pending call. */
 import { isPromise } from '@millrace/platform/internal/value-kinds';
-import { InvalidTime } from '../failures/failed-record.js';
-import { FailureHandling } from '../failures/failure-handling.js';
+import { IncompleteRecordError } from '../failures/failed-record.js';
+import { FailureHandling, originOfInput } from '../failures/failure-handling.js';
 import { Rollback } from '../failures/rollback.js';
 import { allKeys } from '../failures/unit-of-work.js';
 import type { RecordContext, StreamRecord } from '../processor.js';
@@ -106,15 +106,17 @@ export class NodeRunner {
 
   /** Skips a record that cannot be read, or returns the backoff before it is read again. @throws StreamsError */
   onUnreadable(source: RunningNode, { raw, failure }: InputRecord, attempts: number): Promise<void> | null {
-    const { topic, partition, offset, key, value, timestamp, headers } = raw;
+    const { topic, partition, offset, timestamp, headers } = raw;
     const { phase, error } = failure!;
-    const origin = { taskId: this.#options.taskId, topic, partition, offset, key, value, timestamp, headers };
-    // Correct programs have no time for records that they ignore, such as deletions, and a handler that stops at any unknown error.
-    const isAlwaysSkipped = error instanceof InvalidTime && this.#options.requireKeyAndTime !== true;
+    const { taskId, requireCompleteRecords } = this.#options;
     const processor = phase === 'deserialization' ? null : source.name;
-    const attempt = { processor, phase, attempts, canRetry: !isAlwaysSkipped, isAlwaysSkipped };
+    const attempt = { processor, phase, attempts, canRetry: true };
     return this.#enter(this.cursor.newFrame({ timestamp, headers, metadata: { topic, partition, offset } }), () => {
-      const verdict = this.failures.decide(error, attempt, origin);
+      if (error instanceof IncompleteRecordError && requireCompleteRecords !== true) {
+        this.rollback!.report(null, { ...this.failures.notify(error, source.name, raw), isReplayable: true });
+        return null;
+      }
+      const verdict = this.failures.decide(error, attempt, originOfInput(taskId, raw));
       if (verdict.kind === 'retry') return verdict.wait;
       if (this.rollback === null) verdict.act();
       else this.rollback.runInput(verdict.act);

@@ -5,7 +5,7 @@
 import { valueText } from '@millrace/config/internal/options';
 import { isDate, isPromise } from '@millrace/platform/internal/value-kinds';
 import type { RecordHeader } from '@millrace/protocol';
-import { errorOf, InvalidTime, serdeFailure, type Retry } from '../failures/failed-record.js';
+import { errorOf, IncompleteRecordError, serdeFailure, type Retry } from '../failures/failed-record.js';
 import { immediate } from '../promises.js';
 import type { SourceNode } from '../topology/topology.js';
 import { JavaHeap } from './java-heap.js';
@@ -32,9 +32,9 @@ export interface InputRecord {
 }
 
 export interface QueueOptions {
-  /** Whether a record with this time, which is negative or NaN, fails. Otherwise it is dropped. */
+  /** Whether a record with this time, which is negative or NaN, fails in its turn. Otherwise it goes to `drop` at once. */
   readonly failsAt: (timestamp: number) => boolean;
-  readonly drop: (record: RawRecord, timestamp: number) => void;
+  readonly drop: (source: SourceNode, record: RawRecord) => void;
   readonly retry: Retry;
   /** Called when a record that had to wait is read. */
   readonly onProgress: () => void;
@@ -153,10 +153,10 @@ export class RecordQueues {
       if (input.failure === null) extractTime(queue, input);
       if (input.failure === null && !(input.timestamp >= 0)) {
         if (!this.#options.failsAt(input.timestamp)) {
-          this.#options.drop(input.raw, input.timestamp);
+          this.#options.drop(queue.source, input.raw);
           continue;
         }
-        input.failure = { phase: 'processing', error: new InvalidTime(queue.source.name, input.timestamp) };
+        input.failure = { phase: 'processing', error: new IncompleteRecordError(queue.source.name, 'time') };
         input.timestamp = -1;
       }
       queue.head = input;

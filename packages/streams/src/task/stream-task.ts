@@ -6,9 +6,9 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
 import { checkChoice, checkFunction } from '../arguments.js';
-import { isPassing, type LateRecord, type Retry } from '../failures/failed-record.js';
+import { isPassing, type Retry } from '../failures/failed-record.js';
 import { prepareRollback } from '../failures/prepare-rollback.js';
-import type { Punctuation, PunctuationType, RecordContext, StreamRecord } from '../processor.js';
+import type { Punctuation, PunctuationType, StreamRecord } from '../processor.js';
 import { immediate, isDeclaredAsync } from '../promises.js';
 import { writeNow } from '../serdes.js';
 import { MemoryEntries } from '../state/entries.js';
@@ -16,8 +16,8 @@ import type { StoreCache } from '../state/record-cache.js';
 import type { StateStore, StoreContext } from '../state/state-store.js';
 import { ProgramError, StreamsError } from '../streams-error.js';
 import type { SinkNode, TopologyNode } from '../topology/topology.js';
-import { milliseconds, type Duration, type Window } from '../windows.js';
-import { lateWarning, NO_KEY, timeWarning } from './dropped-records.js';
+import { milliseconds, type Duration } from '../windows.js';
+import { DroppedRecords } from './dropped-records.js';
 import { noRecord, placeOf } from './frame.js';
 import { NodeRunner } from './node-runner.js';
 import { OperatorTimes, revertible, type OperatorTime } from './operator-times.js';
@@ -51,7 +51,7 @@ export class StreamTask {
   readonly #options: TaskOptions;
   readonly #nodes = new Map<string, RunningNode>();
   readonly #sources = new Map<string, RunningNode>();
-  readonly #late = new RunningNode('onLateRecord', null);
+  readonly #dropped: DroppedRecords;
   readonly #streamTime = new Punctuations();
   readonly #systemTime = new Punctuations();
   readonly #deferred = new Map<() => void, () => void>();
@@ -76,7 +76,7 @@ export class StreamTask {
 
   constructor(options: TaskOptions) {
     this.#options = options;
-    const { applicationId, topology, nodes, warn, taskId } = options;
+    const { applicationId, topology, nodes } = options;
     // Each call in progress can listen to it.
     setMaxListeners(0, this.#aborting.signal);
     for (const node of nodes) this.#link(node);
@@ -84,13 +84,15 @@ export class StreamTask {
     const topics = sources.flatMap((source) => source.topics.map((topic) => [topicName(topology, applicationId, topic), source] as const));
     const onProgress = (): void => this.#onProgress();
     this.queues = new RecordQueues(new Map(topics), {
-      failsAt: (timestamp) => options.requireKeyAndTime === true || (options.failures !== null && Number.isNaN(timestamp)),
-      drop: ({ topic, partition, offset }, timestamp) => warn(timeWarning(timestamp), { taskId, topic, partition, offset, timestamp }),
+      // An invalid date gets a dead letter, which needs a turn. A negative time is chosen on purpose.
+      failsAt: (timestamp) => options.requireCompleteRecords === true || (this.#runner.rollback !== null && Number.isNaN(timestamp)),
+      drop: (source, raw) => this.#dropped.incomplete(source.name, 'time', raw),
       retry: this.#retry,
       onProgress,
     });
     this.#time = new StreamTime(this.queues);
     this.#runner = new NodeRunner(options, this.#time, this.#aborting.signal, onProgress);
+    this.#dropped = new DroppedRecords(options, this.#runner);
     this.#calls = this.#runner.calls;
     this.#processors = new ProcessorLifeCycle(options, this.#runner, this.#aborting.signal);
     const stores = new Set(nodes.flatMap((node) => (node.kind === 'processor' ? [...node.stores] : [])));
@@ -108,7 +110,7 @@ export class StreamTask {
 
   /** Makes the processors. Call it when the stores are restored. */
   start(): void {
-    const { observe, topology, onLate } = this.#options;
+    const { observe, topology } = this.#options;
     const nodes = [...this.#nodes.values()];
     for (const running of nodes) {
       const node = running.definition!;
@@ -124,8 +126,6 @@ export class StreamTask {
       const tracesWrites = this.#runner.rollback !== null && running.isAsync && running.stores.size > 0;
       if ((running.isConcurrent || tracesWrites) && processor.usesContinuations !== true) running.trace = new AsyncLocalStorage();
     }
-    this.#late.processor = { process: (record) => onLate?.(record as LateRecord) };
-    this.#late.isAsync = isDeclaredAsync(onLate);
     relateNodes(nodes, topology);
     // Such a processor can rely on the work being done when its `forward` returns.
     if (nodes.some((node) => node.sharesStoresWithFollowers)) this.#runner.stepsAtOnce = Infinity;
@@ -414,30 +414,12 @@ export class StreamTask {
   }
 
   #contextOf(node: RunningNode): TaskContext {
-    const { applicationId, taskId, topology, systemTimeMs, emitIntervalMs, globalStores, warn, onLate, failures } = this.#options;
+    const { applicationId, taskId, topology, systemTimeMs, emitIntervalMs, globalStores, failures } = this.#options;
     const runner = this.#runner;
     const { cursor, rollback } = runner;
     const streamTimeMs = (): number => this.#time.of(runner.frameOf(node).taken);
     const { closedMs, stores: own } = this;
     const { stores } = node;
-    const metadata = (): RecordContext['metadata'] => runner.frameOf(node).record.metadata;
-    const drop = (reason: string): void => warn(`skipped a record: ${reason}`, { taskId, processor: node.name, ...metadata() });
-    let keyless = 0;
-    const dropKeyless = (): void => {
-      if (this.#options.requireKeyAndTime === true) throw new TypeError(`${node.name} needs a key, and the record has none`);
-      keyless++;
-      // A program can filter most of its input in this way, so only the 1st, 10th, 100th record and so on are logged.
-      if (Number.isInteger(Math.log10(keyless))) warn(NO_KEY, { taskId, processor: node.name, ...metadata(), count: keyless });
-      else this.#options.onDropped?.();
-    };
-    // It is the maximum so far, so that any warning names a grace period that would have kept all earlier records too.
-    let sufficientGraceMs = 0;
-    const warnOfLate = ({ start, end }: Window, graceMs: number): void => {
-      const place = metadata();
-      const isRepartitioned = place !== null && topology.internalTopics.has(place.topic.slice(applicationId.length + 1));
-      sufficientGraceMs = Math.max(sufficientGraceMs, graceMs);
-      warn(lateWarning(isRepartitioned), { taskId, processor: node.name, ...place, windowStart: start, windowEnd: end, sufficientGraceMs });
-    };
     const change: TaskContext['change'] = (store, preview) => {
       cursor.effects++;
       if (rollback === null) preview();
@@ -459,7 +441,7 @@ export class StreamTask {
         cursor.frame.record = context;
       },
       get recordMetadata() {
-        return metadata();
+        return runner.frameOf(node).record.metadata;
       },
       get streamTimeMs() {
         return streamTimeMs();
@@ -484,23 +466,9 @@ export class StreamTask {
       commit: () => {
         this.isCommitRequested = true;
       },
-      drop,
-      dropKeyless,
+      incomplete: (missing) => this.#dropped.incomplete(node.name, missing),
       warn: (message) => this.#options.onMistake?.(message, { processor: node.name }),
-      late: (record, window, graceMs) => {
-        if (onLate === undefined) return warnOfLate(window, graceMs);
-        this.#options.onDropped?.();
-        const late: LateRecord = {
-          ...record,
-          window,
-          taskId,
-          processor: node.name,
-          metadata: metadata(),
-          streamTimeMs: streamTimeMs(),
-        };
-        cursor.effects++;
-        runner.deliver(this.#late, late);
-      },
+      late: (record, window, graceMs) => this.#dropped.late(node, record, window, graceMs, streamTimeMs()),
       defer: (work) => {
         if (cursor.frame.unit === null) this.#defer(node, work);
         else if (!this.#deferred.has(work)) rollback!.write({ apply: () => this.#defer(node, work) });

@@ -1,6 +1,6 @@
 /** What a task gets from its runtime, and what its processors get from it. */
 import type { RecordHeader } from '@millrace/protocol';
-import type { FailurePolicy, LateRecordHandler } from '../failures/failed-record.js';
+import type { FailurePolicy, LateRecordHandler, RecordPart } from '../failures/failed-record.js';
 import type { Processor, ProcessorContext, RecordContext, StoredRecord, StreamRecord } from '../processor.js';
 import type { Entries } from '../state/entries.js';
 import type { RecordCache, StoreCache } from '../state/record-cache.js';
@@ -79,8 +79,8 @@ export interface TaskOptions {
   /** Null: the first failure ends the task. */
   readonly failures: FailurePolicy | null;
   readonly onLate?: LateRecordHandler | undefined;
-  readonly requireKeyAndTime?: boolean | undefined;
-  /** Counts a record that is given up without a warning. */
+  readonly requireCompleteRecords?: boolean | undefined;
+  /** Counts a record that is incomplete or late. */
   readonly onDropped?: () => void;
   /** Reports a mistake of a processor that has no caller to throw to. */
   readonly onMistake?: (message: string, fields: Readonly<Record<string, string>>) => void;
@@ -98,10 +98,8 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
   /** The time before which all windows have passed on their final results, by store. */
   readonly closedMs: Map<string, number>;
   readonly emitIntervalMs: number;
-  /** Logs and counts a record that an operator ignores by definition, such as one without a value. */
-  drop(reason: string): void;
-  /** The same for a record without a key. @throws TypeError with `requireKeyAndTime` */
-  dropKeyless(): void;
+  /** Reports a record that the operator skips, because it needs this part. @throws TypeError with `requireCompleteRecords` */
+  incomplete(missing: RecordPart): void;
   /** Logs a warning that names the operator. */
   warn(message: string): void;
   /** Reports a record whose window is closed, with the grace period that would have kept it open. */

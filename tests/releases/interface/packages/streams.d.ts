@@ -726,7 +726,7 @@ interface StreamsOptions extends ClientOptions {
   metricsRecordingLevel?: RecordingLevel;
   onFailedRecord?: FailedAttemptHandler;
   deadLetterTopic?: string;
-  requireKeyAndTime?: boolean;
+  requireCompleteRecords?: boolean;
   onLateRecord?: LateRecordHandler;
   onStateChange?: (state: StreamsState, previous: StreamsState) => void;
   onRestore?: (progress: RestoreProgress) => void;
@@ -786,7 +786,7 @@ interface TestDriverOptions {
   onLateRecord?: LateRecordHandler;
   onFailedRecord?: FailedAttemptHandler | undefined;
   deadLetterTopic?: string | undefined;
-  requireKeyAndTime?: boolean | undefined;
+  requireCompleteRecords?: boolean | undefined;
 }
 declare class TestInputTopic<K, V> {
   readonly topic: string;
