@@ -8,7 +8,7 @@ import { SessionWindows, text, TimeWindows, windowStore } from '@millrace/stream
 import { expect, onTestFinished, test } from 'vitest';
 import { patiently, streamsSetup, upTo } from './streams-setup.js';
 
-const { admin, producer, scene, values } = await streamsSetup();
+const { admin, producer, scene, values, read: recordsOf } = await streamsSetup();
 const [MINUTE_MS, HOUR_MS] = [60_000, 3_600_000];
 const startMs = (Math.floor(Date.now() / HOUR_MS) - 5) * HOUR_MS;
 
@@ -216,17 +216,41 @@ test.each([0, 10_000_000])(
   },
 );
 
-test('names the remedy for a skipped row in a table that is restored from its input', async () => {
+test.each([
+  ['in memory', () => ({})],
+  ['on disk', () => ({ stateDir: temporaryDirectory() })],
+  ['after a retry', () => ({ onFailedRecord: ({ attempts }) => (attempts < 2 ? 'retry' : 'continue') })],
+])('a table that is restored from its input leaves out its corrupt rows, %s', async (_name, options) => {
+  const { input, dead, send, application, untilCommitted } = await scene();
+  const corrupt = Buffer.from('{');
+  await send([1, corrupt, corrupt]);
+  await send([corrupt, 2]);
+  for (const run of ['processed', 'restored']) {
+    const app = application(
+      (b) => b.table(input, { store: 'rows' }),
+      { deadLetterTopic: dead, ...options() },
+      { topologyOptimization: 'all' },
+    );
+    await app.start();
+    await untilCommitted(5);
+    expect(Object.fromEntries(app.keyValueStore('rows').all()), run).toEqual({ k0: 1, k1: 2 });
+    await app.close();
+  }
+  expect(await recordsOf(dead)).toHaveLength(3);
+});
+
+test('names the remedy for a row that the handler refuses in a table that is restored from its input', async () => {
   const { input, output, dead, send, application, untilCommitted } = await scene();
   let message = '';
   const options = { deadLetterTopic: dead, onError: (error) => (message = error.message) };
-  const create = () => application((b) => b.stream(output).join(b.table(input), () => 1), options, { topologyOptimization: 'all' });
+  const create = (more = {}) =>
+    application((b) => b.stream(output).join(b.table(input), () => 1), { ...options, ...more }, { topologyOptimization: 'all' });
   await send([Buffer.from('{')]);
   const first = create();
   await first.start();
   await untilCommitted(1);
   await first.close();
-  await create().start();
+  await create({ onFailedRecord: () => 'fail' }).start();
   await producer.send({ topic: output, key: 'k0', value: '1' });
   await expect.poll(() => message, patiently).toContain('build without topologyOptimization');
 });

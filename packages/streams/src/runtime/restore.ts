@@ -4,6 +4,7 @@ import { Consumer, type ConsumerOptions, type ConsumerRecord, type TopicPartitio
 import type { TimeSlice } from '@millrace/network-client/internal';
 import type { TaskState } from '../state/disk-state.js';
 import type { StateStore } from '../state/state-store.js';
+import type { SkipCheck } from './skipped-rows.js';
 import type { RestoreProgress } from './streams-options.js';
 import { describeSettings, maxAgeMsOf, type TopicSettings } from './topic-settings.js';
 
@@ -16,6 +17,8 @@ export interface Changelog extends TopicPartition {
   readonly store: StateStore;
   /** Where to stop; undefined for the end of the changelog. Input topics are only restored as far as they were processed. */
   readonly endOffset?: number | undefined;
+  /** For an input topic: finds the records that are left out. */
+  readonly skips?: SkipCheck | null;
   /** Stands in for the topic's settings if they cannot be read. */
   readonly logConfig?: TopicSettings;
   /** The committed `restoreMarkMs` of the store. */
@@ -100,7 +103,10 @@ export class Restoration {
       consumer.assign(all.map(({ topic, partition }) => ({ topic, partition })));
       for (const restoring of all) if (restoring.offset > 0) consumer.seek(restoring, restoring.offset);
       for (let goesOn = true; goesOn && !signal.aborted;) {
-        const records = (await consumer.poll({ maxRecords: POLLED_RECORDS }))[Symbol.iterator]();
+        const polled = await consumer.poll({ maxRecords: POLLED_RECORDS });
+        const kept = all.some(({ skips = null }) => skips !== null) ? await this.#withoutSkipped(polled, signal) : polled;
+        if (signal.aborted) return;
+        const records = kept[Symbol.iterator]();
         while (this.#restoreSome(records)) if (slice.isOver) await slice.next();
         for (const { topic, offset } of consumer.consumedOffsets()) {
           const restoring = this.#restoring.get(topic)!;
@@ -117,6 +123,17 @@ export class Restoration {
       signal.removeEventListener('abort', wake);
       await consumer.close();
     }
+  }
+
+  async #withoutSkipped(records: Iterable<ConsumerRecord>, signal: AbortSignal): Promise<ConsumerRecord[]> {
+    const { slice } = this.#options;
+    const kept: ConsumerRecord[] = [];
+    for (const record of records) {
+      const { skips, endOffset } = this.#restoring.get(record.topic)!;
+      if (record.offset < endOffset && (await skips?.(record, signal)) !== true) kept.push(record);
+      if (slice.isOver) await slice.next();
+    }
+    return kept;
   }
 
   /** Returns false after the last record. */

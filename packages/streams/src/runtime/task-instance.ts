@@ -11,9 +11,10 @@ import { changelogName, StreamTask, type RecordCollector } from '../task/stream-
 import type { Subtopology, Topology } from '../topology/topology.js';
 import { readOffsetMetadata } from './offset-metadata.js';
 import { prepareRestored } from './prepare-serdes.js';
-import type { RecordFailures } from './record-failures.js';
+import { RecordFailures } from './record-failures.js';
 import { RestoreMarks } from './restore-marks.js';
 import { Restoration, type Changelog, type ChangelogPosition } from './restore.js';
+import { skipCheck } from './skipped-rows.js';
 import type { TaskMetrics, WorkerMetrics } from './streams-metrics.js';
 import type { RestoreProgress, StreamsSettings } from './streams-options.js';
 import { TaskIdling } from './task-idling.js';
@@ -219,7 +220,7 @@ export class TaskInstance {
   }
 
   async #changelogs(): Promise<Changelog[]> {
-    const { topology, settings, committed } = this.#surroundings;
+    const { topology, settings, platform, committed } = this.#surroundings;
     const { partition } = this;
     const stores = [...this.task.stores.values()];
     const fromSources = stores.filter(({ name }) => topology.sourceChangelogs.has(name));
@@ -230,7 +231,11 @@ export class TaskInstance {
       const { logging, logConfig } = topology.stores.get(store.name)!;
       if (logging) return [{ topic, partition, store, logConfig }];
       if (!topology.sourceChangelogs.has(store.name)) return [];
-      return [{ topic, partition, store, endOffset: offsets.find((found) => found.topic === topic)?.offset ?? 0 }];
+      const source = topology.sources().find(({ topics }) => topics.includes(topology.sourceChangelogs.get(store.name)!))!;
+      // Each restoration reads these records again, so they do not go to the dead-letter topic.
+      const failures = new RecordFailures(settings, platform, () => null);
+      const skips = skipCheck(this.id, source, failures, () => this.metrics.dropped.record(1));
+      return [{ topic, partition, store, skips, endOffset: offsets.find((found) => found.topic === topic)?.offset ?? 0 }];
     });
   }
 }

@@ -11,7 +11,7 @@ import type { TakenRecord } from './stream-time.js';
 export const noRecord: RecordContext = { timestamp: -1, headers: [], metadata: null };
 
 const RESTORED_INPUT =
-  'the store is restored from this input topic, including records that were skipped. Use a serde that reads them, or give the store a changelog: build without topologyOptimization or addReadOnlyStateStore, and reset the application';
+  'the store is restored from this input topic. Use a serde that reads all its records, or let onFailedRecord skip them and delete the directory of the task in stateDir. Or give the store a changelog: build without topologyOptimization or addReadOnlyStateStore, and reset the application';
 
 /** A change that a table is passing to its children. Some of them may not have got it yet. */
 export interface PassingChange {

@@ -168,10 +168,10 @@ export class RecordQueues {
   #readFirst(queue: Queue): InputRecord | null {
     const { source, records, next, ahead } = queue;
     if (ahead.length > 0 && ahead[0]!.input === null) return null;
-    const input = ahead.length > 0 ? ahead.shift()!.input! : read(source, records[next]!);
+    const input = ahead.length > 0 ? ahead.shift()!.input! : readInput(source, records[next]!);
     if (input instanceof Promise) {
       this.#readAhead(queue, input);
-      for (const record of records.slice(next + 1, next + READ_AHEAD_RECORDS)) this.#readAhead(queue, read(source, record));
+      for (const record of records.slice(next + 1, next + READ_AHEAD_RECORDS)) this.#readAhead(queue, readInput(source, record));
       return null;
     }
     const waited = input.failure === null ? null : this.#options.retry(input.failure.error, queue.attempts++);
@@ -184,7 +184,7 @@ export class RecordQueues {
   }
 
   #readAfter(queue: Queue, raw: RawRecord, wait: Promise<void>): void {
-    const input = wait.then(() => read(queue.source, raw));
+    const input = wait.then(() => readInput(queue.source, raw));
     queue.ahead = [];
     this.#readAhead(queue, input);
   }
@@ -203,7 +203,7 @@ export class RecordQueues {
 }
 
 /** Returns a promise only if a serde does. It never fails. */
-function read(source: SourceNode, raw: RawRecord): InputRecord | Promise<InputRecord> {
+export function readInput(source: SourceNode, raw: RawRecord): InputRecord | Promise<InputRecord> {
   const { topic, timestamp, headers } = raw;
   let key: unknown;
   try {
