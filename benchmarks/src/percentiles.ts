@@ -25,3 +25,9 @@ export function spreadOf(values: readonly number[]): Spread {
   const median = sorted.length % 2 === 1 ? upper : (sorted[(sorted.length >> 1) - 1]! + upper) / 2;
   return { median, min: sorted[0]!, max: sorted.at(-1)!, rounds: sorted.length };
 }
+
+/** The median and the range of the ratios of two sides that were measured in the same rounds. */
+export function ratioWithRange(ours: readonly number[], theirs: readonly number[]): string {
+  const { median, min, max } = spreadOf(ours.map((value, round) => value / theirs[round]!));
+  return `${median.toFixed(2)} (${min.toFixed(2)}–${max.toFixed(2)})`;
+}

@@ -9,7 +9,7 @@ import { millraceProgram, startCluster } from './cluster/three-nodes.js';
 import { interruptibly, interruption } from './interruption.js';
 import { describeMachine, machineLine } from './machine.js';
 import { brokerCommand } from './macro/millrace-process.js';
-import { spreadOf } from './percentiles.js';
+import { ratioWithRange, spreadOf } from './percentiles.js';
 import { bytesPerCore } from './sizing.js';
 import { formatMegabytes, formatNumber, formatTable } from './table.js';
 import { workDirectory } from './work-directory.js';
@@ -64,7 +64,7 @@ async function check(): Promise<void> {
       formatNumber(median(cores)),
       formatMegabytes(median(predicted)),
       formatMegabytes(median(measured)),
-      `${ratio.median.toFixed(2)} (${ratio.min.toFixed(2)}–${ratio.max.toFixed(2)})`,
+      ratioWithRange(measured, predicted),
       holds ? 'holds' : 'TOO HIGH',
     ];
   });

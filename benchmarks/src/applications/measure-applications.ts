@@ -29,6 +29,10 @@ import { NodeApplication } from './node-processes.js';
 /** As in the start script of Apache Kafka. */
 const HEAP = '1g';
 const MEGABYTE = 1e6;
+/** Brokers and clients are warm by then, so a round only has to wait for its group and its connections. */
+const MAX_ROUND_WARMUP_MS = 3000;
+/** In this time, retention deletes the whole topic many times. */
+const SUSTAINED_MS = 20_000;
 
 export async function measureApplications(run: BrokersRun): Promise<{ targets: string[]; rows: Row[] }> {
   const programs = (formatArguments: readonly string[]): ClusterProgram[] =>
@@ -107,7 +111,8 @@ async function measureGo(run: BrokersRun, all: readonly Brokers[]): Promise<Row[
 }
 
 async function measureSustained(run: BrokersRun, application: Application, all: readonly Brokers[]): Promise<Row[]> {
-  const timing = { warmupMs: 2 * run.profile.applicationMs, durationMs: 6 * run.profile.applicationMs };
+  const { applicationMs } = run.profile;
+  const timing = { ...timingOf(run), durationMs: Math.max(applicationMs, Math.min(SUSTAINED_MS, 6 * applicationMs)) };
   const name = `${application.name}, sustained for ${timing.durationMs / 1000} s`;
   run.progress(name);
   const outcomes = await inTurns(all, run.profile.rounds, (brokers) => runSustained(application, brokers, timing));
@@ -178,5 +183,5 @@ function rateLimit({ write, loopback }: MachineLimits, replicas: number): Limit 
 }
 
 function timingOf({ profile }: BrokersRun): Timing {
-  return { warmupMs: Math.round(0.6 * profile.applicationMs), durationMs: profile.applicationMs };
+  return { warmupMs: Math.min(MAX_ROUND_WARMUP_MS, Math.round(0.6 * profile.applicationMs)), durationMs: profile.applicationMs };
 }

@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { addressText } from '@millrace/text/internal/address';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
+import { ratioWithRange } from '../percentiles.js';
 import { writeInput } from './input.js';
 import { isBuilt, javaCommand, median, nodeCommand, run, shown, wholeNumber } from './runs.js';
 
@@ -61,8 +62,7 @@ async function measureSkipping(): Promise<void> {
   console.log('\n| a processor and a count, with | µs for each record | ratio |\n| --- | --- | --- |');
   const times = new Map<string, number[]>(['none', 'onFailedRecord', 'deadLetterTopic'].map((option) => [option, []]));
   for (let round = 0; round < rounds; round++) for (const [option, own] of times) own.push(await runNode('skipping.ts', option));
-  for (const [option, own] of times)
-    console.log(`| ${option} | ${median(own).toFixed(1)} | ${(median(own) / median(times.get('none')!)).toFixed(2)} |`);
+  for (const [option, own] of times) console.log(`| ${option} | ${median(own).toFixed(1)} | ${ratioWithRange(own, times.get('none')!)} |`);
 }
 
 async function measureDisk(): Promise<void> {
@@ -79,7 +79,7 @@ async function compareWithJava(java: readonly string[]): Promise<void> {
       ours.push(await runNode('subject.ts', bootstrapServers, program, count));
       apache.push(await run(java, bootstrapServers, program, count, join(directory, 'state')));
     }
-    console.log(`| ${program} | ${shown(median(ours))} | ${shown(median(apache))} | ${(median(ours) / median(apache)).toFixed(2)} |`);
+    console.log(`| ${program} | ${shown(median(ours))} | ${shown(median(apache))} | ${ratioWithRange(ours, apache)} |`);
   }
 }
 

@@ -59,7 +59,8 @@ export function measureRound(application: NodeApplication, cluster: Cluster, wor
     const { rates, timeline, latency, acknowledged, elapsedMs, clientCores } = await application.run(job, () => {
       edges.push({ atMs: performance.now(), cpuMs: [machineCpuMs(), ...pids.map((pid) => processorMs(pid) ?? NaN)] });
     });
-    const [from, to] = [edges[0]!, edges[1]!];
+    const from = edges[0]!;
+    const to = edges[1]!;
     const [used = 0, ...measured] = to.cpuMs.map((ms, index) => (ms - from.cpuMs[index]!) / (to.atMs - from.atMs));
     // Without /proc, the brokers are charged with all that the clients did not use, which errs towards more machines.
     const brokers = measured.map((cores) => (Number.isNaN(cores) ? Math.max(0, used - sum(clientCores)) / pids.length : cores));
