@@ -35,6 +35,11 @@ export function watchLog(child: ChildProcess): ChildProcess {
   return child;
 }
 
+/** The same for a program that has written its output to a file. */
+export function includeLog(text: string): void {
+  for (const line of text.split('\n')) note(line);
+}
+
 /** @throws Error with the unexpected lines since the last check */
 export function checkLoggedErrors(where = 'a log'): void {
   const lines = [...unexpected];

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { includeLog } from '../settings/logged-errors.js';
 
 const nodeExe = join(import.meta.dirname, '../.cache/windows-node/node.exe');
 /** The native modules that npm installs only on Windows. */
@@ -56,6 +57,7 @@ export class Wine {
   async remove(): Promise<void> {
     await promisify(execFile)('wineserver', ['--kill'], { env: this.#environment }).catch(() => {});
     await this.#run('wineserver', ['--wait']);
+    for (let count = 1; count <= this.#started; count++) includeLog(readFileSync(join(this.#prefix, `process-${count}.log`), 'utf8'));
     rmSync(this.#prefix, { recursive: true, force: true });
   }
 
