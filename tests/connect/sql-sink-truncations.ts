@@ -15,7 +15,7 @@ export function testTruncations(databaseOf: () => Database): void {
     const context = { layoutOf: async () => layout, reportUndelivered: (_subject, reason) => reports.push(reason) };
     const open = (more = {}) => openSink(database.sink, config, Infinity, notes, { ...context, ...more });
     const ids = async () => (await sql(database, `SELECT id FROM ${table} ORDER BY id`)).map(Number);
-    return { database, layout, notes, reports, open, ids };
+    return { database, config, layout, notes, reports, open, ids };
   }
   const row = (partition, offset, id) => ({ ...event('c', id, { id }), partition, offset });
   const truncate = (partition, offsets) => ({
@@ -99,6 +99,27 @@ export function testTruncations(databaseOf: () => Database): void {
     const ofSnapshot = truncate(0, [2, 0]);
     await sink.task.put([{ ...ofSnapshot, value: { ...ofSnapshot.value, source: { snapshot: 'incremental' } } }, row(0, 3, 3)]);
     expect([await ids(), sink.skipped, reports]).toEqual([[3], [], [expect.stringMatching(/signal one of \S*pets/)]]);
+  });
+
+  test('deletes nothing for a snapshot until a forbidden cascade is out of the way', async () => {
+    const { database, config, open, ids } = setUp('authors');
+    config['truncate.cascade.enabled'] = 'false';
+    await sql(
+      database,
+      'CREATE TABLE authors (id int PRIMARY KEY)',
+      'CREATE TABLE books (id int, FOREIGN KEY (id) REFERENCES authors (id) ON DELETE CASCADE)',
+      'INSERT INTO authors VALUES (1)',
+      'INSERT INTO books VALUES (1)',
+    );
+    const truncation = truncate(0, [0, 0]);
+    const ofSnapshot = { ...truncation, value: { ...truncation.value, source: { snapshot: 'incremental' } } };
+    const sink = await open();
+    await sink.task.put([ofSnapshot]);
+    expect(sink.skipped).toEqual([expect.stringMatching(/drop the foreign key of \S*books/)]);
+    expect([await ids(), await sql(database, 'SELECT id FROM books')]).toEqual([[1], ['1']]);
+    await sql(database, 'DROP TABLE books');
+    await (await open()).task.put([ofSnapshot, row(0, 1, 2)]);
+    expect(await ids()).toEqual([2]);
   });
 
   test('writes the records of a topic that was created again', async () => {

@@ -93,6 +93,50 @@ export function migrations(stack: Stack): void {
     }
   });
 
+  test('truncates unasked only if the key has other columns', async () => {
+    const definition =
+      'CREATE TABLE t (id int PRIMARY KEY, n int) PARTITION BY LIST (id) (PARTITION p VALUES IN (1), PARTITION q VALUES IN (2))';
+    const capture = await stack.capture(`${definition}; INSERT INTO t VALUES (1, 0)`, { 'keep.copies.equal': 'true' });
+    const swap = (clause: string) =>
+      `CREATE TABLE _t_gho LIKE t; ALTER TABLE _t_gho ${clause}; INSERT INTO _t_gho SELECT * FROM t; RENAME TABLE t TO _t_del, _t_gho TO t; DROP TABLE _t_del`;
+    const cases = [
+      ['ALTER TABLE t DROP PARTITION q', false],
+      [swap('REMOVE PARTITIONING'), false],
+      ['ALTER TABLE t MODIFY id smallint', false],
+      [swap('DROP PRIMARY KEY, ADD PRIMARY KEY (id, n)'), true],
+      ['ALTER TABLE t RENAME COLUMN n TO m', true],
+    ];
+    for (const [statements, truncates] of cases) {
+      const known = capture.events.length;
+      await stack.settle(capture, statements);
+      await capture.until(() => capture.offset['incremental'] === undefined);
+      const isNamed = capture.warnings.splice(0).some((warning) => warning.startsWith('shop.t may have lost keys'));
+      expect([capture.copyOf('t'), capture.events.slice(known).includes('t t'), isNamed], statements).toEqual([[1], truncates, !truncates]);
+    }
+  });
+
+  test.each([
+    ['unread', 'INSERT'],
+    ['halfread', 'INSERT, SELECT (id)'],
+  ])('sends no truncate event until it can read the whole table: %s', async (name, privileges) => {
+    const config = await stack.database('CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (1, 0)');
+    const user = `${name}@'127.0.0.1'`;
+    await sql(`CREATE USER ${user} IDENTIFIED BY 'made-up'; GRANT SELECT ON shop.t TO ${user};
+      GRANT RELOAD, REPLICATION SLAVE, REPLICATION CLIENT ON *.* TO ${user}`);
+    const capture = new RunningCapture(connectors[flavor], { ...config, 'keep.copies.equal': 'true', 'database.user': name });
+    void capture.start();
+    await capture.untilEvent('t r1');
+    await capture.stop();
+    await sql(`REVOKE SELECT ON shop.t FROM ${user}; GRANT ${privileges} ON shop.t TO ${user};
+      ALTER TABLE t DROP PRIMARY KEY, ADD PRIMARY KEY (id, n); INSERT INTO t VALUES (2, 0)`);
+    expect(String(await capture.start())).toContain('SELECT command denied');
+    expect(capture.events).toEqual(['t r1']);
+    await sql(`GRANT SELECT ON shop.t TO ${user}`);
+    void capture.start();
+    await capture.until(() => capture.events.includes('t t') && capture.offset['incremental'] === undefined);
+    expect(capture.copyOf('t')).toEqual([1, 2]);
+  });
+
   test('removes the rows that were deleted in a gap', async () => {
     const capture = await stack.capture('CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2)', {
       'unlogged.changes.handling.mode': 'fail',

@@ -55,6 +55,7 @@ const options = {
   'text.nul.replacement': sinkOptions['text.nul.replacement'],
   'auto.lengthen': sinkOptions['auto.lengthen'],
   'table.errors.tolerance': sinkOptions['table.errors.tolerance'],
+  'truncate.cascade.enabled': sinkOptions['truncate.cascade.enabled'],
   'merge.enabled': sinkOptions['merge.enabled'],
   'offsets.table': sinkOptions['offsets.table'],
 } as const;

@@ -74,6 +74,11 @@ export const sinkOptions = {
     default: null,
     doc: 'Whether the event of a TRUNCATE deletes all rows. If unset, the event is an error with `delete.enabled=true` and `pk.mode=record_key`, and is skipped otherwise.',
   },
+  'truncate.cascade.enabled': {
+    type: 'BOOLEAN',
+    default: true,
+    doc: "Whether the truncate event before a snapshot may delete or change other tables' rows through foreign keys. If `true`, the status names those tables. If `false`, the event is an error, and deletes nothing.",
+  },
   'merge.enabled': {
     type: 'BOOLEAN',
     default: null,

@@ -136,7 +136,7 @@ export class SinkSession {
       if ((await this.#offsets?.covers(connection, origin)) !== true) await table.cutoffs.truncate(origin, cutoff);
       return true;
     }
-    await table.cutoffs.reportCascades(origin);
+    await table.cutoffs.checkCascades(origin);
     if (partitionCount === 1) return false;
     const problem = `a truncate event does not say which records of the other partitions of ${topic} precede it`;
     if (cutoff !== null) {

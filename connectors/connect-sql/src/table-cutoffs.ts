@@ -65,7 +65,7 @@ export class TableCutoffs {
     try {
       await this.#table.underLock(async () => {
         if (!(await isDue())) return;
-        await this.reportCascades(record);
+        await this.checkCascades(record);
         await notes.setCutoff(name, topic, { ...cutoff, isPending: true });
         const wait = dialect.evolution?.waitForWriters?.(name);
         if (wait !== undefined) await connection.query(wait);
@@ -80,17 +80,25 @@ export class TableCutoffs {
     });
   }
 
-  /** A TRUNCATE statement has emptied the dependent tables in the source too. A snapshot may refill only its own table. */
-  async reportCascades(truncation: SinkRecord): Promise<void> {
-    const { connection, dialect } = this.#target;
+  /** A TRUNCATE statement has emptied the dependent tables in the source too. A snapshot may refill only its own table. @throws TableError */
+  async checkCascades(truncation: SinkRecord): Promise<void> {
+    const { connection, dialect, settings } = this.#target;
     const source = eventOf(truncation)?.['source'];
     const query = dialect.evolution?.cascadingTables;
     if (query === undefined || !isDataObject(source) || source['snapshot'] !== 'incremental') return;
     for (const child of (await connection.query(query, [this.#table.name])).rows.map(String)) {
       if ((await connection.query(`SELECT 1 FROM ${child} LIMIT 1`)).rows.length === 0) continue;
+      if (!settings['truncate.cascade.enabled']) {
+        const problem = `emptying it for a snapshot would also delete or change the rows of ${child}`;
+        const remedy = `drop the foreign key of ${child} to this table, and restart the task. Add it again when the copy has caught up`;
+        throw this.#table.errorOf({ problem, remedy }, true);
+      }
       const problem = `Emptying ${this.#table.name} for a snapshot also deletes or changes the rows of ${child}, through a foreign key`;
       const remedy = `When that snapshot has ended, signal one of ${child} and of the tables that refer to it, unless the source has sent them too`;
-      this.#target.report(`cascades in ${child}`, `${problem}. ${remedy}. Restart this task to clear the message.`);
+      this.#target.report(
+        `cascades in ${child}`,
+        `${problem}. ${remedy}. Restart this task to clear the message, and set truncate.cascade.enabled=false to stop before the next cascade.`,
+      );
     }
   }
 

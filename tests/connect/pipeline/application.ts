@@ -50,6 +50,8 @@ export interface Story {
   readonly columnNames: readonly string[];
   /** Whether a column gets a type that Avro cannot read its older values with. */
   readonly breaksAvro: boolean;
+  /** Whether keys can go in a way that neither the log nor the catalog proves. */
+  readonly hidesDeletes: boolean;
 }
 
 const digits = (random, length) => Array.from({ length }, () => 1 + random.below(9)).join('');
@@ -79,6 +81,7 @@ export function storyOf(seed: number, dialect: Dialect): Story {
 
 export class Application {
   readonly rekeyed = new Set<Table>();
+  hidesDeletes = false;
   readonly #random;
   readonly dialect: Dialect;
   readonly #steps: Step[] = [];
@@ -116,7 +119,15 @@ export class Application {
     if (this.#random.below(3) === 0) useLogTable(this);
     const tableNames = [...this.#tableNames.keys()];
     const rekeyedNames = tableNames.filter((name) => this.rekeyed.has(this.#tableNames.get(name)));
-    return { setup, steps: this.#steps, tableNames, rekeyedNames, columnNames: this.#columnNames, breaksAvro: this.#breaksAvro };
+    return {
+      setup,
+      steps: this.#steps,
+      tableNames,
+      rekeyedNames,
+      columnNames: this.#columnNames,
+      breaksAvro: this.#breaksAvro,
+      hidesDeletes: this.hidesDeletes,
+    };
   }
 
   readonly #migrations = [

@@ -18,7 +18,6 @@ const PATIENCE_MS = 60_000;
 const USERS = 'CREATE TABLE users (id int PRIMARY KEY, zip int, note text)';
 const ORDERS = 'CREATE TABLE orders (id int PRIMARY KEY, buyer int)';
 const FOREIGN_KEY = 'ALTER TABLE orders ADD FOREIGN KEY (buyer) REFERENCES users (id) ON DELETE CASCADE';
-const copyMode = { 'unlogged.changes.handling.mode': 'fail' };
 
 export class Shop {
   readonly #services;
@@ -50,6 +49,8 @@ export class Shop {
     // With a schema in its bytes, a wider key moves to another partition outside the copy mode, as with Debezium.
     const keys = { 'key.converter': 'JsonConverter', 'key.converter.schemas.enable': String(reader !== 'changed options') };
     const source = { ...from.source(name, this.#seed, bootstrapServers), ...keys, 'topic.prefix': 'db' };
+    const hasOlderName = Math.floor(this.#seed / readers.length) % 2 === 1;
+    const copyMode = hasOlderName ? { 'unlogged.changes.handling.mode': 'fail' } : { 'keep.copies.equal': 'true' };
     let isCopyMode = reader === 'changed options' ? this.#random.below(2) === 0 : reader !== 'counter';
     await this.#configure('source', { ...source, ...(isCopyMode && copyMode) });
     await this.#configure('sink', {
@@ -72,6 +73,8 @@ export class Shop {
       await this.#configure('source', { ...source, ...(isCopyMode && copyMode) });
       await this.#source.query(`UPDATE users SET zip = ${migrations.length}`);
     }
+    // The older name asks for a truncate event after a swap.
+    if (isCopyMode && !hasOlderName) await this.#swap();
     await this.#addUser();
 
     if (paths !== null) await this.#until(async () => paths.size, this.#users);
@@ -97,6 +100,12 @@ export class Shop {
         return retype('zip', 'text');
       },
     ];
+  }
+
+  async #swap(): Promise<void> {
+    const definition = this.#source.dialect === 'mysql' ? 'LIKE users' : '(LIKE users INCLUDING ALL)';
+    await this.#source.query(`CREATE TABLE _users_new ${definition}; INSERT INTO _users_new SELECT * FROM users;
+      DROP TABLE users; ALTER TABLE _users_new RENAME TO users`);
   }
 
   async #createDatabases(from: Server, to: Server): Promise<void> {

@@ -125,14 +125,13 @@ export class Pipeline {
       [`${side}.converter.ignore.default.for.nullables`]: 'true',
     });
     const converters = { ...avro('key'), ...avro('value') };
-    // The guide asks for this option if migrations change keys with USING. Without it, a known bug can leave the old keys.
-    const renumbers = this.#story.steps.some(({ sql = '' }) => /USING \w+ \+ 1000/.test(sql));
     await this.#configure(`${name}-source`, {
       ...from.source(name, this.#seed, bootstrapServers),
       ...converters,
       'topic.prefix': 'db',
       'keep.copies.equal': guideSource['keep.copies.equal'],
-      ...(renumbers && { 'truncate.rewritten.tables': 'true' }),
+      // The guide asks for this option if migrations remove keys.
+      ...(this.#story.hidesDeletes && { 'truncate.rewritten.tables': 'true' }),
       ...(this.#seed % 2 === 0 && { 'column.optional': guideSource['column.optional'] }),
     });
     const byPattern = { ...to.sink(`${name}_copy`, guideSink['table.name.format']), 'topics.regex': `db\\.${name}\\.table_.*` };

@@ -11,6 +11,7 @@ export const tableMigrations: ((app: Application, table: Table) => void)[] = [
 
 /** A rollback drops a model, and the next deployment creates it. */
 function createAgain(app: Application, table: Table): void {
+  app.hidesDeletes = true;
   app.run(`DROP TABLE ${table.name}`);
   app.tables.splice(app.tables.indexOf(table), 1);
   app.disturb();
@@ -20,6 +21,7 @@ function createAgain(app: Application, table: Table): void {
 }
 
 function renameAndBack(app: Application, table: Table): void {
+  app.hidesDeletes = true;
   const { name } = table;
   app.renameTable(table);
   app.run(`DELETE FROM ${table.name} WHERE ${table.columns[0].name} % 2 = 0`);
@@ -30,6 +32,7 @@ function renameAndBack(app: Application, table: Table): void {
 
 /** The new table leaves rows out, as one with a new unique index does. The names are those of gh-ost, Django and Rails. */
 function rebuild(app: Application, table: Table): void {
+  app.hidesDeletes = true;
   const { name } = table;
   const shadow = app.pick([`_${name}_gho`, `new__${name}`, `altered_${name}`]);
   const columns = table.columns.map((column) => column.name).join(', ');
@@ -49,6 +52,7 @@ function renumber(app: Application, table: Table): void {
   const isMysql = app.dialect === 'mysql';
   if (!isMysql && app.pick([true, false])) {
     app.alter(table, `ALTER COLUMN ${id.name} TYPE ${id.type} USING ${id.name} + 1000`);
+    app.hidesDeletes = true;
     return;
   }
   id.type = 'bigint';

@@ -13,6 +13,7 @@ import { NO_DDL, writeHistory, type Entry } from './history.js';
 import { trackMigration, withStableBooleans } from './migrations.js';
 import { originalsOf, originChanges } from './origins.js';
 import type { Position } from './progress.js';
+import { checkReadable } from './rows.js';
 import type { Session } from './session.js';
 import { Mismatch, Verifier, type Sighting } from './verification.js';
 
@@ -139,6 +140,7 @@ export class LoggedTables {
     const described = last?.definition === definition && state.id !== ALTERED ? last : describe(session, name, definition);
     const mismatch = mismatchOf(definition, sighting.layout, server.isMariadb);
     if (mismatch !== null) throw new Mismatch(mismatch);
+    if (session.progress.incremental.awaitsTruncate(fullName(name))) await checkReadable(session.client, described);
     const reader = await RowReader.of(definition, sighting.layout, charsets);
     return { ...described, fullName: fullName(name), reader, isCaptured: setup.captures(name), hasSignals: setup.hasSignals(name) };
   }

@@ -1,6 +1,6 @@
 /** Finds the DDL after which a topic no longer gives its table, because the log has no rows for what the statement did. */
 import type { TableName } from '@millrace/connect-sql';
-import { fullName, handleReusedName, refreshTable, warnOfRename } from '@millrace/connect-sql/internal';
+import { fullName, handleReusedName, refreshTable, wantsTruncate, warnOfRename } from '@millrace/connect-sql/internal';
 import type { Catalog, ColumnSource, TableChange } from '../ddl/catalog.js';
 import type { Effect } from '../ddl/statements.js';
 import { isSameCharset, isUnsigned, kindOf, labelsOf, typesByName, type Column, type Table } from '../ddl/table.js';
@@ -18,6 +18,7 @@ const widening = [
 export function trackMigration(session: Session, { database, tables, movesRows, receiver }: Effect & { readonly kind: 'schema' }): void {
   const { setup, catalog } = session;
   const dropped = database?.charset === null ? catalog.names.filter(({ schema }) => schema === catalog.folded(database.name)) : [];
+  const moves = setup.keepsCopiesEqual && movesRows === true ? ['a statement has added or removed rows'] : [];
   for (const change of tables) {
     const { type, name, previous = name, table } = change;
     const isRenamed = fullName(previous) !== fullName(name);
@@ -27,17 +28,23 @@ export function trackMigration(session: Session, { database, tables, movesRows, 
     if (type === 'DROP' || !isFollowed(session, name)) continue;
     // One statement can free a name and give it away, as a swap and CREATE OR REPLACE do.
     const isReused = catalog.isVacated(name) || ((isRenamed || type === 'CREATE') && catalog.tableOf(name) !== null);
-    // A shadow table nearly always has the rows of its original, so it gets no warning.
-    if (isReused && (setup.keepsCopiesEqual || originalsOf(previous).length === 0)) handleReusedName(session, fullName(name));
+    const lostKeys = setup.keepsCopiesEqual && type === 'ALTER' ? unloggedDeletes(session, change, moves) : [];
+    // A shadow table nearly always has the rows of its original, so only the copy mode acts on it.
+    const isInDoubt = setup.keepsCopiesEqual ? lostKeys.length === 0 : originalsOf(previous).length === 0;
+    if (isReused && isInDoubt) handleReusedName(session, fullName(name));
     if (type !== 'ALTER') continue;
     const hasKey = table === null || table.primaryKeyColumnNames.length > 0 || setup.filters.choosesKey(name);
-    const lostKeys = setup.keepsCopiesEqual && !isRenamed ? unloggedDeletes(session, change, movesRows === true) : [];
-    const causes = [...new Set([...unloggedChanges(session, change), ...lostKeys])];
+    const causes = [...new Set([...unloggedChanges(session, change), ...moves, ...lostKeys])];
     refreshTable(session, { table: fullName(name), causes, hasKey, truncates: lostKeys.length > 0 });
   }
   if (receiver !== undefined && setup.keepsCopiesEqual && isFollowed(session, receiver)) {
     const causes = ['it has got the rows of a partition'];
-    refreshTable(session, { table: fullName(receiver), causes, hasKey: true, truncates: true });
+    refreshTable(session, {
+      table: fullName(receiver),
+      causes,
+      hasKey: true,
+      truncates: wantsTruncate(session, fullName(receiver), causes),
+    });
   }
   for (const name of dropped)
     if (isFollowed(session, name)) setup.warn(`${fullName(name)} was dropped, and no record removes its rows from its topic.`);
@@ -84,23 +91,30 @@ function unloggedChanges({ setup, catalog }: Session, { name, previous = name, t
   return hasNewKey ? [...causes, `its key has changed to (${key})`] : causes;
 }
 
-/** Says why the topic may have keys that the table lacks. Without a key, all columns identify a row. */
-function unloggedDeletes({ setup, catalog }: Session, { name, table, sources = [] }: TableChange, movesRows: boolean): string[] {
+/** Says why the topic needs a truncate event. Without a key, all columns identify a row. */
+function unloggedDeletes(session: Session, { name, previous = name, table, sources = [] }: TableChange, moves: string[]): string[] {
+  const { setup, catalog } = session;
   const earlier = catalog.tableOf(name);
-  if (movesRows) return ['a statement has added or removed rows'];
-  if (earlier === null || table === null) return [UNKNOWN_CHANGE];
+  const isRenamed = fullName(previous) !== fullName(name);
+  const ifWanted = (causes: string[]): string[] => (wantsTruncate(session, fullName(name), causes) ? causes : []);
+  if (earlier === null || table === null) return isRenamed ? [] : ifWanted([UNKNOWN_CHANGE]);
   const keyOf = ({ columns, primaryKeyColumnNames }: Table): readonly string[] => {
     const names = columns.map((column) => column.name);
     return setup.filters.keyOf(name, names) ?? primaryKeyColumnNames;
   };
   const key = keyOf(table);
   if (key.join() !== keyOf(earlier).join()) return [`its key has changed to (${key.join(', ')})`];
-  return sources.flatMap((source, index) => {
+  if (isRenamed) return [];
+  const doubts = [...moves];
+  for (const [index, source] of sources.entries()) {
     const column = table.columns[index]!;
-    const old = earlier.columns.find((one) => one.name === source.oldName);
-    if (old?.name === column.name && !source.isComputed && keepsKeys(old, column)) return [];
-    return key.length === 0 || key.includes(column.name) ? (causeOf(catalog, name, column, source) ?? []) : [];
-  });
+    const cause = key.length === 0 || key.includes(column.name) ? causeOf(catalog, name, column, source) : null;
+    if (cause === null) continue;
+    if (source.oldName !== column.name) return [cause];
+    const old = earlier.columns.find((one) => one.name === column.name)!;
+    if (source.isComputed || !keepsKeys(old, column)) doubts.push(cause);
+  }
+  return ifWanted(doubts);
 }
 
 /** A shadow table does not say where its values are from, so any new column may have those of one that is gone. */

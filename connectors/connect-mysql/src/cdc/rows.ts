@@ -1,7 +1,8 @@
 /** Queries for the rows of a table. Each value has the same text as in a change. */
-import { emptyRow, type ChunkRange, type Row } from '@millrace/connect-sql/internal';
+import { emptyRow, fullName, type ChunkRange, type Row } from '@millrace/connect-sql/internal';
 import { kindOf, labelsOf, type Column } from '../ddl/table.js';
 import { quoted, textLiteral, type Client } from '../wire/client.js';
+import type { ServerError } from '../wire/packets.js';
 import type { Described } from './definitions.js';
 
 export interface Range extends Partial<ChunkRange> {
@@ -9,6 +10,20 @@ export interface Range extends Partial<ChunkRange> {
   readonly source?: string | null;
   readonly condition?: string | null;
   readonly isLocking?: boolean;
+}
+
+/** For a table and for a column. */
+const denied = [1142, 1143];
+/** An unknown database, column or table, which later DDL in the log explains. */
+const outdated = [1049, 1054, 1146];
+
+/** The log needs no SELECT privilege, but the snapshot after a truncate event does. */
+export async function checkReadable(client: Client, { name, table }: Described): Promise<void> {
+  const list = ['1', ...table.columns.map((column) => quoted(column))].join(', ');
+  await client.query(`SELECT ${list} FROM ${quoted(name.schema, name.table)} LIMIT 0`).catch((error: ServerError) => {
+    if (denied.includes(error.errno)) throw new Error(`${error.message}. Remedy: grant SELECT on ${fullName(name)}.`, { cause: error });
+    if (!outdated.includes(error.errno)) throw error;
+  });
 }
 
 export async function* readRows(client: Client, described: Described, range: Range, maxRows: number): AsyncGenerator<Row[], void> {

@@ -6,7 +6,7 @@ import { quoted } from '../wire/client.js';
 import type { ServerError } from '../wire/packets.js';
 import { describe, lookUp } from './definitions.js';
 import { snapshotMoment, type Moment } from './envelope.js';
-import { readRows } from './rows.js';
+import { checkReadable, readRows } from './rows.js';
 import { endOfLog } from './server.js';
 import type { Session } from './session.js';
 import { isOutage } from './snapshot.js';
@@ -58,6 +58,7 @@ export class MysqlSnapshots extends SignalledSnapshots<Session, Moment> {
     }
     // The table may be ahead of the log, so its definition comes from the server.
     const described = describe(this.session, name, (await lookUp(this.session, name, true))!.table);
+    if (job.truncates === true) await checkReadable(client, described);
     return {
       ...described,
       indexes: [described.definition.primaryKeyColumnNames],

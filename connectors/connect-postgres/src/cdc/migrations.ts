@@ -1,5 +1,5 @@
 /** Compares captured tables with their last known shapes, and has those read again whose values DDL has changed. */
-import { fullName, refreshTable, reportUndelivered } from '@millrace/connect-sql/internal';
+import { fullName, refreshTable, wantsTruncate } from '@millrace/connect-sql/internal';
 import { endOfLog, findKeys, select, type Table } from './catalog.js';
 import { generatedRemedy, readsGenerated } from './generated-columns.js';
 import type { Relation } from './pgoutput.js';
@@ -41,8 +41,6 @@ interface Columns {
 /** The arguments pair each table with those that hold its rows. */
 const LEAVES = 'unnest($1::oid[], $2::oid[]) leaves(root, leaf)';
 const MAX_FORMER_KEYS = 10;
-const UNKNOWN_REWRITE =
-  'was rewritten, and gets no truncate event. If the migration has also changed keys with USING, or truncated a partition, empty the copies and signal a snapshot. Set truncate.rewritten.tables=true if your migrations do that, or false to clear this message.';
 
 export async function trackMigrations(session: Session, tables: Iterable<Table> = session.selection.captured): Promise<void> {
   const { progress, selection, setup, stamps } = session;
@@ -117,25 +115,26 @@ function warnOfOmittedColumns(session: Session, table: Table, columns: readonly 
   }
 }
 
-/** Says why the topic may have keys that the table lacks. */
+/** Says why the topic needs a truncate event. */
 function unloggedDeletes(session: Session, table: Table, earlier: Shape, found: Shape): string[] {
   const key = found.key!;
+  if ((earlier.key ?? key).join() !== key.join() && !session.setup.filters.choosesKey(table))
+    return [`its key has changed to (${keyNamesOf(found, key).join(', ')})`];
+  const identifiers = identifiersOf(session, table, found.columns, key);
+  const causes = unloggedKeyChanges(earlier, successorOf(earlier, found), identifiers);
+  const hasOtherColumns = found.columns.some(({ name }, index) => identifiers.includes(name!) && name !== earlier.columns[index]?.name);
+  if (causes.length > 0 && earlier.key !== undefined && hasOtherColumns) return causes;
   const files = new Set(found.partitions);
   const lostFiles = earlier.partitions?.filter((file) => !files.has(file)) ?? [];
   // ALTER TABLE gives all partitions new files, and keeps their rows.
   const isAltered = earlier.version !== found.version && lostFiles.length === earlier.leaves?.length;
   const keepsPartitions = isAltered && earlier.leaves!.every((oid) => found.leaves?.includes(oid));
-  if (lostFiles.length > 0 && !keepsPartitions) return ['a partition was dropped, detached, truncated or rewritten'];
-  if ((earlier.key ?? key).join() !== key.join() && !session.setup.filters.choosesKey(table))
-    return [`its key has changed to (${keyNamesOf(found, key).join(', ')})`];
-  const identifiers = identifiersOf(session, table, found.columns, key);
-  const causes = unloggedKeyChanges(earlier, successorOf(earlier, found), identifiers);
+  if (lostFiles.length > 0 && !keepsPartitions) causes.push('a partition was dropped, detached, truncated or rewritten');
+  if (causes.length > 0) return wantsTruncate(session, found.name, causes) ? causes : [];
+  // Such a rewrite nearly always keeps the keys, but neither the catalog nor the log has the expression of USING.
   const mayHideDeletes = earlier.files !== found.files && (lostFiles.length > 0 || hasWiderKey(earlier, found, identifiers));
-  if (causes.length > 0 || !mayHideDeletes) return causes;
-  // Neither the catalog nor the log has the expression of USING, and the old rows are gone. So only the user knows.
-  const truncates = session.setup.options['truncate.rewritten.tables'] ?? session.progress.truncatesRewritten;
-  if (truncates === null) reportUndelivered(session, `old keys in ${found.name}`, `${found.name} ${UNKNOWN_REWRITE}`);
-  return truncates === true ? ['ALTER TABLE has rewritten its rows'] : [];
+  const rewrite = ['ALTER TABLE has rewritten its rows'];
+  return mayHideDeletes && wantsTruncate(session, found.name, rewrite, false) ? rewrite : [];
 }
 
 /** ATTACH PARTITION updates each column in the catalog. So only a table that was created as a partition has one from its first command. */
@@ -187,8 +186,8 @@ export async function trackUnseenMigrations(session: Session): Promise<void> {
     const captured = names.filter((name) => setup.filters.columns.has(`${fullName(table)}.${name}`));
     const causes = captured.map((name) => `the column ${name} was added or changed`);
     const { primary } = await findKeys(client, oid);
-    const truncates = primary.length === 0 || setup.filters.choosesKey(table) || primary.some((name) => names.includes(name));
-    await refresh(session, table, causes, truncates);
+    const touchesKey = primary.length === 0 || setup.filters.choosesKey(table) || primary.some((name) => names.includes(name));
+    await refresh(session, table, causes, touchesKey && wantsTruncate(session, fullName(table), causes));
   }
 }
 
@@ -228,7 +227,7 @@ async function formerKeysOf({ client, progress }: Session, earlier: Shape | unde
   return keys.slice(-MAX_FORMER_KEYS);
 }
 
-/** @param hasLostKeys whether the topic may have keys that the table lacks */
+/** @param hasLostKeys whether keys are known or declared to be gone */
 async function refresh(session: Session, table: Table, causes: readonly string[], hasLostKeys: boolean): Promise<void> {
   const { client, setup } = session;
   const truncates = hasLostKeys && setup.keepsCopiesEqual;

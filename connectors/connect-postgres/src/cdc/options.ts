@@ -52,11 +52,6 @@ const postgresOptions = {
     default: '',
     doc: 'Sets the replica identity of captured tables, by pattern: `public.a:FULL,public.b:INDEX b_key`.',
   },
-  'truncate.rewritten.tables': {
-    type: 'BOOLEAN',
-    default: null,
-    doc: 'Whether the copy mode sends a truncate event when `ALTER TABLE` widens a key or rewrites all partitions. Set it to `true` if such migrations also change keys with `USING`. If unset, the status names the table instead. On by default if the offsets come from the copy mode of release 0.5.',
-  },
   'offset.mismatch.strategy': {
     type: 'STRING',
     default: 'trust_offset',

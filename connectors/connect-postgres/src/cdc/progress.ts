@@ -63,8 +63,6 @@ export class Progress {
   /** The position in the signal topic. */
   signals: string | null;
   protectedColumns: ProtectedColumns;
-  /** The default of `truncate.rewritten.tables`. The copy mode of release 0.5 truncates, and connectors that ran in it may rely on that. */
-  truncatesRewritten: true | null = null;
 
   /** @throws Error if the offset is invalid */
   constructor(stored: SourcePosition | null, format: Format | null) {
@@ -80,8 +78,6 @@ export class Progress {
     this.snapshot = typeof snapshot === 'string' ? (JSON.parse(snapshot) as SnapshotState) : {};
     this.signals = offset['signals']?.toString() ?? null;
     this.protectedColumns = new ProtectedColumns(offset['protected_columns']?.toString() ?? null);
-    const isOlderCopy = !('ordered_partitions' in offset) && wasCopyMode(offset) === true;
-    if (isOlderCopy || offset['truncates_rewritten'] === true) this.truncatesRewritten = true;
     this.isNew = stored === null || (!this.knowsTables && isInSnapshot(offset));
     this.position = this.isNew ? at(0n) : positionOf(offset);
     this.lastCommit = numberOf(offset['lsn_commit']);
@@ -97,7 +93,6 @@ export class Progress {
   afterGap({ system }: Identity): Progress {
     const next = new Progress(null, this.format);
     next.signals = this.signals;
-    next.truncatesRewritten = this.truncatesRewritten;
     next.protectedColumns = this.protectedColumns;
     if (system !== this.identity?.system) next.protectedColumns.forgetOids();
     return next;
@@ -122,7 +117,6 @@ export class Progress {
     if (incremental.stored !== null) offset['incremental'] = incremental.stored;
     if (this.signals !== null) offset['signals'] = this.signals;
     if (this.protectedColumns.stored !== null) offset['protected_columns'] = this.protectedColumns.stored;
-    if (this.truncatesRewritten !== null) offset['truncates_rewritten'] = true;
     offset['table_shapes'] = this.shapes.stored;
     // The store of offsets also keeps bigint, which places beyond 8 PiB need.
     return Object.assign(offset, this.identity, tables.stored);

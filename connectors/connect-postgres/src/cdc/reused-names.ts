@@ -34,7 +34,7 @@ export function trackLoggedName(session: Session, relation: Relation): void {
   const name = table === undefined ? null : fullName(table);
   if (name === fullName(relation)) return;
   if (selection.targetOf(relation) === relation) progress.shapes.vacate(fullName(relation), name);
-  // The topic of today lacks these changes. It may also be new, where a truncate event does no harm and a warning would be wrong.
+  // The topic of today lacks these changes. It may also be new, so only the copy mode acts on that.
   if (setup.keepsCopiesEqual && table !== undefined && selection.captured.has(table)) replaceRows(session, table);
   trackReusedNames(session);
 }
@@ -53,7 +53,7 @@ function trackReusedNames(session: Session): void {
 function replaceRows(session: Session, table: Table): void {
   const { progress, setup } = session;
   handleReusedName(session, fullName(table));
-  // The rows of a blocking snapshot would only be truncated again.
+  // The rows of a blocking snapshot would only be sent again.
   if (!setup.keepsCopiesEqual || !awaitsAllRows(session, table)) return;
   progress.tables.set(table.oid, 'followed');
   // A rename starts a snapshot only if the former name is known.

@@ -80,6 +80,8 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   });
 
   const strict = { 'keep.copies.equal': 'true' };
+  const truncating = { ...strict, 'truncate.rewritten.tables': 'true' };
+  const olderName = { 'unlogged.changes.handling.mode': 'fail' };
   const rereading = { 'snapshot.altered.tables': 'true' };
   const isIdle = ({ offset }: RunningCapture) => offset['incremental'] === undefined && offset['tables_pending'] === '';
 
@@ -95,7 +97,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
 
   test.each(['all_tables', 'filtered'])('truncates only a topic that may have other keys, with the publication %s', async (mode) => {
     const create = (id: number) => `CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (${id})`;
-    await expectCopies(await started(TABLE, { ...strict, 'publication.autocreate.mode': mode }), [
+    await expectCopies(await started(TABLE, { ...olderName, 'publication.autocreate.mode': mode }), [
       [['ALTER TABLE t ADD vip bool DEFAULT false, ALTER n TYPE bigint', 'ALTER TABLE t RENAME s TO u'], [1], false],
       [['VACUUM FULL t'], [1], false],
       [['INSERT INTO t VALUES (2)', 'ALTER TABLE t ALTER id TYPE int USING id + 10, ALTER n TYPE int'], [11, 12], true],
@@ -106,31 +108,49 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     ]);
   });
 
+  const DOUBT = /public.t may have lost keys.* truncate.rewritten.tables=true/;
   const RENUMBER = 'ALTER TABLE t ALTER id TYPE bigint USING id + 1000';
 
-  knownBug('a copy loses the old keys when USING changes them in a wider type', 'expected [ 1, 1001 ]', async () => {
-    const { capture, migrate } = await started(TABLE, strict);
-    await migrate(RENUMBER);
-    await capture.until(() => isIdle(capture));
-    expect(capture.copyOf('t')).toEqual([1001]);
+  test('a copy keeps the old keys when USING changes them in a wider type, and the source names the table', async () => {
+    const running = await started(TABLE, strict);
+    await expectCopies(running, [[[RENUMBER], [1, 1001], false]]);
+    expect(running.capture.warnings).toEqual([expect.stringMatching(DOUBT)]);
   });
 
-  knownBug('a swap of tables with the same keys sends no truncate event', "to not include 't t'", async () => {
-    const { capture, migrate } = await started(TABLE, strict);
-    const known = capture.events.length;
-    await migrate('CREATE TABLE u (LIKE t INCLUDING ALL); INSERT INTO u TABLE t; DROP TABLE t; ALTER TABLE u RENAME TO t');
-    await capture.until(() => isIdle(capture));
-    expect(capture.events.slice(known)).not.toContain('t t');
+  const SWAP = 'CREATE TABLE u (LIKE t INCLUDING ALL); INSERT INTO u TABLE t; DROP TABLE t; ALTER TABLE u RENAME TO t';
+
+  test('a swap of tables with the same keys sends no truncate event', async () => {
+    const running = await started(TABLE, strict);
+    await expectCopies(running, [[[SWAP], [1], false]]);
+    expect(running.capture.warnings).toContainEqual(expect.stringMatching(DOUBT));
   });
 
-  const olderName = { 'unlogged.changes.handling.mode': 'fail' };
+  test('truncates unasked only if the key has other columns', async () => {
+    await expectCopies(await started(TABLE, strict), [
+      [['ALTER TABLE t ALTER id SET DEFAULT 0', 'VACUUM FULL t'], [1], false],
+      [['ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, n)'], [1], true],
+      [['ALTER TABLE t RENAME n TO m'], [1], true],
+      [['ALTER TABLE t ALTER m TYPE smallint'], [1], false],
+    ]);
+  });
+
+  test('only names a table whose partition was dropped or rewritten', async () => {
+    const definitions = `CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id);
+      CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1); CREATE TABLE t2 PARTITION OF t DEFAULT; INSERT INTO t VALUES (1)`;
+    const { capture, migrate } = await started(definitions, strict, postgresCdcSource);
+    for (const statement of ['VACUUM FULL t1', 'DROP TABLE t2']) expect(await migrate(statement)).toEqual([expect.stringMatching(DOUBT)]);
+    await capture.until(() => isIdle(capture));
+    expect(capture.events).toEqual(['t r1', 'marks c1', 'marks c2']);
+  });
+
   const WIDEN = 'ALTER TABLE t ALTER id TYPE bigint';
 
   test.each([
     [olderName, {}, RENUMBER, [1001], true],
     [olderName, { 'truncate.rewritten.tables': 'false' }, WIDEN, [1], false],
+    [olderName, { ...strict, 'unlogged.changes.handling.mode': 'warn' }, SWAP, [1], true],
     [{}, olderName, WIDEN, [1], false],
-  ])('follows a wider key after release 0.5 ran with %j, and then %j', async (first, next, statement, ids, truncates) => {
+  ])('follows a rewrite after release 0.5 ran with %j, and then %j', async (first, next, statement, ids, truncates) => {
     const running = await started(TABLE, first);
     await running.capture.stop();
     delete running.capture.offset['ordered_partitions'];
@@ -153,7 +173,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   test('truncates on request when a rewrite may hide that keys are gone', async () => {
     const definitions = `CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id);
       CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1); CREATE TABLE t2 PARTITION OF t DEFAULT; INSERT INTO t VALUES (1), (2)`;
-    const options = { ...strict, 'truncate.rewritten.tables': 'true', 'publish.via.partition.root': 'true' };
+    const options = { ...truncating, 'publish.via.partition.root': 'true' };
     await expectCopies(await started(definitions, options), [[['TRUNCATE t1', 'ALTER TABLE t ADD n serial'], [2], true]]);
     await expectCopies(await started(TABLE, options), [
       [['ALTER TABLE t ALTER n TYPE bigint'], [1], false],
@@ -207,7 +227,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   test('reads a table again whose partitions have moved rows', async () => {
     const part = (id: number) => `CREATE TABLE t${id} PARTITION OF t FOR VALUES IN (${id}); INSERT INTO t VALUES (${id})`;
     const definitions = `CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id); ${part(1)}; ${part(2)}`;
-    await expectCopies(await started(definitions, { ...strict, 'publish.via.partition.root': 'true' }), [
+    await expectCopies(await started(definitions, { ...olderName, 'publish.via.partition.root': 'true' }), [
       [[part(3)], [1, 2, 3], false],
       [['ALTER TABLE t DETACH PARTITION t1'], [2, 3], true],
       [['TRUNCATE t2'], [3], true],
@@ -252,9 +272,10 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
 
   test.each([
     ['filtered', SECURED, 'BYPASSRLS', 'ALTER ROLE filtered BYPASSRLS'],
+    ['partial', 'REVOKE SELECT ON t FROM partial; GRANT SELECT (id) ON t TO partial', 'grant SELECT', 'GRANT SELECT ON t TO partial'],
     ['denied', 'REVOKE SELECT ON t FROM denied', 'grant SELECT', 'GRANT SELECT ON t TO denied'],
   ])('sends no truncate event until it can read the whole table: %s', async (user, obstacle, message, remedy) => {
-    const running = await asReader(user, '', strict);
+    const running = await asReader(user, '', truncating);
     await running.sql(`${obstacle}; ALTER TABLE t ALTER id TYPE int USING id + 10; INSERT INTO t VALUES (2)`);
     await expect(running.capture.until(() => false)).rejects.toThrow(message);
     expect(running.capture.events).toEqual(['t r1']);
@@ -310,7 +331,10 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   });
 
   test('takes a table out of the publication while it lacks its key', async () => {
-    const { sql, capture } = await started(`${TABLE}; INSERT INTO t VALUES (2)`, { ...strict, 'publication.autocreate.mode': 'filtered' });
+    const { sql, capture } = await started(`${TABLE}; INSERT INTO t VALUES (2)`, {
+      ...truncating,
+      'publication.autocreate.mode': 'filtered',
+    });
     await sql('ALTER TABLE t DROP CONSTRAINT t_pkey');
     await capture.until(() => capture.warnings.some((warning) => warning.includes('lacks public.t, so its changes are not captured')));
     await sql('DELETE FROM t WHERE id = 1; INSERT INTO t VALUES (3)');
@@ -327,7 +351,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   });
 
   test('fails until a table with a used name can have a snapshot', async () => {
-    const { sql, capture } = await started(TABLE, { ...strict, 'snapshot.altered.tables': 'false' });
+    const { sql, capture } = await started(TABLE, { ...truncating, 'snapshot.altered.tables': 'false' });
     await capture.stop();
     await sql('DROP TABLE t; CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (2)');
     expect(String(await capture.start())).toMatch(/public\.t: .* because snapshot.altered.tables is false. Remedy: change that/);
@@ -337,7 +361,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   });
 
   test('removes the rows that were deleted in a gap', async () => {
-    const { sql, config, capture } = await started(`${TABLE}; INSERT INTO t VALUES (2)`, strict);
+    const { sql, config, capture } = await started(`${TABLE}; INSERT INTO t VALUES (2)`, truncating);
     await capture.stop();
     await expect.poll(() => sql(`SELECT pg_drop_replication_slot('${config['slot.name']}')`)).toHaveLength(1);
     await sql('DELETE FROM t WHERE id = 1; INSERT INTO t VALUES (3)');
@@ -437,7 +461,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     ['ALTER TABLE t DETACH PARTITION low', [12]],
     ['DROP TABLE t; CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (3)', [3]],
   ])('removes the rows of a new table after a crash: %s', async (statement, ids) => {
-    const { sql, capture, migrate } = await started('SELECT 1', { ...strict, 'lsn.flush.mode': 'manual' }, postgresCdcSource);
+    const { sql, capture, migrate } = await started('SELECT 1', { ...truncating, 'lsn.flush.mode': 'manual' }, postgresCdcSource);
     capture.flushedOffset = capture.offset;
     await sql(`CREATE TABLE t (id int PRIMARY KEY) PARTITION BY RANGE (id); CREATE TABLE low PARTITION OF t FOR VALUES FROM (0) TO (10);
       CREATE TABLE high PARTITION OF t DEFAULT; INSERT INTO t VALUES (1), (12)`);

@@ -80,9 +80,19 @@ export const captureOptions = {
     type: 'BOOLEAN',
     default: false,
     fallback: (config: Config): Text => (hasOlderCopyMode(config) ? 'true' : undefined),
-    doc: 'The copy mode. After a change that the log lacks, the task sends all rows of the table again, after a truncate event if keys are gone. It changes the defaults of `snapshot.altered.tables`, `ordered.partitions`, `skipped.operations` and `event.converting.failure.handling.mode`.',
+    doc: 'The copy mode. After a change that the log lacks, the task sends all rows of the table again, after a truncate event if its key has other columns. It changes the defaults of `snapshot.altered.tables`, `ordered.partitions`, `skipped.operations` and `event.converting.failure.handling.mode`.',
   },
-  'unlogged.changes.handling.mode': { type: 'STRING', default: 'warn', check: '[warn, fail]', doc: '`fail` is `keep.copies.equal=true`.' },
+  'unlogged.changes.handling.mode': {
+    type: 'STRING',
+    default: 'warn',
+    check: '[warn, fail]',
+    doc: '`fail` is `keep.copies.equal=true`. See also `truncate.rewritten.tables`.',
+  },
+  'truncate.rewritten.tables': {
+    type: 'BOOLEAN',
+    default: null,
+    doc: 'Whether the copy mode sends a truncate event when keys may be gone: after a swap of tables, the loss of a partition, a conversion of the key, or a gap in the log. If unset, the status names the table instead. On by default if the offsets come from the copy mode of release 0.5. `unlogged.changes.handling.mode=fail` also turns it on, except for a wider key or a rewrite of all partitions.',
+  },
   'ordered.partitions': {
     type: 'BOOLEAN',
     default: false,

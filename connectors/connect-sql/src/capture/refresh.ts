@@ -1,11 +1,11 @@
 /**
  * DDL can change the values of a table without logging a row. On request, it is then read again. That snapshot is incremental if the table has a
  * key, because the next statement of the migration would wait for a long lock, and the application behind it. A snapshot removes no rows, so
- * a truncate event comes first if the topic may have keys that the table lacks.
+ * a truncate event comes first if the key has other columns. No other loss of keys can be known, so `wantsTruncate` leaves it to the user.
  */
 import type { OptionTable, SourceContext } from '@millrace/connect';
 import type { IncrementalSnapshot } from './incremental-snapshot.js';
-import type { CaptureOptions } from './options.js';
+import { hasOlderCopyMode, type CaptureOptions } from './options.js';
 import type { CaptureSetup } from './setup.js';
 
 export interface Refresh {
@@ -14,7 +14,7 @@ export interface Refresh {
   /** What the DDL did, such as `the column a was renamed to b`. */
   readonly causes: readonly string[];
   readonly hasKey: boolean;
-  /** Whether the topic may have keys that the table lacks. It counts only with `keep.copies.equal=true`. */
+  /** Whether keys are known or declared to be gone. It counts only with `keep.copies.equal=true`. */
   readonly truncates?: boolean;
 }
 
@@ -27,6 +27,7 @@ export function refreshTable(reporter: Reporter, refresh: Refresh): void {
   const truncates = setup.keepsCopiesEqual && refresh.truncates === true;
   let obstacle = obstacleOf(setup, refresh);
   if (obstacle === null && !progress.incremental.restart(table, truncates)) obstacle = 'too many snapshots wait';
+  if (truncates) reportUndelivered(reporter, `old keys in ${table}`, null);
   const snapshot = refresh.hasKey ? 'a snapshot' : 'a blocking snapshot';
   if (obstacle === null)
     return setup.logger?.info(`${problem}. A snapshot reads the table again${truncates ? ', after a truncate event' : ''}.`);
@@ -37,6 +38,29 @@ export function refreshTable(reporter: Reporter, refresh: Refresh): void {
   const message = `${problem}. Copies are out of date until you signal ${snapshot}. None starts by itself, because ${obstacle}.`;
   setup.warn(message);
   if (setup.options['snapshot.altered.tables'] === null) reportUndelivered(reporter, `values in ${table}`, message);
+}
+
+/**
+ * Whether the copy mode sends a truncate event for a table that may have lost keys. It reports the table if the user has not decided.
+ * @param isImplied whether another option asks for the event, as the mode's older name does
+ */
+export function wantsTruncate(
+  reporter: Reporter,
+  table: string,
+  causes: readonly string[],
+  isImplied: boolean = hasOlderCopyMode(reporter.context.config),
+): boolean {
+  const { setup, progress } = reporter;
+  if (!setup.keepsCopiesEqual || causes.length === 0) return false;
+  const declared = setup.options['truncate.rewritten.tables'];
+  if (declared !== null) return declared;
+  if (isImplied || setup.isOlderCopy || progress.incremental.awaitsTruncate(table)) return true;
+  const problem = `${table} may have lost keys, and gets no truncate event: ${causes.join(', ')}`;
+  const remedy = 'If copies have rows that the table lacks, delete those, or empty the copies and signal a snapshot';
+  const message = `${problem}. ${remedy}. Set truncate.rewritten.tables=true to empty and refill copies in later cases, or false to clear this message.`;
+  setup.warn(message);
+  reportUndelivered(reporter, `old keys in ${table}`, message);
+  return false;
 }
 
 export interface Reporter {
@@ -55,25 +79,27 @@ export function reportUndelivered({ context, setup }: Omit<Reporter, 'progress'>
 export function handleReusedName(reporter: Reporter, table: string): void {
   if (reporter.setup.keepsCopiesEqual) {
     const causes = ['it has taken over a topic that may have other rows'];
-    refreshTable(reporter, { table, causes, hasKey: true, truncates: true });
+    refreshTable(reporter, { table, causes, hasKey: true, truncates: wantsTruncate(reporter, table, causes) });
     return;
   }
   const problem = `${table} has the name of an earlier table, whose rows no record removes from the topic`;
   const remedy = 'In each copy, delete the rows that the table lacks, and restart this task to clear the message';
-  const prevention = 'With keep.copies.equal=true, the task repairs the next such case itself';
+  const prevention = 'With keep.copies.equal=true and truncate.rewritten.tables=true, the task repairs the next such case itself';
   reportUndelivered(reporter, `deletes in ${table}`, `${problem}. ${remedy}. ${prevention}.`);
 }
 
 /** What to do if changes are lost for good. A connector without offsets cannot know that copies have rows, so it sends no truncate event. */
 export function gapRemedyOf(setup: CaptureSetup<CaptureOptions>): string {
-  if (setup.keepsCopiesEqual) return 'Set snapshot.mode=when_needed to send a truncate event and all rows of each table.';
+  if (setup.keepsCopiesEqual)
+    return 'Set snapshot.mode=when_needed to send all rows again, and truncate.rewritten.tables=true to empty copies first.';
   return 'Stop the connector and delete its offsets to begin with a new snapshot, or set snapshot.mode=when_needed.';
 }
 
 /** The snapshot after a gap does not remove the rows that were deleted meanwhile. */
 export function truncateAfterGap(reporter: Reporter, tables: readonly string[]): void {
-  for (const table of reporter.setup.keepsCopiesEqual ? tables : [])
-    refreshTable(reporter, { table, causes: ['it may have changed in a gap'], hasKey: true, truncates: true });
+  const causes = ['it may have changed in a gap'];
+  for (const table of tables)
+    if (wantsTruncate(reporter, table, causes)) refreshTable(reporter, { table, causes, hasKey: true, truncates: true });
 }
 
 function obstacleOf(setup: CaptureSetup<CaptureOptions>, { table }: Refresh): string | null {

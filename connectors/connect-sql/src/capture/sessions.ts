@@ -125,6 +125,8 @@ export abstract class CaptureSession<Task extends CaptureTask = CaptureTask> {
   }
 
   #offset(): SourcePosition {
-    return Object.assign(this.progress.offset(), { ordered_partitions: this.setup.ordersKeys }, this.setup.columnFilter);
+    const { ordersKeys, columnFilter, isOlderCopy } = this.setup;
+    const truncation = isOlderCopy ? { truncates_rewritten: true } : null;
+    return Object.assign(this.progress.offset(), { ordered_partitions: ordersKeys }, columnFilter, truncation);
   }
 }

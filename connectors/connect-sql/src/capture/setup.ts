@@ -27,6 +27,8 @@ export class CaptureSetup<Options extends CaptureOptions> {
   readonly keepsCopiesEqual: boolean;
   /** Whether keys are partitioned by their values. The task sets it at its start. */
   ordersKeys = false;
+  /** Whether the connector ran in the copy mode of release 0.5, whose truncate events it may rely on. The task sets it at its start. */
+  isOlderCopy = false;
   /** The former names of the renamed tables that the status shows. */
   readonly missedRenames: Set<string> = new Set();
   /** The queries of `snapshot.select.statement.overrides`, by table. */

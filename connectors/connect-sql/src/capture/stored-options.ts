@@ -7,7 +7,10 @@ import type { CaptureTask } from './sessions.js';
 export function resumeOptions(task: CaptureTask, wasCopyMode: boolean | null): void {
   const { context, setup } = task;
   setup.ordersKeys = ordersKeys(task, wasCopyMode);
-  const filter = context.offsetOf(task.partition)?.['column_filter'];
+  const offset = context.offsetOf(task.partition);
+  const isOlder = offset !== null && !('ordered_partitions' in offset);
+  setup.isOlderCopy = isOlder ? (wasCopyMode ?? hasOlderCopyMode(context.config)) : offset?.['truncates_rewritten'] === true;
+  const filter = offset?.['column_filter'];
   if (filter === undefined || filter === setup.columnFilter?.['column_filter']) return;
   const reason = 'The lists of columns have changed. Copies lack the values of newly captured ones until you signal a snapshot.';
   reportUndelivered(task, 'older rows', `${reason} Restart this task to clear the message.`);
