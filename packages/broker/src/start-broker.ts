@@ -12,7 +12,7 @@ import type { ProviderSources } from '@millrace/config/config-providers';
 import { checkOptionNames, dotted, type OptionNames } from '@millrace/config/internal/options';
 import { furtherProcessesProblem } from '@millrace/config/internal/processes-folder';
 import { type Files, type LogLevel, nodeFiles, nodePlatform, type Platform } from '@millrace/platform';
-import { memoryFiles } from '@millrace/platform/memory';
+import { memoryFiles, type MemoryFiles } from '@millrace/platform/memory';
 import { decodeText } from '@millrace/text/decode-text';
 import { addressText } from '@millrace/text/internal/address';
 import { directoriesOf, format, unformattedDirectories } from './node/format.js';
@@ -136,6 +136,15 @@ export function checkOptions<Options>(caller: string, known: OptionNames<Options
   }
 }
 
+/** Only the data is in memory. The files that settings name, such as key stores and the keys that verify tokens, are on the disk. */
+export function readSettingsFromDisk(files: MemoryFiles, dataDirectories: readonly string[]): MemoryFiles {
+  const disk = nodeFiles();
+  const readMemory = files.readAll.bind(files);
+  const isInMemory = (path: string): boolean => files.exists(path) || dataDirectories.some((data) => path.startsWith(`${data}/`));
+  files.readAll = (path) => (isInMemory(path) ? readMemory(path) : disk.readAll(path));
+  return files;
+}
+
 /** `config.providers` read real files, also if the data is in memory. */
 export function providerSources(files: Files = nodeFiles()): ProviderSources {
   return { readText: (path, kind) => decodeText(files.readAll(path), path, kind), environment: process.env };
@@ -193,5 +202,5 @@ export function problemsText(problems: readonly ConfigProblem[]): string {
 
 function embeddedPlatform(config: BrokerConfig, isInMemory: boolean): Platform {
   const platform = nodePlatform({ log: logOptions(config) });
-  return isInMemory ? { ...platform, files: memoryFiles() } : platform;
+  return isInMemory ? { ...platform, files: readSettingsFromDisk(memoryFiles(), directoriesOf(config)) } : platform;
 }

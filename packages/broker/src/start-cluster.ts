@@ -12,7 +12,7 @@ import { refuseEndpoint } from './node/node-listeners.js';
 import { logOptions } from './dynamic-config/node-settings.js';
 import { StartError } from './start-error.js';
 import { type RunningNode, startNode } from './node/start-node.js';
-import { checkOptions, problemsText, providerSources, textsOf } from './start-broker.js';
+import { checkOptions, problemsText, providerSources, readSettingsFromDisk, textsOf } from './start-broker.js';
 import { testControls, type TestControls } from './testing/test-controls.js';
 
 export interface StartClusterOptions {
@@ -168,7 +168,7 @@ class MemoryNode implements ClusterNode {
   readonly #clusterId: string;
   readonly #interceptor: RequestInterceptor;
   #held: readonly HeldPort[];
-  #files: MemoryFiles = memoryFiles();
+  #files: MemoryFiles = readSettingsFromDisk(memoryFiles(), [DATA]);
   #process: NodeProcess | null = null;
   #running: RunningNode | null = null;
   #starting: Promise<void> | null = null;
@@ -221,7 +221,7 @@ class MemoryNode implements ClusterNode {
 
   kill(): void {
     if (this.#process === null) return;
-    this.#files = this.#process.kill();
+    this.#files = readSettingsFromDisk(this.#process.kill(), [DATA]);
     this.#running?.abandon().catch(() => {});
     this.#left();
   }
