@@ -1,4 +1,5 @@
 import { MAX_REFERENCED_SCHEMAS } from './limits.js';
+import { compareTexts } from './compare-texts.js';
 import { qualifiedWithin } from './qualified-subject.js';
 import { SchemaError } from './schema-error.js';
 
@@ -97,8 +98,4 @@ export function referenceText({ name, subject, version }: Partial<SchemaReferenc
 
 function isReference(reference: SchemaReference): boolean {
   return typeof reference.name === 'string' && typeof reference.subject === 'string' && Number.isInteger(reference.version);
-}
-
-function compareTexts(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -1,4 +1,5 @@
 import { doubleText, floatText } from '@millrace/text/internal/java-numbers';
+import { compareTexts } from '../compare-texts.js';
 import { withSortedKeys } from '../json/json-text.js';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../json/json-value.js';
 import { logicalTypeOf } from './avro-logical-type.js';
@@ -106,8 +107,4 @@ function normalizedRecordDefault(value: ReadonlyMap<string, JsonValue>, fields: 
       return [key, type === undefined ? member : normalizedDefault(member, type)];
     }),
   );
-}
-
-function compareTexts(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -1,4 +1,5 @@
 import { SchemaError } from '../schema-error.js';
+import { compareTexts } from '../compare-texts.js';
 import { defaultValueText } from './default-value.js';
 import { normalizedOptions } from './normalize-options.js';
 import {
@@ -197,8 +198,4 @@ function nameOf(value: string | number | TagRange): string {
 
 function sortedTexts(texts: readonly string[]): string[] {
   return [...new Set(texts)].toSorted(compareTexts);
-}
-
-function compareTexts(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }

@@ -1,4 +1,5 @@
 import type { ProtoOption, ProtoOptionValue } from './proto-file.js';
+import { compareTexts } from '../compare-texts.js';
 import type { ExtensionEntry, TypeTable } from './type-table.js';
 
 /** Normalizes the options of an element: full names of extensions, messages instead of paths, sorted, values of one extension merged. */
@@ -131,8 +132,4 @@ function normalizedNumber(text: string): string {
   const isHalf = thousandths - floor === 0.5;
   const rounded = isHalf ? (floor % 2 === 0 ? floor : floor + 1) : Math.round(thousandths);
   return String(rounded / 1000);
-}
-
-function compareTexts(a: string, b: string): number {
-  return a < b ? -1 : a > b ? 1 : 0;
 }
