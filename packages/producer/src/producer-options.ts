@@ -74,7 +74,7 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
   lingerMs: {
     type: 'number',
     default: 5,
-    about: 'How long a batch waits for more records. Its request then takes along the younger batches for the same broker.',
+    about: 'How long a batch waits for more records. When it is sent, newer batches for the same broker are sent with it.',
   },
   batchSize: {
     type: 'number',
@@ -128,7 +128,7 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
     type: 'number',
     default: 300_000,
     about:
-      'How long after its last record the metadata of a topic is still refreshed. Until then, a broker that creates topics automatically recreates it if it is deleted.',
+      'How long the producer refreshes the metadata of a topic that it has stopped using. With automatic topic creation, such a refresh recreates a deleted topic.',
   },
   partitioner: {
     type: '(topic, key, value, count) => number',

@@ -38,7 +38,7 @@ export interface ShareRunOptions {
 export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
   eachMessage: {
     type: '(processing) => Promise<void>',
-    about: "Called for each record. Its result 'release' or 'reject' has the effect of an error, or of one with `retriable: false`.",
+    about: "Called for each record. Returning 'release' is like throwing an error, and 'reject' like throwing one with `retriable: false`.",
   },
   recordsConcurrentlyProcessed: { type: 'number', default: 1, min: 1, about: 'The number of records processed concurrently.' },
   retryBackoffMs: {
