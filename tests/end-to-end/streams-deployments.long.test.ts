@@ -42,7 +42,7 @@ async function deployments() {
 test('warns of a renamed store, drops it from the disk, and restores it for a rollback', async () => {
   const { run, counting, applicationId } = await deployments();
   await run(counting('first'), 'first');
-  const warnings = [{ topic: `${applicationId}-first-changelog`, store: 'first' }];
+  const warnings = [{ topic: `${applicationId}-first-changelog`, store: 'first', code: 'MLR_UNUSED_CHANGELOG' }];
   expect(await run(counting('second'), 'second')).toEqual({ count: 1, warnings, restoredFrom: [] });
   expect(await run(counting('first'), 'first')).toMatchObject({ count: 2, restoredFrom: [0] });
 });
@@ -56,7 +56,7 @@ test('keeps a store without a changelog for a rollback, also when its task is ol
   };
   const node = nodePlatform({ log: { level: 'silent' } });
   const platform = { ...node, clock: { ...node.clock, now: () => Date.now() + 40 * 86_400_000 } };
-  expect((await run(moved, 'only')).warnings).toEqual([{ store: 'only', directory: taskPath }]);
+  expect((await run(moved, 'only')).warnings).toEqual([{ store: 'only', directory: taskPath, code: 'MLR_UNUSED_STORE' }]);
   await run(moved, 'only', { platform, logger: undefined, logLevel: undefined });
   expect((await run(counting('only', false), 'only')).count).toBe(2);
 });
@@ -68,7 +68,7 @@ test('keeps a store whose changelog was deleted, but not one that a changelog re
   await (await start((builder) => builder.stream(input).foreach(() => {}), { stateDir })).app.close();
   expect((await run(counting('first'), 'first')).restoredFrom).toEqual([0]);
   await admin.deleteTopics([`${applicationId}-first-changelog`]);
-  expect((await run(counting('second'), 'second')).warnings).toEqual([{ store: 'first', directory: taskPath }]);
+  expect((await run(counting('second'), 'second')).warnings).toEqual([{ store: 'first', directory: taskPath, code: 'MLR_UNUSED_STORE' }]);
 });
 
 test('does not take the changelog of an application with a longer ID for its own', async () => {

@@ -109,7 +109,7 @@ test('warns once if the size of stored windows has changed', async () => {
       logger,
       logLevel: 'warn',
     });
-  expect(warnings).toEqual([{ taskId: '0_0', store: 'store', sizeMs: 120_000, storedSizeMs: 60_000 }]);
+  expect(warnings).toEqual([{ taskId: '0_0', store: 'store', sizeMs: 120_000, storedSizeMs: 60_000, code: 'MLR_WINDOW_RESIZED' }]);
 });
 
 test('changes the settings of a changelog that would lose state, and no others', async () => {

@@ -7,7 +7,7 @@ export type { WarningCode };
 export interface WarningOptions {
   readonly fields?: LogFields;
   /** Warns only once for this object, such as a client. Once per process would let one simulation change the log of the next. */
-  readonly oncePer?: object;
+  readonly oncePer?: object | undefined;
   /** With `oncePer`, warns once for each name, such as a topic's. */
   readonly name?: string;
 }

@@ -110,3 +110,4 @@ export {
   type Windowed,
 } from './windows.js';
 export { bytes, json, SerdeError, text, type Serde } from '@millrace/serialization';
+export { silenceWarnings, type WarningCode } from '@millrace/platform/internal/warnings';

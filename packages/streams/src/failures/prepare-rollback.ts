@@ -1,4 +1,5 @@
 /** Prepares the processors of an application for a task that rolls records back. */
+import { warnOfMistake } from '../task/mistakes.js';
 import type { NodeRunner } from '../task/node-runner.js';
 import { limitsConcurrency, type RunningNode } from '../task/running-node.js';
 import type { TaskOptions } from '../task/task-options.js';
@@ -17,11 +18,11 @@ export function prepareRollback(nodes: readonly RunningNode[], runner: NodeRunne
     if (!node.isCustom || definition?.kind !== 'processor' || node.children.length === 0) continue;
     if (definition.buffers === undefined) node.aroundCall = guessBuffers(node, runner, options);
     if (!limitsConcurrency(node)) continue;
-    const warn = (): void => options.onMistake?.(SERIAL, { processor: name });
+    const warn = (): void => warnOfMistake(options, name, 'MLR_SERIAL_PROCESSOR', SERIAL);
     const onShared = (): void => {
       warn();
       const kept = [...stores].map((store) => runner.rollback!.keepWriters(store));
-      if (kept.some((count) => count > 0)) options.onMistake?.(KEPT, { processor: name });
+      if (kept.some((count) => count > 0)) warnOfMistake(options, name, 'MLR_NO_ROLLBACK', KEPT);
     };
     const isOwnKeyValueStore = (store: string): boolean => {
       // Windows and versions have a time that all keys share.

@@ -10,6 +10,7 @@ import type { StreamRecord } from '../processor.js';
 import { readStored } from '../state/stored-bytes.js';
 import { ProgramError } from '../streams-error.js';
 import { placeOf } from '../task/frame.js';
+import { warnOfMistake } from '../task/mistakes.js';
 import type { NodeRunner } from '../task/node-runner.js';
 import { isEarlier } from '../task/pending-calls.js';
 import type { RunningNode } from '../task/running-node.js';
@@ -34,17 +35,13 @@ type ReadValue = (store: string, bytes: Uint8Array) => unknown;
 const UNDECLARED =
   'declare whether this processor forwards values of earlier records: pass buffers: true or false to process(), or call setBuffers()';
 
-/** The processors that have got that warning, in any task. */
-const warned = new WeakSet<object>();
-
 /** Returns the node's `aroundCall`. The runner must roll back. */
 export function guessBuffers(node: RunningNode, runner: NodeRunner, options: TaskOptions): NonNullable<RunningNode['aroundCall']> {
-  const { topology, applicationId, onMistake } = options;
+  const { topology, applicationId } = options;
   const { cursor, failures } = runner;
   const rollback = runner.rollback!;
   const absorbed = new AbsorbedInputs();
-  if (!warned.has(node.definition!)) onMistake?.(UNDECLARED, { processor: node.name });
-  warned.add(node.definition!);
+  warnOfMistake(options, node.name, 'MLR_UNDECLARED_BUFFERS', UNDECLARED, node.definition!);
 
   const read: ReadValue = (store, bytes) => {
     try {

@@ -71,7 +71,6 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
     const isSame = (one: KForeign | null, other: KForeign | null): boolean =>
       (one === null) === (other === null) && Buffer.compare(bytesOf(one), bytesOf(other)) === 0;
     const subscribed = new SubscribedRows();
-    let hasWarned = false;
     const senderOf = (record: StreamRecord<K, Change<V>>): ((to: KForeign | null, instruction: Instruction) => void) => {
       const { newValue } = record.value;
       const hash = newValue === null ? null : murmur3(writeNow(valueSerde, `${topic}-vh`, newValue));
@@ -113,9 +112,12 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
           if (oldValue !== null || newValue !== null) send(after, instructions.respond);
           return;
         }
-        if (newValue !== null && after === null && !hasWarned) {
-          hasWarned = true;
-          context.warn('a row has no foreign key, so the join has no result for it: use leftJoin() to keep such rows');
+        if (newValue !== null && after === null) {
+          context.warn(
+            'MLR_NO_FOREIGN_KEY',
+            'a row has no foreign key, so the join has no result for it: use leftJoin() to keep such rows',
+            context,
+          );
         }
         if (before === null) {
           if (after !== null) send(after, instructions.respondIfPresent);

@@ -20,7 +20,10 @@ export class JoinFailures {
   /** Logs the error if the record was charged already. */
   isKnown(context: AnyContext, record: RecordOfStore, error: unknown): boolean {
     if (this.#charged.size === 0 || !isSkippable(error) || !this.#charged.has(digestOf(context, record))) return false;
-    context.warn(`the joiner has failed again for a record that was reported already: ${errorOf(error).message}`);
+    context.warn(
+      'MLR_JOINER_FAILED_AGAIN',
+      `the joiner has failed again for a record that was reported already: ${errorOf(error).message}`,
+    );
     return true;
   }
 

@@ -39,7 +39,6 @@ export function skippingChanges<K, V>(
   // By key and skipped value. Several rows of a group can have the same one.
   const replaced = new Map<string, Replaced<V>[]>();
   let allBytes = 0;
-  let hasWarned = false;
   const insert = (id: string, end: 'push' | 'unshift', one: Replaced<V>): void => {
     if (!replaced.has(id)) replaced.set(id, []);
     replaced.get(id)![end](one);
@@ -84,9 +83,11 @@ export function skippingChanges<K, V>(
     if (!failsFor(key, newValue))
       throw new ProgramError(`${BAD_OLD_VALUE}. Key ${textOf(key)}: ${errorOf(error).message}`, { cause: error });
     // Another table can be the cause of both failures.
-    if (!hasWarned)
-      taskContext.warn('a row fails with its previous and its new value, so later tables can stay wrong: validate values before toTable()');
-    hasWarned = true;
+    taskContext.warn(
+      'MLR_ROW_FAILED_TWICE',
+      'a row fails with its previous and its new value, so later tables can stay wrong: validate values before toTable()',
+      context,
+    );
   };
   return {
     ...processor,

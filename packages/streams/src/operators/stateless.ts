@@ -27,11 +27,13 @@ export function calling<K, V, Result, KOut, VOut>({
   return (given): TaskProcessor<K, V> => {
     const context = given as TaskContext<KOut, VOut>;
     const options = { signal: context.signal };
-    let hasWarned = false;
     const emitAwaited = (record: StreamRecord<K, V>, result: Result): Steps | void => {
-      if (!hasWarned && repeatingLists.has(result as object)) {
-        hasWarned = true;
-        context.warn('an async generator has yielded the same object twice, which cannot be copied: yield a new object each time');
+      if (repeatingLists.has(result as object)) {
+        context.warn(
+          'MLR_REUSED_YIELD',
+          'an async generator has yielded the same object twice, which cannot be copied: yield a new object each time',
+          context,
+        );
       }
       return emit(context, record, result);
     };

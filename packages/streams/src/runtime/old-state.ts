@@ -1,4 +1,5 @@
 /** Frees the disk at startup, and sets damaged files aside. A rollback can need any store, so only what a changelog can restore is deleted. */
+import { warn } from '@millrace/platform/internal/warnings';
 import type { StateDirectory } from '../state/disk-state.js';
 import type { StoredStore } from '../state/stored-stores.js';
 import { changelogTopics } from './internal-topics.js';
@@ -41,9 +42,11 @@ export async function deleteOldState(check: TopicCheck, directory: StateDirector
     const unused = (await directory.stores(taskId)).filter(({ name }) => !used.includes(name));
     const kept = await withoutChangelog(check, unused);
     for (const { name: store } of kept)
-      logger.warn(
+      warn(
+        logger,
+        'MLR_UNUSED_STORE',
         'a store on disk was removed, renamed or moved to another subtopology, and has no changelog of its own. Its entries are not used, and stay for a rollback until cleanUp()',
-        { store, directory: `${directory.path}/${taskId}` },
+        { fields: { store, directory: `${directory.path}/${taskId}` } },
       );
     // A store that has missed no record is usable at any age, so a short retention is no reason to delete it here.
     const agesMs = (changelogs[id] ?? []).map(({ topic, configs }) => maxAgeMsOf(described.get(topic) ?? configs));

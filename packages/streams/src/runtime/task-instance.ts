@@ -4,6 +4,7 @@ import type { CommittedOffset, ConsumerOptions, TopicPartition } from '@millrace
 import type { ClientOptions } from '@millrace/network-client';
 import { TimeSlice } from '@millrace/network-client/internal';
 import type { Platform } from '@millrace/platform';
+import { warn } from '@millrace/platform/internal/warnings';
 import type { StateDirectory, TaskState } from '../state/disk-state.js';
 import type { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
@@ -194,9 +195,11 @@ export class TaskInstance {
     const [closedMs, marks] = [new Map<string, number>(), new Map<string, number>()];
     for (const { metadata } of committed) readOffsetMetadata(metadata, closedMs, marks);
     for (const fields of this.marks.resized(marks))
-      this.#surroundings.platform.logger.warn(
+      warn(
+        this.#surroundings.platform.logger,
+        'MLR_WINDOW_RESIZED',
         'the window size has changed, so stored windows can give wrong results: rename the store, or reset the application',
-        { taskId: this.id, ...fields },
+        { fields: { taskId: this.id, ...fields } },
       );
     // A reset clears the metadata of its inputs only. A copy of the cluster has new changelogs too, but clears none, and keeps its times.
     const isPartlyReset = closedMs.size > 0 && committed.length < this.partitions.length;

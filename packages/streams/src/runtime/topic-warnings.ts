@@ -2,6 +2,7 @@
 import type { Admin } from '@millrace/admin';
 import { ErrorCode, partitionKey, type TopicPartition } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
+import { warn } from '@millrace/platform/internal/warnings';
 import { changelogName } from '../task/stream-task.js';
 import type { Topology } from '../topology/topology.js';
 import { sinkTopics, sourceTopics } from './internal-topics.js';
@@ -20,9 +21,11 @@ const repartitionSuffix = /-repartition$|-subscription-(registration|response)(-
 export async function warnOfUnusedChangelogs(check: TopicCheck): Promise<void> {
   const unused = await unusedTopics(check, changelogSuffix);
   for (const topic of (await recordsLeft(check.admin, unused, new Map())).keys())
-    check.logger.warn(
+    warn(
+      check.logger,
+      'MLR_UNUSED_CHANGELOG',
       'the topology does not use a changelog of this application, so its store was removed or begins empty under another name. To keep the state, give the store this name. Otherwise delete the topic when you need no rollback',
-      { topic, store: topic.slice(check.applicationId.length + 1).replace(changelogSuffix, '') },
+      { fields: { topic, store: topic.slice(check.applicationId.length + 1).replace(changelogSuffix, '') } },
     );
 }
 
@@ -34,9 +37,11 @@ export async function warnOfUnreadRepartitions(check: TopicCheck): Promise<void>
   const offsets = await admin.listConsumerGroupOffsets(applicationId);
   const committed = new Map(offsets.map(({ topic, partition, offset }) => [partitionKey(topic, partition), offset]));
   for (const [topic, lag] of await recordsLeft(admin, unused, committed))
-    logger.warn(
+    warn(
+      logger,
+      'MLR_UNREAD_REPARTITION',
       'the topology does not read a repartition topic of this application that has unprocessed records. To process them, run the topology that wrote them until its lag is 0',
-      { topic, lag },
+      { fields: { topic, lag } },
     );
 }
 
@@ -44,11 +49,11 @@ export async function warnOfUnreadRepartitions(check: TopicCheck): Promise<void>
 export function warnOfDeadLetterInput({ topology, applicationId, logger }: TopicCheck, topic: string): void {
   const inputs = topology.subtopologies().flatMap((subtopology) => sourceTopics(topology, applicationId, subtopology));
   if (!inputs.includes(topic)) return;
-  logger.warn(
+  warn(
+    logger,
+    'MLR_DEAD_LETTER_INPUT',
     'the deadLetterTopic is an input of the topology, so a record that always fails there comes back for ever. Choose another topic',
-    {
-      topic,
-    },
+    { fields: { topic } },
   );
 }
 
@@ -57,10 +62,12 @@ export async function warnOfMissingDeadLetterTopic({ admin, logger }: TopicCheck
   const { error } = (await admin.describeTopics([topic]))[0]!;
   if (error === null) return;
   if (error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && (await createsTopics(admin))) return;
-  logger.warn('the deadLetterTopic is missing or not accessible, so the first failed record will block all commits. Create the topic', {
-    topic,
-    error: error.message,
-  });
+  warn(
+    logger,
+    'MLR_DEAD_LETTER_MISSING',
+    'the deadLetterTopic is missing or not accessible, so the first failed record will block all commits. Create the topic',
+    { fields: { topic, error: error.message } },
+  );
 }
 
 /** False also if the application may not read the settings of brokers. */

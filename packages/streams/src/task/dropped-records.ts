@@ -1,4 +1,5 @@
 /** Takes the records that a node cannot use, because they are incomplete or late, to their handler, the metric and the log. */
+import { warn } from '@millrace/platform/internal/warnings';
 import { IncompleteRecordError, type LateRecord, type RecordPart } from '../failures/failed-record.js';
 import type { StreamRecord } from '../processor.js';
 import { isDeclaredAsync } from '../promises.js';
@@ -36,7 +37,7 @@ export class DroppedRecords {
 
   /** Gives up the current record, or `raw`. Programs filter in this way, so nothing is rolled back. @throws IncompleteRecordError */
   incomplete(processor: string, missing: RecordPart, raw?: RawRecord): void {
-    const { taskId, requireCompleteRecords, failures, onDropped, warn } = this.#options;
+    const { taskId, requireCompleteRecords, failures, onDropped } = this.#options;
     if (requireCompleteRecords === true) throw new IncompleteRecordError(processor, missing);
     onDropped?.();
     if (failures !== null) this.#runner.failures.notify(new IncompleteRecordError(processor, missing), processor, raw);
@@ -46,11 +47,11 @@ export class DroppedRecords {
     // This can be most of the input, so only the 1st, 10th, 100th record and so on are logged.
     if (!Number.isInteger(Math.log10(count))) return;
     const { topic, partition, offset } = raw ?? this.#runner.cursor.frame.record.metadata ?? {};
-    warn(INCOMPLETE, { missing, taskId, processor, topic, partition, offset, count });
+    warn(this.#options, 'MLR_INCOMPLETE_RECORD', INCOMPLETE, { fields: { missing, taskId, processor, topic, partition, offset, count } });
   }
 
   late(node: RunningNode, record: StreamRecord, window: Window, graceMs: number, streamTimeMs: number): void {
-    const { applicationId, taskId, topology, onLate, onDropped, warn } = this.#options;
+    const { applicationId, taskId, topology, onLate, onDropped } = this.#options;
     const { metadata } = this.#runner.frameOf(node).record;
     const processor = node.name;
     onDropped?.();
@@ -63,6 +64,8 @@ export class DroppedRecords {
     const sufficientGraceMs = Math.max(this.#sufficientGraceMs.get(node) ?? 0, graceMs);
     this.#sufficientGraceMs.set(node, sufficientGraceMs);
     const message = `${isRepartitioned ? BACKLOG : OUT_OF_ORDER}. Results lack the record, which onLateRecord would get`;
-    warn(message, { taskId, processor, ...metadata, windowStart: window.start, windowEnd: window.end, sufficientGraceMs });
+    warn(this.#options, 'MLR_LATE_RECORD', message, {
+      fields: { taskId, processor, ...metadata, windowStart: window.start, windowEnd: window.end, sufficientGraceMs },
+    });
   }
 }

@@ -1,5 +1,6 @@
 /** Takes records through the nodes of a task, depth first. A node that cannot run at once, or that returns a promise, leaves a pending call. */
 import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { hasWarned } from '@millrace/platform/internal/warnings';
 import { IncompleteRecordError } from '../failures/failed-record.js';
 import { FailureHandling, originOfInput } from '../failures/failure-handling.js';
 import { Rollback } from '../failures/rollback.js';
@@ -9,6 +10,7 @@ import { Continuation } from '../promises.js';
 import { StreamsError } from '../streams-error.js';
 import { completed, isChange, isComplete, resultContext } from './forwarded-record.js';
 import { Cursor, noRecord, placeOf, type Frame } from './frame.js';
+import { warnOfMistake } from './mistakes.js';
 import { again, Call, PendingCalls, punctuators } from './pending-calls.js';
 import type { InputRecord } from './record-queues.js';
 import type { RunningNode } from './running-node.js';
@@ -274,9 +276,8 @@ export class NodeRunner {
   }
 
   #warnIfReused(node: RunningNode, value: unknown): void {
-    if (node.size > 0 && value === node.lastHeldValue && !Object.isFrozen(value) && !node.hasReusedValue) {
-      node.hasReusedValue = true;
-      this.#options.onMistake?.(SAME_OBJECT, { processor: node.name });
+    if (node.size > 0 && value === node.lastHeldValue && !Object.isFrozen(value)) {
+      warnOfMistake(this.#options, node.name, 'MLR_REUSED_VALUE', SAME_OBJECT, node);
     }
     node.lastHeldValue = value;
   }
@@ -328,16 +329,14 @@ export class NodeRunner {
 
   /** Later branches run while a call waits, and can change its value. A copy would break programs that share an object on purpose. */
   #changeCheck(node: RunningNode, record: StreamRecord | null): (() => void) | null {
-    if (record === null || !node.hasLaterBranch || node.hasChangedSharedValue) return null;
+    if (record === null || !node.hasLaterBranch || hasWarned(node, 'MLR_SHARED_VALUE')) return null;
     const original = new Original(record.value);
-    if (original.isIncomplete && !node.hasHiddenSharedValue && !Object.isFrozen(record.value)) {
-      node.hasHiddenSharedValue = true;
-      this.#options.onMistake?.(HIDDEN_VALUE, { processor: node.name });
+    if (original.isIncomplete && !Object.isFrozen(record.value)) {
+      warnOfMistake(this.#options, node.name, 'MLR_HIDDEN_VALUE', HIDDEN_VALUE, node);
     }
     return () => {
-      if (node.hasChangedSharedValue || !original.hasChanged) return;
-      node.hasChangedSharedValue = true;
-      this.#options.onMistake?.(SHARED_VALUE, { processor: node.name });
+      if (hasWarned(node, 'MLR_SHARED_VALUE') || !original.hasChanged) return;
+      warnOfMistake(this.#options, node.name, 'MLR_SHARED_VALUE', SHARED_VALUE, node);
     };
   }
 

@@ -3,6 +3,7 @@ import { isPromise } from '@millrace/platform/internal/value-kinds';
 import { errorOf } from '../failures/failed-record.js';
 import { ProgramError } from '../streams-error.js';
 import { noRecord } from './frame.js';
+import { warnOfMistake } from './mistakes.js';
 import type { NodeRunner } from './node-runner.js';
 import { Call } from './pending-calls.js';
 import type { RunningNode } from './running-node.js';
@@ -38,12 +39,12 @@ export class ProcessorLifeCycle {
   /** One object can only keep the context and the stores of one task. */
   onStarted(node: RunningNode): void {
     const { name, processor, stores, children } = node;
-    const { onMistake } = this.#options;
     if (processor.close !== undefined) this.#unclosed.push(node);
     if (!node.isCustom) return;
     const others = (owners.get(processor) ?? []).filter((other) => other !== this && !other.#signal.aborted);
     owners.set(processor, [...others, this]);
-    if (others.length > 0 && stores.size + children.length > 0) onMistake?.(sharingMessage(name), { processor: name });
+    if (others.length > 0 && stores.size + children.length > 0)
+      warnOfMistake(this.#options, name, 'MLR_SHARED_PROCESSOR', sharingMessage(name));
   }
 
   /** Call it when a store of these nodes is written while this task has no record. @throws ProgramError if the record is another task's */

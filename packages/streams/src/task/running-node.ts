@@ -49,10 +49,6 @@ export class RunningNode extends NodeCalls {
   sharedEntries: SharedEntries | null = null;
   /** For warnings, each of which is logged once. */
   lastHeldValue: unknown = null;
-  hasReusedValue = false;
-  hasChangedSharedValue = false;
-  hasHiddenSharedValue = false;
-  hasStrayRecords = false;
 
   constructor(name: string, definition: TopologyNode | null) {
     const processor = definition?.kind === 'processor' ? definition : null;

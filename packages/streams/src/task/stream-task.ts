@@ -19,6 +19,7 @@ import type { SinkNode, TopologyNode } from '../topology/topology.js';
 import { milliseconds, type Duration } from '../windows.js';
 import { DroppedRecords } from './dropped-records.js';
 import { noRecord, placeOf } from './frame.js';
+import { warnOfMistake } from './mistakes.js';
 import { NodeRunner } from './node-runner.js';
 import { OperatorTimes, revertible, type OperatorTime } from './operator-times.js';
 import type { PendingCalls } from './pending-calls.js';
@@ -467,7 +468,7 @@ export class StreamTask {
         this.isCommitRequested = true;
       },
       incomplete: (missing) => this.#dropped.incomplete(node.name, missing),
-      warn: (message) => this.#options.onMistake?.(message, { processor: node.name }),
+      warn: (code, message, oncePer) => warnOfMistake(this.#options, node.name, code, message, oncePer),
       late: (record, window, graceMs) => this.#dropped.late(node, record, window, graceMs, streamTimeMs()),
       defer: (work) => {
         if (cursor.frame.unit === null) this.#defer(node, work);
@@ -502,11 +503,13 @@ export class StreamTask {
   }
 
   #onStrayRecord(node: RunningNode): void {
-    if (node.hasStrayRecords || this.isAborted) return;
-    node.hasStrayRecords = true;
-    this.#options.onMistake?.(
+    if (this.isAborted) return;
+    warnOfMistake(
+      this.#options,
+      node.name,
+      'MLR_STRAY_FORWARD',
       'forward() was called after its record was done, so a crash can lose the result: return the promise from process()',
-      { processor: node.name },
+      node,
     );
   }
 

@@ -1,4 +1,6 @@
 /** What a task gets from its runtime, and what its processors get from it. */
+import type { Logger } from '@millrace/platform';
+import type { WarningCode } from '@millrace/platform/internal/warnings';
 import type { RecordHeader } from '@millrace/protocol';
 import type { FailurePolicy, LateRecordHandler, RecordPart } from '../failures/failed-record.js';
 import type { Processor, ProcessorContext, RecordContext, StoredRecord, StreamRecord } from '../processor.js';
@@ -83,12 +85,12 @@ export interface TaskOptions {
   /** Counts a record that is incomplete or late. */
   readonly onDropped?: () => void;
   /** Reports a mistake of a processor that has no caller to throw to. */
-  readonly onMistake?: (message: string, fields: Readonly<Record<string, string>>) => void;
+  readonly onMistake?: Logger['warn'];
   /** Resolves when a serde should try again after a passing failure. Default: it does not. */
   readonly backOff?: (error: Error, attempts: number, signal: AbortSignal) => Promise<void>;
   /** Called when a promise has settled, so that the task may have work again. */
   readonly onProgress?: () => void;
-  readonly warn: (message: string, fields: Readonly<Record<string, unknown>>) => void;
+  readonly warn: Logger['warn'];
 }
 
 /** What the processors of the DSL use in addition. */
@@ -101,7 +103,7 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
   /** Reports a record that the operator skips, because it needs this part. @throws TypeError with `requireCompleteRecords` */
   incomplete(missing: RecordPart): void;
   /** Logs a warning that names the operator. */
-  warn(message: string): void;
+  warn(code: WarningCode, message: string, oncePer?: object): void;
   /** Reports a record whose window is closed, with the grace period that would have kept it open. */
   late(record: StreamRecord, window: Window, sufficientGraceMs: number): void;
   /** Calls `work` once after `emitIntervalMs`, also if no more records come. Until then, further calls with it do nothing. */
