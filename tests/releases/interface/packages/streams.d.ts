@@ -969,6 +969,7 @@ interface VersionedKeyValueStoreOptions<K, V> extends Omit<StoreOptions, 'cachin
 interface VersionedRecord<V> extends ValueAndTimestamp<V> {
   readonly validTo: number;
 }
+type WarningCode = (typeof warningCodes)[number];
 interface Window {
   readonly start: number;
   readonly end: number;
@@ -1013,11 +1014,76 @@ declare const recordingLevels: readonly [
 declare function serveQueries(app: KafkaStreams, options: QueryServerOptions): Promise<QueryServer>;
 declare function sessionStore<K, V>(options: SessionStoreOptions<K, V>): StoreBuilder<SessionStore<K, V>>;
 declare function sessionWindowed<K>(key: Serde<K>): Serde<Windowed<K>>;
+declare function silenceWarnings(...codes: WarningCode[]): () => void;
 declare const streamsOptionTable: OptionTable<StreamsOptions>;
 declare function timeWindowed<K>(key: Serde<K>, sizeMs: number): Serde<Windowed<K>>;
 declare function timestampedKeyValueStore<K, V>(options: KeyValueStoreOptions<K, V>): StoreBuilder<KeyValueStore<K, ValueAndTimestamp<V>>>;
 declare function timestampedWindowStore<K, V>(options: WindowStoreOptions<K, V>): StoreBuilder<WindowStore<K, ValueAndTimestamp<V>>>;
 declare function versionedKeyValueStore<K, V>(options: VersionedKeyValueStoreOptions<K, V>): StoreBuilder<VersionedKeyValueStore<K, V>>;
+declare const warningCodes: readonly [
+  'MLR_COMPRESSION_LEVEL',
+  'MLR_IGNORED_MEMBER',
+  'MLR_MISSING_VALUE',
+  'MLR_NESTED_TRANSACTION',
+  'MLR_SLOW_CLOSE',
+  'MLR_SLOW_ON_ERROR',
+  'MLR_TOPIC_NOT_CREATED',
+  'MLR_LOOP_RESUMED',
+  'MLR_LOOP_UNCOMMITTED',
+  'MLR_MISSING_TOPIC',
+  'MLR_NEVER_PROCESSED',
+  'MLR_PENDING_OFFSETS',
+  'MLR_PROCESSED_TWICE',
+  'MLR_READ_AHEAD',
+  'MLR_RUN_UNCOMMITTED',
+  'MLR_UNFENCED_COMMIT',
+  'MLR_UNUSED_LISTENER',
+  'MLR_NO_HANDLER',
+  'MLR_SECOND_RUN',
+  'MLR_UNSUBSCRIBED_TOPICS',
+  'MLR_AVSC_DECIMAL',
+  'MLR_AVSC_NO_TAGS',
+  'MLR_AVSC_SCHEMA_ONLY',
+  'MLR_AVSC_UNKNOWN_FIELD',
+  'MLR_FORMAT_VIOLATED',
+  'MLR_LOSSY_VERSION',
+  'MLR_NO_REFERENCES',
+  'MLR_PATTERN_VIOLATED',
+  'MLR_SKIPPED_PATTERN',
+  'MLR_STALE_SUBJECT',
+  'MLR_UNREGISTERED_FIELDS',
+  'MLR_UNUSABLE_SCHEMA',
+  'MLR_DATE_AS_GIVEN',
+  'MLR_FORMAT_CHANGED',
+  'MLR_KEY_HOLDS_INPUT',
+  'MLR_KEY_ORDER',
+  'MLR_OPEN_OBJECT',
+  'MLR_SLOW_SEARCH',
+  'MLR_UNDECLARED_PART',
+  'MLR_UNKNOWN_DEFAULTS',
+  'MLR_WRITES_INPUT',
+  'MLR_WRITES_OUTPUT',
+  'MLR_DEAD_LETTER_INPUT',
+  'MLR_DEAD_LETTER_MISSING',
+  'MLR_HIDDEN_VALUE',
+  'MLR_INCOMPLETE_RECORD',
+  'MLR_JOINER_FAILED_AGAIN',
+  'MLR_LATE_RECORD',
+  'MLR_NO_FOREIGN_KEY',
+  'MLR_NO_ROLLBACK',
+  'MLR_REUSED_VALUE',
+  'MLR_REUSED_YIELD',
+  'MLR_ROW_FAILED_TWICE',
+  'MLR_SERIAL_PROCESSOR',
+  'MLR_SHARED_PROCESSOR',
+  'MLR_SHARED_VALUE',
+  'MLR_STRAY_FORWARD',
+  'MLR_UNDECLARED_BUFFERS',
+  'MLR_UNREAD_REPARTITION',
+  'MLR_UNUSED_CHANGELOG',
+  'MLR_UNUSED_STORE',
+  'MLR_WINDOW_RESIZED'
+];
 declare function windowStore<K, V>(options: WindowStoreOptions<K, V>): StoreBuilder<WindowStore<K, V>>;
 export type { BranchOptions };
 export { BranchedKStream };
@@ -1121,6 +1187,7 @@ export type { ValueAndTimestamp };
 export type { VersionedKeyValueStore };
 export type { VersionedKeyValueStoreOptions };
 export type { VersionedRecord };
+export type { WarningCode };
 export type { Window };
 export type { WindowStore };
 export type { WindowStoreOptions };
@@ -1135,6 +1202,7 @@ export { long };
 export { serveQueries };
 export { sessionStore };
 export { sessionWindowed };
+export { silenceWarnings };
 export { streamsOptionTable };
 export { text };
 export { timeWindowed };
