@@ -108,9 +108,11 @@ export class Model {
       for (const left of [2, 1, 0]) this.#forward(children, (n ?? 0) + left, place);
     } else if (kind === 'reuse') {
       for (const member of membersOf(n ?? 0)) this.#forward(children, member, place);
+    } else if (kind === 'sum' && n === null) {
+      // An incomplete record reaches the handler, without a rollback or a dead letter.
+      this.outcome.failures++;
     } else if (kind === 'sum') {
-      if (n === null) return;
-      rows[row] = (rows[row] ?? 0) + n;
+      rows[row] = (rows[row] ?? 0) + n!;
       if (operator.isCached) this.#cached.set(operator, rows[row]);
       else this.#forward(children, rows[row], place);
     } else if (kind === 'debit') {
