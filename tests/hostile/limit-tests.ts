@@ -44,7 +44,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Broker: `.aside` files that repairs leave', 'packages/storage/test/log-damage.test.ts > takes no batch of another history, and keeps the bytes of the last 8 repairs'],
   ['Broker: clients with a quota', `${BROKER} > forgets the oldest of 10,001 clients with a quota`],
   ['Broker: a client ID or user in the name of a metric', `${BROKER} > keeps nothing about a client before its login, and little afterwards`],
-  ['Broker: uncommitted batches in memory', 'packages/storage/test/uncommitted-batches.test.ts > the logs of a node share a limit in bytes, and use the memory again'],
+  ['Broker: the last batches in memory', 'packages/storage/test/log-tail.test.ts > the logs of a node share a limit in bytes, and use the memory again'],
   ['Broker: fetch sessions', `${BROKER} > limits the bytes of fetch sessions`],
   ['Broker: partitions of all share sessions', 'packages/broker/test/share-groups/share-sessions.test.ts > limits the partitions of all sessions together'],
   ['Broker: producers of a partition whose first batch is awaited', 'packages/storage/test/producer-state.test.ts > has any sequence again after producer.id.expiration.ms, and behind 1,000 other producers'],

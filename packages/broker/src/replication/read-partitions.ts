@@ -206,6 +206,7 @@ function readLog(
     upTo: limits.upTo,
     minOneBatch,
     isFollower: limits.follower !== null,
+    isConsumer: limits.upTo !== 'logEnd',
   });
   // A follower of Apache Kafka takes the start of the log from this response.
   if (found.errorCode === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE)

@@ -7,7 +7,7 @@ export interface AppendOptions {
   origin: 'client' | 'coordinator' | 'replication' | 'raft';
   /** Milliseconds since the epoch. */
   now: number;
-  /** Whether followers are about to fetch the batch. A small one then stays in memory until it is committed. */
+  /** Whether followers are about to fetch the batch. A small one then stays in memory for them. */
   isReplicated?: boolean;
   /** What `Log.checkAhead` returned for this batch. */
   checked?: CheckedBatch | undefined;

@@ -36,8 +36,7 @@ export function appendAsLeader(log: Log, batch: Uint8Array, options: AppendOptio
   const baseOffset = log.logEndOffset;
   setBaseOffset(bytes, 0, baseOffset);
   setPartitionLeaderEpoch(bytes, 0, options.leaderEpoch);
-  appendBatch(log, bytes, options.now, options.onStored);
-  if (options.isReplicated === true) log.uncommitted.add(bytes, baseOffset);
+  appendBatch(log, bytes, options.now, options.isReplicated === true, options.onStored);
   return appended(baseOffset, log.logEndOffset - 1, log.config.messageTimestampType === 'LogAppendTime' ? options.now : -1, false);
 }
 
@@ -87,10 +86,11 @@ export function appendAsFollower(log: Log, records: Uint8Array, leaderEpoch: num
   if (baseOffset < log.logEndOffset) restartAt(log, baseOffset, log.logStartOffset);
   let gapEnd = 0;
   for (let at = 0; at < scanned;) {
-    const batch = records.subarray(at, at + batchSizeInBytes(records, at));
+    const size = batchSizeInBytes(records, at);
+    const batch = size === records.length ? records : records.subarray(at, at + size);
     at += batch.length;
     if (showsCompaction(batch, 0, log.logEndOffset)) gapEnd = lastOffsetOf(batch, 0) + 1;
-    appendBatch(log, batch, now, at === scanned ? onStored : undefined);
+    appendBatch(log, batch, now, false, at === scanned ? onStored : undefined);
   }
   if (gapEnd > 0) log.removals.copies.noteGap(gapEnd);
   return appended(baseOffset, log.logEndOffset - 1, -1, false);
@@ -136,7 +136,7 @@ function firstExpected(log: Log, records: Uint8Array): number {
 }
 
 /** Adds a batch that has its offsets to the active segment. */
-function appendBatch(log: Log, batch: Uint8Array, now: number, onStored?: () => void): void {
+function appendBatch(log: Log, batch: Uint8Array, now: number, isReplicated: boolean, onStored?: () => void): void {
   const baseOffset = firstOffsetOf(batch, 0);
   const lastOffset = lastOffsetOf(batch, 0);
   if (log.segments.active.shouldRoll(batch.length, maxTimestampOf(batch, 0), lastOffset, now, log.rollLimits)) log.roll(baseOffset);
@@ -144,6 +144,7 @@ function appendBatch(log: Log, batch: Uint8Array, now: number, onStored?: () => 
   log.leaderEpochs.assign(leaderEpochOf(batch, 0), baseOffset);
   segment.noteBatch(batch, 0, segment.size, log.config.indexIntervalBytes);
   log.recentBatches.add(baseOffset, segment.size);
+  log.tail.add(batch, baseOffset, segment.size, isReplicated);
   segment.append(batch, lastOffset + 1, onStored);
   if (hasProducerId(batch, 0)) {
     const completed = log.producerState.apply(batch, 0);

@@ -264,6 +264,8 @@ export class LogDamage {
   /** Blocks for a sync if there is an unstable offset: once the rebuilt indexes have a summary, only the mark says that they are incomplete. */
   mark(baseOffset: number): void {
     this.#marks.add(baseOffset);
+    // Readers must stop before the damage, and then get what the repair has made of it.
+    this.#log.tail.clear();
     this.#log.hasNewNames = true;
     // With a fixed length the offset is replaced in place, so no crash leaves the mark empty.
     const content = new TextEncoder().encode(this.#unstableOffset === Infinity ? '' : offsetFileName(this.#unstableOffset, '\n'));

@@ -15,6 +15,8 @@ export interface ReadOptions {
   minOneBatch: boolean;
   /** With `upTo: 'logEnd'`, a follower gets uncommitted batches from memory if they are there. */
   isFollower?: boolean;
+  /** A consumer that keeps up with the log gets small batches from memory. */
+  isConsumer?: boolean;
 }
 
 /** Records in a segment file, or from remote storage in memory. */
@@ -65,8 +67,7 @@ function readWhole(log: Log, offset: number, maxBytes: number, options: ReadOpti
   const bound = upperOffset(log, options.upTo);
   if (offset < log.localLogStartOffset) return { ...failedRead(log), ...readRemote(log, offset, bound, maxBytes, options) };
   if (offset >= bound) return readResult(log, 0, null, offset);
-  const mayUseCopies = options.isFollower === true && options.upTo === 'logEnd';
-  const copies = mayUseCopies ? log.uncommitted.read(offset, maxBytes) : null;
+  const copies = readTail(log, offset, bound, maxBytes, options);
   if (copies !== null) return readResult(log, 0, copies, bound);
   const place = locate(log, offset);
   if (place === null) return readResult(log, 0, null, offset);
@@ -77,6 +78,7 @@ function readWhole(log: Log, offset: number, maxBytes: number, options: ReadOpti
   if (segment.damageAt(position) !== undefined) return readWhole(log, offset, maxBytes, options);
   const length = Math.max(0, Math.min(Math.max(maxBytes, place.batchSize), end - position));
   if (length === 0) return readResult(log, 0, null, offset);
+  if (options.isConsumer === true && segment === log.segments.active && length === end - position) log.tail.noteCaughtUp(bound, length);
   // Only a search for aborted transactions gains from a close bound, which takes a second search in the index.
   const upperBound =
     length === end - position || options.upTo !== 'lastStable'
@@ -88,6 +90,11 @@ function readWhole(log: Log, offset: number, maxBytes: number, options: ReadOpti
     new LogSlice(segment, position, length, log.readPace, options.upTo !== 'logEnd', log.damage, offset),
     upperBound,
   );
+}
+
+function readTail({ tail }: Log, offset: number, bound: number, maxBytes: number, options: ReadOptions): LogSlice | null {
+  if (options.isConsumer === true) return tail.readForConsumer(offset, bound, maxBytes);
+  return options.isFollower === true && options.upTo === 'logEnd' ? tail.readForFollower(offset, maxBytes) : null;
 }
 
 /** The result for a log whose files have failed. */

@@ -5,6 +5,7 @@ import type { LogSegment } from '../segment/log-segment.js';
 import { isUnreadable } from '../segment/unreadable.js';
 import { StorageError } from '../storage-error.js';
 import type { LogDamage } from './log-damage.js';
+import type { LogTail } from './log-tail.js';
 import type { ReadPace } from './read-pace.js';
 
 export class LogSlice implements ExternalRecords {
@@ -17,6 +18,8 @@ export class LogSlice implements ExternalRecords {
   readonly #isCommitted: boolean;
   readonly #damage: LogDamage | undefined;
   readonly #offset: number;
+  #tail: LogTail | null = null;
+  #firstCopy = 0;
   #isReleased = false;
 
   /**
@@ -45,6 +48,13 @@ export class LogSlice implements ExternalRecords {
     pace.readers++;
   }
 
+  /** @internal The range is read from memory for as long as the tail has its batches. */
+  withCopies(tail: LogTail, firstCopy: number): this {
+    this.#tail = tail;
+    this.#firstCopy = firstCopy;
+    return this;
+  }
+
   /**
    * Copies `length` bytes, starting at `from`. Returns their number, or a promise if the bytes are read in the thread pool.
    * Throws or rejects with a `StorageError` if the log was truncated meanwhile, or if the bytes are missing or unreadable.
@@ -53,6 +63,7 @@ export class LogSlice implements ExternalRecords {
     this.#checkRange(from, length);
     const segment = this.#segment;
     const position = this.#position + from;
+    if (this.#tail?.copy(this.#firstCopy, target, targetOffset, length, position) === true) return length;
     if (position + length > segment.writtenSize || segment.warm.contains(position, length)) {
       return this.#complete(segment.readSync(target, targetOffset, length, position), length, position);
     }

@@ -24,13 +24,13 @@ import { deleteOldSegments, startDeletingOldSegments } from './log-retention.js'
 import { LogSegments } from './log-segments.js';
 import { extendLastSummary } from './log-summaries.js';
 import { LogSummary } from './log-summary.js';
+import { LogTail } from './log-tail.js';
 import { endTiering } from './log-tiering.js';
 import { findMaxTimestamp, findTimestamp, type TimestampOffset } from './timestamp-lookup.js';
 import { cutNow, restartAt, removeUnwritten, truncateLog } from './log-truncation.js';
 import { ReadPace } from './read-pace.js';
 import { LogWriter } from './log-writer.js';
 import { OffsetWaiters } from './offset-waiters.js';
-import { UncommittedBatches } from './uncommitted-batches.js';
 import { WriteBarrier } from './write-barrier.js';
 
 /** What loading found in the directory of the log. */
@@ -84,7 +84,7 @@ export class Log {
   readonly producerState: ProducerState;
   readonly recentBatches: RecentBatches = new RecentBatches();
   /** @internal */
-  readonly uncommitted: UncommittedBatches;
+  readonly tail: LogTail = new LogTail(this);
   readonly writer: LogWriter;
   readonly barrier: WriteBarrier = new WriteBarrier(this);
   readonly readPace: ReadPace;
@@ -127,7 +127,6 @@ export class Log {
     this.removals = new LogRemovals(this, loaded.names ?? []);
     this.damage = new LogDamage(this, loaded.names ?? []);
     this.#flusher = new LogFlusher(this);
-    this.uncommitted = new UncommittedBatches(this);
     this.readPace = ReadPace.of(loaded.environment);
     this.writer = new LogWriter(loaded.environment, {
       mustWait: () => this.barrier.isUp,
@@ -382,7 +381,7 @@ export class Log {
   /** For truncation. Fails those who wait for an offset after `keptOffset`: it may have other records later. */
   onTruncated(keptOffset: number): void {
     this.#truncations++;
-    this.uncommitted.clear();
+    this.tail.clear();
     this.removals.revoke('the log was truncated');
     this.removals.copies.noteTruncated(Math.max(0, keptOffset));
     this.updateCopiedOffset(0);
@@ -405,7 +404,7 @@ export class Log {
     this.#stableBeforeFailure = this.lastStableOffset;
     this.#failure = error;
     this[ownOffsets].endChecks();
-    this.uncommitted.clear();
+    this.tail.clear();
     this.environment.logger.error('log failed', { topic: this.topic, partition: this.partition, error });
     this.#writtenWaiters.fail(this.writtenOffset, error);
     this.#flushedWaiters.fail(this.flushedOffset, error);
@@ -420,7 +419,6 @@ export class Log {
     const moved = Math.min(Math.max(offset, this.logStartOffset), this.logEndOffset);
     if (moved <= this.highWatermark) return false;
     this[ownOffsets].raiseHighWatermark(moved);
-    this.uncommitted.dropBefore(moved);
     this.producerState.transactions.onHighWatermark(moved);
     return true;
   }
@@ -428,7 +426,12 @@ export class Log {
   /** Finds the range of a file to send. Reads only headers. */
   read(offset: number, maxBytes: number, options: ReadOptions): LogRead {
     this.#mustBeOpen();
-    return this.#orFail(() => readLog(this, offset, maxBytes, options), null) ?? failedRead(this);
+    try {
+      return readLog(this, offset, maxBytes, options);
+    } catch (error) {
+      this.fail(error);
+      return failedRead(this);
+    }
   }
 
   /** The aborted transactions with records in [fromOffset, toOffset). Null if they cannot be read: the records must not be returned then. */
@@ -520,6 +523,7 @@ export class Log {
     });
     this.segments.add(segment);
     this.recentBatches.clear();
+    this.tail.clear();
   }
 
   /** Moves the start of the log forward. Returns false if it did not move. Throws a `RangeError` if `offset` is beyond the high watermark. */
@@ -610,7 +614,7 @@ export class Log {
     this.removals.retire();
     this.removals.cancel();
     this.writer.clear();
-    this.uncommitted.clear();
+    this.tail.clear();
     for (const segment of this.segments.all) segment.close();
     const closed = new StorageError('io', this.#directory, 'the log is closed');
     this.#writtenWaiters.fail(this.writtenOffset, closed);
