@@ -77,9 +77,11 @@ export class ResponseWriter {
   readonly #lent: Uint8Array[] = [];
   /** The bytes of the next write. */
   #collected: Uint8Array[] = [];
-  /** The buffer for the ranges among them, and how much of it they take. */
+  /** The buffer for ranges and the small pieces around them, and how much of it they take. */
   #step: Uint8Array | null = null;
   #stepBytes = 0;
+  /** The bytes of the step before this position are in `#collected`. */
+  #stepCollected = 0;
   #pieceIndex = 0;
   #rangeOffset = 0;
   #blocked = false;
@@ -189,7 +191,7 @@ export class ResponseWriter {
       this.#pendingMemoryBytes -= slot.memoryBytes;
       written.push(slot);
     }
-    if (this.#collected.length > 0 || this.#owesWrite) this.#sendCollected();
+    if (this.#collectStep().length > 0 || this.#owesWrite) this.#sendCollected();
     return true;
   }
 
@@ -199,7 +201,7 @@ export class ResponseWriter {
     while (this.#pieceIndex < pieces.length) {
       const piece = pieces[this.#pieceIndex]!;
       if (piece instanceof Uint8Array) {
-        this.#collected.push(piece);
+        this.#writeBytes(piece, pieces[this.#pieceIndex + 1]);
         this.#pieceIndex++;
         continue;
       }
@@ -207,6 +209,23 @@ export class ResponseWriter {
     }
     this.#pieceIndex = 0;
     return true;
+  }
+
+  /** Node.js takes longer for each further buffer of a write than for copying the fields between two ranges. */
+  #writeBytes(bytes: Uint8Array, next: Piece | undefined): void {
+    if (next !== undefined && !(next instanceof Uint8Array) && next.byteLength < MIN_UNCOPIED_BYTES) this.#step ??= this.#pool.take(0);
+    if (this.#step !== null && this.#stepBytes + bytes.length <= this.#step.length) {
+      this.#step.set(bytes, this.#stepBytes);
+      this.#stepBytes += bytes.length;
+    } else this.#collectStep().push(bytes);
+  }
+
+  /** Returns all bytes of the next write. */
+  #collectStep(): Uint8Array[] {
+    if (this.#step !== null && this.#stepBytes > this.#stepCollected)
+      this.#collected.push(this.#step.subarray(this.#stepCollected, this.#stepBytes));
+    this.#stepCollected = this.#stepBytes;
+    return this.#collected;
   }
 
   #writeRange(range: ReadableRange): boolean {
@@ -235,7 +254,7 @@ export class ResponseWriter {
   #sendUncopied(range: ReadableRange, length: number): number | null {
     let sent: number | null;
     try {
-      sent = range.sendTo?.(this.#socket, this.#collected, this.#rangeOffset, length) ?? null;
+      sent = range.sendTo?.(this.#socket, this.#collectStep(), this.#rangeOffset, length) ?? null;
     } catch {
       // Reading fails for the same reason, and reports it.
       return null;
@@ -278,7 +297,6 @@ export class ResponseWriter {
       return false;
     }
     this.#rangeOffset += read;
-    this.#collected.push(this.#step!.subarray(this.#stepBytes, this.#stepBytes + read));
     this.#stepBytes += read;
     return true;
   }
@@ -294,7 +312,7 @@ export class ResponseWriter {
   }
 
   #sendCollected(): boolean {
-    this.#blocked = !this.#socket.writeAll(this.#collected);
+    this.#blocked = !this.#socket.writeAll(this.#collectStep());
     this.#owesWrite = false;
     this.#lendCollected();
     return !this.#blocked && !this.#closed;
@@ -306,6 +324,7 @@ export class ResponseWriter {
     if (this.#step !== null) this.#lent.push(this.#step);
     this.#step = null;
     this.#stepBytes = 0;
+    this.#stepCollected = 0;
     // Return the buffers early: the system's socket buffers can hold megabytes, which need not be kept here too.
     if (this.#socket.bufferedBytes === 0) this.#returnBuffers();
   }

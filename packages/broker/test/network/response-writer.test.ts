@@ -105,7 +105,7 @@ test('sends a large range without a copy, copies only while the socket is full, 
   writer.complete(writer.reserve(), [new Uint8Array(8), { ...rangeOf(1, 30_000), sendTo }, { ...rangeOf(2, 1_500_000), sendTo }]);
   writer.flush();
   expect(calls).toEqual([
-    'send [8,30000] and 1048576 from 0',
+    'send [30008] and 1048576 from 0',
     'send [] and 1048576 from 100000',
     'write [262144]',
     'send [] and 1048576 from 362144',
