@@ -56,6 +56,11 @@ export class Access {
     return this.#authorizer === null;
   }
 
+  /** A client gets the same decisions for as long as this is the same object. Injected faults have no authorizer, and decide for each request. */
+  get rules(): object {
+    return this.#authorizer?.acls ?? this;
+  }
+
   /**
    * @param logsDenial false if the client did not ask for this resource by name, or may have another permission that is enough
    * @param references returns how often the request names the resource, for the audit log
@@ -120,6 +125,11 @@ export class NodeAuthorizer {
     this.#allowEveryoneIfNoAclFound = options.allowEveryoneIfNoAclFound;
     this.#logger = logger;
     this.#deniedNodes = new DeniedNodes(clock);
+  }
+
+  /** Another object after each change of the ACLs. */
+  get acls(): AclsImage {
+    return this.#image;
   }
 
   /** Those that were denied in the last seconds, and still would be. */

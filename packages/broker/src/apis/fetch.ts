@@ -16,8 +16,8 @@ import {
   type OpenContext,
   partitionsOf,
 } from '../replication/fetch-session-cache.js';
-import type { DataWaiter, Partition } from '../replication/partition.js';
-import type { QuietPartitions } from '../replication/quiet-partitions.js';
+import type { DataChange, DataWaiter, Partition } from '../replication/partition.js';
+import type { FetcherKind, QuietPartitions } from '../replication/quiet-partitions.js';
 import {
   DEBUGGING_REPLICA_ID,
   type ReadLimits,
@@ -34,6 +34,8 @@ import { type AnyHandler, handler, type RequestContext } from './handler.js';
  * otherwise fetch twice for each batch.
  */
 const OFFSETS_DELAY_MS = 50;
+/** For the first half of that time, only records of the same partition take it along. An entry of its own costs both sides almost as much as a batch. */
+const DEFER_MS = OFFSETS_DELAY_MS / 2;
 const unreferenced = { keepAlive: false } as const;
 
 export const fetch: AnyHandler = handler(fetchApi, {
@@ -63,8 +65,12 @@ export const fetch: AnyHandler = handler(fetchApi, {
     };
     const isDenied = (limits.denied?.size ?? 0) > 0;
     const readsAll = isDenied || (session.kind === 'incremental' && session.readsAll);
-    if (follower !== null && !isDenied) recordProgress(node, partitionsOf(session, readsAll), limits);
-    const reads = readAndSettle(node, session, partitionsOf(session, readsAll), limits);
+    const nowMs = node.platform.clock.monotonic();
+    const quiet = session.kind === 'incremental' ? session.session.quiet : null;
+    if (quiet !== null) quiet.fetcher = fetcherKind(node, limits);
+    if (follower !== null && !isDenied)
+      recordProgress(node, quiet === null || readsAll ? partitionsOf(session, true, nowMs) : quiet.list(nowMs, Infinity), limits);
+    const reads = readNews(node, session, limits, readsAll, nowMs, request.maxWaitMs > 0 ? DEFER_MS : 0);
     if (isRepair) return buildResponse(node, session, reads, context);
     const isEmpty = session.kind !== 'incremental' && reads.length === 0;
     const enough = Math.min(request.minBytes, limits.maxBytes);
@@ -72,29 +78,47 @@ export const fetch: AnyHandler = handler(fetchApi, {
       return respond(node, session, reads, context);
     }
     releaseReads(reads);
-    return new DelayedFetch(node, session, limits, enough, context).wait(request.maxWaitMs, reads);
+    return new DelayedFetch(node, session, limits, enough, context).wait(request.maxWaitMs, reads, nowMs);
   },
 });
 
-/** Reads these partitions, and tells their session which of them are quiet. */
-function readAndSettle(
+function fetcherKind({ replicaSelector }: BrokerServices, { follower, isRepair }: ReadLimits): FetcherKind {
+  if (follower === null) return isRepair === true ? 'eager' : 'consumer';
+  return replicaSelector === null ? 'follower' : 'eager';
+}
+
+/** Returns the reads that belong in a response, which in a session are those with changes (KIP-227). Tells the session which partitions are quiet. */
+function readNews(
   node: BrokerServices,
   context: OpenContext,
-  partitions: readonly FetchPartition[],
   limits: ReadLimits,
+  withQuiet: boolean,
+  nowMs: number,
+  deferMs: number,
 ): PartitionRead[] {
-  const reads = readPartitions(node, partitions, limits);
+  const reads = readPartitions(node, partitionsOf(context, withQuiet, nowMs, deferMs), limits);
   if (context.kind !== 'incremental') return reads;
   const { quiet } = context.session;
+  const news: PartitionRead[] = [];
   for (const read of reads) {
-    const isQuiet = read.source !== null && !hasNews(context, read) && isAtEnd(read, read.source);
-    quiet.noteRead(read.requested, read.source, isQuiet);
+    const watch = quiet.set(read.requested, isQuiet(read) ? 'quiet' : 'awake');
+    watch.follow(read.source);
+    watch.owedSinceMs = hasNewOffsets(read) ? (watch.owedSinceMs ?? nowMs) : null;
+    const mayWait = watch.owedSinceMs !== null && nowMs - watch.owedSinceMs < deferMs && !isUrgent(node, read) && isAtEnd(read);
+    if (mayWait) quiet.set(read.requested, 'deferred');
+    else if (hasNews(read)) news.push(read);
   }
-  return reads;
+  return news;
+}
+
+function isQuiet(read: PartitionRead): boolean {
+  return !hasNews(read) && isAtEnd(read);
 }
 
 /** A follower that is not in sync does not count, because each of its requests may let it join. */
-function isAtEnd({ requested, followerId }: PartitionRead, { log, replicas }: Partition): boolean {
+function isAtEnd({ requested, followerId, source }: PartitionRead): boolean {
+  if (source === null) return false;
+  const { log, replicas } = source;
   if (followerId === null) return requested.fetchOffset >= log.highWatermark;
   return requested.fetchOffset === log.logEndOffset && replicas?.isr.includes(followerId) === true;
 }
@@ -103,6 +127,10 @@ function isAtEnd({ requested, followerId }: PartitionRead, { log, replicas }: Pa
 function deniedTopics(node: BrokerServices, session: OpenContext, isFollower: boolean, context: RequestContext): Set<string> | null {
   const { access, apiVersion } = context;
   if (isFollower && access.allowsOnCluster(AclOperation.CLUSTER_ACTION)) return null;
+  const kept = session.kind === 'incremental' && !isFollower ? session.session : null;
+  // The topics count because an unknown ID passes the check, and may get a name later.
+  const grounds = [access.rules, node.image.parts.topics, context.user, context.clientHost];
+  if (kept?.allowedFor?.every((ground, index) => ground === grounds[index]) === true) return null;
   const partitions = session.kind === 'incremental' ? session.session.partitions.values() : session.partitions;
   const denied = new Set<string>();
   const checked = new Set<string>();
@@ -117,6 +145,7 @@ function deniedTopics(node: BrokerServices, session: OpenContext, isFollower: bo
       !isFollower && (name === undefined || access.allows(AclOperation.READ, AclResourceType.TOPIC, name, true, () => references(key)));
     if (!isAllowed) denied.add(key);
   }
+  if (kept !== null) kept.allowedFor = denied.size === 0 ? grounds : null;
   return denied;
 }
 
@@ -149,7 +178,7 @@ class DelayedFetch implements DataWaiter {
     this.#fetchRuleCount = node.interceptor?.fetchRuleCount ?? 0;
   }
 
-  wait(maxWaitMs: number, reads: PartitionRead[]): Promise<FetchResponse | null> {
+  wait(maxWaitMs: number, reads: PartitionRead[], nowMs: number): Promise<FetchResponse | null> {
     return new Promise((resolve) => {
       this.#resolve = resolve;
       // Nobody gets the response then, but the request memory is released.
@@ -159,13 +188,13 @@ class DelayedFetch implements DataWaiter {
       };
       this.#node.delayed.begin('Fetch');
       if (this.#quiet !== null) this.#quiet.waiter = this;
-      this.#watch(reads);
+      this.#watch(reads, nowMs);
       this.#deadline = this.#node.platform.timers.schedule(maxWaitMs, () => this.#readAgain('maxWait'), unreferenced);
     });
   }
 
-  moreData(): void {
-    if (this.#readScheduled || this.#done) return;
+  moreData(change?: DataChange): void {
+    if (this.#readScheduled || this.#done || (change === 'written' && this.#limits.follower === null)) return;
     this.#readScheduled = true;
     this.#node.platform.timers.soon(() => {
       this.#readScheduled = false;
@@ -173,9 +202,12 @@ class DelayedFetch implements DataWaiter {
     });
   }
 
-  #watch(reads: readonly PartitionRead[]): void {
-    if (this.#offsetsDeadline === null && reads.some(hasNewOffsets))
-      this.#offsetsDeadline = this.#node.platform.timers.schedule(OFFSETS_DELAY_MS, () => this.#readAgain('offsets'), unreferenced);
+  #watch(reads: readonly PartitionRead[], nowMs: number): void {
+    if (this.#offsetsDeadline === null && this.#quiet !== null) {
+      const delayMs = Math.max(0, this.#quiet.owedSinceMs + OFFSETS_DELAY_MS - nowMs);
+      if (delayMs < Infinity)
+        this.#offsetsDeadline = this.#node.platform.timers.schedule(delayMs, () => this.#readAgain('offsets'), unreferenced);
+    }
     if (this.#watched === null) return;
     for (const { source } of reads) {
       if (source === null) continue;
@@ -188,11 +220,12 @@ class DelayedFetch implements DataWaiter {
     if (this.#done) return;
     // The session has ended, or has gone on with another request. That may have added topics which this client may not read.
     const isOutdated = (this.#quiet !== null && this.#quiet.waiter !== this) || this.#predatesFault();
-    const partitions = isOutdated ? [] : partitionsOf(this.#session, cause === 'maxWait');
-    const reads = readAndSettle(this.#node, this.#session, partitions, this.#limits);
+    const nowMs = this.#node.platform.clock.monotonic();
+    const deferMs = cause === 'data' ? DEFER_MS : 0;
+    const reads = isOutdated ? [] : readNews(this.#node, this.#session, this.#limits, cause === 'maxWait', nowMs, deferMs);
     if (cause === 'data' && !isOutdated && !isEnough(this.#node, reads, this.#enough)) {
       releaseReads(reads);
-      return this.#watch(reads);
+      return this.#watch(reads, nowMs);
     }
     if (cause === 'maxWait') this.#node.delayed.expired(this.#limits.follower === null ? 'consumer' : 'follower');
     this.#finish();
@@ -215,15 +248,19 @@ class DelayedFetch implements DataWaiter {
   }
 }
 
-function isEnough({ replicaSelector }: BrokerServices, reads: readonly PartitionRead[], enough: number): boolean {
+function isEnough(node: BrokerServices, reads: readonly PartitionRead[], enough: number): boolean {
   let bytes = 0;
   for (const read of reads) {
-    if (read.errorCode !== ErrorCode.NONE || read.divergingEpoch !== null || read.preferredReadReplica >= 0) return true;
-    // With a selector, consumers wait at followers for the high watermark.
-    if (hasNewOffsets(read) && (replicaSelector !== null || read.source!.isHighWatermarkUrgent || hasNewStart(read))) return true;
+    if (isUrgent(node, read)) return true;
     bytes += read.records?.byteLength ?? 0;
   }
   return bytes >= enough;
+}
+
+function isUrgent({ replicaSelector }: BrokerServices, read: PartitionRead): boolean {
+  if (read.errorCode !== ErrorCode.NONE || read.divergingEpoch !== null || read.preferredReadReplica >= 0) return true;
+  // With a selector, consumers wait at followers for the high watermark.
+  return hasNewOffsets(read) && (replicaSelector !== null || read.source!.isHighWatermarkUrgent || hasNewStart(read));
 }
 
 function hasNewOffsets(read: PartitionRead): boolean {
@@ -255,6 +292,7 @@ function openSession(node: BrokerServices, request: Decoded<FetchRequest>, conte
         lastHighWatermark: -1,
         lastLogStartOffset: -1,
         place: 0,
+        watch: null,
       });
     }
   }
@@ -302,7 +340,6 @@ function buildResponse(
 ): FetchResponse {
   const byTopic = new Map<string, { topic: string; topicId: string; partitions: FetchResponsePartitionData[] }>();
   for (const read of reads) {
-    if (!hasNews(session, read)) continue;
     const { topic, topicId } = read.requested;
     const key = context.apiVersion >= 13 ? topicId : topic;
     let entry = byTopic.get(key);
@@ -314,7 +351,10 @@ function buildResponse(
     if (read.followerId !== null) noteReplicated(node, read, read.followerId);
     else if (read.source !== null)
       node.trafficMetrics.fetched(read.source.topic, read.errorCode === ErrorCode.NONE ? (read.records?.byteLength ?? 0) : null);
-    if (session.kind === 'incremental' && read.records !== null) moveToEnd(session.session, read.requested);
+    if (session.kind !== 'incremental') continue;
+    if (read.records !== null) moveToEnd(session.session, read.requested);
+    const watch = session.session.quiet.set(read.requested, isQuiet(read) ? 'quiet' : 'awake');
+    watch.owedSinceMs = null;
   }
   const nodeEndpoints = context.apiVersion >= 16 && reads.some(namesLeader) ? leaderEndpoints(node, reads, context) : [];
   return {
@@ -360,9 +400,7 @@ function noteReplicated(
   if (source?.throttled.asLeader === true) throttles.leader.record(records.byteLength, platform.clock.monotonic());
 }
 
-// An incremental response contains only partitions that have changed (KIP-227).
-function hasNews(session: OpenContext, read: PartitionRead): boolean {
-  if (session.kind !== 'incremental') return true;
+function hasNews(read: PartitionRead): boolean {
   if (read.records !== null && read.records.byteLength > 0) return true;
   if (read.errorCode !== ErrorCode.NONE || read.divergingEpoch !== null || read.preferredReadReplica >= 0) return true;
   return read.highWatermark !== read.requested.lastHighWatermark || read.logStartOffset !== read.requested.lastLogStartOffset;

@@ -58,10 +58,8 @@ export class TrafficMetrics {
       this.#failedFetches.mark();
       return;
     }
-    for (const meters of [this.#all, this.#of(topic)]) {
-      meters.TotalFetchRequestsPerSec.mark();
-      meters.BytesOutPerSec.mark(bytes);
-    }
+    markFetched(this.#all, bytes);
+    markFetched(this.#of(topic), bytes);
   }
 
   /** A share group fetched a partition. */
@@ -92,6 +90,11 @@ function markProduced(meters: TopicMeters, bytes: number, messages: number): voi
   meters.TotalProduceRequestsPerSec.mark();
   meters.BytesInPerSec.mark(bytes);
   meters.MessagesInPerSec.mark(messages);
+}
+
+function markFetched(meters: TopicMeters, bytes: number): void {
+  meters.TotalFetchRequestsPerSec.mark();
+  meters.BytesOutPerSec.mark(bytes);
 }
 
 function metersOf(metrics: Metrics, suffix: string): TopicMeters {

@@ -6,7 +6,7 @@
 import type { Random } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { PartitionMap } from './partition-map.js';
-import { QuietPartitions } from './quiet-partitions.js';
+import { type PartitionWatch, QuietPartitions } from './quiet-partitions.js';
 import type { ReplicaHealth } from './replica-health.js';
 
 /** min.incremental.fetch.session.eviction.ms in Kafka. */
@@ -36,6 +36,8 @@ export interface FetchPartition {
   lastLogStartOffset: number;
   /** Partitions of a session are read in this order. */
   place: number;
+  /** Null outside a session. */
+  watch: PartitionWatch | null;
 }
 
 export interface FetchSession {
@@ -45,6 +47,8 @@ export interface FetchSession {
   readonly usesTopicIds: boolean;
   readonly partitions: PartitionMap<FetchPartition>;
   readonly quiet: QuietPartitions;
+  /** All that the last check of the ACLs depended on, if it allowed every topic. Null after a partition was added. */
+  allowedFor: readonly unknown[] | null;
   lastPlace: number;
   /** About how much memory the partitions take. */
   bytes: number;
@@ -129,8 +133,11 @@ export class FetchSessionCache {
   }
 
   #remove(id: number): void {
-    this.#sessions.get(id)?.quiet.close();
-    this.#bytes -= this.#sessions.get(id)?.bytes ?? 0;
+    const session = this.#sessions.get(id);
+    if (session === undefined) return;
+    session.quiet.dismiss();
+    for (const partition of session.partitions.values()) session.quiet.forget(partition);
+    this.#bytes -= session.bytes;
     this.#sessions.delete(id);
   }
 
@@ -147,14 +154,18 @@ export class FetchSessionCache {
       epoch: 1,
       usesTopicIds: request.usesTopicIds,
       partitions,
-      quiet: new QuietPartitions(request.partitions),
+      quiet: new QuietPartitions(),
+      allowedFor: null,
       lastPlace: 0,
       bytes,
       readAllMs: now,
       createdMs: now,
       lastUsedMs: now,
     };
-    for (const partition of request.partitions) moveToEnd(session, partition);
+    for (const partition of request.partitions) {
+      moveToEnd(session, partition);
+      session.quiet.set(partition, 'awake');
+    }
     this.#sessions.set(id, session);
     return session;
   }
@@ -203,11 +214,17 @@ export function moveToEnd(session: FetchSession, partition: FetchPartition): voi
   partition.place = ++session.lastPlace;
 }
 
-/** The partitions of a request, in the order in which they are read. @param withQuiet whether those of a session that are quiet count */
-export function partitionsOf(context: OpenContext, withQuiet: boolean): FetchPartition[] {
+/**
+ * The partitions of a request, in the order in which they are read.
+ * @param withQuiet whether those of a session that are quiet count
+ * @param deferMs as in `QuietPartitions.list`
+ */
+export function partitionsOf(context: OpenContext, withQuiet: boolean, nowMs: number = 0, deferMs: number = 0): FetchPartition[] {
   if (context.kind !== 'incremental') return context.partitions;
   const { partitions, quiet } = context.session;
-  const listed = withQuiet ? partitions.values() : [...quiet.awake];
+  // This also drops forgotten partitions from the list, so every request must do it.
+  const due = quiet.list(nowMs, deferMs);
+  const listed = withQuiet ? partitions.values() : due;
   return listed.length > 1 ? listed.sort(byPlace) : listed;
 }
 
@@ -231,9 +248,10 @@ function update(session: FetchSession, request: FetchMetadata): void {
   for (const requested of request.partitions) {
     const topic = topicOf(requested, request);
     const known = session.partitions.get(topic, requested.partition);
-    session.quiet.wake(known ?? requested);
+    session.quiet.set(known ?? requested, 'awake');
     if (known === undefined) {
       session.partitions.set(topic, requested.partition, requested);
+      session.allowedFor = null;
       session.bytes += bytesOf(requested);
       moveToEnd(session, requested);
     } else {

@@ -16,9 +16,13 @@ import type { IsrChange } from './isr-changes.js';
 import { healthOf, type ReplicaHealth } from './replica-health.js';
 import { Resignation } from './resignation.js';
 
+/** Records were written, which only followers may read, or the high watermark has risen. */
+export type DataChange = 'written' | 'committed';
+
 /** Is called when a reader may find more than before, or when the role of the partition has changed. It must read later, not in the call. */
 export interface DataWaiter {
-  moreData(): void;
+  /** @param change undefined if anything may have changed */
+  moreData(change?: DataChange): void;
 }
 
 /** The parts of the node that a partition uses. */
@@ -107,6 +111,7 @@ export class Partition {
     this.#log = log;
     this.#watchLog();
     this.#written();
+    this.notifyData();
   }
 
   #watchLog(): void {
@@ -298,8 +303,8 @@ export class Partition {
     this.#dataWaiters.delete(waiter);
   }
 
-  notifyData(): void {
-    for (const waiter of this.#dataWaiters) waiter.moreData();
+  notifyData(change?: DataChange): void {
+    for (const waiter of this.#dataWaiters) waiter.moreData(change);
   }
 
   /** Whether a fetch comes from before the restart of its broker. The records that it reports may have been lost since (KIP-903). */
@@ -484,7 +489,7 @@ export class Partition {
     if (!log.updateHighWatermark(replicas.isr.length < replicas.all.length ? Math.min(inSync, this.#lowestJoining(replicas)) : inSync))
       return;
     this.#committedWaiters.reached(log.highWatermark);
-    this.notifyData();
+    this.notifyData('committed');
   }
 
   /** Unlike the high watermark, this does not depend on min.insync.replicas, which does not apply to acks=1. */
@@ -609,7 +614,7 @@ export class Partition {
     this.#writtenWaiters.reached(this.#ownOffset());
     this.advanceHighWatermark();
     // Followers read up to the end of the log, not only what is committed.
-    if (this.#replicas.all.length > 1) this.notifyData();
+    if (this.#replicas.all.length > 1) this.notifyData('written');
   }
 
   /** Producers get the error at once. Coordinators wait for room: an error would close them, and their requests have a time-out. */

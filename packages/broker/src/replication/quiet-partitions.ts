@@ -3,43 +3,96 @@
  * without news until it reports data, or a request names it.
  */
 import type { FetchPartition } from './fetch-session-cache.js';
-import type { DataWaiter, Partition } from './partition.js';
+import type { DataChange, DataWaiter, Partition } from './partition.js';
 
 /** A session whose client has gone must not cost each append a call for ever. */
 const MAX_UNREAD_REPORTS = 64;
 
-interface Watch extends DataWaiter {
-  readonly source: Partition;
-  unreadReports: number;
+/** A partition is deferred if its only news is a high watermark for a follower, which the next records of the partition can take along. */
+export type Activity = 'quiet' | 'deferred' | 'awake';
+
+/** With a replica selector, consumers wait at a follower for the high watermark, so that follower is `eager`. */
+export type FetcherKind = 'consumer' | 'follower' | 'eager';
+
+/** The state of one partition of a session. */
+export class PartitionWatch implements DataWaiter {
+  readonly requested: FetchPartition;
+  activity: Activity = 'quiet';
+  /** Since when the follower lacks a high watermark; null if it does not. */
+  owedSinceMs: number | null = null;
+  isListed = false;
+  readonly #session: QuietPartitions;
+  #source: Partition | null = null;
+  #unreadReports = 0;
+
+  constructor(session: QuietPartitions, requested: FetchPartition) {
+    this.#session = session;
+    this.requested = requested;
+  }
+
+  /** Call it after each read. @param source null if the partition is not on this node */
+  follow(source: Partition | null): void {
+    this.#unreadReports = 0;
+    if (source === this.#source) return;
+    this.#source?.unwatchData(this);
+    this.#source = source;
+    source?.watchData(this);
+  }
+
+  moreData(change?: DataChange): void {
+    const session = this.#session;
+    if (change === 'written' && session.fetcher === 'consumer') return;
+    // A replica that has left this node does not lead, and its watch would keep its log in memory. The next read watches again.
+    if (++this.#unreadReports > MAX_UNREAD_REPORTS || this.#source?.isLeader !== true) this.follow(null);
+    const mayWait = change === 'committed' && session.fetcher === 'follower' && this.#source?.isHighWatermarkUrgent === false;
+    if (this.activity !== 'awake') session.set(this.requested, mayWait ? 'deferred' : 'awake');
+    session.waiter?.moreData();
+  }
 }
 
 export class QuietPartitions {
   /** The fetch that waits. It hears of each partition that reports data after a read. */
   waiter: DataWaiter | null = null;
-  /** The partitions that are not quiet. */
-  readonly awake: Set<FetchPartition>;
-  readonly #watches = new Map<FetchPartition, Watch>();
+  fetcher: FetcherKind = 'eager';
+  /** All partitions that are not quiet, and those that have become quiet since the last `list`. */
+  readonly #listed: PartitionWatch[] = [];
 
-  constructor(partitions: Iterable<FetchPartition>) {
-    this.awake = new Set(partitions);
+  /** Since when the follower lacks the oldest high watermark; Infinity if it has all. */
+  get owedSinceMs(): number {
+    let oldest = Infinity;
+    for (const { owedSinceMs } of this.#listed) if (owedSinceMs !== null && owedSinceMs < oldest) oldest = owedSinceMs;
+    return oldest;
   }
 
-  /** Call it after each read of a partition. @param source null if the partition is not on this node */
-  noteRead(partition: FetchPartition, source: Partition | null, isQuiet: boolean): void {
-    const watch = this.#watches.get(partition);
-    if (watch?.source === source) watch.unreadReports = 0;
-    else this.#watch(partition, source);
-    if (isQuiet) this.awake.delete(partition);
-    else this.awake.add(partition);
+  set(partition: FetchPartition, activity: Activity): PartitionWatch {
+    const watch = (partition.watch ??= new PartitionWatch(this, partition));
+    watch.activity = activity;
+    if (activity === 'quiet') watch.owedSinceMs = null;
+    else if (!watch.isListed) {
+      watch.isListed = true;
+      this.#listed.push(watch);
+    }
+    return watch;
   }
 
-  wake(partition: FetchPartition): void {
-    this.awake.add(partition);
+  /** The partitions that are awake, or were deferred for at least `deferMs`. */
+  list(nowMs: number, deferMs: number): FetchPartition[] {
+    const due: FetchPartition[] = [];
+    const listed = this.#listed;
+    let kept = 0;
+    for (const watch of listed) {
+      watch.isListed = watch.activity !== 'quiet';
+      if (!watch.isListed) continue;
+      listed[kept++] = watch;
+      if (watch.activity === 'deferred') watch.owedSinceMs ??= nowMs;
+      if (watch.activity === 'awake' || nowMs - watch.owedSinceMs! >= deferMs) due.push(watch.requested);
+    }
+    while (listed.length > kept) listed.pop();
+    return due;
   }
 
   forget(partition: FetchPartition): void {
-    this.#unwatch(partition);
-    this.awake.delete(partition);
+    this.set(partition, 'quiet').follow(null);
   }
 
   /** Ends the wait of an earlier fetch. There can be one on another connection. */
@@ -47,32 +100,5 @@ export class QuietPartitions {
     const { waiter } = this;
     this.waiter = null;
     waiter?.moreData();
-  }
-
-  close(): void {
-    this.dismiss();
-    for (const partition of this.#watches.keys()) this.#unwatch(partition);
-  }
-
-  #watch(partition: FetchPartition, source: Partition | null): void {
-    this.#unwatch(partition);
-    if (source === null) return;
-    const watch: Watch = { source, unreadReports: 0, moreData: () => this.#report(partition, watch) };
-    this.#watches.set(partition, watch);
-    source.watchData(watch);
-  }
-
-  #report(partition: FetchPartition, watch: Watch): void {
-    this.awake.add(partition);
-    watch.unreadReports++;
-    // A replica that has left this node does not lead, and its watch would keep its log in memory. The next read watches again.
-    if (watch.unreadReports > MAX_UNREAD_REPORTS || !watch.source.isLeader) this.#unwatch(partition);
-    this.waiter?.moreData();
-  }
-
-  #unwatch(partition: FetchPartition): void {
-    const watch = this.#watches.get(partition);
-    watch?.source.unwatchData(watch);
-    this.#watches.delete(partition);
   }
 }

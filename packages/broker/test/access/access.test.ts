@@ -7,7 +7,8 @@ import { createAclsApi } from '@millrace/protocol/messages/create-acls';
 import { deleteAclsApi } from '@millrace/protocol/messages/delete-acls';
 import { describeAclsApi } from '@millrace/protocol/messages/describe-acls';
 import { shareFetchApi } from '@millrace/protocol/messages/share-fetch';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
+import { NodeAuthorizer } from '../../src/access/node-authorizer.js';
 import { apiTable, startCluster } from '../../src/index.js';
 import * as apis from '../apis.js';
 import { patientNodes } from '../patient-nodes.js';
@@ -372,3 +373,42 @@ test('an unknown topic ID is reported as unknown, not as denied', () =>
     expect(errorsIn(await clients.alice.sendVersion(apis.produce, { ...produced(), topicData }, 13))).toEqual([100]);
     expect(errorsIn(await clients.alice.sendVersion(apis.deleteTopics, { topics: [{ topicId }], timeoutMs: 1000 }, 6))).toEqual([100]);
   }));
+
+describe('a fetch session whose topics were allowed', () => {
+  /** Returns a function that sends the next request of the session, and returns its errors. */
+  async function checkedSession(clients: Clients, owner: BrokerConnection, topic: string) {
+    await clients.admin.send(createAclsApi, { creations: [acl(TOPIC, 't', READ)] });
+    const { sessionId } = await owner.sendVersion(apis.fetch, { ...fetched(topic), sessionEpoch: 0 }, 12);
+    let sessionEpoch = 1;
+    const next = async (connection: BrokerConnection, ...added: string[]) =>
+      errorsIn(await connection.sendVersion(apis.fetch, { ...fetched(...added), sessionId, sessionEpoch: sessionEpoch++ }, 12));
+    expect(await next(owner)).toEqual([]);
+    return next;
+  }
+
+  test('is checked again when an ACL is revoked, and not for each request', () =>
+    withClients(async (clients) => {
+      const next = await checkedSession(clients, clients.alice, 't');
+      const checks = vi.spyOn(NodeAuthorizer.prototype, 'allows');
+      const errors = await next(clients.alice, 't');
+      const ofAlice = checks.mock.calls.filter(([{ user }]) => user === 'alice');
+      checks.mockRestore();
+      expect([errors, ofAlice]).toEqual([[], []]);
+      const ofTopic = { resourceTypeFilter: TOPIC, resourceNameFilter: 't', patternTypeFilter: AclPatternType.LITERAL };
+      const filter = { ...ofTopic, principalFilter: null, hostFilter: null, operation: READ, permissionType: AclPermission.ALLOW };
+      await clients.admin.send(deleteAclsApi, { filters: [filter] });
+      expect([await next(clients.alice), await next(clients.alice)]).toEqual([[29], [29]]);
+    }));
+
+  test('is checked again when a topic is added', () =>
+    withClients(async (clients) => {
+      const next = await checkedSession(clients, clients.alice, 't');
+      expect(await next(clients.alice, 'other')).toEqual([29]);
+    }));
+
+  test('is checked again for another user', () =>
+    withClients(async (clients) => {
+      const next = await checkedSession(clients, clients.admin, 'other');
+      expect(await next(clients.alice)).toEqual([29]);
+    }));
+});

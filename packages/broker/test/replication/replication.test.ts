@@ -44,6 +44,30 @@ test.each([
   }),
 );
 
+test.each([0, 20, 40])('a high watermark reaches the followers in time while another partition gets records every %i ms', (pauseMs) =>
+  tellCluster(3, {}, async (story) => {
+    const names = ['a', 'b', 'c', 'd'];
+    const leaders: number[] = [];
+    for (const name of names) {
+      await story.createTopic(name, 1, 3, { 'min.insync.replicas': '2' });
+      leaders.push(await story.leaderOf(name));
+    }
+    const leader = leaders.find((id, index) => leaders.indexOf(id) < index);
+    const [idle, busy] = names.filter((_, index) => leaders[index] === leader);
+    await story.wait(2000);
+    for (let end = 1; end <= 5; end++) {
+      await story.produceTo(leader, idle, batch(['a']));
+      const seen: number[] = [];
+      story.simulation.after(60, () => seen.push(...story.members.map(({ id }) => story.replica(id, idle).log.highWatermark)));
+      while (seen.length === 0) {
+        await story.wait(pauseMs);
+        await story.produceTo(leader, busy, batch(['b']));
+      }
+      expect(seen).toEqual([end, end, end]);
+    }
+  }),
+);
+
 test('a follower takes over after the crash of the leader, with every acknowledged record', () =>
   tellCluster(3, {}, async (story) => {
     await story.createTopic('t');
