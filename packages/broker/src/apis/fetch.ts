@@ -17,7 +17,7 @@ import {
   partitionsOf,
 } from '../replication/fetch-session-cache.js';
 import type { DataChange, DataWaiter, Partition } from '../replication/partition.js';
-import type { FetcherKind, QuietPartitions } from '../replication/quiet-partitions.js';
+import type { Activity, FetcherKind, QuietPartitions } from '../replication/quiet-partitions.js';
 import {
   DEBUGGING_REPLICA_ID,
   type ReadLimits,
@@ -68,8 +68,10 @@ export const fetch: AnyHandler = handler(fetchApi, {
     const nowMs = node.platform.clock.monotonic();
     const quiet = session.kind === 'incremental' ? session.session.quiet : null;
     if (quiet !== null) quiet.fetcher = fetcherKind(node, limits);
-    if (follower !== null && !isDenied)
-      recordProgress(node, quiet === null || readsAll ? partitionsOf(session, true, nowMs) : quiet.list(nowMs, Infinity), limits);
+    const named = quiet === null || readsAll ? partitionsOf(session, true, nowMs) : quiet.list(nowMs, Infinity);
+    if (follower !== null && !isDenied) recordProgress(node, named, limits);
+    if (quiet !== null && !readsAll && limits.isCutOff !== true && node.replicaSelector === null && !isRepair)
+      for (const requested of named) quiet.set(requested, activityOf(requested, follower));
     const reads = readNews(node, session, limits, readsAll, nowMs, request.maxWaitMs > 0 ? DEFER_MS : 0);
     if (isRepair) return buildResponse(node, session, reads, context);
     const isEmpty = session.kind !== 'incremental' && reads.length === 0;
@@ -87,6 +89,22 @@ function fetcherKind({ replicaSelector }: BrokerServices, { follower, isRepair }
   return replicaSelector === null ? 'follower' : 'eager';
 }
 
+/** Most requests only confirm the records of the last response. Such a partition needs no read, and any other stays awake. */
+function activityOf(requested: FetchPartition, follower: ReadLimits['follower']): Activity {
+  const source = requested.watch?.source ?? null;
+  if (source === null || source.replicas === null || source.checkLeaderEpoch(requested.currentLeaderEpoch) !== ErrorCode.NONE)
+    return 'awake';
+  const { log, replicas } = source;
+  const { fetchOffset, lastFetchedEpoch, lastHighWatermark, lastLogStartOffset } = requested;
+  if (lastLogStartOffset !== log.logStartOffset || (lastFetchedEpoch >= 0 && lastFetchedEpoch !== log.latestEpoch)) return 'awake';
+  const hasHighWatermark = lastHighWatermark === log.highWatermark;
+  if (follower === null) return hasHighWatermark && fetchOffset === log.highWatermark ? 'quiet' : 'awake';
+  if (fetchOffset !== log.logEndOffset || !replicas.isr.includes(follower.id)) return 'awake';
+  if (source.isFormerProcess(follower.id, follower.brokerEpoch)) return 'awake';
+  if (hasHighWatermark) return 'quiet';
+  return source.isHighWatermarkUrgent ? 'awake' : 'deferred';
+}
+
 /** Returns the reads that belong in a response, which in a session are those with changes (KIP-227). Tells the session which partitions are quiet. */
 function readNews(
   node: BrokerServices,
@@ -99,16 +117,12 @@ function readNews(
   const reads = readPartitions(node, partitionsOf(context, withQuiet, nowMs, deferMs), limits);
   if (context.kind !== 'incremental') return reads;
   const { quiet } = context.session;
-  const news: PartitionRead[] = [];
   for (const read of reads) {
     const watch = quiet.set(read.requested, isQuiet(read) ? 'quiet' : 'awake');
     watch.follow(read.source);
     watch.owedSinceMs = hasNewOffsets(read) ? (watch.owedSinceMs ?? nowMs) : null;
-    const mayWait = watch.owedSinceMs !== null && nowMs - watch.owedSinceMs < deferMs && !isUrgent(node, read) && isAtEnd(read);
-    if (mayWait) quiet.set(read.requested, 'deferred');
-    else if (hasNews(read)) news.push(read);
   }
-  return news;
+  return reads.every(hasNews) ? reads : reads.filter(hasNews);
 }
 
 function isQuiet(read: PartitionRead): boolean {
@@ -248,19 +262,15 @@ class DelayedFetch implements DataWaiter {
   }
 }
 
-function isEnough(node: BrokerServices, reads: readonly PartitionRead[], enough: number): boolean {
+function isEnough({ replicaSelector }: BrokerServices, reads: readonly PartitionRead[], enough: number): boolean {
   let bytes = 0;
   for (const read of reads) {
-    if (isUrgent(node, read)) return true;
+    if (read.errorCode !== ErrorCode.NONE || read.divergingEpoch !== null || read.preferredReadReplica >= 0) return true;
+    // With a selector, consumers wait at followers for the high watermark.
+    if (hasNewOffsets(read) && (replicaSelector !== null || read.source!.isHighWatermarkUrgent || hasNewStart(read))) return true;
     bytes += read.records?.byteLength ?? 0;
   }
   return bytes >= enough;
-}
-
-function isUrgent({ replicaSelector }: BrokerServices, read: PartitionRead): boolean {
-  if (read.errorCode !== ErrorCode.NONE || read.divergingEpoch !== null || read.preferredReadReplica >= 0) return true;
-  // With a selector, consumers wait at followers for the high watermark.
-  return hasNewOffsets(read) && (replicaSelector !== null || read.source!.isHighWatermarkUrgent || hasNewStart(read));
 }
 
 function hasNewOffsets(read: PartitionRead): boolean {

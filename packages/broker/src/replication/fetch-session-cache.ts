@@ -16,6 +16,7 @@ const READ_ALL_MS = 250;
 /** For all sessions together, because a client can add any names to its session. Without a session, fetches still work. */
 const MAX_BYTES = 128 * 1024 * 1024;
 const BYTES_PER_PARTITION = 400;
+const SHORT_LIST = 40;
 const FINAL_EPOCH = -1;
 const INITIAL_EPOCH = 0;
 const MAX_EPOCH = 2_147_483_647;
@@ -224,12 +225,19 @@ export function partitionsOf(context: OpenContext, withQuiet: boolean, nowMs: nu
   const { partitions, quiet } = context.session;
   // This also drops forgotten partitions from the list, so every request must do it.
   const due = quiet.list(nowMs, deferMs);
-  const listed = withQuiet ? partitions.values() : due;
-  return listed.length > 1 ? listed.sort(byPlace) : listed;
+  return sortByPlace(withQuiet ? partitions.values() : due);
 }
 
-function byPlace(one: FetchPartition, other: FetchPartition): number {
-  return one.place - other.place;
+/** Most lists are short, and `sort` allocates a kilobyte even for those. */
+function sortByPlace(partitions: FetchPartition[]): FetchPartition[] {
+  if (partitions.length > SHORT_LIST) return partitions.sort((one, other) => one.place - other.place);
+  for (let next = 1; next < partitions.length; next++) {
+    const partition = partitions[next]!;
+    let at = next;
+    for (; at > 0 && partitions[at - 1]!.place > partition.place; at--) partitions[at] = partitions[at - 1]!;
+    partitions[at] = partition;
+  }
+  return partitions;
 }
 
 function withoutRepeats(request: FetchMetadata): FetchPartition[] {

@@ -30,6 +30,11 @@ export class PartitionWatch implements DataWaiter {
     this.requested = requested;
   }
 
+  /** The replica of the last read, for as long as it reports its changes. */
+  get source(): Partition | null {
+    return this.#source;
+  }
+
   /** Call it after each read. @param source null if the partition is not on this node */
   follow(source: Partition | null): void {
     this.#unreadReports = 0;

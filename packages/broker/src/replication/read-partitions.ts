@@ -243,6 +243,7 @@ function readLog(
 // does not know.
 function divergence(partition: Partition, requested: FetchPartition): { epoch: number; endOffset: number } | 'unknown' | null {
   if (requested.lastFetchedEpoch < 0) return null;
+  if (requested.lastFetchedEpoch === partition.log.latestEpoch && requested.fetchOffset <= partition.log.logEndOffset) return null;
   const end = partition.log.endOffsetForEpoch(requested.lastFetchedEpoch);
   if (end.epoch < 0 || end.endOffset < 0) return 'unknown';
   if (end.epoch < requested.lastFetchedEpoch || end.endOffset < requested.fetchOffset)

@@ -20,6 +20,7 @@ import {
   fetchApi,
   type FetchRequest,
   type FetchRequestFetchTopic,
+  type FetchResponse,
   type FetchResponsePartitionData,
 } from '@millrace/protocol/messages/fetch';
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
@@ -194,7 +195,8 @@ class ReplicaFetcher {
   readonly #answered: Followed[] = [];
   /** Added partitions may have records of an earlier leader that are not stored yet. The offsets of the next request would include them. */
   readonly #storing: Promise<void>[] = [];
-  /** Null before the first connection. */
+  /** Both are null before the first connection. */
+  #connection: BrokerConnection | null = null;
   #meters: FetcherMeters | null = null;
   #wake: (() => void) | null = null;
   #stopped = false;
@@ -326,10 +328,9 @@ class ReplicaFetcher {
   /** Returns the keys of the partitions that may have changed; null if any may have. */
   #updateWanted(): string[] | null {
     const now = this.#platform.clock.monotonic();
-    const isThrottled = this.#cluster.quota.isExceeded(now);
     // Returns false if the partition is left out.
     const refresh = (followed: Followed): boolean => {
-      const target = this.#targetOf(followed, now, isThrottled);
+      const target = this.#targetOf(followed, now);
       if (target !== null) this.#wanted.set(followed.key, target);
       return target !== null;
     };
@@ -343,11 +344,11 @@ class ReplicaFetcher {
   }
 
   /** Null if the partition must be left out for now. */
-  #targetOf(followed: Followed, now: number, isThrottled: boolean): FetchTarget | null {
+  #targetOf(followed: Followed, now: number): FetchTarget | null {
     const { partition, notBeforeMs, lag } = followed;
     const { log } = partition;
     if (notBeforeMs > now || log.failure !== null) return null;
-    if (isThrottled && partition.throttled.asFollower && lag !== 0) {
+    if (partition.throttled.asFollower && lag !== 0 && this.#cluster.quota.isExceeded(now)) {
       followed.notBeforeMs = now + THROTTLE_CHECK_MS;
       return null;
     }
@@ -391,7 +392,7 @@ class ReplicaFetcher {
     return waitMs;
   }
 
-  async #connection(): Promise<BrokerConnection> {
+  #connect(): Promise<BrokerConnection> {
     const node = this.#cluster.brokerNode(this.#leaderId);
     if (node === undefined) throw new Error(`broker ${this.#leaderId} is not registered`);
     this.#meters ??= this.#cluster.metrics.fetcher(this.#fetcherId, this.#leaderId, node);
@@ -399,7 +400,9 @@ class ReplicaFetcher {
   }
 
   async #fetch(wanted: ReadonlyMap<string, FetchTarget>, changed: readonly string[] | null): Promise<void> {
-    const connection = await this.#connection();
+    // A new address of the leader is noticed with the next look at all partitions.
+    if (changed === null || this.#connection?.isOpen !== true) this.#connection = await this.#connect();
+    const connection = this.#connection;
     const request = changed === null ? this.#session.request(wanted) : this.#session.requestChanges(wanted, changed);
     const waitMs = wanted.size === this.#followed.size ? this.#settings.maxWaitMs : this.#waitMs();
     this.#meters?.requests.mark();
@@ -412,7 +415,24 @@ class ReplicaFetcher {
       })
       .finally(() => (this.#isWaiting = false));
     if (!this.#session.onResponse(response.errorCode, response.sessionId)) return;
-    const taken: Partition[] = [];
+    const outOfRange = this.#takeAll(response, wanted);
+    // The offsets of the next request tell the leader what is safe here. All logs write in the same turn, so usually only the first is waited for.
+    for (let index = 0; index < this.#answered.length; index++) {
+      const { partition } = this.#answered[index]!;
+      if (isStoring(partition)) await partition.whenStored().catch(() => {});
+    }
+    for (const followed of outOfRange) {
+      const { partition, key } = followed;
+      const isFollowed = this.#followed.get(partition.topicId, partition.index) !== undefined;
+      if (!isFollowed || !isCurrent(partition, wanted.get(key)!)) continue;
+      await this.#followFromLeaderRange(followed, connection);
+      if (isStoring(partition)) await partition.whenStored().catch(() => {});
+    }
+  }
+
+  /** Returns the partitions whose offset is out of range. A loop that awaits would allocate an object for each step. */
+  #takeAll(response: Decoded<FetchResponse>, wanted: ReadonlyMap<string, FetchTarget>): Followed[] {
+    const outOfRange: Followed[] = [];
     for (const topic of response.responses) {
       for (const data of topic.partitions) {
         const followed = this.#find(topic, data.partitionIndex);
@@ -424,13 +444,11 @@ class ReplicaFetcher {
         if (data.errorCode === ErrorCode.NONE && (!isUsable || data.divergingEpoch.epoch >= 0)) this.#startNewSession();
         if (followed?.partition.log.isWaitingForRoom === true) this.#delay(followed);
         if (!isUsable) continue;
-        if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) await this.#followFromLeaderRange(followed, connection);
+        if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) outOfRange.push(followed);
         else this.#take(followed, data);
-        taken.push(followed.partition);
       }
     }
-    // The offsets of the next request tell the leader what is safe here. All logs write in the same turn, so usually only the first is waited for.
-    for (const partition of taken) if (isStoring(partition)) await partition.whenStored().catch(() => {});
+    return outOfRange;
   }
 
   #find({ topic, topicId }: { topic: string; topicId: string }, index: number): Followed | undefined {

@@ -229,6 +229,8 @@ function skipping(buffers: readonly Uint8Array[], bytes: number): readonly Uint8
 
 /** The batches of the next write: at least one. */
 function nextBuffers(pending: readonly PendingWrite[]): Uint8Array[] {
+  // `push` would allocate room for 17.
+  if (pending.length === 1) return [pending[0]!.bytes];
   const buffers: Uint8Array[] = [];
   let total = 0;
   for (const { bytes } of pending) {

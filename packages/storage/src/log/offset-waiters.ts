@@ -31,6 +31,7 @@ export class OffsetWaiters<Outcome> {
     let count = 0;
     while (count < this.#waiters.length && this.#waiters[count]!.offset <= offset) count++;
     if (count === 0) return;
+    if (count === 1) return this.#waiters.shift()!.run(this.#success);
     for (const waiter of this.#waiters.splice(0, count)) waiter.run(this.#success);
   }
 

@@ -355,7 +355,9 @@ export class LogSegment {
       this.warm.add(write.position, write.bytes.length);
       write.onStored?.();
     }
-    this.pending.splice(0, count);
+    // After `splice` has emptied the array, the next append must allocate its room again.
+    if (count === 1) this.pending.shift();
+    else this.pending.splice(0, count);
     return endOffset;
   }
 
