@@ -220,7 +220,7 @@ function writeConsumerGroupMemberMetadataValue(writer: Writer, message: Consumer
     const serverAssignor = message.serverAssignor;
     writer.writeCompactNullableString(serverAssignor);
     field = 'classicMemberMetadata';
-    const classicMemberMetadata = message.classicMemberMetadata === undefined ? defaultConsumerGroupMemberMetadataValueClassicMemberMetadata() : message.classicMemberMetadata;
+    const classicMemberMetadata = message.classicMemberMetadata === undefined ? absentConsumerGroupMemberMetadataValueClassicMemberMetadata : message.classicMemberMetadata;
     field = 'unknownTags';
     const unknown = inTagOrder(message.unknownTags);
     let count = unknown.length;
@@ -288,6 +288,8 @@ function writeConsumerGroupMemberMetadataValueClassicProtocol(writer: Writer, me
     throw locate(error, field, -1);
   }
 }
+
+const absentConsumerGroupMemberMetadataValueClassicMemberMetadata = /* @__PURE__ */ defaultConsumerGroupMemberMetadataValueClassicMemberMetadata();
 
 function defaultConsumerGroupMemberMetadataValueClassicMemberMetadata(): Decoded<ConsumerGroupMemberMetadataValueClassicMemberMetadata> {
   return { sessionTimeoutMs: 0, supportedProtocols: [], unknownTags: undefined };

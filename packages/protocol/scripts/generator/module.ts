@@ -34,6 +34,8 @@ function emitMessage(message: Message): string {
   ];
   // Outer structs first, because their defaults use the defaults of inner ones.
   for (const struct of structs.toReversed()) {
+    if (parts.some((part) => part.includes(`absent${struct.name} `)))
+      parts.push(`const absent${struct.name} = /* @__PURE__ */ default${struct.name}();\n`);
     const code = parts.join('\n');
     if (code.includes(`default${struct.name}(`)) parts.push(emitMakeDefault(message, struct));
     if (code.includes(`isDefault${struct.name}(`)) parts.push(emitIsDefault(message, struct));

@@ -23,8 +23,10 @@ export function emitWriter(message: Message, struct: Struct, known: Versions): s
 function writeField(message: Message, field: Field, known: Versions): string[] {
   const mark = `field = '${field.name}';`;
   const name = localName(field);
+  // An encoder only reads a default, so all messages can share it.
+  const absent = field.struct !== null && !field.array && field.default !== 'null' ? `absent${field.struct.name}` : defaultValue(field);
   const value = isOptional(message, field)
-    ? `const ${name} = message.${field.name} === undefined ? ${defaultValue(field)} : message.${field.name};`
+    ? `const ${name} = message.${field.name} === undefined ? ${absent} : message.${field.name};`
     : `const ${name} = message.${field.name};`;
   const when = condition(field.versions, known);
   const there = common(field.versions, known);

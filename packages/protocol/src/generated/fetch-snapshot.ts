@@ -640,7 +640,7 @@ function writeFetchSnapshotResponsePartitionSnapshot(writer: Writer, message: Fe
     const snapshotId = message.snapshotId;
     writeFetchSnapshotResponseSnapshotId(writer, snapshotId, version);
     field = 'currentLeader';
-    const currentLeader = message.currentLeader === undefined ? defaultFetchSnapshotResponseLeaderIdAndEpoch() : message.currentLeader;
+    const currentLeader = message.currentLeader === undefined ? absentFetchSnapshotResponseLeaderIdAndEpoch : message.currentLeader;
     field = 'size';
     const size = message.size;
     writer.writeInt64(size);
@@ -705,6 +705,8 @@ function writeFetchSnapshotResponseSnapshotId(writer: Writer, message: FetchSnap
     throw locate(error, field, -1);
   }
 }
+
+const absentFetchSnapshotResponseLeaderIdAndEpoch = /* @__PURE__ */ defaultFetchSnapshotResponseLeaderIdAndEpoch();
 
 function defaultFetchSnapshotResponseLeaderIdAndEpoch(): Decoded<FetchSnapshotResponseLeaderIdAndEpoch> {
   return { leaderId: 0, leaderEpoch: 0, unknownTags: undefined };

@@ -331,7 +331,7 @@ function writeFetchRequest(writer: Writer, message: FetchRequest, version: numbe
       throw unsupportedField(version);
     }
     field = 'replicaState';
-    const replicaState = message.replicaState === undefined ? defaultFetchRequestReplicaState() : message.replicaState;
+    const replicaState = message.replicaState === undefined ? absentFetchRequestReplicaState : message.replicaState;
     if (!(version >= 15) && (!isDefaultFetchRequestReplicaState(replicaState))) throw unsupportedField(version);
     field = 'maxWaitMs';
     const maxWaitMs = message.maxWaitMs;
@@ -568,6 +568,8 @@ function writeFetchRequestReplicaState(writer: Writer, message: FetchRequestRepl
     throw locate(error, field, -1);
   }
 }
+
+const absentFetchRequestReplicaState = /* @__PURE__ */ defaultFetchRequestReplicaState();
 
 function defaultFetchRequestReplicaState(): Decoded<FetchRequestReplicaState> {
   return { replicaId: -1, replicaEpoch: -1, unknownTags: undefined };
@@ -1071,13 +1073,13 @@ function writeFetchResponsePartitionData(writer: Writer, message: FetchResponseP
       writer.writeInt64(logStartOffset);
     }
     field = 'divergingEpoch';
-    const divergingEpoch = message.divergingEpoch === undefined ? defaultFetchResponseEpochEndOffset() : message.divergingEpoch;
+    const divergingEpoch = message.divergingEpoch === undefined ? absentFetchResponseEpochEndOffset : message.divergingEpoch;
     if (!(version >= 12) && (!isDefaultFetchResponseEpochEndOffset(divergingEpoch))) throw unsupportedField(version);
     field = 'currentLeader';
-    const currentLeader = message.currentLeader === undefined ? defaultFetchResponseLeaderIdAndEpoch() : message.currentLeader;
+    const currentLeader = message.currentLeader === undefined ? absentFetchResponseLeaderIdAndEpoch : message.currentLeader;
     if (!(version >= 12) && (!isDefaultFetchResponseLeaderIdAndEpoch(currentLeader))) throw unsupportedField(version);
     field = 'snapshotId';
-    const snapshotId = message.snapshotId === undefined ? defaultFetchResponseSnapshotId() : message.snapshotId;
+    const snapshotId = message.snapshotId === undefined ? absentFetchResponseSnapshotId : message.snapshotId;
     if (!(version >= 12) && (!isDefaultFetchResponseSnapshotId(snapshotId))) throw unsupportedField(version);
     field = 'abortedTransactions';
     const abortedTransactions = message.abortedTransactions;
@@ -1217,6 +1219,8 @@ function writeFetchResponseEpochEndOffset(writer: Writer, message: FetchResponse
   }
 }
 
+const absentFetchResponseSnapshotId = /* @__PURE__ */ defaultFetchResponseSnapshotId();
+
 function defaultFetchResponseSnapshotId(): Decoded<FetchResponseSnapshotId> {
   return { endOffset: -1, epoch: -1, unknownTags: undefined };
 }
@@ -1227,6 +1231,8 @@ function isDefaultFetchResponseSnapshotId(value: FetchResponseSnapshotId): boole
     (value.unknownTags === undefined || value.unknownTags.length === 0);
 }
 
+const absentFetchResponseLeaderIdAndEpoch = /* @__PURE__ */ defaultFetchResponseLeaderIdAndEpoch();
+
 function defaultFetchResponseLeaderIdAndEpoch(): Decoded<FetchResponseLeaderIdAndEpoch> {
   return { leaderId: -1, leaderEpoch: -1, unknownTags: undefined };
 }
@@ -1236,6 +1242,8 @@ function isDefaultFetchResponseLeaderIdAndEpoch(value: FetchResponseLeaderIdAndE
     (value.leaderEpoch === undefined || value.leaderEpoch === -1) &&
     (value.unknownTags === undefined || value.unknownTags.length === 0);
 }
+
+const absentFetchResponseEpochEndOffset = /* @__PURE__ */ defaultFetchResponseEpochEndOffset();
 
 function defaultFetchResponseEpochEndOffset(): Decoded<FetchResponseEpochEndOffset> {
   return { epoch: -1, endOffset: -1, unknownTags: undefined };

@@ -626,7 +626,7 @@ function writeProduceResponsePartitionProduceResponse(writer: Writer, message: P
       if (flexible) writer.writeCompactNullableString(errorMessage); else writer.writeNullableString(errorMessage);
     }
     field = 'currentLeader';
-    const currentLeader = message.currentLeader === undefined ? defaultProduceResponseLeaderIdAndEpoch() : message.currentLeader;
+    const currentLeader = message.currentLeader === undefined ? absentProduceResponseLeaderIdAndEpoch : message.currentLeader;
     if (!(version >= 10) && (!isDefaultProduceResponseLeaderIdAndEpoch(currentLeader))) throw unsupportedField(version);
     field = 'unknownTags';
     if (flexible) {
@@ -688,6 +688,8 @@ function writeProduceResponseBatchIndexAndErrorMessage(writer: Writer, message: 
     throw locate(error, field, -1);
   }
 }
+
+const absentProduceResponseLeaderIdAndEpoch = /* @__PURE__ */ defaultProduceResponseLeaderIdAndEpoch();
 
 function defaultProduceResponseLeaderIdAndEpoch(): Decoded<ProduceResponseLeaderIdAndEpoch> {
   return { leaderId: -1, leaderEpoch: -1, unknownTags: undefined };

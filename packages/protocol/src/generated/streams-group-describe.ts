@@ -716,10 +716,10 @@ function writeStreamsGroupDescribeResponseTopologyDescriptionGlobalStore(writer:
   let field = '';
   try {
     field = 'source';
-    const source = message.source === undefined ? defaultStreamsGroupDescribeResponseTopologyDescriptionNode() : message.source;
+    const source = message.source === undefined ? absentStreamsGroupDescribeResponseTopologyDescriptionNode : message.source;
     writeStreamsGroupDescribeResponseTopologyDescriptionNode(writer, source, version);
     field = 'processor';
-    const processor = message.processor === undefined ? defaultStreamsGroupDescribeResponseTopologyDescriptionNode() : message.processor;
+    const processor = message.processor === undefined ? absentStreamsGroupDescribeResponseTopologyDescriptionNode : message.processor;
     writeStreamsGroupDescribeResponseTopologyDescriptionNode(writer, processor, version);
     field = 'unknownTags';
     if (message.unknownTags === undefined) writer.writeUnsignedVarint(0);
@@ -1210,6 +1210,8 @@ function writeStreamsGroupDescribeResponseSubtopology(writer: Writer, message: S
     throw locate(error, field, index);
   }
 }
+
+const absentStreamsGroupDescribeResponseTopologyDescriptionNode = /* @__PURE__ */ defaultStreamsGroupDescribeResponseTopologyDescriptionNode();
 
 function defaultStreamsGroupDescribeResponseTopologyDescriptionNode(): Decoded<StreamsGroupDescribeResponseTopologyDescriptionNode> {
   return { name: '', nodeType: 0, sourceTopics: [], sinkTopic: null, stores: [], successors: [], unknownTags: undefined };

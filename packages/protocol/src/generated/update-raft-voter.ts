@@ -289,7 +289,7 @@ function writeUpdateRaftVoterResponse(writer: Writer, message: UpdateRaftVoterRe
     const errorCode = message.errorCode;
     writer.writeInt16(errorCode);
     field = 'currentLeader';
-    const currentLeader = message.currentLeader === undefined ? defaultUpdateRaftVoterResponseCurrentLeader() : message.currentLeader;
+    const currentLeader = message.currentLeader === undefined ? absentUpdateRaftVoterResponseCurrentLeader : message.currentLeader;
     field = 'unknownTags';
     const unknown = inTagOrder(message.unknownTags);
     let count = unknown.length;
@@ -334,6 +334,8 @@ function writeUpdateRaftVoterResponseCurrentLeader(writer: Writer, message: Upda
     throw locate(error, field, -1);
   }
 }
+
+const absentUpdateRaftVoterResponseCurrentLeader = /* @__PURE__ */ defaultUpdateRaftVoterResponseCurrentLeader();
 
 function defaultUpdateRaftVoterResponseCurrentLeader(): Decoded<UpdateRaftVoterResponseCurrentLeader> {
   return { leaderId: -1, leaderEpoch: -1, host: '', port: 0, unknownTags: undefined };
