@@ -749,6 +749,7 @@ interface ReadOptions {
   upTo: 'logEnd' | 'highWatermark' | 'lastStable';
   minOneBatch: boolean;
   isFollower?: boolean;
+  isConsumer?: boolean;
 }
 declare class ReadPace {
   readers: number;
