@@ -43,7 +43,7 @@ async function textOf(slice, split = 0): Promise<string> {
 function isInMemory(log: Log, offset: number, reader = follower): boolean {
   const reads = vi.spyOn(log.segments.at(log.segments.floorIndex(offset)), 'readSync');
   const slice = read(log, offset, reader);
-  slice?.readInto(new Uint8Array(slice.byteLength), 0, 0, slice.byteLength);
+  void slice?.readInto(new Uint8Array(slice.byteLength), 0, 0, slice.byteLength);
   slice?.release();
   const count = reads.mock.calls.length;
   reads.mockRestore();
