@@ -54,6 +54,8 @@ const kafkajsOptions = {
   checkServerIdentity: "endpointIdentificationAlgorithm: '' to accept any host name",
 };
 
+const BUNDLE_ADVICE = `Bundle as CommonJS, or pass this to esbuild: --banner:js="const require = process.getBuiltinModule('module').createRequire(import.meta.url);"`;
+
 /** Options from Kafka's settings. `textOf` returns null for a setting that is not given. */
 export function sslOptionsOf(textOf: (setting: string) => string | null): SslOptions {
   return Object.fromEntries(Object.entries(names).flatMap(([name, { kafka }]) => (textOf(kafka) === null ? [] : [[name, textOf(kafka)]])));
@@ -86,7 +88,11 @@ export function withTls(platform: Platform, ssl: SslOptions): Platform {
 
 /** @throws NetworkError that names the setting at fault */
 export async function readStores({ files, clock }: Pick<Platform, 'files' | 'clock'>, ssl: SslOptions): Promise<Tls> {
-  const { readTls } = await runtime.loadKeyStores();
+  const { readTls } = await runtime.loadKeyStores().catch((error: Error) => {
+    // Any other code would be retried like a broker that is down.
+    const advice = error.message.includes('require') ? `. ${BUNDLE_ADVICE}` : '';
+    throw new NetworkError(TLS_FAILED, `the code that reads certificates could not be loaded: ${error.message}${advice}`, error);
+  });
   const texts = new Map(Object.entries(names).map(([name, { kafka }]) => [kafka, ssl[name as keyof SslOptions]?.toString() ?? null]));
   try {
     return readTls(
