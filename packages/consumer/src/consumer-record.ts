@@ -161,8 +161,21 @@ export class PolledRecords implements Iterable<ConsumerRecord> {
     return new RecordIterator(this.#runs, progress);
   }
 
-  byPartition(): ConsumerRecord[][] {
-    return byPartition(this);
+  byPartition(): PolledRecords[] {
+    const parts: PolledRecords[] = [];
+    let last: FetchedRun | undefined;
+    for (const fetched of this.#runs) {
+      if (last?.partition !== fetched.partition || last.topic !== fetched.topic) parts.push(new PolledRecords());
+      parts.at(-1)!.add(fetched);
+      last = fetched;
+    }
+    return parts;
+  }
+
+  toArray(): ConsumerRecord[] {
+    const records: ConsumerRecord[] = [];
+    for (const record of this) records.push(record);
+    return records;
   }
 }
 

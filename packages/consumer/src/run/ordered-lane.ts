@@ -1,18 +1,25 @@
 /** Processes the records of one poll in the order of their partition. A record of a retry topic waits here, unprocessed, until it is due. */
-import type { ConsumerRecord } from '../consumer-record.js';
+import type { ConsumerRecord, PolledRecords } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
 import type { Task } from './lane.js';
 import { RecordLane, type LaneCall, type RunParts } from './record-lane.js';
 
 export class OrderedLane extends RecordLane {
-  readonly #records: readonly ConsumerRecord[];
+  readonly #polled: PolledRecords;
+  #list: readonly ConsumerRecord[] | null = null;
   readonly #abort = new AbortController();
   /** The index of the first record that is not processed. */
   #next = 0;
 
-  constructor(run: RunParts, state: PartitionState, records: readonly ConsumerRecord[]) {
+  constructor(run: RunParts, state: PartitionState, polled: PolledRecords) {
     super(run, state);
-    this.#records = records;
+    this.#polled = polled;
+  }
+
+  /** They are made on first use. While a lane waits for the other partitions, the garbage collector would copy each of them twice. */
+  get #records(): readonly ConsumerRecord[] {
+    this.#list ??= this.#polled.toArray();
+    return this.#list;
   }
 
   get firstUnprocessed(): ConsumerRecord | undefined {
@@ -20,7 +27,7 @@ export class OrderedLane extends RecordLane {
   }
 
   get isDone(): boolean {
-    return this.#next >= this.#records.length || this.state.isPaused || !this.state.isAssigned;
+    return this.#next >= this.#polled.length || this.state.isPaused || !this.state.isAssigned;
   }
 
   nextTask(): Task | null {
@@ -31,6 +38,8 @@ export class OrderedLane extends RecordLane {
     super.onEnd();
     if (this.#next > 0) this.state.handledUntil = this.#records[this.#next - 1]!.offset + 1;
     if (this.firstUnprocessed !== undefined) this.#abort.abort();
+    // A lane that has waited is in the old generation, and would keep its records alive until the next full collection.
+    this.#list = null;
   }
 
   async #process(call: LaneCall): Promise<void> {

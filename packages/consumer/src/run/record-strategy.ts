@@ -35,12 +35,13 @@ export function recordStrategy(
   return {
     runner,
     onRecords(records) {
-      for (const list of records.byPartition()) {
-        const { topic, partition, offset, leaderEpoch } = list[0]!;
+      for (const polled of records.byPartition()) {
+        const [first] = polled;
+        const { topic, partition, offset, leaderEpoch } = first!;
         const state = core.assigned.get(partitionKey(topic, partition))!;
         if (core.runs.isEnding) state.seek(offset, leaderEpoch);
-        else if (isByKey) ((runner.lanes.get(state) as KeyLane | undefined) ?? new KeyLane(run, state)).add(list);
-        else runner.add(new OrderedLane(run, state, list));
+        else if (isByKey) ((runner.lanes.get(state) as KeyLane | undefined) ?? new KeyLane(run, state)).add(polled.toArray());
+        else runner.add(new OrderedLane(run, state, polled));
       }
       runner.start();
     },
