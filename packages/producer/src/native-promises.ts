@@ -102,7 +102,11 @@ export class NativePromises {
     while (this.#promises[this.#nextIndex] === undefined) this.#nextIndex++;
     const index = this.#nextIndex++;
     const failure = this.#batch.failureOf(index);
-    if (failure === null) return this.#batch.metadataOf(index, this.#timestamps[index]!);
+    if (failure === null) {
+      // A batch that has reached the old generation would keep its promises and their results until the next full collection.
+      this.#promises[index] = undefined;
+      return this.#batch.metadataOf(index, this.#timestamps[index]!);
+    }
     // A failure that nobody awaits goes to `onError`, and must not end the process as an unhandled rejection.
     const promise = this.#promises[index]!;
     const isIgnored = looks.isIgnored(promise);
