@@ -8,7 +8,7 @@ import { ErrorCode, errorMessage, isRetriable, KafkaError } from '@millrace/prot
 import type { ProducerBatch } from './producer-batch.js';
 import type { ProducerMetrics } from './producer-metrics.js';
 import type { ProducerRecord } from './producer-record.js';
-import { PendingRecord, type Appended } from './record-promise.js';
+import type { Appended } from './record-promise.js';
 
 /** Returns the batch of the record, or null while memory is short. */
 type TryAppend = (record: ProducerRecord) => ProducerBatch | null;
@@ -98,7 +98,7 @@ export class BlockedRecords {
         if (blocked.dropped !== null) throw blocked.dropped;
         const batch = record instanceof Promise ? null : tryAppend(record);
         if (batch === null) return this.#appendLater(blocked, record, tryAppend).then(resolve);
-        resolve([PendingRecord.lastOf(batch)]);
+        resolve(lastOf(batch));
         return null;
       };
       const blocked = this.#block({ topic, partition, append, reject, freshMs: -Infinity });
@@ -150,7 +150,8 @@ export class BlockedRecords {
 
   /** Resolves when every record that waits now is in a batch or has failed. */
   async served(): Promise<void> {
-    await Promise.all([...this.#queues.values()].flat().map(whenServed));
+    // A queue serves its records in order, so after a wait for its last one there is rarely another.
+    for (const blocked of [...this.#queues.values()].flat().toReversed()) if (!blocked.isServed) await whenServed(blocked);
   }
 
   /** Fails every record that waits. */
@@ -188,7 +189,8 @@ export class BlockedRecords {
         isReady = true;
         while (this.#sink.hasPartitioner && this.#slice.isOver) await this.#slice.next();
         if (blocked.dropped !== null) throw blocked.dropped;
-        if (!this.#sink.isKnown(topic, undefined) || platform.clock.monotonic() - metadata.ageMs < blocked.freshMs) {
+        const isStale = blocked.freshMs > -Infinity && platform.clock.monotonic() - metadata.ageMs < blocked.freshMs;
+        if (!this.#sink.isKnown(topic, undefined) || isStale) {
           failedWait = await this.#waitForMetadata(blocked, undefined, failedWait);
           if (failedWait !== null) throw failedWait.failure;
         }
@@ -224,7 +226,7 @@ export class BlockedRecords {
     for (;;) {
       if (blocked.dropped !== null) throw blocked.dropped;
       const batch = tryAppend(written);
-      if (batch !== null) return [PendingRecord.lastOf(batch)];
+      if (batch !== null) return lastOf(batch);
       await this.#waitForRoom(blocked.deadlineMs);
     }
   }
@@ -281,6 +283,10 @@ export class BlockedRecords {
       this.#sink.metrics?.waitedForMetadata(platform.clock.monotonic() - begunMs);
     }
   }
+}
+
+function lastOf(batch: ProducerBatch): Appended {
+  return { batch, index: batch.recordCount - 1, timestamp: batch.lastTimestamp };
 }
 
 function whenServed(blocked: BlockedRecord): Promise<void> {

@@ -76,7 +76,9 @@ export class ProducerBatch {
   #recordFailures: ReadonlyMap<number, Error> | null = null;
   #baseOffset = -1;
   #logAppendTimeMs = -1;
-  /** By index: somebody waits for the outcome of this record. */
+  /** Somebody waits for the outcome of each record before this index. Most programs await in order, and so need no list. */
+  #awaitedUntil = 0;
+  /** The same for later records, by index. */
   readonly #isAwaited: boolean[] = [];
   #promises: NativePromises | null = null;
 
@@ -215,12 +217,13 @@ export class ProducerBatch {
 
   /** Notes that the caller handles the outcome of this record. */
   markAwaited(index: number): void {
-    this.#isAwaited[index] = true;
+    if (index === this.#awaitedUntil) this.#awaitedUntil++;
+    else this.#isAwaited[index] = true;
   }
 
   isAwaited(index: number): boolean {
     if (this.#whole !== null) return this.#whole.batch.isAwaited(this.#whole.firstIndex + index);
-    return this.#isAwaited[index] === true || this.#promises?.isAwaited(index) === true;
+    return index < this.#awaitedUntil || this.#isAwaited[index] === true || this.#promises?.isAwaited(index) === true;
   }
 
   /** Call it before the next record is added. */

@@ -91,15 +91,16 @@ export class ProducerMetrics {
 
   /** A batch goes into a request. */
   sent(topic: string, batch: ProducerBatch, bytes: number): void {
+    const nowMs = this.#clock.monotonic();
     const compression = bytes / batch.sizeInBytes;
     for (const records of [this.#all, this.#topic(topic)]) {
-      if (batch.attempts === 0) records.sent.record(batch.recordCount);
-      else records.retried.record(batch.recordCount);
-      records.bytes.record(bytes);
-      records.compression.record(compression);
+      if (batch.attempts === 0) records.sent.record(batch.recordCount, nowMs);
+      else records.retried.record(batch.recordCount, nowMs);
+      records.bytes.record(bytes, nowMs);
+      records.compression.record(compression, nowMs);
     }
-    this.#recordBytes.record(batch.largestRecordBytes);
-    if (batch.attempts === 0) this.#queueMs.record(this.#clock.monotonic() - batch.createdMs);
+    this.#recordBytes.record(batch.largestRecordBytes, nowMs);
+    if (batch.attempts === 0) this.#queueMs.record(nowMs - batch.createdMs, nowMs);
   }
 
   requested(records: number): void {

@@ -371,7 +371,7 @@ export class Producer<K = Data, V = Data> {
     const appended = this.#blocked.add(record, kept, (one) => this.#append(one), signal);
     if (traced !== null) {
       appended.then(
-        ([pending]) => pending.observe(traced),
+        (place) => PendingRecord.at(place).observe(traced),
         (error: Error) => traced.end(null, error),
       );
     }

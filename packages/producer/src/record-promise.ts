@@ -27,8 +27,12 @@ abstract class LazyPromise<T> implements Promise<T> {
   }
 }
 
-/** The outcome of a record in its batch. It is in an array, because a promise within a promise would be awaited. */
-export type Appended = readonly [PendingRecord];
+/** Where a record is, after it had to wait. */
+export interface Appended {
+  readonly batch: ProducerBatch;
+  readonly index: number;
+  readonly timestamp: number;
+}
 
 /** The outcome of a record that is in a batch. */
 export class PendingRecord extends LazyPromise<RecordMetadata> {
@@ -45,6 +49,10 @@ export class PendingRecord extends LazyPromise<RecordMetadata> {
 
   static lastOf(batch: ProducerBatch): PendingRecord {
     return new PendingRecord(batch, batch.recordCount - 1, batch.lastTimestamp);
+  }
+
+  static at({ batch, index, timestamp }: Appended): PendingRecord {
+    return new PendingRecord(batch, index, timestamp);
   }
 
   /** @param isCollected whether this look counts as a sign that the application collects its promises */
@@ -94,6 +102,7 @@ export class WaitingRecord extends LazyPromise<RecordMetadata> {
   readonly #number = ++WaitingRecord.#count;
   readonly #appended: Promise<Appended>;
   #outcome: Promise<RecordMetadata> | null = null;
+  #isAwaited = false;
 
   constructor(appended: Promise<Appended>) {
     super();
@@ -101,13 +110,13 @@ export class WaitingRecord extends LazyPromise<RecordMetadata> {
   }
 
   get isAwaited(): boolean {
-    return this.#outcome !== null;
+    return this.#isAwaited;
   }
 
-  /** As `outcome` of `PendingRecord`. */
-  outcome(isCollected: boolean): Promise<RecordMetadata> {
-    this.#outcome ??= this.#appended.then((appended) => appended[0].outcome(isCollected));
-    return this.#outcome;
+  /** The caller handles a failure from now on, and must mark the record as awaited in its batch. */
+  claim(): Promise<Appended> {
+    this.#isAwaited = true;
+    return this.#appended;
   }
 
   // oxlint-disable-next-line unicorn/no-thenable -- it implements all of a promise
@@ -115,7 +124,9 @@ export class WaitingRecord extends LazyPromise<RecordMetadata> {
     onFulfilled?: ((metadata: RecordMetadata) => A | PromiseLike<A>) | null,
     onRejected?: ((reason: unknown) => B | PromiseLike<B>) | null,
   ): Promise<A | B> {
-    return this.outcome(this.#number < WaitingRecord.#count).then(onFulfilled, onRejected);
+    const isCollected = this.#number < WaitingRecord.#count;
+    this.#outcome ??= this.claim().then((appended) => PendingRecord.at(appended).outcome(isCollected));
+    return this.#outcome.then(onFulfilled, onRejected);
   }
 }
 

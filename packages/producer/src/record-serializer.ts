@@ -47,12 +47,14 @@ export class RecordSerializer {
 export function captured(record: ProducerRecord<unknown, unknown>): ProducerRecord {
   const copy: Record<string, unknown> = { ...record };
   // The spread misses getters, such as those of a consumed record.
-  for (const name of recordFields)
-    if (name in record) copy[name] = name === 'headers' ? copyOfHeaders(record.headers) : copyOf(record[name]);
+  if ('topic' in record) copy['topic'] = record.topic;
+  if ('partition' in record) copy['partition'] = record.partition;
+  if ('key' in record) copy['key'] = copyOf(record.key);
+  if ('value' in record) copy['value'] = copyOf(record.value);
+  if ('headers' in record) copy['headers'] = copyOfHeaders(record.headers);
+  if ('timestamp' in record) copy['timestamp'] = record.timestamp;
   return copy as unknown as ProducerRecord;
 }
-
-const recordFields = ['topic', 'partition', 'key', 'value', 'headers', 'timestamp'] as const;
 
 function copyOfHeaders(headers: unknown): unknown {
   if (typeof headers !== 'object' || headers === null) return headers;

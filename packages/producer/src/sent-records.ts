@@ -1,7 +1,7 @@
 /** Where the records of one `sendBatch` went. It has no object for a record that is in a batch, until somebody asks for the result. */
 import type { ProducerBatch } from './producer-batch.js';
 import type { RecordMetadata } from './producer-record.js';
-import { PendingRecord, WaitingRecord } from './record-promise.js';
+import { WaitingRecord } from './record-promise.js';
 
 /** The batch that has a record as its last one, or the outcome of a record that is in no batch yet. */
 export type Taken = ProducerBatch | WaitingRecord;
@@ -26,28 +26,47 @@ export class SentRecords {
   /** Call it before the next record is sent. */
   add(taken: Taken): void {
     const at = this.#count++;
-    this.#places[at] = taken;
-    if (taken instanceof WaitingRecord) return;
-    this.#indexes[at] = taken.recordCount - 1;
-    if (taken.lastTimestamp !== this.#callTimestamp) this.#timestamps[at] = taken.lastTimestamp;
+    if (taken instanceof WaitingRecord) this.#places[at] = taken;
+    else this.#place(at, taken, taken.recordCount - 1, taken.lastTimestamp);
   }
 
   /** As `Promise.all` for all records, but with one promise for each batch. */
   async outcome(): Promise<RecordMetadata[]> {
-    const waits = new Map<Taken, Promise<RecordMetadata>>();
-    for (let at = 0; at < this.#count; at++) {
-      const place = this.#places[at]!;
-      if (!(place instanceof WaitingRecord)) place.markAwaited(this.#indexes[at]!);
-      if (!waits.has(place)) waits.set(place, this.#outcomeAt(at).outcome(false));
-    }
-    const results = await Promise.all(waits.values());
-    const resultOf = new Map([...waits.keys()].map((place, at) => [place, results[at]!]));
-    return this.#places.map((place, at) => (place instanceof WaitingRecord ? resultOf.get(place)! : this.#metadataAt(at, place)));
+    if (this.#count > 0) await new Promise<void>((resolve, reject) => this.#awaitBatches(resolve, reject));
+    // No record waits any more, so each place is a batch.
+    return this.#places.map((place, at) => this.#metadataAt(at, place as ProducerBatch));
   }
 
-  #outcomeAt(at: number): PendingRecord | WaitingRecord {
-    const place = this.#places[at]!;
-    return place instanceof WaitingRecord ? place : new PendingRecord(place, this.#indexes[at]!, this.#timestampAt(at));
+  #awaitBatches(resolve: () => void, reject: (failure: unknown) => void): void {
+    const batches = new Set<ProducerBatch>();
+    let unplaced = this.#count;
+    let done = 0;
+    const awaitBatch = async (batch: ProducerBatch, index: number): Promise<void> => {
+      batches.add(batch);
+      await batch.done;
+      const failure = batch.failureOf(index);
+      if (failure !== null) reject(failure);
+      else if (++done === batches.size && unplaced === 0) resolve();
+    };
+    const awaitRecord = (batch: ProducerBatch, index: number): void => {
+      unplaced--;
+      batch.markAwaited(index);
+      if (!batches.has(batch)) void awaitBatch(batch, index);
+      else if (done === batches.size && unplaced === 0) resolve();
+    };
+    const awaitPlace = (waiting: WaitingRecord, at: number): void => {
+      waiting.claim().then(({ batch, index, timestamp }) => {
+        this.#place(at, batch, index, timestamp);
+        awaitRecord(batch, index);
+      }, reject);
+    };
+    this.#places.forEach((place, at) => (place instanceof WaitingRecord ? awaitPlace(place, at) : awaitRecord(place, this.#indexes[at]!)));
+  }
+
+  #place(at: number, batch: ProducerBatch, index: number, timestamp: number): void {
+    this.#places[at] = batch;
+    this.#indexes[at] = index;
+    if (timestamp !== this.#callTimestamp) this.#timestamps[at] = timestamp;
   }
 
   #metadataAt(at: number, batch: ProducerBatch): RecordMetadata {
@@ -55,10 +74,6 @@ export class SentRecords {
     // One half of a batch that was split can fail alone.
     const failure = batch.failureOf(index);
     if (failure !== null) throw failure;
-    return batch.metadataOf(index, this.#timestampAt(at));
-  }
-
-  #timestampAt(at: number): number {
-    return this.#timestamps[at] ?? this.#callTimestamp;
+    return batch.metadataOf(index, this.#timestamps[at] ?? this.#callTimestamp);
   }
 }

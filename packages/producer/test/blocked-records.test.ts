@@ -167,3 +167,17 @@ test('flush resolves although new records keep filling the buffer', async () => 
     await producer.close();
   });
 });
+
+test('flush waits for the records before one that is aborted', async () => {
+  const world = new ProducerWorld(1);
+  const producer = world.producer();
+  const abort = new AbortController();
+  await world.run(async () => {
+    void producer.send({ topic: 't', value: 'kept' });
+    const aborted = producer.send({ topic: 't', value: 'aborted' }, { signal: abort.signal }).catch(() => 'rejected');
+    const flushed = producer.flush();
+    abort.abort();
+    await flushed;
+    expect([world.logs[0]!.values, await aborted]).toEqual([['kept'], 'rejected']);
+  });
+});
