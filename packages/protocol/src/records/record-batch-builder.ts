@@ -89,15 +89,16 @@ export class RecordBatchBuilder {
     const body = recordBodySize(timestamp - base, offsetDelta, key, value, headers);
     const size = varintSize(body) + body;
     if (this.#count > 0 && this.#length + size > (this.options.maxBytes ?? Infinity)) return -1;
-    this.#reserve(size);
-    let at = writeVarint(this.#bytes, this.#length, body);
-    this.#bytes[at++] = 0;
-    at = writeVarlong(this.#bytes, at, timestamp - base);
-    at = writeVarint(this.#bytes, at, offsetDelta);
-    at = writeBytes(this.#bytes, at, key);
-    at = writeBytes(this.#bytes, at, value);
-    at = writeVarint(this.#bytes, at, headers.length);
-    for (const header of headers) at = writeHeader(this.#bytes, at, header);
+    if (this.#length + size > this.#bytes.length) this.#grow(this.#length + size);
+    const bytes = this.#bytes;
+    let at = writeVarint(bytes, this.#length, body);
+    bytes[at++] = 0;
+    at = writeVarlong(bytes, at, timestamp - base);
+    at = writeVarint(bytes, at, offsetDelta);
+    at = writeBytes(bytes, at, key);
+    at = writeBytes(bytes, at, value);
+    at = writeVarint(bytes, at, headers.length);
+    for (let i = 0; i < headers.length; i++) at = writeHeader(bytes, at, headers[i]!);
     this.#length = at;
     this.#baseTimestamp = base;
     this.#maxTimestamp = Math.max(this.#maxTimestamp, timestamp);
@@ -163,9 +164,7 @@ export class RecordBatchBuilder {
     return attributes;
   }
 
-  #reserve(count: number): void {
-    const needed = this.#length + count;
-    if (needed <= this.#bytes.length) return;
+  #grow(needed: number): void {
     const grown = new Uint8Array(Math.max(needed, this.#bytes.length * 2));
     grown.set(this.#bytes.subarray(0, this.#length));
     this.#bytes = grown;

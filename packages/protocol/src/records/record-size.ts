@@ -19,13 +19,17 @@ export function recordBodySize(
   headers: readonly RecordHeader[],
 ): number {
   let size = 1 + varlongSize(timestampDelta) + varintSize(offsetDelta) + bytesSize(key) + bytesSize(value) + varintSize(headers.length);
-  for (const header of headers) size += bytesSize(headerNameBytes(header.key)) + bytesSize(header.value);
+  for (let i = 0; i < headers.length; i++) size += headerSize(headers[i]!);
   return size;
 }
 
 /** Maximum size of the record in any batch. Producers use it to see whether it fits. */
 export function encodeRecordSize(key: Uint8Array | null, value: Uint8Array | null, headers: readonly RecordHeader[] = []): number {
   return MAX_RECORD_OVERHEAD + recordBodySize(0, 0, key, value, headers);
+}
+
+function headerSize(header: RecordHeader): number {
+  return bytesSize(headerNameBytes(header.key)) + bytesSize(header.value);
 }
 
 function bytesSize(bytes: Uint8Array | null): number {
