@@ -35,15 +35,15 @@ for (const kind of ['mysql', 'mariadb', 'mongodb'] as const) {
     await call(`${url}/resume`, 'PUT');
     await database.write(5);
     const progress = async () => ({
-      tasks: (await call(`${url}/status`, 'GET')).tasks.map(({ state, trace }) => trace ?? state),
+      tasks: (await call(`${url}/status`, 'GET')).tasks.map(({ state, trace }) => [state, trace]),
       values: (await topicContents(packages, servers, CAPTURED_TOPIC)).partitions[0]!.records.map((record) =>
         JSON.parse(Buffer.from(record[3], 'latin1').toString()),
-      )
-        // The log renames a column after the stored offset, which sends the table again beside the changes.
-        .filter(({ source }) => source?.snapshot !== 'incremental'),
+      ),
     });
+    // The log renames a column after the stored offset. The status says so, and no row is sent again.
+    const trace = kind === 'mongodb' ? undefined : expect.stringMatching(/^Not delivered: values in shop.items: .* renamed to title.*$/);
     await expect
       .poll(progress, { timeout: 60_000, interval: 500 })
-      .toMatchObject({ tasks: ['RUNNING'], values: kind === 'mongodb' ? documents : rows });
+      .toMatchObject({ tasks: [['RUNNING', trace]], values: kind === 'mongodb' ? documents : rows });
   });
 }
