@@ -14,7 +14,7 @@ const failedOnce: Partial<Record<Job, number[]>> = {
   clusters: [19, 123, 235, 4346, 12_606, 16_087, 19_576],
   'one-broker': [107, 170],
   'exactly-once': [84],
-  mixed: [87, 96, 138, 199, 209, 294, 337, 539, 624, 671, 690, 1084, 1156, 1299, 1578, 1638, 1701],
+  mixed: [74, 87, 96, 138, 199, 209, 294, 337, 539, 624, 671, 690, 1084, 1156, 1299, 1578, 1638, 1701],
   rebalances: [11],
 };
 let processes: SeedProcesses;

@@ -190,7 +190,12 @@ export function restartAt(log: Log, offset: number, logStartOffset: number = off
   log.addSegment(offset);
   // The name of the empty segment is all that says where the log continues.
   const { active } = log.segments;
-  void active.held.file;
+  if (needsSnapshot && snapshots.lacksRoom(offset)) {
+    log.barrier.add(async () => {
+      snapshots.finishWrites();
+      await snapshots.sync(offset);
+    });
+  } else void active.held.file;
   log.barrier.add(() => active.makeNameDurableAsync());
   log.hasNewNames = true;
   log.leaderEpochs.clear();

@@ -61,6 +61,11 @@ export class SnapshotFiles {
     }
   }
 
+  /** @internal */
+  lacksRoom(offset: number): boolean {
+    return this.#unwritten.has(offset);
+  }
+
   /** Writes the snapshots that are only in memory. Throws a `FileError`, also if the disk is full. */
   finishWrites(): void {
     for (const [offset, bytes] of this.#unwritten) {
