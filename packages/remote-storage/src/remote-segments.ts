@@ -126,10 +126,12 @@ export class RemoteSegments {
    * have the copies before it deleted.
    */
   startWithoutGaps(offset: number, localStart: number, lineage: Lineage): number {
+    // Records can be deleted before they have a copy. If the checkpoint of the start is lost then, only the first epoch shows that.
+    const deletedUpTo = Math.max(this.#deletedUpTo, lineage.leaderEpochs.entries[0]?.startOffset ?? 0);
     for (let start = this.firstOffsetFrom(offset, lineage); start < localStart;) {
       let end = start;
       for (const { usableEnd } of this.from(start, lineage)) end = usableEnd;
-      if (end >= Math.min(localStart, this.#deletedUpTo)) return start;
+      if (end >= Math.min(localStart, deletedUpTo)) return start;
       start = this.firstOffsetFrom(end, lineage);
     }
     return localStart;

@@ -197,14 +197,16 @@ test('a leader that sees tiering off leaves the objects if its deletion is recor
 });
 
 test.each([
-  ['skips a gap that a deletion has left', true, 20],
-  ['keeps the copies before a gap that no deletion explains', false, 0],
-])('the start of a log %s', (_, isDeleted, start) => {
+  ['skips a gap that a deletion has left', true, 0, 20],
+  ['keeps the copies before a gap that no deletion explains', false, 0, 0],
+  ['skips deleted records that never had a copy', false, 21, 20],
+  ['keeps the copies before a gap that follows its first epoch', false, 5, 0],
+])('the start of a log %s', (_, isDeleted, startOffset, start) => {
   const segments = new RemoteSegments();
   const copy = (from: number) => ({ ...ofAnotherLeader(from, from + 9, SegmentState.COPY_FINISHED), id: String(from) });
   for (const from of isDeleted ? [0, 10, 20] : [0, 20]) segments.replay({ kind: 'added', segment: copy(from) });
   segments.replay({ kind: 'updated', segment: copy(10), state: SegmentState.DELETE_STARTED });
-  const lineage = { leaderEpochs: { entries: [{ epoch: 0, startOffset: 0 }] }, logEndOffset: 40 };
+  const lineage = { leaderEpochs: { entries: [{ epoch: 0, startOffset }] }, logEndOffset: 40 };
   expect([segments.startWithoutGaps(0, 30, lineage), segments.startWithoutGaps(0, 10, lineage)]).toEqual([start, 0]);
 });
 
