@@ -72,7 +72,7 @@ test('a dead-letter topic that is an input gets a warning', () => {
   const warnings: unknown[] = [];
   const logger = { warn: (_message: string, fields: unknown) => warnings.push(fields) };
   for (const topic of ['in', 'out']) warnOfDeadLetterInput({ topology: builder.build(), applicationId: 'app', logger } as never, topic);
-  expect(warnings).toEqual([{ topic: 'in' }]);
+  expect(warnings).toEqual([{ topic: 'in', code: 'MLR_DEAD_LETTER_INPUT' }]);
 });
 
 test('the dead letter of a replayed record has only the headers of its last failure', () => {
