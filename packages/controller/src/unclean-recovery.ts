@@ -63,7 +63,7 @@ export function recoveryCandidates(state: ControllerState, placed: PlacedPartiti
     if (end === undefined || (end === null && awaited.includes(brokerId))) return null;
     if (end !== null) candidates.push({ brokerId, ...end });
   }
-  return candidates.toSorted(byCompleteness);
+  return ranked(candidates, placed.partition);
 }
 
 /** The one of these brokers with the most complete log. Undefined unless all have reported. */
@@ -74,7 +74,16 @@ export function mostComplete(state: ControllerState, placed: PlacedPartition, br
     if (end === undefined) return undefined;
     if (end !== null) candidates.push({ brokerId, ...end });
   }
-  return candidates.toSorted(byCompleteness)[0]?.brokerId;
+  return ranked(candidates, placed.partition)[0]?.brokerId;
+}
+
+/** A log that retention has emptied has no epoch. If it was in sync, all before its end was committed, so shorter logs come last. */
+function ranked(candidates: readonly Candidate[], { lastKnownElr }: PartitionRegistration): Candidate[] {
+  const emptied = candidates.filter(({ brokerId, epoch }) => epoch < 0 && lastKnownElr.includes(brokerId));
+  const committed = Math.max(0, ...emptied.map(({ offset }) => offset));
+  return candidates.toSorted(
+    (one, other) => Number(one.offset < committed) - Number(other.offset < committed) || byCompleteness(one, other),
+  );
 }
 
 /** The leader of a later epoch had all that was committed before it, so the epoch counts more than the length. */

@@ -33,6 +33,9 @@ test.each([
   ['the longest log', [0, 200], [0, 100], 1],
   ['a later epoch before a longer log', [0, 200], [1, 100], 3],
   ['the preferred replica among equal logs', [0, 200], [0, 200], 1],
+  ['a log that retention has emptied before a shorter one', [0, 99], [-1, 100], 3],
+  ['a longer log before an emptied one', [0, 101], [-1, 100], 1],
+  ['a shorter log before an emptied one that was not in sync', [-1, 200], [1, 100], 3],
 ])('elects %s when all running replicas have reported', (_what, first, third, leader) => {
   const { cluster, register, report } = clusterOf([1, 2, 3]);
   for (const id of [1, 2, 3]) register(id);
