@@ -40,6 +40,10 @@ export async function missingMetadata(
   platform.logger.warn(`${covered}. A snapshot has these records, so the log starts at offset ${from}`);
   log.updateHighWatermark(from);
   log.deleteRecordsBefore(from);
+  // Recovery may have taken a raised epoch from the damaged part, and then ignored the lower ones that follow.
+  log.leaderEpochs.assign(intact!.epoch, from);
+  for await (const { buffer, position, baseOffset } of readBatches(platform.timers, { log }, from))
+    log.leaderEpochs.assign(batchPartitionLeaderEpoch(buffer, position), baseOffset);
   return null;
 }
 

@@ -83,6 +83,18 @@ test.each(['.log', '.checkpoint'])('a controller starts if its other files make 
   }),
 );
 
+test('a raised epoch that a snapshot covers does not become the epoch of the log', () =>
+  withBroker(snapshots, async (story) => {
+    await fill(story);
+    await story.stop();
+    const { files } = story.host.platform;
+    files.replace(SEGMENT, files.readAll(SEGMENT).with(13, 64));
+    files.removeSync(`${METADATA}/leader-epoch-checkpoint`);
+    await story.start();
+    await expectRecords(story);
+    expect(Buffer.from(files.readAll(`${METADATA}/leader-epoch-checkpoint`)).toString()).toMatch(/^0\n\d\n(\d \d+\n)+$/);
+  }));
+
 test.each([
   ['/metadata', '/metadata/meta.properties is missing'],
   ['/metadata/__cluster_metadata-0/00000000000000000000.log', 'records were committed'],
