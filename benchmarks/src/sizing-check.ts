@@ -1,4 +1,4 @@
-/** `npm run bench -- sizing`: predicts three nodes with `--processes 2` from three plain ones, as the estimate does, and measures them. */
+/** `npm run bench -- sizing`: predicts three nodes with `--processes 2` from the capacity of one process, and measures them. */
 import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';

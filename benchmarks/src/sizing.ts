@@ -4,8 +4,6 @@ import { lowestLimit } from './rows.js';
 import { formatMegabytes } from './table.js';
 import { bytesPerSecond, type Measurement, sum } from './workloads/measure-workload.js';
 
-/** The check covers no more. */
-const MAX_PROCESSES = 2;
 /** Requests get smaller as a cluster grows, so three nodes say little about a large one. */
 const MAX_MACHINES = 12;
 const PLANNED_SHARE = 0.5;
@@ -26,15 +24,14 @@ export function bytesPerCore(saturated: Measurement): number {
 }
 
 /** `disk` is in bytes a second. Returns null without a replicated workload at peak throughput. */
-export function sizingOf(measurements: readonly Measurement[], cores: number, disk: number): Sizing | null {
+export function sizingOf(measurements: readonly Measurement[], disk: number): Sizing | null {
   const saturated = measurements.filter((one) => one.replicas > 1 && one.workload.rate === 0 && bytesPerCore(one) > 0);
   if (saturated.length === 0) return null;
-  const processes = Math.min(MAX_PROCESSES, cores);
   const { replicas } = saturated[0]!;
   return {
-    introduction: `How many machines like this one? With ${replicas} replicas, one consumer group, and --processes ${processes} on each:`,
+    introduction: `How many machines like this one? With ${replicas} replicas, one consumer group, and one broker process on each:`,
     header: ['batches, network', 'per machine', 'limit', ...loadsMegabytes.map((load) => `for ${load} MB/s`)],
-    lines: saturated.flatMap((one) => linksGbit.map((gbit) => lineOf(one, processes, disk, gbit))),
+    lines: saturated.flatMap((one) => linksGbit.map((gbit) => lineOf(one, disk, gbit))),
     notes: `Take the first row if a few busy producers fill their default batches, and 1 KiB if many send single records.
 For another load, divide the MB/s that you produce by "per machine", and take at least ${replicas} machines.
 "Per machine" is half of the limit, which leaves room for peaks and a failed machine. This is an estimate
@@ -42,11 +39,12 @@ without TLS, and the network is assumed. Check your real cluster with --bootstra
   };
 }
 
-function lineOf(saturated: Measurement, processes: number, disk: number, gbit: number): string[] {
+function lineOf(saturated: Measurement, disk: number, gbit: number): string[] {
   const { replicas, workload } = saturated;
   // With one consumer group, a cluster receives, writes and sends each produced byte once for each replica.
   const limit = lowestLimit([
-    { name: 'CPU', value: processes * bytesPerCore(saturated) },
+    // The check does not confirm that a second process doubles this.
+    { name: 'CPU', value: bytesPerCore(saturated) },
     { name: 'disk', value: disk / replicas },
     { name: 'network', value: (gbit * GIGABIT) / replicas },
   ]);

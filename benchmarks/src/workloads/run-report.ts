@@ -70,8 +70,8 @@ export function factsOf({ machine, cluster, hardware }: RunReport): Record<strin
   };
 }
 
-export function sizingOfReport({ workloads, machine, hardware }: RunReport): Sizing | null {
-  return hardware === null ? null : sizingOf(workloads.map(medianRound), machine.cores, hardware.disk);
+export function sizingOfReport({ workloads, hardware }: RunReport): Sizing | null {
+  return hardware === null ? null : sizingOf(workloads.map(medianRound), hardware.disk);
 }
 
 export function workloadText({ rate, hasKeys, partitions, producers, consumers, batchBytes }: Workload, processes: number): string {
