@@ -82,7 +82,9 @@ export function partitionChange(
   const leader = needsNewEpoch ? elected.leader : NO_LEADER_CHANGE;
   const recovery = leaderChanges && elected.unclean ? RECOVERING : (change.leaderRecoveryState ?? partition.leaderRecoveryState);
   const version = partitionChangeRecordVersion(image.metadataVersion);
-  const mayCommit = target.isr.length >= minIsr && !isLeaderSilent(state, elected.leader, change);
+  // An operator's request does not show that the in-sync replicas have survived a crash.
+  const concernsIsr = change.isr !== undefined || isr !== null;
+  const mayCommit = concernsIsr && target.isr.length >= minIsr && !isLeaderSilent(state, elected.leader, change);
   const known = tracksLastKnownElr(state, partition)
     ? lastEligible(partition, target, elected, mayCommit)
     : lastLeader(partition, target, elected);

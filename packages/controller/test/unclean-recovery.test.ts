@@ -69,6 +69,15 @@ test('also waits for a replica that was fenced while the leader was silent too',
   expect(report(1, 0, 200)).toBe(1);
 });
 
+test('a preferred election does not forget a replica that was fenced while the leader was silent', () => {
+  const { cluster } = clusterOf([1, 2, 3]);
+  cluster.now += 60_000;
+  cluster.apply(cluster.controller.runDueTask(cluster.context));
+  expect(cluster.partition('orders')).toMatchObject({ isr: [2, 3], lastKnownElr: [1] });
+  const { records } = cluster.controller.electLeaders({ electionType: 0, topicPartitions: null, timeoutMs: 1000 });
+  expect(records).toEqual([]);
+});
+
 test('ignores a report of an earlier leader epoch, and one of an earlier process', () => {
   const { register, report } = clusterOf([1, 2]);
   for (const id of [1, 2]) register(id);
