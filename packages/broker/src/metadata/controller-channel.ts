@@ -77,7 +77,7 @@ export class ControllerChannel {
   readonly #options: ControllerChannelOptions;
   readonly #pool: ConnectionPool;
   readonly #waiting: (() => void)[] = [];
-  readonly #connecting = new Set<() => void>();
+  readonly #pending = new Set<() => void>();
   /** False if the active controller's ACLs deny DescribeQuorum to this node. Asking again would only fill its log with denials. */
   #mayDescribeQuorum = true;
   #closed = false;
@@ -146,7 +146,9 @@ export class ControllerChannel {
       async (remainingMs) => {
         if (this.#local?.isActive === true) return this.#unlessFull(this.decide(known, request, of.request.maxVersion, null), remainingMs);
         const connection = await this.#connectionFor(of.name, of.key === describeQuorumApi.key);
-        const response = await connection.send(of, request as Versioned<Request>, { timeoutMs: remainingMs, maxVersion });
+        const sending = connection.send(of, request as Versioned<Request>, { timeoutMs: remainingMs, maxVersion });
+        // All further changes of in-sync sets wait for this response. Partition epochs make it safe to repeat the request.
+        const response = await (of.name === 'AlterPartition' ? this.#untilReplaced(sending) : sending);
         const { errorCode } = response as { errorCode?: number };
         if (errorCode === ErrorCode.NOT_CONTROLLER) throw new KafkaError(errorCode);
         await this.#catchUpAfter(known);
@@ -279,7 +281,7 @@ export class ControllerChannel {
   /** Call this when the active controller has changed. Waiting requests are repeated at once. */
   controllerChanged(): void {
     this.#mayDescribeQuorum = true;
-    for (const giveUp of this.#connecting) giveUp();
+    for (const giveUp of this.#pending) giveUp();
     for (const resume of this.#waiting.splice(0)) resume();
   }
 
@@ -306,12 +308,18 @@ export class ControllerChannel {
     if (endpoint === null || endpoint.nodeId === this.#options.nodeId) throw new KafkaError(ErrorCode.NOT_CONTROLLER);
     const opening = this.#pool.connection({ ...endpoint, rack: null }, channel);
     // A frozen controller accepts the connection and never responds. Waiting for the timeout would let its successor fence this broker.
+    return this.#untilReplaced(opening);
+  }
+
+  /** Rejects with NOT_CONTROLLER if the active controller changes first. */
+  #untilReplaced<T>(work: Promise<T>): Promise<T> {
+    const { leaderId } = this.#quorum;
     return new Promise((resolve, reject) => {
       const giveUp = (): void => {
-        if (this.#quorum.leaderId !== endpoint.nodeId) reject(new KafkaError(ErrorCode.NOT_CONTROLLER));
+        if (this.#quorum.leaderId !== leaderId) reject(new KafkaError(ErrorCode.NOT_CONTROLLER));
       };
-      this.#connecting.add(giveUp);
-      void opening.then(resolve, reject).then(() => this.#connecting.delete(giveUp));
+      this.#pending.add(giveUp);
+      void work.then(resolve, reject).then(() => this.#pending.delete(giveUp));
     });
   }
 
