@@ -52,6 +52,7 @@ function alterOne(
   const record = partitionChange(state, topic, partitionIndex, {
     election: uncleanElectionEnabled(state, topic.name) ? 'unclean' : 'online',
     isr: inSync(request),
+    isFromLeader: true,
     leaderRecoveryState: request.leaderRecoveryState ?? RECOVERED,
   });
   if (record?.type !== 'PartitionChangeRecord') return described(partitionIndex, partition);

@@ -27,7 +27,7 @@ export function brokerHeartbeat(
   const wanted = nextState(state, request, broker, current);
   // First the image must have the failed directories, so that no replica in them is elected. The next heartbeat unfences the broker.
   const next = current === 'fenced' && wanted === 'unfenced' && offline.length > 0 ? 'fenced' : wanted;
-  const records = next === current ? [] : transition(state, broker, next);
+  const records = next === current ? [] : transition(state, broker, next, context.now);
   records.push(...directoryRecords(state, request, broker, offline));
   return {
     records,
@@ -85,15 +85,15 @@ function mayGo(state: ControllerState, brokerId: number): boolean {
   return lowest >= (needed === Infinity ? state.image.offset : needed);
 }
 
-function transition(state: ControllerState, { id, epoch, fenced }: BrokerRegistration, next: BrokerState): MetadataRecord[] {
+function transition(state: ControllerState, { id, epoch, fenced }: BrokerRegistration, next: BrokerState, now: number): MetadataRecord[] {
   switch (next) {
     case 'unfenced':
       return unfenceBroker(state, id, epoch);
     case 'controlledShutdown':
-      return beginControlledShutdown(state, id, epoch);
+      return beginControlledShutdown(state, id, epoch, now);
     default:
       // A fenced broker needs no record when it shuts down.
-      return fenced ? [] : fenceBroker(state, id, epoch);
+      return fenced ? [] : fenceBroker(state, id, epoch, now);
   }
 }
 

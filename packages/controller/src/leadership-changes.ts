@@ -12,13 +12,13 @@ interface BrokerMove {
   readonly add: number;
   /** This broker may have lost data; NO_LEADER for none. */
   readonly uncleanShutdown: number;
-  /** See `WantedChange.crashNoticedMs`. */
-  readonly crashNoticedMs?: number | undefined;
+  /** See `WantedChange.departureMs`. */
+  readonly departureMs?: number | undefined;
 }
 
 /** Fences a broker: first moves its leaderships to other replicas, then writes the fence. */
-export function fenceBroker(state: ControllerState, brokerId: number, brokerEpoch: number, crashNoticedMs?: number): MetadataRecord[] {
-  const records = leaveIsr(state, brokerId, crashNoticedMs);
+export function fenceBroker(state: ControllerState, brokerId: number, brokerEpoch: number, departureMs: number): MetadataRecord[] {
+  const records = leaveIsr(state, brokerId, departureMs);
   records.push(metadataRecord('BrokerRegistrationChangeRecord', 0, { brokerId, brokerEpoch, fenced: 1 }));
   return records;
 }
@@ -35,8 +35,13 @@ export function unfenceBroker(state: ControllerState, brokerId: number, brokerEp
   ];
 }
 
-export function beginControlledShutdown(state: ControllerState, brokerId: number, brokerEpoch: number): MetadataRecord[] {
-  const records = leaveIsr(state, brokerId);
+export function beginControlledShutdown(
+  state: ControllerState,
+  brokerId: number,
+  brokerEpoch: number,
+  departureMs: number,
+): MetadataRecord[] {
+  const records = leaveIsr(state, brokerId, departureMs);
   if (state.image.brokers.get(brokerId)?.inControlledShutdown !== true) {
     records.unshift(metadataRecord('BrokerRegistrationChangeRecord', 1, { brokerId, brokerEpoch, inControlledShutdown: 1 }));
   }
@@ -51,9 +56,9 @@ export function removeBroker(state: ControllerState, brokerId: number, brokerEpo
 }
 
 /** Removes a broker that did not stop cleanly from the replicas that are known to have all data. */
-export function forgetReplicasOf(state: ControllerState, brokerId: number, crashNoticedMs: number): MetadataRecord[] {
+export function forgetReplicasOf(state: ControllerState, brokerId: number, departureMs: number): MetadataRecord[] {
   const concerns: Selector = (partition) => partition.isr.includes(brokerId) || partition.eligibleLeaderReplicas.includes(brokerId);
-  return changePartitions(state, { remove: NO_LEADER, add: NO_LEADER, uncleanShutdown: brokerId, crashNoticedMs }, concerns);
+  return changePartitions(state, { remove: NO_LEADER, add: NO_LEADER, uncleanShutdown: brokerId, departureMs }, concerns);
 }
 
 /** Moves leaderships away from the failed log directories of a broker. */
@@ -65,8 +70,8 @@ export function leaveDirectories(state: ControllerState, brokerId: number, direc
 }
 
 /** Takes a broker out of the in-sync replicas of all partitions, and moves its leaderships. */
-export function leaveIsr(state: ControllerState, brokerId: number, crashNoticedMs?: number): MetadataRecord[] {
-  const move: BrokerMove = { remove: brokerId, add: NO_LEADER, uncleanShutdown: NO_LEADER, crashNoticedMs };
+export function leaveIsr(state: ControllerState, brokerId: number, departureMs: number): MetadataRecord[] {
+  const move: BrokerMove = { remove: brokerId, add: NO_LEADER, uncleanShutdown: NO_LEADER, departureMs };
   return changePartitions(state, move, (partition) => partition.isr.includes(brokerId));
 }
 
@@ -80,7 +85,7 @@ function changePartitions(state: ControllerState, move: BrokerMove, concerns: Se
       const record = partitionChange(state, topic, partitionId, {
         election: uncleanElectionEnabled(state, topic.name) ? 'unclean' : 'online',
         mayLead,
-        crashNoticedMs: move.crashNoticedMs,
+        departureMs: move.departureMs,
         isr: partition.isr.filter((id) => id !== move.remove && id !== move.uncleanShutdown),
         uncleanShutdownReplicas: move.uncleanShutdown === NO_LEADER ? [] : [move.uncleanShutdown],
       });

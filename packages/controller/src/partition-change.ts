@@ -31,8 +31,10 @@ export interface WantedChange {
   readonly uncleanShutdownReplicas?: readonly number[];
   /** The recovery state that the leader requests. */
   readonly leaderRecoveryState?: number;
-  /** The current time, if the change is due to a broker that has crashed. The remaining in-sync replicas may have crashed with it. */
-  readonly crashNoticedMs?: number | undefined;
+  /** The current time, if the change is due to a broker that stops or has crashed. The remaining in-sync replicas may have crashed too. */
+  readonly departureMs?: number | undefined;
+  /** Whether the partition's leader asks for the change, which shows that it runs. */
+  readonly isFromLeader?: boolean;
   /** The result of an unclean recovery. */
   readonly mostCompleteReplica?: number;
   /** Which brokers can lead. Default: the active ones. */
@@ -49,6 +51,9 @@ interface Elected {
   readonly leader: number;
   readonly unclean: boolean;
 }
+
+/** Whether the partition can commit records after a change, which the replicas outside its in-sync set would lack. */
+type Commits = 'continuing' | 'stopped' | 'unknown';
 
 /** The record of the change; undefined if nothing changes. */
 export function partitionChange(
@@ -82,11 +87,9 @@ export function partitionChange(
   const leader = needsNewEpoch ? elected.leader : NO_LEADER_CHANGE;
   const recovery = leaderChanges && elected.unclean ? RECOVERING : (change.leaderRecoveryState ?? partition.leaderRecoveryState);
   const version = partitionChangeRecordVersion(image.metadataVersion);
-  // An operator's request does not show that the in-sync replicas have survived a crash.
-  const concernsIsr = change.isr !== undefined || isr !== null;
-  const mayCommit = concernsIsr && target.isr.length >= minIsr && !isLeaderSilent(state, elected.leader, change);
+  const commits = target.isr.length < minIsr ? 'stopped' : commitsOfLeader(state, partition, elected, change);
   const known = tracksLastKnownElr(state, partition)
-    ? lastEligible(partition, target, elected, mayCommit)
+    ? lastEligible(partition, target, elected, commits)
     : lastLeader(partition, target, elected);
   const lastKnownElr = (hasElr ? known : partition.lastKnownElr).filter((id) => !startsEmpty(state, partition, id, change.directory));
   const fields = {
@@ -216,10 +219,10 @@ function lastLeader(before: PartitionRegistration, { isr }: Target, { leader }: 
  * KIP-966's `lastKnownElr`: the replicas that lose their eligibility while nothing can be committed. Each has all committed records, unless
  * its crash has destroyed some. The last leader is included, as in Kafka.
  */
-function lastEligible(before: PartitionRegistration, target: Target, elected: Elected, mayCommit: boolean): readonly number[] {
+function lastEligible(before: PartitionRegistration, target: Target, elected: Elected, commits: Commits): readonly number[] {
   const { assignment, isr, elr } = target;
-  if (elected.unclean || mayCommit) return [];
-  const dropped = [...before.isr, ...before.eligibleLeaderReplicas].filter((id) => !elr.includes(id));
+  if (elected.unclean || commits === 'continuing') return [];
+  const dropped = commits === 'unknown' ? [] : [...before.isr, ...before.eligibleLeaderReplicas].filter((id) => !elr.includes(id));
   const last = elected.leader === NO_LEADER && before.leader !== NO_LEADER ? [before.leader] : [];
   return [...new Set([...before.lastKnownElr, ...dropped, ...last])].filter((id) => assignment.replicas.includes(id) && !isr.includes(id));
 }
@@ -228,8 +231,11 @@ function lastEligible(before: PartitionRegistration, target: Target, elected: El
  * After a crash of all brokers, the controller removes one after the other, and the rest only seem to go on. Without this check it would
  * forget the first ones, although one of them may be the only one that has kept its records.
  */
-function isLeaderSilent({ sessions }: ControllerState, leader: number, { crashNoticedMs }: WantedChange): boolean {
-  return crashNoticedMs !== undefined && sessions.isSilent(leader, crashNoticedMs);
+function commitsOfLeader({ sessions }: ControllerState, before: PartitionRegistration, { leader }: Elected, change: WantedChange): Commits {
+  if (change.departureMs !== undefined) return sessions.isSilent(leader, change.departureMs) ? 'stopped' : 'continuing';
+  const hasReturned = before.leader === NO_LEADER && leader !== NO_LEADER;
+  // A request of an operator or of a follower does not show that the leader has survived.
+  return change.isFromLeader === true || hasReturned ? 'continuing' : 'unknown';
 }
 
 function sameIds(a: readonly unknown[], b: readonly unknown[]): boolean {

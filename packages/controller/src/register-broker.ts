@@ -94,7 +94,7 @@ function restartRecords(
   now: number,
 ): MetadataRecord[] {
   const wasClean = existing !== undefined && request.previousBrokerEpoch === existing.epoch;
-  return elrEnabled(state.image) && !wasClean ? forgetReplicasOf(state, request.brokerId, now) : leaveIsr(state, request.brokerId);
+  return elrEnabled(state.image) && !wasClean ? forgetReplicasOf(state, request.brokerId, now) : leaveIsr(state, request.brokerId, now);
 }
 
 function registration(

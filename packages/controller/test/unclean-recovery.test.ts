@@ -78,6 +78,34 @@ test('a preferred election does not forget a replica that was fenced while the l
   expect(records).toEqual([]);
 });
 
+function reassign(cluster, replicas) {
+  const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, replicas }] }];
+  cluster.apply(cluster.controller.alterPartitionReassignments({ timeoutMs: 1000, topics }, cluster.context));
+}
+
+test.each([
+  ['a cancelled reassignment', (cluster) => [[1, 2, 3, 5], null].forEach((replicas) => reassign(cluster, replicas)), [1]],
+  ['an unregistered broker', (cluster) => cluster.apply(cluster.controller.unregisterBroker({ brokerId: 4 })), [1]],
+  ['a clean shutdown', (cluster) => cluster.heartbeat(4, { wantShutDown: true }), [1, 4]],
+  ['a broker that steps aside', (cluster) => cluster.heartbeat(4, { wantFence: true }), [1, 4]],
+  [
+    'a shutdown after a heartbeat of the leader',
+    (cluster) => [2, 4].forEach((id) => cluster.heartbeat(id, { wantShutDown: id === 4 })),
+    [],
+  ],
+])('only a sign of the leader makes it forget a crashed replica: %s', (_, change, lastKnownElr) => {
+  const { cluster, register } = clusterOf([1, 2, 3, 4]);
+  register(5);
+  cluster.heartbeat(5);
+  cluster.now += 60_000;
+  cluster.apply(cluster.controller.runDueTask(cluster.context));
+  const before = cluster.partition('orders');
+  expect(before).toMatchObject({ leader: 2, isr: [2, 3, 4], lastKnownElr: [1] });
+  change(cluster);
+  expect(cluster.partition('orders').partitionEpoch).toBeGreaterThan(before.partitionEpoch);
+  expect(cluster.partition('orders').lastKnownElr).toEqual(lastKnownElr);
+});
+
 test('ignores a report of an earlier leader epoch, and one of an earlier process', () => {
   const { register, report } = clusterOf([1, 2]);
   for (const id of [1, 2]) register(id);
