@@ -147,8 +147,8 @@ export class ControllerChannel {
         if (this.#local?.isActive === true) return this.#unlessFull(this.decide(known, request, of.request.maxVersion, null), remainingMs);
         const connection = await this.#connectionFor(of.name, of.key === describeQuorumApi.key);
         const sending = connection.send(of, request as Versioned<Request>, { timeoutMs: remainingMs, maxVersion });
-        // All further changes of in-sync sets wait for this response. Partition epochs make it safe to repeat the request.
-        const response = await (of.name === 'AlterPartition' ? this.#untilReplaced(sending) : sending);
+        // A controller that is cut off never responds. The request is repeated as after a lost connection.
+        const response = await this.#untilReplaced(sending);
         const { errorCode } = response as { errorCode?: number };
         if (errorCode === ErrorCode.NOT_CONTROLLER) throw new KafkaError(errorCode);
         await this.#catchUpAfter(known);
