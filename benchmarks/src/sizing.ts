@@ -35,7 +35,8 @@ export function sizingOf(measurements: readonly Measurement[], disk: number): Si
     notes: `Take the first row if a few busy producers fill their default batches, and 1 KiB if many send single records.
 For another load, divide the MB/s that you produce by "per machine", and take at least ${replicas} machines.
 "Per machine" is half of the limit, which leaves room for peaks and a failed machine. This is an estimate
-without TLS, and the network is assumed. Check your real cluster with --bootstrap-server.`,
+without TLS, and the network is assumed. More than ${replicas} nodes were not measured, and can need twice
+the CPU time for each MB. Check your real cluster with --bootstrap-server.`,
   };
 }
 
@@ -55,6 +56,12 @@ function lineOf(saturated: Measurement, disk: number, gbit: number): string[] {
     `${sizeName(workload.batchBytes)}, ${gbit} Gbit/s`,
     formatMegabytes(planned),
     limit.name,
-    ...machines.map((count) => (count > MAX_MACHINES ? `over ${MAX_MACHINES}` : `${count} machines`)),
+    ...machines.map((count) => machinesText(count, replicas)),
   ];
+}
+
+/** In the check, six brokers did less with a core than three. So a larger cluster than the measured one gets only a lower bound. */
+function machinesText(count: number, measured: number): string {
+  if (count > MAX_MACHINES) return `over ${MAX_MACHINES}`;
+  return count > measured ? `${count} or more` : `${count} machines`;
 }

@@ -7,15 +7,15 @@ const saturated = [round({ replicas: 3, megabytes: 180, brokers }), round({ repl
 
 test('has rows for each saturated load, counts each replica against the link, and rounds machines up', () => {
   expect(sizingOf([round(), ...saturated], 600e6).lines).toEqual([
-    ['16 KiB, 10 Gbit/s', '60.0 MB/s', 'CPU', '3 machines', '3 machines', '3 machines', '5 machines'],
-    ['16 KiB, 1 Gbit/s', '20.8 MB/s', 'network', '3 machines', '3 machines', '5 machines', '12 machines'],
-    ['1 KiB, 10 Gbit/s', '12.0 MB/s', 'CPU', '3 machines', '5 machines', '9 machines', 'over 12'],
-    ['1 KiB, 1 Gbit/s', '12.0 MB/s', 'CPU', '3 machines', '5 machines', '9 machines', 'over 12'],
+    ['16 KiB, 10 Gbit/s', '60.0 MB/s', 'CPU', '3 machines', '3 machines', '3 machines', '5 or more'],
+    ['16 KiB, 1 Gbit/s', '20.8 MB/s', 'network', '3 machines', '3 machines', '5 or more', '12 or more'],
+    ['1 KiB, 10 Gbit/s', '12.0 MB/s', 'CPU', '3 machines', '5 or more', '9 or more', 'over 12'],
+    ['1 KiB, 1 Gbit/s', '12.0 MB/s', 'CPU', '3 machines', '5 or more', '9 or more', 'over 12'],
   ]);
 });
 
 test('gives the limit of a disk in produced bytes', () => {
-  expect(sizingOf(saturated, 60e6).lines[0].slice(1, 5)).toEqual(['10.0 MB/s', 'disk', '3 machines', '5 machines']);
+  expect(sizingOf(saturated, 60e6).lines[0].slice(1, 5)).toEqual(['10.0 MB/s', 'disk', '3 machines', '5 or more']);
 });
 
 test('states the model', () => {
