@@ -7,14 +7,15 @@
  * codec of the converter, so that the sink accepts and rejects the same values as a topic.
  */
 import { createHash } from 'node:crypto';
-import { crc32, deflateRawSync } from 'node:zlib';
+import { crc32, deflateRawSync, inflateRawSync } from 'node:zlib';
 import { DataError, jsonText, type Data, type Schema } from '@millrace/connect';
 import { avroWriterOf } from '@millrace/connect-schema-registry/internal';
 import { parseSchema } from '@millrace/schema';
 import { AvroOutput, avroTypeOptions, avroWriter } from '@millrace/serde/internal';
 import avsc from 'avsc';
+import { snappyUncompress } from 'hyparquet';
 import { snappyCompress } from 'hyparquet-writer/src/snappy.js';
-import type { FileWriter, Format } from './format.js';
+import { hasPrefix, type FileWriter, type Format } from './format.js';
 import type { Options } from './options.js';
 
 interface Encoder {
@@ -23,6 +24,8 @@ interface Encoder {
 }
 
 const BLOCK_BYTES = 64 * 1024;
+const MARKER_BYTES = 16;
+const CHECKSUM_BYTES = 4;
 const typeOptions = avroTypeOptions({ long: 'auto', logicalTypes: 'none', unions: 'named' });
 const output = new AvroOutput(BLOCK_BYTES);
 const headerType = avsc.Type.forSchema({
@@ -51,6 +54,7 @@ export function avroFormat(options: Options): Format<Uint8Array> {
   };
   return {
     extension: '.avro',
+    beginsWith: (longer, shorter) => hasPrefix(rowsOf(longer), rowsOf(shorter)),
     encode({ valueSchema, value }) {
       try {
         return encoderOf(valueSchema).encode(value);
@@ -105,7 +109,30 @@ function containerOf(schemaText: string, codec: string): FileWriter<Uint8Array> 
 function compress(rows: Buffer, codec: string): Buffer {
   if (codec === 'null') return rows;
   if (codec === 'deflate') return deflateRawSync(rows);
-  const checksum = Buffer.alloc(4);
+  const checksum = Buffer.alloc(CHECKSUM_BYTES);
   checksum.writeUInt32BE(crc32(rows));
   return Buffer.concat([snappyCompress(rows), checksum]);
+}
+
+function rowsOf(file: Uint8Array): Uint8Array {
+  const bytes = Buffer.from(file.buffer, file.byteOffset, file.length);
+  const header = headerType.decode(bytes);
+  const { metadata } = header.value as { metadata: Record<string, string> };
+  const parts: Uint8Array[] = [];
+  for (let at = header.offset + MARKER_BYTES; at < bytes.length;) {
+    const block = blockType.decode(bytes, at);
+    parts.push(decompress((block.value as { rows: Buffer }).rows, metadata['avro.codec']!));
+    at = block.offset + MARKER_BYTES;
+  }
+  return Buffer.concat(parts);
+}
+
+function decompress(block: Buffer, codec: string): Uint8Array {
+  if (codec === 'null') return block;
+  if (codec === 'deflate') return inflateRawSync(block);
+  // Snappy begins with the length of the rows, in groups of seven bits.
+  const groups = block.subarray(0, block.findIndex((byte) => byte < 0x80) + 1);
+  const rows = new Uint8Array(groups.reduceRight((length, byte) => length * 0x80 + (byte & 0x7f), 0));
+  snappyUncompress(block.subarray(0, -CHECKSUM_BYTES), rows);
+  return rows;
 }

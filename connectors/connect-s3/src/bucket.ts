@@ -12,7 +12,7 @@ import { ConfigError, RetriableError } from '@millrace/connect';
 import { readPrefixedHttpSettings, type HttpSettings } from '@millrace/key-stores/internal/http-settings';
 import { httpAgents } from '@millrace/platform/internal/http-agents';
 import type { Fingerprint } from './fingerprint.js';
-import type { Format } from './format.js';
+import { hasPrefix, type Format } from './format.js';
 import type { Context, Options } from './options.js';
 
 const CONNECT_TIMEOUT_MS = 10_000;
@@ -128,15 +128,10 @@ export class Bucket {
       const bytes = await body!.transformToByteArray();
       const text = metadata?.[FINGERPRINT];
       // Files of other programs have no fingerprint.
-      const isContained = Buffer.compare(bytes, content.subarray(0, bytes.length)) === 0;
+      const isContained = hasPrefix(content, bytes);
       const repeats = isContained ? 'yes' : text === undefined ? 'no' : fingerprint.repeats(text);
-      if (repeats === 'likely' && this.#format.isPlain === true)
-        return Buffer.compare(bytes.subarray(0, content.length), content) === 0 ? 'same records' : 'other records';
-      if (repeats === 'likely')
-        this.#context.logger.warn('replacing a longer file that begins with the same records. Their last ones could not be compared', {
-          key,
-        });
-      return repeats === 'no' ? 'other records' : 'same records';
+      const isSame = repeats === 'likely' ? await this.#format.beginsWith(await this.#download(key), content) : repeats === 'yes';
+      return isSame ? 'same records' : 'other records';
     } catch (error) {
       const status = (error as Failure).$metadata?.httpStatusCode;
       if (status === undefined || isTemporary(error as Failure)) throw error;
@@ -144,6 +139,13 @@ export class Bucket {
       if (status === 416) return 'same records';
       return status === 404 ? 'nothing' : 'unknown';
     }
+  }
+
+  /** Only for a file with a fingerprint, whose size `flush.bytes` has limited. */
+  async #download(key: string): Promise<Uint8Array> {
+    const command = new GetObjectCommand({ Bucket: this.#common.Bucket, Key: key });
+    const { Body: body } = await this.#client.send(command, { abortSignal: this.#signal });
+    return body!.transformToByteArray();
   }
 
   /** Returns false if the key exists and must not be replaced. */

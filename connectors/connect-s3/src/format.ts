@@ -1,6 +1,6 @@
 /** The interface of file formats, and the two that write one record after the other. */
 import { promisify } from 'node:util';
-import { gzip } from 'node:zlib';
+import { gunzip, gzip } from 'node:zlib';
 import { DataError, JsonData, jsonText, type Schema, type SinkRecord } from '@millrace/connect';
 import type { Options } from './options.js';
 
@@ -13,8 +13,8 @@ export interface Row {
 export interface Format<OwnRow extends Row = Row> {
   /** Such as `.json.gz`. */
   readonly extension: string;
-  /** Whether a file is only its rows, so that a shorter file of the same records is a prefix of it. */
-  readonly isPlain?: boolean;
+  /** Whether one file begins with all rows of another. */
+  beginsWith(longer: Uint8Array, shorter: Uint8Array): boolean | Promise<boolean>;
   /** Makes all checks, so that a bad record cannot damage a file. @throws DataError */
   encode(record: SinkRecord): OwnRow;
   /** Begins a file in memory for rows with this schema. */
@@ -46,11 +46,16 @@ export function byteArrayFormat(options: Options): Format<Uint8Array> {
   });
 }
 
+export function hasPrefix(bytes: Uint8Array, prefix: Uint8Array): boolean {
+  return Buffer.compare(bytes.subarray(0, prefix.length), prefix) === 0;
+}
+
 function linesFormat(options: Options, extension: string, encode: (record: SinkRecord) => Uint8Array): Format<Uint8Array> {
   const isCompressed = options['s3.compression.type'] === 'gzip';
+  const linesOf = async (file: Uint8Array): Promise<Uint8Array> => (isCompressed ? await promisify(gunzip)(file) : file);
   return {
     extension: isCompressed ? `${extension}.gz` : extension,
-    isPlain: !isCompressed,
+    beginsWith: async (longer, shorter) => hasPrefix(await linesOf(longer), await linesOf(shorter)),
     encode,
     create() {
       const chunks: Uint8Array[] = [];

@@ -1,6 +1,8 @@
 /** Parquet files with a column for each field of the value. */
-import { gzipSync } from 'node:zlib';
+import { isDeepStrictEqual } from 'node:util';
+import { gunzipSync, gzipSync } from 'node:zlib';
 import { DataError, type Schema } from '@millrace/connect';
+import { parquetMetadata, parquetReadObjects, type FileMetaData, type ParquetReadOptions } from 'hyparquet';
 import { ByteWriter, ParquetWriter } from 'hyparquet-writer';
 import type { FileWriter, Format, Row } from './format.js';
 import type { Options } from './options.js';
@@ -27,6 +29,7 @@ export function parquetFormat(options: Options): Format<ParquetRow> {
   };
   return {
     extension: { UNCOMPRESSED: '.parquet', SNAPPY: '.snappy.parquet', GZIP: '.gz.parquet' }[codec],
+    beginsWith,
     encode({ valueSchema, value }) {
       const size = { bytes: 0 };
       const cells = rootOf(valueSchema).convert(value, size) as ParquetRow['cells'];
@@ -67,4 +70,29 @@ function fileOf(parquet: ParquetWriter, output: ByteWriter, { fields }: Schema):
       return new Uint8Array(output.getBuffer());
     },
   };
+}
+
+/** Reads one row group at a time, because its rows become objects. */
+async function beginsWith(longer: Uint8Array, shorter: Uint8Array): Promise<boolean> {
+  const stored = readOptionsOf(longer);
+  const wanted = readOptionsOf(shorter);
+  let rowStart = 0;
+  for (const group of wanted.metadata.row_groups) {
+    const range = { rowStart, rowEnd: rowStart + Number(group.num_rows) };
+    const storedRows = await parquetReadObjects({ ...stored, ...range });
+    if (!isDeepStrictEqual(storedRows, await parquetReadObjects({ ...wanted, ...range }))) return false;
+    rowStart = range.rowEnd;
+  }
+  return true;
+}
+
+function readOptionsOf(content: Uint8Array): ParquetReadOptions & { metadata: FileMetaData } {
+  const file = new Uint8Array(content).buffer;
+  const metadata = parquetMetadata(file);
+  // With their logical types, the reader would round decimals and times.
+  for (const column of metadata.schema.filter(({ type }) => type !== undefined)) {
+    delete column.converted_type;
+    delete column.logical_type;
+  }
+  return { file, metadata, utf8: false, compressors: { GZIP: (bytes) => new Uint8Array(gunzipSync(bytes)) } };
 }

@@ -5,7 +5,6 @@ import type { AddressInfo } from 'node:net';
 import { dateSchema, decimalSchema, schemaOf, structOf, timeSchema, timestampSchema, type Config } from '@millrace/connect';
 import { s3Sink } from '../src/index.js';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
-import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { openSink, readmeConfigs, recordsOf } from '@millrace/tests/connect/opened-sink.js';
 import { startS3, type S3Server } from '@millrace/tests/connect/s3-server.js';
 
@@ -284,7 +283,7 @@ test('compares a short compressed file with a long one by samples and timestamps
   await expect(write(501, 490)).rejects.toThrow('has other records');
   await expect(write(501, 500, 2)).rejects.toThrow('has other records');
   expect(await write(800)).toEqual([]);
-  expect(await write(501)).toEqual([expect.stringContaining('replacing a longer file')]);
+  expect(await write(501)).toEqual([]);
 });
 
 test('compares each uncompressed line with those of a longer file', async () => {
@@ -294,10 +293,36 @@ test('compares each uncompressed line with those of a longer file', async () => 
   expect(await write(501)).toEqual([]);
 });
 
-knownBug('compares each record with those of a longer compressed file', 'instead of rejecting', async () => {
+test('compares each record with those of a longer compressed file', async () => {
   const write = writerOfNumbers('compressed', 'gzip');
   await write(1_000);
   await expect(write(501, 500)).rejects.toThrow('has other records');
+});
+
+test.each([
+  ...['null', 'deflate', 'snappy'].map((codec) => ['Avro', codec]),
+  ...['none', 'gzip', 'snappy'].map((codec) => ['Parquet', codec]),
+])('compares each row with those of a longer %s file with the codec %s', async (format, codec) => {
+  const valueSchema = structOf({ price: decimalSchema(2), text: schemaOf('string') });
+  const config = { 'format.class': `${format}Format`, [`${format.toLowerCase()}.codec`]: codec, 'topics.dir': `rows-${format}-${codec}` };
+  // The rows fill several blocks and row groups, and their prices are equal as doubles.
+  const write = async (count, changed = -1) => {
+    const { task } = await open({ ...config, 'flush.size': String(count) });
+    const row = (n) => ({
+      price: `12345678901234567890.0${Number(n === changed)}`,
+      text: String(n).padEnd(codec === 'gzip' ? 35_000 : 1_000),
+    });
+    await task.put(
+      recordsOf(
+        't',
+        Array.from({ length: count }, (_, n) => row(n)),
+        () => ({ valueSchema }),
+      ),
+    );
+  };
+  await write(140);
+  await expect(write(131, 130)).rejects.toThrow('has other records');
+  await expect(write(131)).resolves.toBeUndefined();
 });
 
 test('retries for five minutes while the SDK finds no credentials', async () => {
