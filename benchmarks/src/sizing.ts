@@ -32,11 +32,11 @@ export function sizingOf(measurements: readonly Measurement[], disk: number): Si
     introduction: `How many machines like this one? With ${replicas} replicas, one consumer group, and one broker process on each:`,
     header: ['batches, network', 'per machine', 'limit', ...loadsMegabytes.map((load) => `for ${load} MB/s`)],
     lines: saturated.flatMap((one) => linksGbit.map((gbit) => lineOf(one, disk, gbit))),
-    notes: `Take the first row if a few busy producers fill their default batches, and 1 KiB if many send single records.
-For another load, divide the MB/s that you produce by "per machine", and take at least ${replicas} machines.
-"Per machine" is half of the limit, which leaves room for peaks and a failed machine. This is an estimate
-without TLS, and the network is assumed. More than ${replicas} nodes were not measured, and can need twice
-the CPU time for each MB. Check your real cluster with --bootstrap-server.`,
+    notes: `Take 1 KiB batches if your services send a record for each request, and the first row if a few producers send in bulk.
+"Per machine" is half of what the limiting resource allows, which leaves room for peaks and a failed machine.
+For another load, divide its MB/s by that figure, and take at least ${replicas} machines. TLS needs more, and the network is assumed.
+Only ${replicas} nodes were measured, and larger clusters are less efficient. Start with the number shown, and add machines
+until this keeps up (for 50 MB/s): npm run bench -- --bootstrap-server HOST:PORT --workload keys --rate 50000`,
   };
 }
 

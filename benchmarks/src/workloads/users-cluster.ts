@@ -44,7 +44,7 @@ export async function runOnUsersCluster(options: BenchOptions, bootstrapServers:
           const workload = { ...namedWorkloads[name], rate: options.rate ?? namedWorkloads[name].rate };
           const processes = options.clientProcesses ?? Math.min(availableParallelism(), workload.producers + workload.consumers);
           const bytes = (workload.rate * RECORD_BYTES * replicas * (warmupMsOf(durationMs) + durationMs)) / 1000;
-          const amount = bytes === 0 ? 'as much as the cluster accepts' : `${formatNumber(bytes / 1e9)} GB, replicas included,`;
+          const amount = bytes === 0 ? 'as much as the cluster accepts' : `${formatNumber(bytes / 1e6)} MB, replicas included,`;
           console.error(`${name}: ${workloadText(spreadOver(workload, processes), processes)}`);
           console.error(`A round writes ${amount} to a new topic ${PREFIX}…, and then deletes it.`);
           await measure(cluster, workload, processes);
