@@ -1,5 +1,5 @@
 /** Finds the broker that coordinates a group or a transactional ID (FindCoordinator), and caches it until `forget`. */
-import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
+import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
 import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
 import type { BrokerNode } from './address.js';
 import type { Api } from './api.js';
@@ -33,10 +33,7 @@ export class Coordinators {
     // Versions below 4 have one coordinator and no list.
     const found = response.coordinators[0] ?? response;
     if (found.errorCode !== ErrorCode.NONE) {
-      throw new KafkaError(
-        found.errorCode,
-        `FindCoordinator of ${type} '${key}'${found.errorMessage === null ? '' : `: ${found.errorMessage}`}`,
-      );
+      throw new KafkaError(found.errorCode, `FindCoordinator of ${type} '${key}': ${found.errorMessage ?? errorMessage(found.errorCode)}`);
     }
     const node: BrokerNode = { nodeId: found.nodeId, host: found.host, port: found.port, rack: null };
     this.#known.set(`${type} ${key}`, node);

@@ -189,7 +189,8 @@ function addressOf(socket: net.Socket): string {
 }
 
 function failure(error: NodeJS.ErrnoException): string {
-  if (error.code === 'ECONNRESET') return 'the client closed the connection during the TLS handshake: it may not trust our certificate';
+  if (error.code === 'ECONNRESET')
+    return 'the client closed the connection during the TLS handshake: it has stopped or timed out, or may not trust our certificate';
   return tlsReason(error) ?? error.message;
 }
 
