@@ -67,6 +67,7 @@ test('the text has rates, latencies, shares and the disk that was measured', () 
   expect(text).toMatch(/consume +100,000 +102 +2.00 ms +9.00 ms +20.0 ms$/m);
   expect(text).toMatch(/ 25 % +17 % +10 % +none/);
   expect(text).toContain('disk 600 MB/s (/data)');
+  expect(text).toMatch(/^Summary .*: 100,000 records\/s, or 102 MB\/s, produced and consumed/m);
 });
 
 test('the page keeps the text of a report as text', () => {

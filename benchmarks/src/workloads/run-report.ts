@@ -53,12 +53,18 @@ export function reportText(report: RunReport): string {
     ],
     [formatTable(['share of this machine', ...Object.keys(sharesOf(medians[0]!, hardware)), 'the limit was'], shares)],
     sizing === null ? [] : [sizing.introduction, formatTable(sizing.header, sizing.lines), sizing.notes],
-    warningsOf(report).map((warning) => `WARNING: ${warning}`),
+    [summaryOf(medians[0]!), ...warningsOf(report).map((warning) => `WARNING: ${warning}`)],
   ];
   return paragraphs
     .filter((lines) => lines.length > 0)
     .map((lines) => lines.join('\n'))
     .join('\n\n');
+}
+
+/** In a small terminal, the first table has scrolled away by the end. */
+function summaryOf({ workload, rates }: Measurement): string {
+  const records = Math.min(rates.produced, rates.consumed);
+  return `Summary (${workload.name}): ${formatCount(records)} records/s, or ${formatMegabytes(records * RECORD_BYTES)}, produced and consumed.`;
 }
 
 export function factsOf({ machine, cluster, hardware }: RunReport): Record<string, string> {
