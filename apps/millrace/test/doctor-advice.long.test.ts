@@ -1,5 +1,4 @@
 /** Breaks a simulated cluster, and repairs it with nothing but what `millrace doctor` prints. */
-import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
@@ -249,16 +248,19 @@ test('topics --create warns of a topic that cannot lose a broker, on standard er
   expect(await create(3)).toMatchObject({ code: 0, err: '' });
 });
 
-knownBug('with two frozen bootstrap servers, doctor leaves time for the start of its process', 'to be less than 8500', async () => {
-  const cluster = await startedCluster();
-  for (const id of [1, 2]) cluster.machine(id).pause(3_600_000);
-  // Each run tries the addresses in another order.
-  for (let run = 0; run < 10; run++) {
-    const { out, tookMs } = await cluster.run(`millrace doctor --json ${cluster.flags}`);
-    expect(tookMs).toBeLessThan(MAX_DOCTOR_MS - 1_500);
-    expect(JSON.parse(out).findings[0]).toMatchObject({ title: 'No active controller' });
-  }
-});
+test.each([1, 2, 3])(
+  'with two frozen bootstrap servers beside voter %i, doctor leaves time for the start of its process',
+  async (liveId) => {
+    const cluster = await startedCluster();
+    for (const id of voters) if (id !== liveId) cluster.machine(id).pause(3_600_000);
+    // Each run tries the addresses in another order.
+    for (let run = 0; run < 40; run++) {
+      const { out, tookMs } = await cluster.run(`millrace doctor --json ${cluster.flags}`);
+      expect(tookMs).toBeLessThan(MAX_DOCTOR_MS - 1_500);
+      expect(JSON.parse(out).findings[0]).toMatchObject({ title: 'No active controller' });
+    }
+  },
+);
 
 test('doctor suggests a balance only if some disk has room', async () => {
   const cluster = await startedCluster();

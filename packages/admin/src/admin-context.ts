@@ -1,5 +1,5 @@
 /** Sends the requests of the admin calls to the right broker, with retries, and makes errors of their error codes. */
-import type { Api, ChannelOptions, NetworkClient, Versioned } from '@millrace/network-client';
+import { addressText, type Api, type ChannelOptions, type NetworkClient, type Versioned } from '@millrace/network-client';
 import { withTimeout } from '@millrace/network-client/internal';
 import { NetworkError } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
@@ -127,11 +127,15 @@ export function sendToAnyEvenFenced<Request, Response>(
   const { client } = context;
   let attempts = 0;
   return retry(context, api.name, async () => {
-    const view = client.metadata.view.brokers.size === 0 ? await client.metadata.refresh() : client.metadata.view;
-    if (view.brokers.size > 0) return client.sendToAny(api, message);
-    const { bootstrap } = client.settings;
-    const index = attempts++ % bootstrap.length;
-    return client.send({ ...bootstrap[index]!, nodeId: -1 - index, rack: null }, api, message);
+    if (client.metadata.view.brokers.size > 0) return client.sendToAny(api, message);
+    const { brokers } = await client.metadata.refresh();
+    const servers = client.settings.bootstrap.map((address, index) => ({ ...address, nodeId: -1 - index, rack: null }));
+    if (brokers.size === 0) return client.send(servers[attempts++ % servers.length]!, api, message);
+    // One server has just responded, while any other broker of its list can be frozen. If it is not listed, it can be fenced and behind.
+    const listed = [...brokers.values()].map(addressText);
+    const responding = servers.find((server) => listed.includes(addressText(server)) && client.pool.openedConnection(server) !== null);
+    if (responding === undefined || client.settings.usesControllers) return client.sendToAny(api, message);
+    return client.send(responding, api, message);
   });
 }
 
