@@ -33,9 +33,11 @@ const temporary = new Set([
 /** The SDK's credential chain fails now and then, with the same error as if there were no credentials. */
 const UNEXPLAINED_RETRY_MS = 300_000;
 const FINGERPRINT = 'millrace-records';
+const KEPT_FILE =
+  'kept a file that has these records and later ones, which the next file can repeat. To replace files, set enable.conditional.writes=false';
 
 /** What a key holds, compared with the file that is to be uploaded. */
-type Stored = 'nothing' | 'same records' | 'other records' | 'unknown';
+type Stored = 'nothing' | 'same records' | 'more records' | 'other records' | 'unknown';
 
 export class Bucket {
   readonly #client: S3Client;
@@ -82,7 +84,7 @@ export class Bucket {
   }
 
   /**
-   * Creates a file, or replaces one with the same records.
+   * Creates a file, or replaces one with the same records. A longer file stays, because the topic may have lost its other records.
    * @throws RetriableError if the store is away or busy, and another Error if it refuses the file or has other records under its key
    */
   async upload(key: string, content: Uint8Array, fingerprint: Fingerprint): Promise<void> {
@@ -90,10 +92,12 @@ export class Bucket {
     let stored: Stored = 'same records';
     try {
       // The second round is for a file that the previous owner of the partition uploads between the two requests.
-      for (let round = 0; round < 2 && stored !== 'other records'; round++) {
+      for (let round = 0; round < 2; round++) {
         // The condition alone is not enough, because some stores ignore it.
         if (this.#protectsFiles) stored = await this.#compare(key, content, fingerprint);
-        if (stored !== 'other records' && (await this.#put(key, content, fingerprint, stored === 'same records'))) {
+        if (stored === 'other records') break;
+        if (stored === 'more records') this.#context.logger.warn(KEPT_FILE, { key });
+        if (stored === 'more records' || (await this.#put(key, content, fingerprint, stored === 'same records'))) {
           this.#unexplainedSinceMs = null;
           return;
         }
@@ -127,11 +131,13 @@ export class Bucket {
       const { Body: body, Metadata: metadata } = await this.#client.send(command, { abortSignal: this.#signal });
       const bytes = await body!.transformToByteArray();
       const text = metadata?.[FINGERPRINT];
+      if (hasPrefix(content, bytes)) return 'same records';
       // Files of other programs have no fingerprint.
-      const isContained = hasPrefix(content, bytes);
-      const repeats = isContained ? 'yes' : text === undefined ? 'no' : fingerprint.repeats(text);
+      if (text === undefined) return 'other records';
+      const repeats = fingerprint.repeats(text);
       const isSame = repeats === 'likely' ? await this.#format.beginsWith(await this.#download(key), content) : repeats === 'yes';
-      return isSame ? 'same records' : 'other records';
+      if (!isSame) return 'other records';
+      return fingerprint.isShorterThan(text) ? 'more records' : 'same records';
     } catch (error) {
       const status = (error as Failure).$metadata?.httpStatusCode;
       if (status === undefined || isTemporary(error as Failure)) throw error;

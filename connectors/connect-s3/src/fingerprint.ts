@@ -42,6 +42,10 @@ export class Fingerprint {
     return length % stepOf(count) === 0 ? 'yes' : 'likely';
   }
 
+  isShorterThan(stored: string): boolean {
+    return this.#checksums.length < Number.parseInt(stored, 10);
+  }
+
   #samples(step: number): string {
     const sampled = this.#checksums.filter((_, index) => (index + 1) % step === 0);
     return sampled.map((checksum) => checksum.toString(16).padStart(SAMPLE_DIGITS, '0')).join('');

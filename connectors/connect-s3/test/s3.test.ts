@@ -3,6 +3,8 @@ import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { dateSchema, decimalSchema, schemaOf, structOf, timeSchema, timestampSchema, type Config } from '@millrace/connect';
+import { seededRandom } from '@millrace/platform/simulated';
+import { seeds } from '@millrace/tests/settings/seeds.js';
 import { s3Sink } from '../src/index.js';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { openSink, readmeConfigs, recordsOf } from '@millrace/tests/connect/opened-sink.js';
@@ -259,6 +261,36 @@ test.each(['JsonFormat', 'ParquetFormat'])('replaces a file of %s only with the 
   expect(await stored()).toEqual([7]);
 });
 
+test.each(seeds({ short: 6, full: 300, failedOnce: [2] }))(
+  'no upload removes a stored row, wherever files end and topics differ: seed %i',
+  async (seed) => {
+    const random = seededRandom(seed);
+    const format = [{}, { 's3.compression.type': 'gzip' }, { 'format.class': 'ParquetFormat' }][seed % 3];
+    const valueSchema = structOf({ n: schemaOf('int32') });
+    let stored = [];
+    for (let round = 0; round < 6; round++) {
+      const { task } = await open({ ...format, 'topics.dir': `kept${seed}`, 'flush.size': String(2 + random.below(7)) });
+      // A topic that is restored from a backup begins with the same records, and goes on with others.
+      const restored = random.below(2) === 0 ? Infinity : random.below(12);
+      const values = Array.from({ length: 4 + random.below(12) }, (_, n) => ({ n: n < restored ? n : 100 * round + n }));
+      await task
+        .put(recordsOf('t', values, () => ({ valueSchema })))
+        .catch((error) => expect(error.message).toContain('has other records'));
+      const wanted = [...stored, ...values.slice(0, task.preCommit!('t', 0, 0))];
+      stored = Object.values(await s3.read(`kept${seed}/`)).flat();
+      expect(stored).toEqual(expect.arrayContaining(wanted));
+    }
+  },
+);
+
+test('splits an archive into smaller files without duplicates if it may overwrite them', async () => {
+  for (const size of ['4', '2']) {
+    const { task } = await open({ 'topics.dir': 'split', 'flush.size': size, 'enable.conditional.writes': 'false' });
+    await task.put(recordsOf('t', [0, 1, 2, 3]));
+  }
+  expect(Object.values(await s3.read('split/')).map(String)).toEqual(['0,1', '2,3']);
+});
+
 test('compares the content of a file without a fingerprint', async () => {
   await fetch(`${s3.config['store.url']}/lake/old/t/partition=0/t_0_0.json`, { method: 'PUT', body: '1\n' });
   const write = async (values) => (await open({ 'topics.dir': 'old', 'file.delim': '_' })).task.put(recordsOf('t', values));
@@ -282,15 +314,15 @@ test('compares a short compressed file with a long one by samples and timestamps
   await write(1_000);
   await expect(write(501, 490)).rejects.toThrow('has other records');
   await expect(write(501, 500, 2)).rejects.toThrow('has other records');
-  expect(await write(800)).toEqual([]);
-  expect(await write(501)).toEqual([]);
+  expect(await write(800)).toEqual([expect.stringContaining('kept a file')]);
+  expect(await write(501)).toEqual([expect.stringContaining('kept a file')]);
 });
 
 test('compares each uncompressed line with those of a longer file', async () => {
   const write = writerOfNumbers('lines', 'none');
   await write(1_000);
   for (const changed of [1, 495, 496, 500]) await expect(write(501, changed)).rejects.toThrow('has other records');
-  expect(await write(501)).toEqual([]);
+  expect(await write(501)).toEqual([expect.stringContaining('kept a file')]);
 });
 
 test('compares each record with those of a longer compressed file', async () => {
