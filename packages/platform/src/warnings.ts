@@ -24,7 +24,7 @@ const shared = globalThis as { [SILENCED]?: Set<WarningCode> };
 export function silenceWarnings(...codes: WarningCode[]): () => void {
   for (const code of codes)
     if (!warningCodes.includes(code))
-      throw new TypeError(`silenceWarnings: expected a code of docs/reference/warnings.md, got ${JSON.stringify(code)}`);
+      throw new TypeError(`silenceWarnings: expected a code of docs/reference/warnings.md as each argument, got ${JSON.stringify(code)}`);
   const silenced = (shared[SILENCED] ??= new Set());
   const added = codes.filter((code) => !silenced.has(code));
   for (const code of added) silenced.add(code);

@@ -79,7 +79,9 @@ test('silences another copy of the module too', async () => {
 
 test.each([['MLR_MISING_TOPIC'], [[CODE]], [undefined]])('rejects the code %j, and silences nothing', (wrong) => {
   const logger = { warn: vi.fn() };
-  expect(() => silenceWarnings(CODE, wrong)).toThrow(`expected a code of docs/reference/warnings.md, got ${JSON.stringify(wrong)}`);
+  expect(() => silenceWarnings(CODE, wrong)).toThrow(
+    `expected a code of docs/reference/warnings.md as each argument, got ${JSON.stringify(wrong)}`,
+  );
   warn(logger, CODE, 'text');
   expect(logger.warn).toHaveBeenCalledOnce();
 });

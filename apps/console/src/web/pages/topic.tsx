@@ -64,7 +64,7 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
           <>
             <Figures
               items={[
-                ['Records', <RecordCount key="records" records={topic.records} />, 'with transaction markers and gaps'],
+                ['Records', <RecordCount key="records" records={topic.records} />, 'may include transaction markers and gaps'],
                 ['Records/s', rate(topic.rate)],
                 ['Size with replicas', bytes(topic.bytes)],
                 ['Partitions', count(topic.partitions)],
