@@ -436,6 +436,22 @@ knownBug('close from a timer of the running handler waits for that handler', 'th
   inScene({}, async (scene) => expect(await endFromTimer(scene, 'close', 0), 'the handler still runs').toBe(false)),
 );
 
+describe.each(['classic', 'consumer'] as const)('a late commit past a failed record, with the protocol %s', (groupProtocol) => {
+  const cases = [true, false].flatMap((enableAutoCommit) => ['close', 'wait', 'run'].map((next) => ({ enableAutoCommit, next })));
+  test.each(cases)('skips that record: %j', ({ enableAutoCommit, next }) =>
+    inScene({ groupProtocol, enableAutoCommit }, async (scene) => {
+      const consumer = scene.consumer();
+      const eachMessage = ({ message }) => (message.offset === 3 ? Promise.reject(new Error('a bad record')) : undefined);
+      await expect(consumer.run({ retries: 0, eachMessage })).rejects.toThrow('a bad record');
+      await scene.wait(8_000);
+      await consumer.commit([{ ...first, offset: 4 }]);
+      if (next === 'run') return expect(await scene.runUntil(consumer, 5)).toEqual([4, 5]);
+      await (next === 'close' ? consumer.close() : scene.wait(60_000));
+      expect(await scene.committed()).toBe(4);
+    }),
+  );
+});
+
 test('a run waits for the one that is stopping', () =>
   inScene({}, async (scene) => {
     const consumer = scene.consumer();

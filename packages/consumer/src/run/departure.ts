@@ -154,6 +154,15 @@ export class Departure {
     if (this.hasLeft) return this.#commitWithoutMember(given, signal);
     await this.#parts.commits.commit(given ?? this.#parts.consumed(), signal);
     this.#stay?.onCommit();
+    if (given !== undefined && this.#stay?.isWaitingAfterFailure === true) this.#skipTo(given);
+  }
+
+  /** A member that has left goes on at such a commit. One that has waited for it must too, or its automatic commit would undo it. */
+  #skipTo(offsets: readonly OffsetToCommit[]): void {
+    for (const { topic, partition, offset } of offsets) {
+      const state = this.#parts.assigned.get(partitionKey(topic, partition));
+      if (state !== undefined && !this.#sought.has(state) && offset > state.position) state.seek(offset);
+    }
   }
 
   /** Only an empty group accepts this, so only offsets that have changed are sent. */

@@ -9,4 +9,11 @@ export const corrections: Correction<RunEndProgram, RunEndResult>[] = [
     covers: ({ pauseMs, sequel }, { isSequelRejected }) => pauseMs > 0 && sequel.startsWith('commit') && isSequelRejected,
     expected: (program, _earlier, run) => run('0.4', program),
   },
+  {
+    why: 'The automatic commit of close undid a late commit past a failed record. That commit stays, as it does for a sole member in 0.5.',
+    releases: ['0.4', '0.5'],
+    covers: ({ consumer, end, pauseMs, sequel }) =>
+      consumer.enableAutoCommit && end === 'failure' && pauseMs > 0 && sequel === 'commit past the last record',
+    expected: ({ at }, earlier) => ({ ...earlier, committed: at + 1 }),
+  },
 ];
