@@ -64,7 +64,7 @@ test.skipIf(missing !== null)(titled('serializers give the results of earlier re
   const subjects = new Subjects(await startLenientRegistry());
   const run = async (version, program) => runSerializers(await librariesOf(version), subjects, program);
   const area = { generate: generateSerializers, run, print: printSerializers, smaller: smallerSerializers, ...serializers };
-  await expectNoDifference(area, { short: 500, full: 5_000 });
+  await expectNoDifference(area, { short: 500, full: 5_000, failedOnce: [2_589] });
 });
 
 test.skipIf(missing !== null)(titled('clients give the results of earlier releases', missing), async () => {
@@ -81,7 +81,7 @@ test.skipIf(missing !== null)(titled('zod schemas give the records of earlier re
   const url = await startLenientRegistry();
   const run = async (version, program) => runZod(await librariesOf(version), url, program);
   const area = { generate: generateZod, run, runsOn: zodRunsOn, print: printed, smaller: smallerZod, ...zod };
-  await expectNoDifference(area, { ci: 60, short: 200, full: 3_000, failedOnce: [2, 18, 19] }, recentVersions);
+  await expectNoDifference(area, { ci: 60, short: 200, full: 3_000, failedOnce: [2, 18, 19, 237] }, recentVersions);
 });
 
 test.skipIf(missing !== null)(titled('handlers whose send is rejected give the results of earlier releases', missing), async () => {
@@ -95,7 +95,7 @@ test.skipIf(missing !== null)(titled('calls after the end of a run give the resu
   const servers = await startServers();
   const run = async (version, program) => runToEnd(await librariesOf(version), servers, program);
   const area = { generate: generateRunEnd, run, concurrency: 12, print: printed, smaller: () => [], ...runEnds };
-  await expectNoDifference(area, { ci: 12, short: 24, full: 240, failedOnce: [5, 9] }, recentVersions);
+  await expectNoDifference(area, { ci: 12, short: 24, full: 240, failedOnce: [5, 9, 75, 92] }, recentVersions);
 });
 
 const missingForPipelines = missing ?? missingPostgres;

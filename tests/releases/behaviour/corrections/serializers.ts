@@ -4,6 +4,7 @@ import type { Correction } from '../comparison.js';
 import { defaultOf, type Field, type SerializerProgram, type SerializerResult } from '../serializer-programs.js';
 
 function isDefault(field: Field, value: unknown): boolean {
+  if (value === null) return !field.hasDefault;
   // A timestamp must be a Date, so the number 0 is no value of the field.
   if (field.type === 'time') return false;
   return field.hasDefault && isDeepStrictEqual(value, defaultOf(field));
@@ -29,6 +30,16 @@ export const corrections: Correction<SerializerProgram, SerializerResult>[] = [
     releases: ['0.3'],
     covers: ({ format, writer }) => format === 'avro' && writer.version === 1 && writer.choice === 'useSchemaId',
     expected: rejectingLostFields,
+  },
+  {
+    why: 'An Avro serializer rejected a null in a field without a default that the written version lacks. It is left out, as in 0.3 and 0.5.',
+    releases: ['0.4'],
+    covers: ({ format, writer, values }) =>
+      format === 'avro' &&
+      writer.version === 1 &&
+      writer.choice === 'useSchemaId' &&
+      values.some((one) => Object.values(one).includes(null)),
+    expected: async (program, _earlier, run) => rejectingLostFields(program, await run('0.3', program)),
   },
   {
     why: "A JSON value lacked a required property of the deserializer's schema, against its type. It gets the property's default.",

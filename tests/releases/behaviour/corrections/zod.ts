@@ -21,6 +21,15 @@ export const corrections: Correction<ZodProgram, ZodResult>[] = [
     expected: (_program, earlier: Written) => replacing(['masked', 'trimmed'], earlier, earlier.read),
   },
   {
+    why: 'In a value that holds input, 0.4 and 0.5 put a default in different places. The members are the same, in the order of 0.5.',
+    releases: ['0.4'],
+    covers: (program, earlier) => isUndeclaredValue(program, earlier) && program.fields.some(({ input }) => input === undefined),
+    expected(_program, { record, read }: Written) {
+      const { defaulted, ...given } = JSON.parse(record);
+      return { record: JSON.stringify({ ...given, defaulted }), read };
+    },
+  },
+  {
     why: 'A string that the schema parses into a Date lost its offset and its microseconds. It is written as in 0.4.',
     releases: ['0.5'],
     covers: isUndeclaredValue,
