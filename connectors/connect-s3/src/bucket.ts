@@ -34,7 +34,7 @@ const temporary = new Set([
 const UNEXPLAINED_RETRY_MS = 300_000;
 const FINGERPRINT = 'millrace-records';
 const KEPT_FILE =
-  'kept a file that has these records and later ones, which the next file can repeat. To replace files, set enable.conditional.writes=false';
+  'kept a file that has these records and later ones, which the next file can repeat. If the topic was restored, set another topics.dir';
 
 /** What a key holds, compared with the file that is to be uploaded. */
 type Stored = 'nothing' | 'same records' | 'more records' | 'other records' | 'unknown';

@@ -56,7 +56,7 @@ const warnings = {
     "Set writes: 'input' to write the input of all fields, or writes: 'output' to reject such values",
   MLR_DATE_AS_GIVEN: (place: string) =>
     `the schema turns the string at ${place} into a Date, and records hold the string as it was given. ` +
-    "Set writes: 'input' to write the input of all fields, or writes: 'output' to write the Date in UTC",
+    "Set writes: 'input' to write the input of all fields, or writes: 'output' to write the Date in UTC if the schema accepts a time",
   MLR_WRITES_OUTPUT: (place: string) =>
     `the schema changes the value at ${place}, and records hold the changed value. ` +
     "Set writes: 'output' to confirm this, or writes: 'input' to write values as they were given",
