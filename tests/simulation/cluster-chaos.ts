@@ -71,7 +71,7 @@ export class ClusterChaos {
       [5, () => this.loseData(host, () => host.crashAtFileCall(1 + random.below(300), true))],
       [3, () => mayEnd && !host.node.crashed && host.crashAtFileCall(1 + random.below(300), false)],
       [2, () => mayEnd && this.#failNextCall(host)],
-      [3, () => mayEnd && this.#forAWhile(host, { brokenPath: SECOND_DIRECTORY }, { brokenPath: null })],
+      [3, () => mayEnd && this.#breakSecondDirectory(host)],
       [3, () => this.#stopOrderly(host)],
       [1, () => this.#restartAll()],
       [5, () => this.#cutOff(host)],
@@ -83,6 +83,12 @@ export class ClusterChaos {
       [1, () => (host.node.clockOffsetMs = random.below(MAX_CLOCK_STEP_MS * 2) - MAX_CLOCK_STEP_MS)],
       [1, () => simulation.node(this.#members[random.below(this.#members.length)]!).crash({ powerLost: false })],
     ])();
+  }
+
+  /** Its reads fail too, so a log can report unreadable bytes before the directory is offline. */
+  #breakSecondDirectory(host: BrokerHost): void {
+    expectLoggedErrors(new RegExp(`^found damaged records .* segment=${SECOND_DIRECTORY}/.* reason="the disk cannot read`));
+    this.#forAWhile(host, { brokenPath: SECOND_DIRECTORY }, { brokenPath: null });
   }
 
   #failNextCall({ node }: BrokerHost): void {

@@ -11,7 +11,7 @@ import { seeds } from '../settings/seeds.js';
 
 const TIMEOUT_MS = 18_000_000;
 const failedOnce: Partial<Record<Job, number[]>> = {
-  clusters: [19, 123, 235, 4346, 12_606, 16_087, 19_576],
+  clusters: [14, 19, 123, 235, 4346, 12_606, 16_087, 19_576],
   'one-broker': [107, 170],
   'exactly-once': [84],
   mixed: [74, 87, 96, 138, 199, 209, 294, 319, 337, 539, 572, 624, 671, 690, 945, 1084, 1156, 1299, 1578, 1638, 1701, 1770, 1783],
