@@ -84,7 +84,9 @@ export class Shop {
       return;
     }
     expect([...partitions.values()].flat().length, 'the number of records').toBe(this.#users);
-    expect(await this.#call('GET', 'source/status')).toMatch(/Not delivered: values in \w+\.users: .*keep.copies.equal=true/);
+    // A worker publishes a changed trace after a delay, and all migrations together can take less time than that.
+    const status = expect.poll(() => this.#call('GET', 'source/status'), { timeout: PATIENCE_MS });
+    await status.toMatch(/Not delivered: values in \w+\.users: .*keep.copies.equal=true/);
   }
 
   #migrations(): (() => Promise<unknown>)[] {
