@@ -95,7 +95,7 @@ test.skipIf(missing !== null)(titled('calls after the end of a run give the resu
   const servers = await startServers();
   const run = async (version, program) => runToEnd(await librariesOf(version), servers, program);
   const area = { generate: generateRunEnd, run, concurrency: 12, print: printed, smaller: () => [], ...runEnds };
-  await expectNoDifference(area, { ci: 12, short: 24, full: 240, failedOnce: [5, 9, 75, 92] }, recentVersions);
+  await expectNoDifference(area, { ci: 12, short: 24, full: 240, failedOnce: [5, 9, 30, 40, 65, 67, 71, 75, 92] }, recentVersions);
 });
 
 const missingForPipelines = missing ?? missingPostgres;

@@ -452,6 +452,32 @@ describe.each(['classic', 'consumer'] as const)('a late commit past a failed rec
   );
 });
 
+describe.each(['classic', 'consumer'] as const)('a commit of another offset after a run, with the protocol %s', (groupProtocol) => {
+  test.each([
+    { end: 'stop', enableAutoCommit: false, pauseMs: 8_000, offset: 6, next: 6 },
+    { end: 'stop', enableAutoCommit: false, pauseMs: 8_000, offset: 1, next: 4 },
+    { end: 'stop', enableAutoCommit: false, pauseMs: 0, offset: 6, next: 4 },
+    { end: 'stop', enableAutoCommit: true, pauseMs: 8_000, offset: 1, next: 1 },
+    { end: 'failure', enableAutoCommit: true, pauseMs: 8_000, offset: 1, next: 1 },
+    { end: 'failure', enableAutoCommit: false, pauseMs: 8_000, offset: 1, next: 3 },
+    ...[true, false].flatMap((enableAutoCommit) =>
+      [0, 8_000, 400_000].map((pauseMs) => ({ end: 'failure', enableAutoCommit, pauseMs, seeks: true, offset: 4, next: 4 })),
+    ),
+  ])('says where the next run begins: %j', ({ end, enableAutoCommit, pauseMs, seeks, offset, next }) =>
+    inScene({ groupProtocol, enableAutoCommit }, async (scene) => {
+      const consumer = scene.consumer();
+      const eachMessage = ({ message }) => (message.offset === 3 ? Promise.reject(new Error('a bad record')) : undefined);
+      if (end === 'stop') await scene.runUntil(consumer, 3);
+      else await expect(consumer.run({ retries: 0, eachMessage })).rejects.toThrow('a bad record');
+      await scene.wait(pauseMs);
+      if (seeks) consumer.seek(first, offset);
+      await consumer.commit([{ ...first, offset }]);
+      expect(await scene.committed()).toBe(offset);
+      expect((await scene.runUntil(consumer, 7))[0]).toBe(next);
+    }),
+  );
+});
+
 test('a run waits for the one that is stopping', () =>
   inScene({}, async (scene) => {
     const consumer = scene.consumer();

@@ -14,6 +14,8 @@ export interface RunEndProgram {
   readonly at: number;
   readonly pauseMs: number;
   readonly sequel: keyof typeof sequels;
+  /** An offset that the application commits between the pause and the sequel. */
+  readonly commitsFirst: number | null;
 }
 
 export interface RunEndResult {
@@ -68,6 +70,7 @@ export function generateRunEnd(random: Random): RunEndProgram {
     // Release 0.5 leaves the group after one or five seconds. A pause near those would make its result depend on timing.
     pauseMs: pick(random, [0, 8_000, 8_000]),
     sequel,
+    commitsFirst: sequel.startsWith('commit') ? null : pick(random, [null, 0, LAST_OFFSET]),
   };
 }
 
@@ -112,6 +115,7 @@ export async function runToEnd({ client }: Libraries, bootstrapServers: string, 
   await setTimeout(program.pauseMs);
   let isSequelRejected = false;
   try {
+    if (program.commitsFirst !== null) await consumer.commit([{ topic, partition: 0, offset: program.commitsFirst }]);
     await sequels[program.sequel]({ consumer, producer, topic, seen });
   } catch {
     isSequelRejected = true;

@@ -154,14 +154,17 @@ export class Departure {
     if (this.hasLeft) return this.#commitWithoutMember(given, signal);
     await this.#parts.commits.commit(given ?? this.#parts.consumed(), signal);
     this.#stay?.onCommit();
-    if (given !== undefined && this.#stay?.isWaitingAfterFailure === true) this.#skipTo(given);
+    if (given !== undefined && this.#stay?.isExtended === true) this.#moveTo(given);
   }
 
   /** A member that has left goes on at such a commit. One that has waited for it must too, or its automatic commit would undo it. */
-  #skipTo(offsets: readonly OffsetToCommit[]): void {
+  #moveTo(offsets: readonly OffsetToCommit[]): void {
+    const { assigned, settings } = this.#parts;
     for (const { topic, partition, offset } of offsets) {
-      const state = this.#parts.assigned.get(partitionKey(topic, partition));
-      if (state !== undefined && !this.#sought.has(state) && offset > state.position) state.seek(offset);
+      const state = assigned.get(partitionKey(topic, partition));
+      if (state === undefined || this.#sought.has(state) || offset === state.position) continue;
+      // Manual commits can lag behind a run, so an earlier offset does not ask for its records again.
+      if (offset > state.position || settings.enableAutoCommit) state.seek(offset);
     }
   }
 

@@ -65,9 +65,9 @@ export class Stay {
     this.#forgetExit = beforeExit(() => this.#leave());
   }
 
-  /** Whether the member is still here, beyond the short delay, after a run that failed. */
-  get isWaitingAfterFailure(): boolean {
-    return this.#parts.hasFailed && this.#reason !== null && this.#timer !== null;
+  /** Whether the member is still here, beyond the short delay. */
+  get isExtended(): boolean {
+    return this.#reason !== null && this.#timer !== null;
   }
 
   onCommit(): void {

@@ -16,4 +16,14 @@ export const corrections: Correction<RunEndProgram, RunEndResult>[] = [
       consumer.enableAutoCommit && end === 'failure' && pauseMs > 0 && sequel === 'commit past the last record',
     expected: ({ at }, earlier) => ({ ...earlier, committed: at + 1 }),
   },
+  {
+    why: 'A late commit of another offset was ignored or undone in 0.4, and rejected beside another member in 0.5. It works as for a sole member in 0.5.',
+    releases: ['0.4', '0.5'],
+    covers: ({ pauseMs, commitsFirst }) => pauseMs > 0 && commitsFirst !== null,
+    expected(program, _earlier, run) {
+      // With nothing left to commit, the consumer leaves as early as in 0.5, and a group with another member rejects its commit.
+      const hasLeft = program.consumer.enableAutoCommit && program.end === 'stop';
+      return run('0.5', hasLeft ? program : { ...program, hasOtherMember: false });
+    },
+  },
 ];
