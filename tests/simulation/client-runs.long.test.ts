@@ -456,6 +456,8 @@ describe.each(['classic', 'consumer'] as const)('a commit of another offset afte
   test.each([
     { end: 'stop', enableAutoCommit: false, pauseMs: 8_000, offset: 6, next: 6 },
     { end: 'stop', enableAutoCommit: false, pauseMs: 8_000, offset: 1, next: 4 },
+    { end: 'stop', enableAutoCommit: false, pauseMs: 400_000, offset: 1, next: 4 },
+    { end: 'stop', enableAutoCommit: false, pauseMs: 400_000, offset: 6, next: 6 },
     { end: 'stop', enableAutoCommit: false, pauseMs: 0, offset: 6, next: 4 },
     { end: 'stop', enableAutoCommit: true, pauseMs: 8_000, offset: 1, next: 1 },
     { end: 'failure', enableAutoCommit: true, pauseMs: 8_000, offset: 1, next: 1 },
@@ -477,6 +479,24 @@ describe.each(['classic', 'consumer'] as const)('a commit of another offset afte
     }),
   );
 });
+
+const runAfterTransaction = async (scene, seeks) => {
+  const consumer = scene.consumer();
+  await scene.runUntil(consumer, 3);
+  await scene.wait(8_000);
+  const { groupId } = consumer.groupMetadata();
+  const producer = scene.kafka.producer({ transactionalId: 'p' });
+  await producer.transaction((transaction) => transaction.sendOffsets({ groupId }, [{ ...first, offset: 6 }]));
+  if (seeks) consumer.seek(first, 6);
+  expect(await scene.runUntil(consumer, 7), 'the records of the next run').toEqual([6, 7]);
+};
+
+knownBug('the next run begins at the offset of a late transaction', 'the records of the next run', () =>
+  inScene({ enableAutoCommit: false }, (scene) => runAfterTransaction(scene, false)),
+);
+
+test('a seek takes the next run to the offset of a late transaction', () =>
+  inScene({ enableAutoCommit: false }, (scene) => runAfterTransaction(scene, true)));
 
 test('a run waits for the one that is stopping', () =>
   inScene({}, async (scene) => {

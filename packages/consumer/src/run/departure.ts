@@ -190,6 +190,11 @@ export class Departure {
       const message = `commit: this consumer left group '${groupId}' when its run ended, and the group has other members. Commit earlier, or raise commitWaitMs and stopTimeoutMs`;
       throw new KafkaError(error.code, message, { cause: error });
     });
+    // After the next join, the consumer must not take its own commit for a reset of the group's offsets.
+    for (const { topic, partition, offset } of news) {
+      const state = this.#former.get(partitionKey(topic, partition));
+      if (state !== undefined) state.committedOffset = offset;
+    }
   }
 
   /** The automatic commit of `close` includes the seeks since the run. Never rejects. */
