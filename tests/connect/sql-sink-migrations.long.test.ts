@@ -8,6 +8,7 @@ import { missingMariadb } from './mariadb-server.js';
 import { openSink } from './opened-sink.js';
 import { missingPostgres } from './postgres-server.js';
 import { driveSink, event, record, sql, startMariadb, startPostgres, startSqlite, typedRecord, type Database } from './sql-database.js';
+import { testDrops } from './sql-sink-drops.js';
 import { checkMigrations } from './sql-sink-migrations.js';
 import { testTruncations } from './sql-sink-truncations.js';
 
@@ -294,6 +295,7 @@ function testMigrations(start: () => Promise<Database>): void {
   });
 
   testTruncations(() => database);
+  testDrops(() => database);
 
   test('applies a delete with the old key from a partition that lags', async () => {
     const { open, change } = await openKeyed('lagging', 2);

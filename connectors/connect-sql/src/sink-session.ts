@@ -30,6 +30,7 @@ export class SinkSession {
   readonly #tables = new Map<string, TargetTable>();
   /** Whether the last write had any. If its step has none now, a truncate event has excluded it since. */
   #hadChanges = false;
+  readonly #stepsWithoutTable = new WeakSet<Step>();
 
   constructor(target: Target, offsets: OffsetsTable | null) {
     this.#target = target;
@@ -78,13 +79,15 @@ export class SinkSession {
     }
   }
 
-  /** Names the column that has refused a step. Null if the step must be tried again: that column was changed, or another task has emptied the table. */
+  /** Names the column that has refused a step. Null if the step must be tried again: that column was changed, or the table was emptied or dropped. */
   async explain(step: Step, failure: Error): Promise<Error | null> {
     try {
       const change = this.#changesOf(step).at(-1);
       if (change === undefined) return this.#hadChanges ? null : failure;
       const explained = await change.table.explain(change, failure);
       if (this.#target.isShared) await this.#target.notes.refreshOrRetry();
+      const isMissing = !change.table.exists || this.#target.dialect.isMissingTable(failure);
+      if (isMissing && this.#isFirstMiss(step)) return null;
       return change.table.cutoffs.isStale ? null : explained;
     } catch (error) {
       if (isInterruption(error, this.#target.dialect)) throw error;
@@ -97,6 +100,13 @@ export class SinkSession {
 
   close(): Promise<void> {
     return this.#target.connection.close();
+  }
+
+  /** A table can be dropped right after its lookup. A second miss has another cause, such as a trigger that needs a missing table. */
+  #isFirstMiss(step: Step): boolean {
+    if (this.#stepsWithoutTable.has(step)) return false;
+    this.#stepsWithoutTable.add(step);
+    return true;
   }
 
   #again(): Outcome {
