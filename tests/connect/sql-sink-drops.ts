@@ -1,4 +1,4 @@
-/** An operator drops a table, as some remedies say, while a task writes to it. That is not the fault of the record. */
+/** An operator drops a table or a column while a task writes to it. That is not the fault of the record. */
 import { schemaOf } from '@millrace/connect';
 import { defineSqlSink } from '@millrace/connect-sql';
 import { expect, test } from 'vitest';
@@ -28,8 +28,9 @@ export function testDrops(databaseOf: () => Database): void {
     ['first', null, { n: [int, 2] }],
     ['same', { n: [int, 1] }, { n: [int, 2] }],
     ['added', { m: [int, 1] }, { n: [int, 2] }],
+    ['removed', { n: [int, 1] }, { n: [int, 2] }],
     ['wider', { n: [int, 1] }, { n: [schemaOf('string'), 'two'] }],
-  ])('writes a record, whichever statement follows the drop of its table: %s columns', async (name, earlier, cells) => {
+  ])('writes a record, whichever statement follows a drop: %s columns', async (name, earlier, cells) => {
     const database = databaseOf();
     // The last round ends before its drop, and shows that the record is valid.
     for (let at = 0, count = 0; at <= count; at++) {
@@ -38,13 +39,16 @@ export function testDrops(databaseOf: () => Database): void {
       const start = ({ sink, url }) => openSink(sink, { 'connection.url': url, 'table.name.format': table }, Infinity, notes);
       if (earlier !== null) await (await start(database)).task.put([typedRecord(1, earlier)]);
       count = 0;
+      const statement = name === 'removed' ? `ALTER TABLE ${table} DROP COLUMN n` : `DROP TABLE IF EXISTS ${table}`;
       const drop = async () => {
-        if (count++ === at) await sql(database, `DROP TABLE IF EXISTS ${table}`);
+        if (count++ === at) await sql(database, statement);
       };
       const sink = await start(withHook(database, drop));
       await sink.task.put([typedRecord(2, cells)]);
       const rows = await sql(database, `SELECT n FROM ${table} WHERE id = 2`).catch(String);
-      expect.soft({ skipped: sink.skipped, rows }, `a drop before statement ${at}`).toEqual({ skipped: [], rows: [String(cells.n[1])] });
+      expect
+        .soft({ skipped: sink.skipped, rows }, `a drop before statement ${at}`)
+        .toEqual({ skipped: [], rows: [name === 'wider' ? 'two' : '2'] });
     }
   });
 

@@ -30,7 +30,7 @@ export class SinkSession {
   readonly #tables = new Map<string, TargetTable>();
   /** Whether the last write had any. If its step has none now, a truncate event has excluded it since. */
   #hadChanges = false;
-  readonly #stepsWithoutTable = new WeakSet<Step>();
+  readonly #missedSteps = new WeakSet<Step>();
 
   constructor(target: Target, offsets: OffsetsTable | null) {
     this.#target = target;
@@ -86,7 +86,8 @@ export class SinkSession {
       if (change === undefined) return this.#hadChanges ? null : failure;
       const explained = await change.table.explain(change, failure);
       if (this.#target.isShared) await this.#target.notes.refreshOrRetry();
-      const isMissing = !change.table.exists || this.#target.dialect.isMissingTable(failure);
+      const lacksColumn = [...(change.row?.keys() ?? [])].some((field) => change.table.columnOf(field) === undefined);
+      const isMissing = lacksColumn || !change.table.exists || this.#target.dialect.isMissingTable(failure);
       if (isMissing && this.#isFirstMiss(step)) return null;
       return change.table.cutoffs.isStale ? null : explained;
     } catch (error) {
@@ -102,10 +103,10 @@ export class SinkSession {
     return this.#target.connection.close();
   }
 
-  /** A table can be dropped right after its lookup. A second miss has another cause, such as a trigger that needs a missing table. */
+  /** A table or column can be dropped right after its lookup. A second miss has another cause, such as a trigger or an option. */
   #isFirstMiss(step: Step): boolean {
-    if (this.#stepsWithoutTable.has(step)) return false;
-    this.#stepsWithoutTable.add(step);
+    if (this.#missedSteps.has(step)) return false;
+    this.#missedSteps.add(step);
     return true;
   }
 
