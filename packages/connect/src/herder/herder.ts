@@ -63,6 +63,8 @@ interface RunningConnector {
   readonly version: number;
   targetState: TargetState;
   hasFailed: boolean;
+  /** It has not decided about its tasks since its config has changed, or since a stop has erased them. */
+  needsTasks: boolean;
 }
 
 /** How long a connector waits before it sends the configs of its tasks to the leader again. */
@@ -215,6 +217,8 @@ export class Herder {
     const before = this.#isLoaded ? runnablesOf(this.configs) : '';
     const restart = this.configs.replay(record, offset);
     if (!this.#isLoaded) return;
+    // A connector can resume before `#reconcile` has seen that it was stopped.
+    for (const running of this.#connectors.values()) running.needsTasks ||= this.configs.find(running.name)?.targetState === 'STOPPED';
     const logger = loggerLevelOf(record);
     if (logger !== null) this.#options.services.levels.set(logger.namespace, logger.level);
     if (restart !== null) void this.#restartAll(restart);
@@ -250,7 +254,7 @@ export class Herder {
     this.#isOutdated = false;
     await this.#stopUnwanted();
     for (const entry of this.configs.connectors) {
-      if (this.owns({ connector: entry.name, task: null })) await this.#runConnector(entry);
+      if (this.owns({ connector: entry.name, task: null })) await this.#runConnector(this.configs.find(entry.name) ?? entry);
       if (entry.targetState === 'STOPPED' || entry.tasks === null) continue;
       const { configs, version } = entry.tasks;
       const isPaused = entry.targetState === 'PAUSED';
@@ -286,12 +290,14 @@ export class Herder {
   async #runConnector(entry: ConnectorEntry): Promise<void> {
     const { name, version, targetState } = entry;
     const running = this.#connectors.get(name);
-    if (running?.version === version && running.targetState === targetState) return;
-    const next: RunningConnector = { name, version, targetState, hasFailed: false };
+    const needsTasks = running?.version !== version || running.needsTasks;
+    // A paused connector goes on with the tasks that it has.
+    const decides = needsTasks && targetState === 'STARTED';
+    if (!decides && running?.version === version && running.targetState === targetState) return;
+    const next: RunningConnector = { name, version, targetState, hasFailed: false, needsTasks: needsTasks && !decides };
     this.#connectors.set(name, next);
     try {
-      // A paused connector goes on with the tasks that it has.
-      if (targetState === 'STARTED' && (running?.version !== version || running.targetState === 'STOPPED')) await this.#decideTasks(entry);
+      if (decides) await this.#decideTasks(entry);
       this.#report({ connector: name, task: null }, statesOf[targetState]);
     } catch (error) {
       next.hasFailed = true;
