@@ -1,96 +1,11 @@
 /** The life of `run` on a broker in virtual time: its end, what works after it, and the commits of its handlers. */
-import type { RunningBroker } from '@millrace/broker';
-import { Kafka, type Consumer, type ConsumerOptions, type ShareConsumer } from '@millrace/client';
-import type { Simulation } from '@millrace/platform/simulated';
 import { describe, expect, test } from 'vitest';
 import { knownBug } from '../settings/known-bug.js';
-import { bootstrapServers, protocols, withBroker } from './recipes/deployment.js';
+import { protocols } from './recipes/deployment.js';
 import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { first, inScene, numbers, twenty, type Scene } from './run-scene.js';
 
 expectLoggedErrors('a record could not be processed', 'a record failed at its last delivery');
-
-const first = { topic: 't', partition: 0 };
-
-/** A broker whose topic `t` has 20 records in partition 0. */
-class Scene {
-  readonly simulation: Simulation;
-  readonly broker: RunningBroker;
-  readonly kafka: Kafka;
-  readonly #options: Partial<ConsumerOptions>;
-
-  constructor(simulation: Simulation, broker: RunningBroker, options: Partial<ConsumerOptions>) {
-    this.simulation = simulation;
-    this.broker = broker;
-    this.#options = options;
-    this.kafka = new Kafka({ bootstrapServers, platform: simulation.node('client').platform });
-  }
-
-  get log(): readonly string[] {
-    return this.simulation.node('client').logger.lines;
-  }
-
-  consumer(options: Partial<ConsumerOptions> = {}): Consumer {
-    const consumer = this.kafka.consumer({ groupId: 'g', autoOffsetReset: 'earliest', ...this.#options, ...options });
-    consumer.subscribe('t');
-    return consumer;
-  }
-
-  async worker(configs: Record<string, string> = {}): Promise<ShareConsumer> {
-    const changes = Object.entries({ 'share.auto.offset.reset': 'earliest', ...configs }).map(([name, value]) => ({ name, value }));
-    await this.kafka.admin().alterConfigs([{ type: 'group', name: 'g', changes }]);
-    const worker = this.kafka.shareConsumer({ groupId: 'g' });
-    worker.subscribe('t');
-    return worker;
-  }
-
-  /** Runs until this offset, and returns the processed ones. */
-  async runUntil(consumer: Consumer, last: number): Promise<number[]> {
-    const offsets: number[] = [];
-    await consumer.run({
-      eachMessage: ({ message }) => {
-        offsets.push(message.offset);
-        if (message.offset === last) void consumer.stop();
-      },
-    });
-    return offsets;
-  }
-
-  async committed(name: string = first.topic): Promise<number | undefined> {
-    const offsets = await this.kafka.admin().listConsumerGroupOffsets('g');
-    return offsets.find(({ topic }) => topic === name)?.offset;
-  }
-
-  async values(topic: string): Promise<(string | null)[]> {
-    return (await this.broker.readRecords({ topic })).map(({ valueText }) => valueText);
-  }
-
-  wait(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.simulation.after(delayMs, resolve));
-  }
-
-  async until(isSo: () => boolean): Promise<void> {
-    const endMs = this.simulation.timeMs + 60_000;
-    while (!isSo()) {
-      expect(this.simulation.timeMs, String(isSo)).toBeLessThan(endMs);
-      await this.wait(100);
-    }
-  }
-}
-
-const numbers = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index);
-const twenty = numbers(0, 20).map(String);
-
-function inScene(options: Partial<ConsumerOptions>, story: (scene: Scene) => Promise<void>): Promise<void> {
-  return withBroker(1, async (simulation, broker) => {
-    const scene = new Scene(simulation, broker, options);
-    await scene.kafka.admin().createTopics(['t', 'out', 'dead'].map((topic) => ({ topic, partitions: 1 })));
-    await scene.kafka.producer().sendBatch(
-      't',
-      twenty.map((value) => ({ value })),
-    );
-    await story(scene);
-  });
-}
 
 describe.each(Object.entries(protocols))('with the %s protocol', (_name, protocol) => {
   test.each([true, false])('an ended run leaves its group, closes its connections and says so: enableAutoCommit=%s', (enableAutoCommit) =>
@@ -349,40 +264,6 @@ test.each([1, 10])('commit() in a handler leaves out its record, which it may on
   }),
 );
 
-test('a consumer commits in a group with other members long after its run has ended', () =>
-  inScene({}, async (scene) => {
-    const consumer = scene.consumer({ enableAutoCommit: false });
-    await scene.runUntil(consumer, 9);
-    void scene.consumer({ enableAutoCommit: false }).run({ eachMessage: () => {} });
-    await scene.wait(12_000);
-    await consumer.commit();
-    expect(await scene.committed()).toBe(10);
-  }));
-
-test.each([0, 10_000])('a consumer commits past a failed record in a group with other members, after %i ms', (delayMs) =>
-  inScene({}, async (scene) => {
-    const consumer = scene.consumer();
-    const other = scene.consumer();
-    other.subscribe('out');
-    void other.run({ eachMessage: () => {} });
-    await scene.wait(5_000);
-    await consumer.run({ retries: 0, eachMessage: () => Promise.reject(new Error('bad record')) }).catch(() => {});
-    await scene.wait(delayMs);
-    consumer.seek(first, 1);
-    await consumer.commit();
-    expect(await scene.committed()).toBe(1);
-  }),
-);
-
-test('a transaction commits the offsets of a run that ended long before', () =>
-  inScene({}, async (scene) => {
-    const consumer = scene.consumer({ enableAutoCommit: false });
-    await scene.runUntil(consumer, 9);
-    await scene.wait(7_000);
-    await scene.kafka.producer({ transactionalId: 'p' }).transaction((txn) => txn.sendOffsets(consumer));
-    expect(await scene.committed()).toBe(10);
-  }));
-
 test('a handler that bypasses the transaction of its run is told to use it', () =>
   inScene({}, async (scene) => {
     const consumer = scene.consumer({ isolationLevel: 'read_committed' });
@@ -435,68 +316,6 @@ test.each(['close', 'stop'] as const)('%s from the timer of an earlier record wa
 knownBug('close from a timer of the running handler waits for that handler', 'the handler still runs', () =>
   inScene({}, async (scene) => expect(await endFromTimer(scene, 'close', 0), 'the handler still runs').toBe(false)),
 );
-
-describe.each(['classic', 'consumer'] as const)('a late commit past a failed record, with the protocol %s', (groupProtocol) => {
-  const cases = [true, false].flatMap((enableAutoCommit) => ['close', 'wait', 'run'].map((next) => ({ enableAutoCommit, next })));
-  test.each(cases)('skips that record: %j', ({ enableAutoCommit, next }) =>
-    inScene({ groupProtocol, enableAutoCommit }, async (scene) => {
-      const consumer = scene.consumer();
-      const eachMessage = ({ message }) => (message.offset === 3 ? Promise.reject(new Error('a bad record')) : undefined);
-      await expect(consumer.run({ retries: 0, eachMessage })).rejects.toThrow('a bad record');
-      await scene.wait(8_000);
-      await consumer.commit([{ ...first, offset: 4 }]);
-      if (next === 'run') return expect(await scene.runUntil(consumer, 5)).toEqual([4, 5]);
-      await (next === 'close' ? consumer.close() : scene.wait(60_000));
-      expect(await scene.committed()).toBe(4);
-    }),
-  );
-});
-
-describe.each(['classic', 'consumer'] as const)('a commit of another offset after a run, with the protocol %s', (groupProtocol) => {
-  test.each([
-    { end: 'stop', enableAutoCommit: false, pauseMs: 8_000, offset: 6, next: 6 },
-    { end: 'stop', enableAutoCommit: false, pauseMs: 8_000, offset: 1, next: 4 },
-    { end: 'stop', enableAutoCommit: false, pauseMs: 400_000, offset: 1, next: 4 },
-    { end: 'stop', enableAutoCommit: false, pauseMs: 400_000, offset: 6, next: 6 },
-    { end: 'stop', enableAutoCommit: false, pauseMs: 0, offset: 6, next: 4 },
-    { end: 'stop', enableAutoCommit: true, pauseMs: 8_000, offset: 1, next: 1 },
-    { end: 'failure', enableAutoCommit: true, pauseMs: 8_000, offset: 1, next: 1 },
-    { end: 'failure', enableAutoCommit: false, pauseMs: 8_000, offset: 1, next: 3 },
-    ...[true, false].flatMap((enableAutoCommit) =>
-      [0, 8_000, 400_000].map((pauseMs) => ({ end: 'failure', enableAutoCommit, pauseMs, seeks: true, offset: 4, next: 4 })),
-    ),
-  ])('says where the next run begins: %j', ({ end, enableAutoCommit, pauseMs, seeks, offset, next }) =>
-    inScene({ groupProtocol, enableAutoCommit }, async (scene) => {
-      const consumer = scene.consumer();
-      const eachMessage = ({ message }) => (message.offset === 3 ? Promise.reject(new Error('a bad record')) : undefined);
-      if (end === 'stop') await scene.runUntil(consumer, 3);
-      else await expect(consumer.run({ retries: 0, eachMessage })).rejects.toThrow('a bad record');
-      await scene.wait(pauseMs);
-      if (seeks) consumer.seek(first, offset);
-      await consumer.commit([{ ...first, offset }]);
-      expect(await scene.committed()).toBe(offset);
-      expect((await scene.runUntil(consumer, 7))[0]).toBe(next);
-    }),
-  );
-});
-
-const runAfterTransaction = async (scene, seeks) => {
-  const consumer = scene.consumer();
-  await scene.runUntil(consumer, 3);
-  await scene.wait(8_000);
-  const { groupId } = consumer.groupMetadata();
-  const producer = scene.kafka.producer({ transactionalId: 'p' });
-  await producer.transaction((transaction) => transaction.sendOffsets({ groupId }, [{ ...first, offset: 6 }]));
-  if (seeks) consumer.seek(first, 6);
-  expect(await scene.runUntil(consumer, 7), 'the records of the next run').toEqual([6, 7]);
-};
-
-knownBug('the next run begins at the offset of a late transaction', 'the records of the next run', () =>
-  inScene({ enableAutoCommit: false }, (scene) => runAfterTransaction(scene, false)),
-);
-
-test('a seek takes the next run to the offset of a late transaction', () =>
-  inScene({ enableAutoCommit: false }, (scene) => runAfterTransaction(scene, true)));
 
 test('a run waits for the one that is stopping', () =>
   inScene({}, async (scene) => {

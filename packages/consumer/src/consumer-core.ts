@@ -93,7 +93,7 @@ export class ConsumerCore {
     this.membership = this.#newMembership();
     const { subscription, changed, commits, fetcher, positions, handed, slice, rebalanceTrace } = this;
     const state = { subscription, changed, commits, fetcher, positions, handed, slice, rebalanceTrace };
-    const parts = { ...state, client, settings, polls, membership, isClosing: () => api.isClosing() };
+    const parts = { ...state, client, settings, polls, membership, isClosing: () => api.isClosing(), lookup: () => this.departure.lookup };
     this.poller = new Poller(parts);
     this.runs = new RunLoop(parts, this.poller);
     const { assigned, poller } = this;

@@ -32,6 +32,8 @@ export interface PollParts {
   /** Null without a group, and while the partitions are chosen with `assign`. */
   membership(): GroupMembership | null;
   isClosing(): boolean;
+  /** A lookup that can still move the positions. */
+  lookup(): Promise<void> | null;
 }
 
 export class Poller {
@@ -113,6 +115,8 @@ export class Poller {
     const { client, slice, commits, subscription, positions, fetcher, changed } = this.#parts;
     const { clock } = client.platform;
     const deadlineMs = clock.monotonic() + timeoutMs;
+    const lookup = this.#parts.lookup();
+    if (lookup !== null) await abortable(signal, lookup);
     // With a backlog, each poll returns without any I/O.
     if (slice.isOver) await slice.next();
     for (;;) {

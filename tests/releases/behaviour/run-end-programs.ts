@@ -16,6 +16,7 @@ export interface RunEndProgram {
   readonly sequel: keyof typeof sequels;
   /** An offset that the application commits between the pause and the sequel. */
   readonly commitsFirst: number | null;
+  readonly commitsFirstBy: 'consumer' | 'transaction';
 }
 
 export interface RunEndResult {
@@ -71,6 +72,7 @@ export function generateRunEnd(random: Random): RunEndProgram {
     pauseMs: pick(random, [0, 8_000, 8_000]),
     sequel,
     commitsFirst: sequel.startsWith('commit') ? null : pick(random, [null, 0, LAST_OFFSET]),
+    commitsFirstBy: pick(random, ['consumer', 'transaction'] as const),
   };
 }
 
@@ -115,7 +117,11 @@ export async function runToEnd({ client }: Libraries, bootstrapServers: string, 
   await setTimeout(program.pauseMs);
   let isSequelRejected = false;
   try {
-    if (program.commitsFirst !== null) await consumer.commit([{ topic, partition: 0, offset: program.commitsFirst }]);
+    if (program.commitsFirst !== null) {
+      const offsets = [{ topic, partition: 0, offset: program.commitsFirst }];
+      if (program.commitsFirstBy === 'consumer') await consumer.commit(offsets);
+      else await producer.transaction((transaction) => transaction.sendOffsets({ groupId: topic }, offsets));
+    }
     await sequels[program.sequel]({ consumer, producer, topic, seen });
   } catch {
     isSequelRejected = true;

@@ -71,6 +71,11 @@ export class Departure {
     return this.state !== 'reading' && this.former.size > 0;
   }
 
+  /** Null unless the positions can still move to a late commit. */
+  get lookup(): Promise<void> | null {
+    return this.#stay?.lastLookup ?? null;
+  }
+
   /** Where the run ended in the former partitions. */
   positions(): OffsetToCommit[] {
     return this.#parts.consumed(this.#former.values());
@@ -111,16 +116,16 @@ export class Departure {
   onRead(): void {
     if (this.state === 'reading') return;
     this.state = 'reading';
-    this.#stay?.end();
+    this.#stay?.end('read');
     if (this.#former.size === 0) this.#sought.clear();
     this.#parts.client.pool.limitIdleTime(null);
   }
 
-  /** For `close` and `unsubscribe`, which leave the group themselves. Returns the departure under way, if any. */
+  /** For `close` and `unsubscribe`, which leave the group themselves. Returns the departure or lookup under way, if any. */
   cancel(): Promise<void> | null {
-    this.#stay?.end();
+    this.#stay?.end('leave');
     if (this.state === 'staying') this.state = 'left';
-    return this.#leaving;
+    return this.#leaving ?? this.lookup;
   }
 
   forget(): void {
@@ -129,6 +134,7 @@ export class Departure {
   }
 
   onSeek(state: PartitionState): void {
+    this.#stay?.onSeek(state);
     if (this.state !== 'reading' || !state.isAssigned) this.#sought.add(state);
     else if (!state.hasPosition) this.#hasChosenStart = true;
   }
@@ -153,19 +159,7 @@ export class Departure {
   async commit(given: readonly OffsetToCommit[] | undefined, signal?: AbortSignal): Promise<void> {
     if (this.hasLeft) return this.#commitWithoutMember(given, signal);
     await this.#parts.commits.commit(given ?? this.#parts.consumed(), signal);
-    this.#stay?.onCommit();
-    if (given !== undefined && this.#stay?.isExtended === true) this.#moveTo(given);
-  }
-
-  /** A member that has left goes on at such a commit. One that has waited for it must too, or its automatic commit would undo it. */
-  #moveTo(offsets: readonly OffsetToCommit[]): void {
-    const { assigned, settings } = this.#parts;
-    for (const { topic, partition, offset } of offsets) {
-      const state = assigned.get(partitionKey(topic, partition));
-      if (state === undefined || this.#sought.has(state) || offset === state.position) continue;
-      // Manual commits can lag behind a run, so an earlier offset does not ask for its records again.
-      if (offset > state.position || settings.enableAutoCommit) state.seek(offset);
-    }
+    this.#stay?.onCommit(given ?? []);
   }
 
   /** Only an empty group accepts this, so only offsets that have changed are sent. */
@@ -223,6 +217,7 @@ export class Departure {
     const { client, assigned, commits, rebalanceTrace } = this.#parts;
     // Lost partitions count too, or a late commit would have no offsets, and succeed.
     const states = [...assigned.values()];
+    if (this.lookup !== null) await this.lookup;
     try {
       await membership.release();
     } catch (error) {

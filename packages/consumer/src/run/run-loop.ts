@@ -105,6 +105,8 @@ export class RunLoop {
       if (settings.signal?.aborted !== true || error !== settings.signal.reason) throw error;
     } finally {
       await this.release();
+      // An aborted poll has not waited for this.
+      await this.#parts.lookup();
       if (!this.#parts.isClosing()) await this.#commit(strategy, settings.signal);
     }
     if (runner.failure !== null) throw runner.failure.error;

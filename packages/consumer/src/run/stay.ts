@@ -10,13 +10,14 @@
  *
  * A reason never keeps the process alive: when that has nothing else to do, no commit can follow, and the member leaves.
  */
-import { fetchCommitted, partitionKey, type NetworkClient } from '@millrace/network-client';
-import { beforeExit } from '@millrace/network-client/internal';
+import { fetchCommitted, partitionKey, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
+import { beforeExit, withTimeout } from '@millrace/network-client/internal';
 import type { Timer } from '@millrace/platform';
 import { warn } from '@millrace/platform/internal/warnings';
 import type { Assignment } from '../assignment.js';
 import type { ConsumerSettings } from '../consumer-options.js';
 import type { GroupMembership } from '../group/group-membership.js';
+import type { PartitionState } from '../partition-state.js';
 
 /** Time for a commit of any offsets, and for the `close` that says whether a static member leaves for good. */
 export const LEAVE_DELAY_MS = 5_000;
@@ -25,6 +26,8 @@ const SHORT_LEAVE_DELAY_MS = 1_000;
 const REVIEW_INTERVAL_MS = 2_000;
 /** Connections keep the process alive, so they must close between two heartbeats. */
 const IDLE_MS = 25;
+/** Without a response to its last lookup, the consumer keeps its positions. */
+const LAST_LOOKUP_MS = 3_000;
 
 type Reason = 'short runs' | 'uncommitted' | 'failure';
 
@@ -46,9 +49,12 @@ export interface StayParts extends RunEnd {
 }
 
 export class Stay {
+  /** The lookup at the end, while it is under way. Polls and automatic commits must wait for it. Never rejects. */
+  lastLookup: Promise<void> | null = null;
   readonly #parts: StayParts;
   readonly #sinceMs: number;
   readonly #forgetExit: () => void;
+  readonly #sought = new WeakSet<PartitionState>();
   /** Null after the end. */
   #timer: Timer | null;
   #reason: Reason | null = null;
@@ -65,17 +71,23 @@ export class Stay {
     this.#forgetExit = beforeExit(() => this.#leave());
   }
 
-  /** Whether the member is still here, beyond the short delay. */
-  get isExtended(): boolean {
-    return this.#reason !== null && this.#timer !== null;
+  onSeek(state: PartitionState): void {
+    this.#sought.add(state);
   }
 
-  onCommit(): void {
+  onCommit(given: readonly OffsetToCommit[]): void {
     this.#hasCommitted = true;
+    if (this.#reason === null || this.#timer === null) return;
+    for (const { topic, partition, offset } of given) {
+      const state = this.#parts.assigned.get(partitionKey(topic, partition));
+      if (state !== undefined) this.#move(state, offset);
+    }
   }
 
-  /** Ends without leaving. */
-  end(): void {
+  /** Ends without leaving. `next` is what the consumer is about to do. */
+  end(next: 'read' | 'leave'): void {
+    const needsPositions = next === 'read' || this.#parts.settings.enableAutoCommit;
+    if (this.#timer !== null && this.#awaitsCommit && needsPositions) this.lastLookup = this.#lookUpLast();
     this.#timer?.cancel();
     this.#timer = null;
     this.#forgetExit();
@@ -84,8 +96,9 @@ export class Stay {
   async #review(): Promise<void> {
     const { client, settings, membership, hasFailed } = this.#parts;
     const { clock, timers, logger } = client.platform;
-    if (!settings.enableAutoCommit) await this.#lookUpCommitted().catch(() => {}); // the next review tries again
+    const committed = !settings.enableAutoCommit || this.#findReason() === 'failure' ? await this.#lookUp(0) : [];
     if (this.#timer === null) return;
+    this.#follow(committed);
     // Many services only log a failed run, and the other members must then go on without it.
     const isAwaited = membership.isAwaited || (hasFailed && !membership.isAlone);
     if (isAwaited) this.#awaitedSinceMs = Math.min(this.#awaitedSinceMs, clock.monotonic());
@@ -127,20 +140,42 @@ export class Stay {
     return Math.min(this.#sinceMs + (commitWaitMs ?? settings.maxPollIntervalMs), this.#awaitedSinceMs + stopTimeoutMs);
   }
 
-  /** Only the coordinator knows what the application has committed in its own transactions. */
-  async #lookUpCommitted(): Promise<void> {
+  get #awaitsCommit(): boolean {
+    return this.#reason === 'uncommitted' || this.#reason === 'failure';
+  }
+
+  /** Only the coordinator knows what the application has committed in its own transactions. Empty after a failure. */
+  async #lookUp(timeoutMs: number): Promise<OffsetToCommit[]> {
     const { client, settings, assigned, membership } = this.#parts;
-    if (assigned.size === 0 || membership.isLost || membership.isJoining) return;
-    const committed = await fetchCommitted(client, settings.groupId!, [...assigned.values()], 0);
-    if (this.#timer === null) return;
+    if (assigned.size === 0 || membership.isLost || membership.isJoining) return [];
+    return fetchCommitted(client, settings.groupId!, [...assigned.values()], timeoutMs).catch(() => []);
+  }
+
+  async #lookUpLast(): Promise<void> {
+    const { timers } = this.#parts.client.platform;
+    this.#follow(await withTimeout(timers, LAST_LOOKUP_MS, this.#lookUp(LAST_LOOKUP_MS), () => []));
+    this.lastLookup = null;
+  }
+
+  #follow(committed: readonly OffsetToCommit[]): void {
     for (const { topic, partition, offset } of committed) {
-      const state = assigned.get(partitionKey(topic, partition));
-      if (state !== undefined) state.committedOffset = offset;
+      const state = this.#parts.assigned.get(partitionKey(topic, partition));
+      if (state === undefined || offset === state.committedOffset) continue;
+      state.committedOffset = offset;
+      // The first lookup precedes any reason. Its offsets can be old, such as those ahead of a replay.
+      if (this.#awaitsCommit) this.#move(state, offset);
     }
   }
 
+  /** A member that has left goes on at a late commit. One that has waited for it must too, or its automatic commit would undo it. */
+  #move(state: PartitionState, offset: number): void {
+    if (this.#sought.has(state) || offset === state.position) return;
+    // Manual commits can lag behind a run, so an earlier offset does not ask for its records again.
+    if (offset > state.position || this.#parts.settings.enableAutoCommit) state.seek(offset);
+  }
+
   #leave(): void {
-    this.end();
+    this.end('leave');
     this.#parts.leave();
   }
 }

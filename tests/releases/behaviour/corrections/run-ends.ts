@@ -23,7 +23,10 @@ export const corrections: Correction<RunEndProgram, RunEndResult>[] = [
     expected(program, _earlier, run) {
       // With nothing left to commit, the consumer leaves as early as in 0.5, and a group with another member rejects its commit.
       const hasLeft = program.consumer.enableAutoCommit && program.end === 'stop';
-      return run('0.5', hasLeft ? program : { ...program, hasOtherMember: false });
+      // After a transaction that lagged behind the run, 0.5 repeated records. After the same commit by the consumer it did not, nor did 0.4.
+      const lags = !program.consumer.enableAutoCommit && program.commitsFirst === 0;
+      const commitsFirstBy = lags ? 'consumer' : program.commitsFirstBy;
+      return run('0.5', hasLeft ? program : { ...program, hasOtherMember: false, commitsFirstBy });
     },
   },
 ];
