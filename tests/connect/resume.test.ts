@@ -1,13 +1,13 @@
-/** A stop erases the configs of the tasks. A connector that resumes must get new ones, whatever has happened in between. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+/** Requests that come while a task is still stopping. A standalone worker has no rebalance that would put its tasks right. */
 import { join } from 'node:path';
 import { startBroker } from '@millrace/broker';
 import { defineSink, startWorker } from '@millrace/connect';
 import { expect, onTestFinished, test } from 'vitest';
 import { request } from './requests.js';
+import { testDirectory } from './worker-process.js';
 
-test.each(['while its task stops', 'after a pause'])('a stopped connector resumes %s', async (when) => {
+/** Its tasks do not finish stopping until `release` is called. */
+async function startSlowWorker() {
   const events = [];
   let release;
   const released = new Promise((resolve) => (release = resolve));
@@ -19,7 +19,7 @@ test.each(['while its task stops', 'after a pause'])('a stopped connector resume
     events.push('open');
     return { put() {}, stop };
   };
-  const directory = mkdtempSync(join(tmpdir(), 'millrace-resume-'));
+  const directory = testDirectory();
   const broker = await startBroker();
   const worker = await startWorker({
     properties: {
@@ -35,8 +35,12 @@ test.each(['while its task stops', 'after a pause'])('a stopped connector resume
     release();
     await worker.stop();
     await broker.stop();
-    rmSync(directory, { recursive: true });
   });
+  return { worker, events, release };
+}
+
+test.each(['while its task stops', 'after a pause'])('a stopped connector resumes %s', async (when) => {
+  const { worker, events, release } = await startSlowWorker();
   const put = (path, body?) => request(worker, 'PUT', `/connectors/slow/${path}`, body);
   const status = () => request(worker, 'GET', '/connectors/slow/status');
 
@@ -53,4 +57,19 @@ test.each(['while its task stops', 'after a pause'])('a stopped connector resume
   await put('resume');
   release();
   await expect.poll(() => events).toEqual(['open', 'stop', 'open']);
+});
+
+test('the task of a deleted connector stops although a paused one has taken its name', async () => {
+  const { worker, events, release } = await startSlowWorker();
+  const config = { 'connector.class': 'SlowSink', topics: 'orders' };
+  for (const name of ['slow', 'replaced']) await request(worker, 'POST', '/connectors', { name, config });
+  await expect.poll(() => events).toEqual(['open', 'open']);
+  await request(worker, 'PUT', '/connectors/slow/stop');
+  await expect.poll(() => events).toEqual(['open', 'open', 'stop']);
+  await request(worker, 'DELETE', '/connectors/replaced');
+  await request(worker, 'POST', '/connectors', { name: 'replaced', config, initial_state: 'PAUSED' });
+  release();
+  await expect.poll(() => events).toEqual(['open', 'open', 'stop', 'stop']);
+  await request(worker, 'PUT', '/connectors/replaced/resume');
+  await expect.poll(() => events).toEqual(['open', 'open', 'stop', 'stop', 'open']);
 });

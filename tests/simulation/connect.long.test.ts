@@ -1,34 +1,15 @@
 /** Whole workers of Connect and their broker in virtual time. `MILLRACE_SEEDS=n` runs more seeds, `MILLRACE_SEED=n` one. */
 import { defineSink, defineSource, RetriableError, type Config, type Connector } from '@millrace/connect';
 import { startWorkerWithoutApi } from '@millrace/connect/testing';
-import { Simulation } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
 import { expect, test } from 'vitest';
 import { workerProperties } from '../connect/worker-properties.js';
-import { BROKER_HOST, BROKER_PORT, BrokerHost } from './broker-host.js';
-import { brokerProperties } from './one-broker.js';
-import { warmUp } from './warm-up.js';
+import { BROKER_HOST } from './broker-host.js';
+import { bootstrapServers, simulatedBroker } from './connect-broker.js';
 import { seeds as seedRange } from '../settings/seeds.js';
 
-const bootstrapServers = `${BROKER_HOST}:${BROKER_PORT}`;
 const HOUR_MS = 3_600_000;
 const seeds = seedRange({ short: 2, full: 20 });
-
-async function simulatedBroker(seed: number): Promise<Simulation> {
-  await warmUp();
-  const simulation = new Simulation(seed);
-  const broker = new BrokerHost(simulation, {
-    name: BROKER_HOST,
-    properties: { ...brokerProperties(true, 0), 'auto.create.topics.enable': 'true' },
-    observer: { onStarted: () => {} },
-    planRestart: () => ({ delayMs: 0, crashAtCall: 0, powerLost: false }),
-    wrap: (platform) => platform,
-    initialVoters: 'standalone',
-  });
-  broker.start();
-  await simulation.run({ until: () => broker.isServing });
-  return simulation;
-}
 
 /** Ten tasks that only say where they run. */
 function witness(worker: string, running: Map<string, string>, twice: string[], stopMs = 2_000): Connector {

@@ -253,8 +253,11 @@ export class Herder {
   async #reconcile(): Promise<void> {
     this.#isOutdated = false;
     await this.#stopUnwanted();
-    for (const entry of this.configs.connectors) {
-      if (this.owns({ connector: entry.name, task: null })) await this.#runConnector(this.configs.find(entry.name) ?? entry);
+    for (const { name } of this.configs.connectors) {
+      // It can have changed while the connectors before it were started.
+      const entry = this.configs.find(name);
+      if (entry === null) continue;
+      if (this.owns({ connector: name, task: null })) await this.#runConnector(entry);
       if (entry.targetState === 'STOPPED' || entry.tasks === null) continue;
       const { configs, version } = entry.tasks;
       const isPaused = entry.targetState === 'PAUSED';
@@ -279,7 +282,7 @@ export class Herder {
     await Promise.all(
       this.#worker.tasks.map(async ({ connector, task }) => {
         const entry = this.configs.find(connector);
-        const exists = entry !== null && entry.targetState !== 'STOPPED' && (entry.tasks === null || task < entry.tasks.configs.length);
+        const exists = entry !== null && entry.targetState !== 'STOPPED' && task < (entry.tasks?.configs.length ?? 0);
         if (exists && this.owns({ connector, task })) return;
         await this.#worker.stop({ connector, task });
         this.#report({ connector, task }, exists ? 'UNASSIGNED' : 'DESTROYED');
