@@ -1,9 +1,16 @@
 /** Commits that come seconds or minutes after the end of a run, in virtual time. */
 import { describe, expect, test } from 'vitest';
 import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { BROKER_HOST } from './broker-host.js';
 import { first, inScene } from './run-scene.js';
 
 expectLoggedErrors('a record could not be processed');
+
+const send = (scene, offset, beforeCommit = async () => {}) =>
+  scene.kafka.producer({ transactionalId: 'p' }).transaction(async (transaction) => {
+    await transaction.sendOffsets({ groupId: 'g' }, [{ ...first, offset }]);
+    await beforeCommit();
+  });
 
 async function failAtThree(consumer) {
   const eachMessage = ({ message }) => (message.offset === 3 ? Promise.reject(new Error('a bad record')) : undefined);
@@ -87,11 +94,6 @@ describe.each(['classic', 'consumer'] as const)('a commit of another offset afte
 });
 
 describe.each(['classic', 'consumer'] as const)('a late transaction, with the protocol %s', (groupProtocol) => {
-  const send = (scene, offset, beforeCommit = async () => {}) =>
-    scene.kafka.producer({ transactionalId: 'p' }).transaction(async (transaction) => {
-      await transaction.sendOffsets({ groupId: 'g' }, [{ ...first, offset }]);
-      await beforeCommit();
-    });
   /** The other member makes a consumer with automatic commits stay too. */
   const duringStay = (enableAutoCommit, story) =>
     inScene({ groupProtocol, enableAutoCommit }, async (scene) => {
@@ -164,4 +166,35 @@ test('a replay that has failed does not jump to an offset that was committed bef
     await failAtThree(consumer);
     await scene.wait(8_000);
     expect(await scene.runUntil(consumer, 10)).toEqual([3, 4, 5, 6, 7, 8, 9, 10]);
+  }));
+
+test.each([true, false])('an outage at the end of a run does not move its position: enableAutoCommit %s', (enableAutoCommit) =>
+  inScene({ groupProtocol: 'consumer', enableAutoCommit, requestTimeoutMs: 2_000 }, async (scene) => {
+    const { network } = scene.simulation;
+    const consumer = scene.consumer();
+    // The group's offset is behind the run with automatic commits, and ahead of a replay with manual ones.
+    await scene.runUntil(consumer, enableAutoCommit ? 0 : 9);
+    await consumer.commit();
+    consumer.seek(first, 1);
+    const eachMessage = ({ message }) => {
+      if (message.offset < 3) return;
+      network.refuse(BROKER_HOST, true);
+      network.reset(BROKER_HOST, 'client');
+      throw new Error('an outage');
+    };
+    await expect(consumer.run({ retries: 0, eachMessage })).rejects.toThrow('an outage');
+    await scene.wait(8_000);
+    network.refuse(BROKER_HOST, false);
+    await scene.wait(enableAutoCommit ? 3_000 : 0);
+    expect((await scene.runUntil(consumer, 10))[0]).toBe(3);
+  }),
+);
+
+test('a transaction right after a failed run says where a run begins after a backoff', () =>
+  inScene({ groupProtocol: 'consumer', enableAutoCommit: false }, async (scene) => {
+    const consumer = scene.consumer();
+    await failAtThree(consumer);
+    await send(scene, 4);
+    await scene.wait(8_000);
+    expect(await scene.runUntil(consumer, 5)).toEqual([4, 5]);
   }));

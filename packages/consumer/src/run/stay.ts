@@ -60,6 +60,7 @@ export class Stay {
   #reason: Reason | null = null;
   #awaitedSinceMs = Infinity;
   #hasCommitted = false;
+  #hasLookedUp = false;
 
   constructor(parts: StayParts) {
     const { clock, timers } = parts.client.platform;
@@ -69,6 +70,8 @@ export class Stay {
     this.#sinceMs = clock.monotonic();
     this.#timer = timers.schedule(Math.min(delayMs, parts.commitWaitMs ?? Infinity), () => void this.#review());
     this.#forgetExit = beforeExit(() => this.#leave());
+    // Later lookups recognize a new commit by these offsets.
+    if (!enableAutoCommit && !parts.runsAgain) void this.#refresh();
   }
 
   onSeek(state: PartitionState): void {
@@ -86,8 +89,9 @@ export class Stay {
 
   /** Ends without leaving. `next` is what the consumer is about to do. */
   end(next: 'read' | 'leave'): void {
+    const awaitsCommit = this.#reason === 'uncommitted' || this.#reason === 'failure';
     const needsPositions = next === 'read' || this.#parts.settings.enableAutoCommit;
-    if (this.#timer !== null && this.#awaitsCommit && needsPositions) this.lastLookup = this.#lookUpLast();
+    if (this.#timer !== null && awaitsCommit && needsPositions) this.lastLookup = this.#lookUpLast();
     this.#timer?.cancel();
     this.#timer = null;
     this.#forgetExit();
@@ -96,9 +100,8 @@ export class Stay {
   async #review(): Promise<void> {
     const { client, settings, membership, hasFailed } = this.#parts;
     const { clock, timers, logger } = client.platform;
-    const committed = !settings.enableAutoCommit || this.#findReason() === 'failure' ? await this.#lookUp(0) : [];
+    if (!settings.enableAutoCommit || this.#findReason() === 'failure') await this.#refresh();
     if (this.#timer === null) return;
-    this.#follow(committed);
     // Many services only log a failed run, and the other members must then go on without it.
     const isAwaited = membership.isAwaited || (hasFailed && !membership.isAlone);
     if (isAwaited) this.#awaitedSinceMs = Math.min(this.#awaitedSinceMs, clock.monotonic());
@@ -140,31 +143,34 @@ export class Stay {
     return Math.min(this.#sinceMs + (commitWaitMs ?? settings.maxPollIntervalMs), this.#awaitedSinceMs + stopTimeoutMs);
   }
 
-  get #awaitsCommit(): boolean {
-    return this.#reason === 'uncommitted' || this.#reason === 'failure';
+  /** Only the coordinator knows what the application has committed in its own transactions. Null without a response. */
+  async #lookUp(timeoutMs: number): Promise<OffsetToCommit[] | null> {
+    const { client, settings, assigned, membership } = this.#parts;
+    if (assigned.size === 0 || membership.isLost || membership.isJoining) return null;
+    return fetchCommitted(client, settings.groupId!, [...assigned.values()], timeoutMs).catch(() => null);
   }
 
-  /** Only the coordinator knows what the application has committed in its own transactions. Empty after a failure. */
-  async #lookUp(timeoutMs: number): Promise<OffsetToCommit[]> {
-    const { client, settings, assigned, membership } = this.#parts;
-    if (assigned.size === 0 || membership.isLost || membership.isJoining) return [];
-    return fetchCommitted(client, settings.groupId!, [...assigned.values()], timeoutMs).catch(() => []);
+  async #refresh(): Promise<void> {
+    const committed = await this.#lookUp(0);
+    if (this.#timer !== null) this.#follow(committed);
   }
 
   async #lookUpLast(): Promise<void> {
     const { timers } = this.#parts.client.platform;
-    this.#follow(await withTimeout(timers, LAST_LOOKUP_MS, this.#lookUp(LAST_LOOKUP_MS), () => []));
+    this.#follow(await withTimeout(timers, LAST_LOOKUP_MS, this.#lookUp(LAST_LOOKUP_MS), () => null));
     this.lastLookup = null;
   }
 
-  #follow(committed: readonly OffsetToCommit[]): void {
+  #follow(committed: readonly OffsetToCommit[] | null): void {
+    if (committed === null) return;
     for (const { topic, partition, offset } of committed) {
       const state = this.#parts.assigned.get(partitionKey(topic, partition));
       if (state === undefined || offset === state.committedOffset) continue;
       state.committedOffset = offset;
-      // The first lookup precedes any reason. Its offsets can be old, such as those ahead of a replay.
-      if (this.#awaitsCommit) this.#move(state, offset);
+      // The offsets of the first response can be old, such as those ahead of a replay.
+      if (this.#hasLookedUp && !this.#parts.runsAgain) this.#move(state, offset);
     }
+    this.#hasLookedUp = true;
   }
 
   /** A member that has left goes on at a late commit. One that has waited for it must too, or its automatic commit would undo it. */
