@@ -4,6 +4,7 @@ import { promisify } from 'node:util';
 import { expect, onTestFinished } from 'vitest';
 import { blockWith, edited } from '../../end-to-end/samples/page-samples.js';
 import { request } from '../requests.js';
+import { pauseAndFindTrace } from '../trace-of.js';
 import type { Server } from './databases.js';
 import { guideSink, guideSource, guideWorker } from './pipeline.js';
 
@@ -53,11 +54,5 @@ export async function followRecipe({ worker, registry, bootstrapServers }, from:
   await source.query('ALTER TABLE "_PostToTag" ADD PRIMARY KEY ("A", "B"); DELETE FROM "Post" WHERE id = 1');
   await rowsOf('Post').toEqual([{ id: 2, code: '02' }]);
   for (const table of ['_PostToTag', '_PostToUser']) await rowsOf(table).toEqual([{ A: 2, B: 'b' }]);
-  for (const name of ['shop', 'copy']) {
-    // A changed trace is published after a delay, but a change of state brings the current one.
-    await call('PUT', `${name}/pause`);
-    const status = () => call('GET', `${name}/status`);
-    await expect.poll(status, { timeout: 90_000 }).not.toContain('RUNNING');
-    expect(await status()).not.toContain('trace');
-  }
+  for (const name of ['shop', 'copy']) expect(await pauseAndFindTrace(worker, name)).toBeUndefined();
 }

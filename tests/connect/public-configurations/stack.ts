@@ -6,7 +6,7 @@ import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { startRegistry } from '@millrace/schema-registry';
 import { avroDeserializer, avroSerializer, SchemaRegistryClient } from '@millrace/serde';
-import { expect, onTestFinished, vi } from 'vitest';
+import { expect, onTestFinished } from 'vitest';
 import { javaOpenSearch } from '../../compatibility/foreign-programs.js';
 import { freePort } from '../../processes/free-port.js';
 import { bundleProgram } from '../../processes/program.js';
@@ -18,6 +18,7 @@ import { request } from '../requests.js';
 import { startS3 } from '../s3-server.js';
 import { sql, startMariadb } from '../sql-database.js';
 import { workerProperties } from '../worker-properties.js';
+import { pauseAndFindTrace } from '../trace-of.js';
 
 const searchJars = javaOpenSearch();
 export const missing = missingPostgres ?? missingMariadb ?? searchJars.missing;
@@ -150,13 +151,9 @@ export async function run(config) {
   onTestFinished(async ({ task }) => {
     const log = child.output.slice(logged);
     if (task.result?.state === 'fail') console.error(log);
-    const call = async (method, path) => request(await worker(), method, `/connectors/${name}${path}`);
-    // A changed trace is published after a delay, but a change of state brings the current one.
-    await call('PUT', '/pause');
-    await vi.waitUntil(async () => !(await call('GET', '/status')).includes('"RUNNING"'), 60_000);
-    const status = await call('GET', '/status');
-    await call('DELETE', '');
-    expect(status.match(/"trace":.{0,500}/)?.[0]).toBeUndefined();
+    const trace = await pauseAndFindTrace(await worker(), name);
+    await request(await worker(), 'DELETE', `/connectors/${name}`);
+    expect(trace).toBeUndefined();
     expect(log.match(/.*is unknown.*/g)).toBeNull();
   });
 }
