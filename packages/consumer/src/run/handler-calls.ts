@@ -30,6 +30,8 @@ export class Scope {
 export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
   readonly #timers: Timers;
   readonly #running = new Map<Scope | undefined, Call>();
+  /** The invocations that have timed out and not returned. One that hangs for ever must not stay in memory. */
+  readonly #disowned = new WeakMap<Token, Call>();
   readonly #ending = new WeakSet<Call>();
 
   constructor(timers: Timers) {
@@ -37,7 +39,8 @@ export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
   }
 
   get current(): Call | undefined {
-    return this.#running.size === 0 ? undefined : this.#running.get(currentToken()?.scope);
+    const token = currentToken();
+    return token === undefined ? undefined : (this.#disowned.get(token) ?? this.#running.get(token.scope));
   }
 
   /** Includes the abandoned calls that have not returned. */
@@ -53,6 +56,16 @@ export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
       this.#running.delete(scope);
       context.end();
     }
+  }
+
+  /** The latest invocation in the scope counts as `call` until it has `returned`, and so do the listeners that `abort` calls. */
+  disown({ token }: Scope, call: Call, abort: () => void, returned: Promise<unknown>): void {
+    this.#disowned.set(token, call);
+    context.begin(token, abort);
+    void returned.finally(() => {
+      this.#disowned.delete(token);
+      context.end();
+    });
   }
 
   /**

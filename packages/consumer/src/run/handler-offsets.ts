@@ -23,6 +23,12 @@ export interface HandlerCall {
   /** The member when the records were polled. */
   readonly member: Committer;
   readonly isAbandoned: boolean;
+  readonly hasTimedOut?: boolean;
+}
+
+/** Stands for an attempt that has timed out. No group knows its member, so the broker refuses offsets that bypass the consumer. */
+export function timedOutCall({ state, member }: HandlerCall): HandlerCall {
+  return { state, member: { ...member, memberId: 'timed-out', groupInstanceId: null }, isAbandoned: true, hasTimedOut: true };
 }
 
 /** Sends offsets as the current member, and again as its successor if a rebalance came in between. */
@@ -163,9 +169,10 @@ export class HandlerOffsets {
   }
 }
 
-function fenced({ state }: HandlerCall): KafkaError {
-  return new KafkaError(
-    ErrorCode.ILLEGAL_GENERATION,
-    `the offsets are not committed: this consumer gave up ${partitionText(state)} while the handler was running`,
-  );
+function fenced({ state, hasTimedOut }: HandlerCall): KafkaError {
+  const reason =
+    hasTimedOut === true
+      ? `this call of the handler for ${partitionText(state)} has outlasted handlerTimeoutMs`
+      : `this consumer gave up ${partitionText(state)} while the handler was running`;
+  return new KafkaError(ErrorCode.ILLEGAL_GENERATION, `the offsets are not committed: ${reason}`);
 }

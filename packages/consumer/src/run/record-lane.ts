@@ -13,11 +13,13 @@ import { errorText, failureContext, historyOf, HEADER_PREFIX, type DeadLetterRec
 import type { Departure } from './departure.js';
 import { verdictOn } from './failure-policy.js';
 import { Scope } from './handler-calls.js';
-import type { HandlerCall, HandlerOffsets } from './handler-offsets.js';
+import { timedOutCall, type HandlerCall, type HandlerOffsets } from './handler-offsets.js';
+import { withHandlerTimeout } from './handler-timeout.js';
 import { HandlerRetries, Lane, type Task } from './lane.js';
-import type { RunSettings } from './run-options.js';
+import type { BatchProcessing, RunSettings } from './run-options.js';
 import type { HandlerTransaction, RunTransactions } from './run-transactions.js';
 import type { Runner } from './runner.js';
+import type { SlowCalls, WatchedCall } from './slow-calls.js';
 
 /** `health` reports a record that has outlasted the default retries. */
 const STUCK_AFTER_FAILURES = 5;
@@ -36,14 +38,17 @@ export interface RunParts {
   readonly departure: Departure;
   readonly offsets: HandlerOffsets;
   readonly transactions: RunTransactions | null;
+  readonly slowCalls: SlowCalls;
 }
 
 /** The calls that one task makes, one after the other. */
-export class LaneCall implements HandlerCall {
+export class LaneCall implements HandlerCall, WatchedCall {
   readonly state: PartitionState;
   readonly member: Committer;
   readonly signal: AbortSignal;
   readonly scope: Scope = new Scope();
+  watchedOffset = -1;
+  checks = 0;
   readonly #lane: Lane;
 
   constructor(lane: Lane, member: Committer, signal: AbortSignal) {
@@ -103,16 +108,52 @@ export abstract class RecordLane extends Lane {
   }
 
   /** Calls the application for a record or a batch, in a transaction if the run has them. */
-  protected callHandler<Given extends object>(
+  protected callHandler<Given extends Partial<BatchProcessing>>(
     call: LaneCall,
     records: ConsumerRecord | ConsumerRecord[],
     handler: (given: Given) => unknown,
     given: Given,
   ): unknown {
     const { transactions } = this.run;
+    const first = Array.isArray(records) ? records[0]! : records;
     // To await `undefined` would make a promise for each record, and promises are slow in an asynchronous context.
-    if (transactions === null) return call.scope.invoke(handler, given) ?? resolved;
-    return transactions.around(call, [records].flat(), (transaction) => call.scope.invoke(handler, { ...given, transaction }));
+    if (transactions === null) return this.#attempt(call, first, handler, given) ?? resolved;
+    // The time limit leaves out the commit: a retry after a commit with an unknown outcome could write the results twice.
+    return transactions.around(call, [records].flat(), (transaction) => this.#attempt(call, first, handler, { ...given, transaction }));
+  }
+
+  #attempt<Given extends Partial<BatchProcessing>>(
+    call: LaneCall,
+    first: ConsumerRecord,
+    handler: (given: Given) => unknown,
+    given: Given,
+  ): unknown {
+    const { settings, slowCalls } = this.run;
+    slowCalls.begin(call, first.offset);
+    return settings.handlerTimeoutMs === null ? call.scope.invoke(handler, given) : this.#timedAttempt(call, first, handler, given);
+  }
+
+  /** It is a method of its own, because its closures would cost the calls without a time limit an allocation. */
+  #timedAttempt<Given extends Partial<BatchProcessing>>(
+    call: LaneCall,
+    record: ConsumerRecord,
+    handler: (given: Given) => unknown,
+    given: Given,
+  ): Promise<unknown> {
+    const { settings, platform, offsets } = this.run;
+    let hasTimedOut = false;
+    const resolveOffset = (offset: number): void => {
+      if (!hasTimedOut) given.resolveOffset!(offset);
+    };
+    return withHandlerTimeout(platform.timers, settings.handlerTimeoutMs!, {
+      record,
+      abandoned: call.signal,
+      invoke: (signal) => call.scope.invoke(handler, { ...given, signal, ...('resolveOffset' in given && { resolveOffset }) }),
+      onTimeout: (abort, returned) => {
+        hasTimedOut = true;
+        offsets.calls.disown(call.scope, timedOutCall(call), abort, returned);
+      },
+    });
   }
 
   protected newRetries(): HandlerRetries {
@@ -139,6 +180,7 @@ export abstract class RecordLane extends Lane {
    */
   protected async recover(record: ConsumerRecord, retries: HandlerRetries, error: unknown, call: LaneCall): Promise<boolean> {
     const { offset } = record;
+    this.run.slowCalls.end(call);
     const isEnding = (): boolean => this.isStopping || this.run.offsets.isLost(call) || this.run.offsets.isTopicGone(call, error);
     if (!isEnding()) {
       const waitMs = retries.fail(offset);

@@ -4,10 +4,11 @@ import type { ConsumerCore } from '../consumer-core.js';
 import { KeyLane } from './key-lane.js';
 import { HeldMemory } from './key-queue.js';
 import { OrderedLane } from './ordered-lane.js';
-import type { RunParts } from './record-lane.js';
+import { LaneCall, type RunParts } from './record-lane.js';
 import type { RunStrategy } from './run-loop.js';
 import { RunTransactions } from './run-transactions.js';
 import { Runner } from './runner.js';
+import { SlowCalls } from './slow-calls.js';
 
 export function recordStrategy(
   core: ConsumerCore,
@@ -31,7 +32,13 @@ export function recordStrategy(
   commits.isInUse ||= commits.isTransactional;
   transactions?.fencePredecessor();
   const earlierCalls = new WeakSet(offsets.calls.running);
-  const run: RunParts = { ...parts, runner, slice, spans, commits, departure, offsets, transactions };
+  const slowCalls = new SlowCalls({
+    timers: parts.platform.timers,
+    logger: parts.platform.logger,
+    limitMs: parts.consumerSettings.maxPollIntervalMs,
+    calls: () => offsets.calls.running.filter((call) => call instanceof LaneCall).filter((call) => !call.isAbandoned),
+  });
+  const run: RunParts = { ...parts, runner, slice, spans, commits, departure, offsets, transactions, slowCalls };
   return {
     runner,
     onRecords(records) {

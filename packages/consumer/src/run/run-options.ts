@@ -18,7 +18,7 @@ import type { HandlerTransaction, RunTransaction, TransactionalProducer } from '
 export interface Processing {
   readonly topic: string;
   readonly partition: number;
-  /** Aborted when the partition is given up before the processing has ended: another consumer may process it too. */
+  /** Aborted after `handlerTimeoutMs`, and when the partition is given up before the processing has ended: another call may process it too. */
   readonly signal: AbortSignal;
   /** Reads no further records of this partition until `consumer.resume`. Returns a function that resumes it. */
   pause(): () => void;
@@ -61,6 +61,8 @@ export interface RunOptions<Transaction extends RunTransaction = never> {
   recordsConcurrentlyProcessed?: number;
   /** Default 8388608. */
   readAheadBytes?: number;
+  /** Default: no limit. A call that takes longer has its `signal` aborted, and counts as failed. */
+  handlerTimeoutMs?: number | undefined;
   /** Default 5, and 0 with `retryTopics`. */
   retries?: number;
   /** Default 300. */
@@ -110,6 +112,11 @@ export const runOptionTable: OptionTable<RunOptions> = {
     min: 1,
     about: 'With `recordsConcurrentlyProcessed`: how far a partition is read beyond its first unprocessed record.',
   },
+  handlerTimeoutMs: {
+    type: 'number',
+    min: 1,
+    about: 'Limits each call of the handler. After this time its `signal` is aborted, and the attempt counts as failed. Default: no limit.',
+  },
   retries: {
     type: 'number',
     default: 5,
@@ -156,6 +163,7 @@ export interface RunSettings {
   partitionsConcurrentlyProcessed: number;
   recordsConcurrentlyProcessed: number;
   readAheadBytes: number;
+  handlerTimeoutMs: number | null;
   retries: number;
   retryBackoffMs: number;
   retryBackoffMaxMs: number;
@@ -201,6 +209,7 @@ export function runSettings(options: RunOptions): RunSettings {
     partitionsConcurrentlyProcessed: number('partitionsConcurrentlyProcessed'),
     recordsConcurrentlyProcessed,
     readAheadBytes: number('readAheadBytes'),
+    handlerTimeoutMs: options.handlerTimeoutMs === undefined ? null : number('handlerTimeoutMs'),
     retries: retryTopics.length > 0 && options.retries === undefined ? 0 : number('retries'),
     retryBackoffMs: number('retryBackoffMs'),
     retryBackoffMaxMs: number('retryBackoffMaxMs'),
