@@ -41,7 +41,7 @@ export class PartitionState {
   beganAtCommitted = false;
   /** The group's offset when it was last looked up, or sent in a transaction of `run`; -1 if there is none. */
   committedOffset = -1;
-  /** The offset after the last record that a handler has got. Markers can move the position further. */
+  /** The offset after the last record that a handler has processed. Markers and dead letters can move the position further. */
   handledUntil = 0;
   /** A run has records of this partition that it has not finished. */
   hasLane = false;
@@ -148,6 +148,11 @@ export class PartitionState {
     this.seek(position, positionEpoch);
     this.topicId = topicId;
     this.finished = finished;
+  }
+
+  /** The next poll looks up the group's offset. */
+  forgetPosition(): void {
+    this.seek(-1);
   }
 
   /** Forgets the position: it is looked up again by `reset`. */

@@ -1,6 +1,6 @@
 /**
- * The end of a run. The consumer stays in its group while the application may have something to commit (`stay.ts`), and then leaves. It
- * remembers the partitions of the run until it has joined again. The README of this package has the table of calls for each state.
+ * The end of a run. The consumer stays in its group while the application may have something to commit (`stay-rules.ts`), and then leaves.
+ * It remembers the partitions of the run until it has joined again. The README of this package has the table of calls for each state.
  */
 import { fetchCommitted, partitionKey, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
 import { waitForFarewell } from '@millrace/network-client/internal';
@@ -13,17 +13,16 @@ import type { RebalanceTrace } from '../group/rebalance-trace.js';
 import type { PartitionState } from '../partition-state.js';
 import type { Poller } from '../poller.js';
 import type { HandlerCall } from './handler-offsets.js';
-import { Stay, type RunEnd } from './stay.js';
+import { countShortRuns, type RunEnd } from './stay-rules.js';
+import { Stay } from './stay.js';
 
-export { LEAVE_DELAY_MS } from './stay.js';
+export { LEAVE_DELAY_MS } from './stay-rules.js';
 
 /** After a run, a connection closes when it has been idle for this long. */
 export const IDLE_AFTER_RUN_MS = 200;
 export const RUN_HAS_ENDED = 'the run has ended';
 /** Without a response, the session ends by itself. */
 const LEAVE_WAIT_MS = 3_000;
-/** One run that ends before it has joined is an early shutdown. This many in a row belong to a program that reads in short runs. */
-const SHORT_RUNS = 2;
 
 export interface DepartureParts {
   readonly client: NetworkClient;
@@ -54,7 +53,6 @@ export class Departure {
   #hasJoined = false;
   /** The application has said where a partition starts, before the group's offset was read. */
   #hasChosenStart = false;
-  /** How many runs in a row have ended before the join. It stays at `SHORT_RUNS`. */
   #shortRuns = 0;
   #leaving: Promise<void> | null = null;
 
@@ -96,15 +94,15 @@ export class Departure {
     this.#lastCalls = new WeakSet(membership?.isLost === true ? [] : calls.filter(({ state }) => state.isAssigned));
     if (membership === null) client.pool.limitIdleTime(IDLE_AFTER_RUN_MS);
     else {
-      if (this.#shortRuns < SHORT_RUNS) this.#shortRuns = this.#hasJoined || end.hasFailed ? 0 : this.#shortRuns + 1;
-      const runsAgain = this.#shortRuns === SHORT_RUNS && !end.hasFailed;
-      if (commits.isTransactional && !runsAgain) return this.#leave(membership);
+      this.#shortRuns = countShortRuns(this.#shortRuns, end, this.#hasJoined);
       const hasOwnOffsets = this.#hasChosenStart && !commits.isInUse;
-      this.#stay = new Stay({ ...this.#parts, ...end, membership, runsAgain, hasOwnOffsets, leave: () => void this.#leave(membership) });
+      const run = { ...end, isTransactional: commits.isTransactional, shortRuns: this.#shortRuns, hasOwnOffsets };
+      this.#stay = new Stay({ ...this.#parts, membership, run, leave: () => void this.#leave(membership) });
+      if (!this.#stay.begin()) return this.#leave(membership);
     }
     await commits.autoCommit();
     await commits.flush();
-    if (this.#wasTransactional) for (const state of assigned.values()) state.seek(-1);
+    if (this.#wasTransactional) for (const state of assigned.values()) state.forgetPosition();
   }
 
   /** Whether `commit` of this class takes the offsets of this handler, or without one, those of the application. */

@@ -17,6 +17,8 @@ export class KeyLane extends RecordLane {
   readonly #paused: Chain[] = [];
   /** The log was truncated: its new records must wait until these are done, because their offsets overlap. */
   #isTruncated = false;
+  /** It leaves out the records that went to another topic, because the application never commits those. */
+  #highestHandled = -1;
 
   get firstUnprocessed(): ConsumerRecord | undefined {
     return this.#queue.firstUnprocessed;
@@ -50,7 +52,7 @@ export class KeyLane extends RecordLane {
     const rest = this.isMoved ? undefined : this.firstUnprocessed;
     const finished = rest === undefined ? this.state.finished : this.#finishedBehind(rest);
     super.onEnd();
-    if (this.highestBegun >= 0) this.state.handledUntil = this.highestBegun + 1;
+    if (this.#highestHandled >= 0) this.state.handledUntil = this.#highestHandled + 1;
     this.state.finished = finished;
     this.#freeing(() => this.#queue.drop());
     for (const abort of this.#aborts) abort.abort();
@@ -104,6 +106,7 @@ export class KeyLane extends RecordLane {
         this.highestBegun = Math.max(this.highestBegun, offset);
         try {
           await this.eachMessage(record, retries, call);
+          this.#highestHandled = Math.max(this.#highestHandled, offset);
         } catch (error) {
           if (!(await this.recover(record, retries, error, call))) continue;
         }

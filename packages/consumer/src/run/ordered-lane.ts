@@ -10,6 +10,8 @@ export class OrderedLane extends RecordLane {
   readonly #abort = new AbortController();
   /** The index of the first record that is not processed. */
   #next = 0;
+  /** How many records directly before it went to another topic. The application never commits those. */
+  #givenUp = 0;
 
   constructor(run: RunParts, state: PartitionState, polled: PolledRecords) {
     super(run, state);
@@ -36,7 +38,8 @@ export class OrderedLane extends RecordLane {
 
   override onEnd(): void {
     super.onEnd();
-    if (this.#next > 0) this.state.handledUntil = this.#records[this.#next - 1]!.offset + 1;
+    const handled = this.#next - this.#givenUp;
+    if (handled > 0) this.state.handledUntil = this.#records[handled - 1]!.offset + 1;
     if (this.firstUnprocessed !== undefined) this.#abort.abort();
     // A lane that has waited is in the old generation, and would keep its records alive until the next full collection.
     this.#list = null;
@@ -54,10 +57,13 @@ export class OrderedLane extends RecordLane {
         else {
           await this.eachMessage(record, retries, call);
           this.#next++;
+          this.#givenUp = 0;
         }
       } catch (error) {
         // With resolveOffset, the call may have got further than its first record.
-        if (await this.recover(this.firstUnprocessed ?? record, retries, error, call)) this.#next++;
+        if (!(await this.recover(this.firstUnprocessed ?? record, retries, error, call))) continue;
+        this.#next++;
+        this.#givenUp++;
       }
     }
   }

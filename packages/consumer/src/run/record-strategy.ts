@@ -31,6 +31,8 @@ export function recordStrategy(
   commits.transactions = transactions;
   commits.isInUse ||= commits.isTransactional;
   transactions?.fencePredecessor();
+  const { clock } = parts.platform;
+  const begunMs = clock.monotonic();
   const earlierCalls = new WeakSet(offsets.calls.running);
   const slowCalls = new SlowCalls({
     timers: parts.platform.timers,
@@ -61,7 +63,12 @@ export function recordStrategy(
     },
     onEnded: () =>
       departure.afterRun(
-        { hasFailed: runner.failure !== null, stopTimeoutMs, commitWaitMs: parts.settings.commitWaitMs },
+        {
+          hasFailed: runner.failure !== null,
+          durationMs: clock.monotonic() - begunMs,
+          stopTimeoutMs,
+          commitWaitMs: parts.settings.commitWaitMs,
+        },
         offsets.calls.running.filter((call) => !earlierCalls.has(call)),
       ),
   };

@@ -1,14 +1,6 @@
 /**
- * How long a member stays in its group after its run. Only a member can commit to a group that has others, but nobody reads its partitions
- * meanwhile. After a short delay it leaves, unless it has one of these reasons:
- *
- * | reason        | the application may still            | limit                                                           |
- * | ------------- | ------------------------------------ | --------------------------------------------------------------- |
- * | `short runs`  | run again, too briefly for a join    | `maxPollIntervalMs`                                             |
- * | `uncommitted` | flush and commit its handled records | `commitWaitMs`, and `stopTimeoutMs` once the group waits        |
- * | `failure`     | commit past the failed record        | the shorter of those two                                        |
- *
- * A reason never keeps the process alive: when that has nothing else to do, no commit can follow, and the member leaves.
+ * A member that stays in its group after its run: gathers the facts for `stay-rules.ts`, and follows late commits meanwhile. Only the first
+ * delay keeps the process alive. When that has nothing else to do, no commit can follow, and the member leaves.
  */
 import { fetchCommitted, partitionKey, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
 import { beforeExit, withTimeout } from '@millrace/network-client/internal';
@@ -18,33 +10,20 @@ import type { Assignment } from '../assignment.js';
 import type { ConsumerSettings } from '../consumer-options.js';
 import type { GroupMembership } from '../group/group-membership.js';
 import type { PartitionState } from '../partition-state.js';
+import { decideStay, runsAgain, type RunFacts, type StayDecision, type StayReason } from './stay-rules.js';
 
-/** Time for a commit of any offsets, and for the `close` that says whether a static member leaves for good. */
-export const LEAVE_DELAY_MS = 5_000;
-/** With automatic commits, it only saves a rebalance if the next call follows at once. */
-const SHORT_LEAVE_DELAY_MS = 1_000;
 const REVIEW_INTERVAL_MS = 2_000;
 /** Connections keep the process alive, so they must close between two heartbeats. */
 const IDLE_MS = 25;
 /** Without a response to its last lookup, the consumer keeps its positions. */
 const LAST_LOOKUP_MS = 3_000;
 
-type Reason = 'short runs' | 'uncommitted' | 'failure';
-
-export interface RunEnd {
-  readonly hasFailed: boolean;
-  readonly stopTimeoutMs: number;
-  readonly commitWaitMs: number | null;
-}
-
-export interface StayParts extends RunEnd {
+export interface StayParts {
   readonly client: NetworkClient;
   readonly settings: ConsumerSettings;
   readonly assigned: Assignment;
   readonly membership: GroupMembership;
-  readonly runsAgain: boolean;
-  /** The application has chosen its start with a seek, and has never called `commit`. */
-  readonly hasOwnOffsets: boolean;
+  readonly run: RunFacts;
   leave(): void;
 }
 
@@ -53,25 +32,31 @@ export class Stay {
   lastLookup: Promise<void> | null = null;
   readonly #parts: StayParts;
   readonly #sinceMs: number;
-  readonly #forgetExit: () => void;
   readonly #sought = new WeakSet<PartitionState>();
-  /** Null after the end. */
-  #timer: Timer | null;
-  #reason: Reason | null = null;
-  #awaitedSinceMs = Infinity;
+  #forgetExit: () => void = () => {};
+  /** Null unless the member stays. */
+  #timer: Timer | null = null;
+  #reason: StayReason | null = null;
+  #awaitedAfterMs = Infinity;
   #hasCommitted = false;
   #hasLookedUp = false;
 
   constructor(parts: StayParts) {
-    const { clock, timers } = parts.client.platform;
-    const { enableAutoCommit, groupInstanceId } = parts.settings;
-    const delayMs = enableAutoCommit && groupInstanceId === null ? SHORT_LEAVE_DELAY_MS : LEAVE_DELAY_MS;
     this.#parts = parts;
-    this.#sinceMs = clock.monotonic();
-    this.#timer = timers.schedule(Math.min(delayMs, parts.commitWaitMs ?? Infinity), () => void this.#review());
+    this.#sinceMs = parts.client.platform.clock.monotonic();
+  }
+
+  /** Returns false if the member must leave at once. */
+  begin(): boolean {
+    const { client, settings, run } = this.#parts;
+    const decision = this.#decide();
+    if (decision === null) return false;
+    this.#reason = decision.reason;
+    this.#timer = client.platform.timers.schedule(decision.limitMs, () => void this.#review());
     this.#forgetExit = beforeExit(() => this.#leave());
     // Later lookups recognize a new commit by these offsets.
-    if (!enableAutoCommit && !parts.runsAgain) void this.#refresh();
+    if (!settings.enableAutoCommit && !runsAgain(run)) void this.#refresh();
+    return true;
   }
 
   onSeek(state: PartitionState): void {
@@ -80,7 +65,7 @@ export class Stay {
 
   onCommit(given: readonly OffsetToCommit[]): void {
     this.#hasCommitted = true;
-    if (this.#reason === null || this.#timer === null) return;
+    if (this.#reason === 'delay' || this.#timer === null) return;
     for (const { topic, partition, offset } of given) {
       const state = this.#parts.assigned.get(partitionKey(topic, partition));
       if (state !== undefined) this.#move(state, offset);
@@ -98,49 +83,50 @@ export class Stay {
   }
 
   async #review(): Promise<void> {
-    const { client, settings, membership, hasFailed } = this.#parts;
+    const { client, settings } = this.#parts;
     const { clock, timers, logger } = client.platform;
-    if (!settings.enableAutoCommit || this.#findReason() === 'failure') await this.#refresh();
+    if (!settings.enableAutoCommit || this.#decide()?.reason === 'failure') await this.#refresh();
     if (this.#timer === null) return;
-    // Many services only log a failed run, and the other members must then go on without it.
-    const isAwaited = membership.isAwaited || (hasFailed && !membership.isAlone);
-    if (isAwaited) this.#awaitedSinceMs = Math.min(this.#awaitedSinceMs, clock.monotonic());
-    const reason = this.#findReason();
-    if (reason === null || clock.monotonic() >= this.#deadlineMs(reason)) return this.#leave();
-    if (reason === 'uncommitted' && this.#reason === null)
+    const elapsedMs = clock.monotonic() - this.#sinceMs;
+    if (this.#isAwaited) this.#awaitedAfterMs = Math.min(this.#awaitedAfterMs, elapsedMs);
+    const decision = this.#decide();
+    if (decision === null || elapsedMs >= decision.limitMs) return this.#leave();
+    if (decision.reason === 'uncommitted' && this.#reason === 'delay')
       warn(
         logger,
         'MLR_RUN_UNCOMMITTED',
         'the run has ended with uncommitted records, so the consumer keeps its partitions. Call commit, unsubscribe or close to hand them on, or limit the wait with the option commitWaitMs of run',
-        { fields: { group: settings.groupId, waitMs: Math.round(this.#deadlineMs(reason) - this.#sinceMs) } },
+        { fields: { group: settings.groupId, waitMs: Math.round(decision.limitMs) } },
       );
-    this.#reason = reason;
+    this.#reason = decision.reason;
     client.pool.limitIdleTime(IDLE_MS);
     this.#timer = timers.schedule(REVIEW_INTERVAL_MS, () => void this.#review(), { keepAlive: false });
   }
 
-  #findReason(): Reason | null {
-    const { settings, assigned, membership, runsAgain, hasFailed } = this.#parts;
-    if (runsAgain) return 'short runs';
-    if (membership.isLost) return null;
-    const isBehind = [...assigned.values()].some(
-      (state) => Math.min(state.handledUntil, state.position) > Math.max(0, state.committedOffset),
-    );
-    if (isBehind && !settings.enableAutoCommit && this.#expectsCommit()) return 'uncommitted';
-    return hasFailed && !this.#hasCommitted && !membership.isAlone ? 'failure' : null;
+  get #isAwaited(): boolean {
+    const { membership, run } = this.#parts;
+    // The join that a short run has begun waits for the group, and not the group for it.
+    if (runsAgain(run) && membership.isJoining) return false;
+    // Many services only log a failed run, and the other members must then go on without it.
+    return membership.isAwaited || (run.hasFailed && !membership.isAlone);
   }
 
-  /** Other members need not wait for an application that neither reads nor writes the group's offsets. */
-  #expectsCommit(): boolean {
-    const { assigned, membership, hasOwnOffsets, commitWaitMs } = this.#parts;
-    if (!hasOwnOffsets || commitWaitMs !== null || membership.isAlone) return true;
-    return [...assigned.values()].some((state) => state.committedOffset >= 0);
-  }
-
-  #deadlineMs(reason: Reason): number {
-    const { settings, stopTimeoutMs, commitWaitMs } = this.#parts;
-    if (reason === 'short runs') return this.#sinceMs + settings.maxPollIntervalMs;
-    return Math.min(this.#sinceMs + (commitWaitMs ?? settings.maxPollIntervalMs), this.#awaitedSinceMs + stopTimeoutMs);
+  #decide(): StayDecision | null {
+    const { settings, assigned, membership, run } = this.#parts;
+    const states = [...assigned.values()];
+    return decideStay({
+      ...run,
+      enableAutoCommit: settings.enableAutoCommit,
+      isStatic: settings.groupInstanceId !== null,
+      maxPollIntervalMs: settings.maxPollIntervalMs,
+      hasJustEnded: this.#reason === null,
+      isLost: membership.isLost,
+      isAlone: membership.isAlone,
+      isBehind: states.some((state) => Math.min(state.handledUntil, state.position) > Math.max(0, state.committedOffset)),
+      hasGroupOffsets: states.some((state) => state.committedOffset >= 0),
+      hasCommitted: this.#hasCommitted,
+      awaitedAfterMs: this.#awaitedAfterMs,
+    });
   }
 
   /** Only the coordinator knows what the application has committed in its own transactions. Null without a response. */
@@ -168,7 +154,7 @@ export class Stay {
       if (state === undefined || offset === state.committedOffset) continue;
       state.committedOffset = offset;
       // The offsets of the first response can be old, such as those ahead of a replay.
-      if (this.#hasLookedUp && !this.#parts.runsAgain) this.#move(state, offset);
+      if (this.#hasLookedUp && !runsAgain(this.#parts.run)) this.#move(state, offset);
     }
     this.#hasLookedUp = true;
   }
