@@ -34,12 +34,12 @@ export class ProducerCore {
   transaction: OpenTransaction | null = null;
   /** What a call has left running after its signal: the next transaction waits for it. */
   leftOver: Promise<unknown> = Promise.resolve();
-  flushes = 0;
   isClosing = false;
   readonly #client: NetworkClient;
   readonly #settings: ProducerSettings;
   readonly #api: ProducerApi;
   #isBeginning = false;
+  #flushes = 0;
 
   constructor(client: NetworkClient, settings: ProducerSettings, api: ProducerApi) {
     this.#client = client;
@@ -151,15 +151,15 @@ export class ProducerCore {
   }
 
   async flush(): Promise<void> {
-    this.flushes++;
+    this.#flushes++;
     this.sender.isFlushing = true;
     try {
       await this.blocked.served();
       const batches = [...this.accumulator.active].flatMap((queue) => [...queue.inFlight, ...queue.waiting]);
       for (const batch of batches) await batch.done;
     } finally {
-      this.flushes--;
-      if (this.flushes === 0) this.sender.isFlushing = false;
+      this.#flushes--;
+      if (this.#flushes === 0) this.sender.isFlushing = false;
     }
   }
 

@@ -15,7 +15,7 @@ export interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
   acks?: 'all' | -1 | 0 | 1 | undefined;
   /** Writes each record exactly once and in order, also when requests are retried. Requires acks 'all'. Default true. */
   enableIdempotence?: boolean | undefined;
-  /** How long a batch waits for more records. Default 5. */
+  /** How long a batch waits for more records. By default at most 5, and only while waiting gains records. */
   lingerMs?: number | undefined;
   /** The size of a batch before compression, in bytes. A larger record gets a batch of its own. Default 16384. */
   batchSize?: number | undefined;
@@ -74,7 +74,8 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
   lingerMs: {
     type: 'number',
     default: 5,
-    about: 'How long a batch waits for more records. When it is sent, newer batches for the same broker are sent with it.',
+    about:
+      'How long a batch waits for more records. When it is sent, newer batches for the same broker are sent with it. If you leave the option out, the producer waits only while waiting gains records, so an awaited `send` leaves at once. A number that you give, even 5, always applies.',
   },
   batchSize: {
     type: 'number',
@@ -184,6 +185,8 @@ export interface ProducerSettings {
   acks: -1 | 0 | 1;
   isIdempotent: boolean;
   lingerMs: number;
+  /** `lingerMs` is not given, so it is only the longest wait. */
+  isLingerAdaptive: boolean;
   batchSize: number;
   maxRequestSize: number;
   compression: CodecName;
@@ -244,6 +247,7 @@ export function producerSettings<K, V>(given: ProducerOptions<K, V>): ProducerSe
     isIdempotent,
     maxInFlightRequests,
     lingerMs,
+    isLingerAdaptive: (options.lingerMs ?? null) === null,
     requestTimeoutMs,
     deliveryTimeoutMs,
     batchSize: number('batchSize'),

@@ -404,13 +404,15 @@ export class Producer<K = Data, V = Data> {
     // A partitioner that sends a record itself, such as a line of a log, has overwritten the bytes of this one.
     if (encodingCount() !== encodings) return this.#append({ ...captured(record), partition });
     const batches = queue.waiting.length;
-    const batch = this.#accumulator.append(queue, record.timestamp ?? clock.now(), key, value, headers);
+    const nowMs = clock.now();
+    this.#accumulator.lastRecordMs = nowMs;
+    const batch = this.#accumulator.append(queue, record.timestamp ?? nowMs, key, value, headers);
     if (batch === null) this.#sender.wake();
     else if (queue.waiting.length !== batches) {
       topic.lastUsedMs = clock.monotonic();
       // The record opened a batch. A batch before it is complete now and can be sent; otherwise this one may wait for more records.
-      if (batches > 0 || this.#settings.lingerMs === 0 || this.#core.flushes > 0) this.#sender.wake();
-      else this.#sender.wakeIn(this.#settings.lingerMs);
+      if (batches > 0) this.#sender.wake();
+      else this.#sender.wakeAfterLinger();
     }
     return batch;
   }

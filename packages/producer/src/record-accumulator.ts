@@ -42,6 +42,8 @@ export class RecordAccumulator {
   readonly active: Set<PartitionQueue> = new Set();
   /** The application keeps the promises of its records and awaits them together, so native ones are cheaper than lazy ones. */
   collectsPromises = false;
+  /** When the last record arrived. It is the time of day, because a record's timestamp needs that clock anyway. */
+  lastRecordMs = 0;
   #usedBytes = 0;
   #order = 0;
 

@@ -14,6 +14,7 @@ import type { Timer } from '@millrace/platform';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
 import { produceApi, type ProduceResponse } from '@millrace/protocol/messages/produce';
 import { Compressor } from './compressor.js';
+import { firstLingerState, lingerAfterRequest, type LingerState } from './linger.js';
 import { abortedRecord, type OpenTransaction } from './open-transaction.js';
 import type { PartitionQueue } from './partition-queue.js';
 import { prepareProduce, REQUEST_OVERHEAD_BYTES, type OutgoingBatch } from './produce-request.js';
@@ -55,6 +56,8 @@ export class Sender {
   readonly #metrics: ProducerMetrics | null;
   readonly #compressor: Compressor;
   readonly #refreshMetadata: () => void;
+  /** Null if `lingerMs` is given. */
+  #linger: LingerState | null;
   #isPlanned = false;
   #timer: Timer | null = null;
   #timerDueMs = Infinity;
@@ -75,6 +78,7 @@ export class Sender {
     this.#identity = identity;
     this.#listener = listener;
     this.#metrics = metrics;
+    this.#linger = settings.isLingerAdaptive ? firstLingerState : null;
     this.#compressor = new Compressor(client, {
       onCompressed: () => this.wake(),
       onFailed: (batch, error) => {
@@ -106,6 +110,13 @@ export class Sender {
       this.#isPlanned = false;
       this.#run();
     });
+  }
+
+  /** Runs when a batch that was just opened can be due. */
+  wakeAfterLinger(): void {
+    const { lingerMs } = this.#settings;
+    if (lingerMs === 0 || this.#isFlushing || this.#isLingerUseless) this.wake();
+    else this.wakeIn(lingerMs);
   }
 
   /** Runs after `delayMs`, or earlier if the timer is set to an earlier time already. */
@@ -215,7 +226,25 @@ export class Sender {
   }
 
   #dueInMs(queue: PartitionQueue, nowMs: number): number {
-    return this.#skipsLinger(queue) ? 0 : queue.waiting[0]!.createdMs + this.#settings.lingerMs - nowMs;
+    if (this.#skipsLinger(queue) || (this.#isLingerUseless && this.#isLeaderIdle(queue))) return 0;
+    return queue.waiting[0]!.createdMs + this.#settings.lingerMs - nowMs;
+  }
+
+  get #isLingerUseless(): boolean {
+    return this.#linger !== null && this.#linger.skips > 0;
+  }
+
+  /** Behind a request, a batch lingers. Otherwise single records would use up `maxInFlightRequests` and delay the rest by a round trip. */
+  #isLeaderIdle({ topic, partition }: PartitionQueue): boolean {
+    const leader = this.#client.metadata.view.leader(topic, partition);
+    return leader === undefined || (this.#requestsInFlight.get(leader.nodeId) ?? 0) === 0;
+  }
+
+  #adaptLinger(batches: readonly OutgoingBatch[], nowMs: number): void {
+    if (this.#linger === null) return;
+    const oldestMs = batches.reduce((oldest, { batch }) => Math.min(oldest, batch.createdMs), nowMs);
+    const idleMs = this.#client.platform.clock.now() - this.#accumulator.lastRecordMs;
+    this.#linger = lingerAfterRequest(this.#linger, { waitedMs: nowMs - oldestMs, idleMs }, this.#settings.lingerMs);
   }
 
   #skipsLinger({ waiting }: PartitionQueue): boolean {
@@ -237,6 +266,7 @@ export class Sender {
       if (!due.some(({ queue }) => this.#skipsLinger(queue))) this.#takeAlong(due, nodeId, lingering);
       if (!this.#compressor.prepare(due.map(({ batch }) => batch))) break;
       void this.#send(connection, nodeId, this.#takeBatches(due));
+      this.#adaptLinger(due, nowMs);
     }
     this.#listener.onBacklog?.(
       connection,

@@ -20,18 +20,25 @@ test('writes every record once and in order, and resolves with its offset, in ea
 async function runSeed(seed: number) {
   const world = new ProducerWorld(seed, 3);
   const { random } = world.simulation;
+  const pause = (ms) => new Promise((resolve) => world.simulation.after(ms, resolve));
   world.simulation.network.faults.resetRate = 0.01 + (seed % 5) * 0.01;
   world.fault = (bytes) =>
     bytes.length > 150 ? ErrorCode.MESSAGE_TOO_LARGE : random.float() < 0.15 ? faults[random.below(faults.length)] : undefined;
+  const lingerMs = seed % 11 < 2 ? undefined : seed % 3;
   const producer = world.producer({
-    lingerMs: seed % 3,
+    lingerMs,
     batchSize: 60 + (seed % 7) * 40,
     retryBackoffMs: 10,
     compression: seed % 4 === 0 ? 'gzip' : 'none',
     bufferMemory: seed % 2 === 1 ? 2000 : 1 << 20,
   });
   const results = await world.run(async () => {
-    const sent = values.map((value) => producer.send({ topic: 't', partition: Number(value) % 3, value }));
+    const sent = [];
+    for (const value of values) {
+      sent.push(producer.send({ topic: 't', partition: Number(value) % 3, value }));
+      // Pauses and awaited records make a producer without lingerMs start and stop lingering.
+      if (lingerMs === undefined && random.float() < 0.1) await (random.float() < 0.5 ? sent.at(-1) : pause(random.below(5)));
+    }
     await producer.flush();
     const all = await Promise.all(sent);
     await producer.close();

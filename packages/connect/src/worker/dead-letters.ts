@@ -27,7 +27,10 @@ export class DeadLetters {
   }
 
   private constructor(options: OptionsOf<typeof sinkOptions>, config: Config, id: TaskId, services: TaskServices) {
-    this.#producer = new Producer(connectorClientOptions<ProducerOptions>('producer', producerOptionTable, config, services));
+    this.#producer = new Producer({
+      lingerMs: 5,
+      ...connectorClientOptions<ProducerOptions>('producer', producerOptionTable, config, services),
+    });
     this.#topic = options['errors.deadletterqueue.topic.name'].trim();
     this.#hasContext = options['errors.deadletterqueue.context.headers.enable'];
     this.#id = id;

@@ -103,6 +103,8 @@ export class SourceTask implements Task {
       maxBlockMs: FOREVER_MS,
       // Sources give many records at once, often with their schemas. Small batches would wait for each other.
       batchSize: 256 << 10,
+      // Kafka's `linger.ms` is a fixed wait, also where it is not set.
+      lingerMs: 5,
       ...(exactlyOnce !== null && { transactionTimeoutMs: boundary.intervalMs + TRANSACTION_TIMEOUT_MS }),
       ...producer,
       ...(exactlyOnce !== null && { transactionalId: exactlyOnce.transactionalId }),
