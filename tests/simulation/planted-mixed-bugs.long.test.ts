@@ -34,3 +34,20 @@ test('the simulation finds a handler that throws once, although its client retri
   const bug = { name: 'a handler throws once', found: /FetchRequest failed .*TypeError: planted/, plant };
   expect(await firstFailure(bug, runMixed, 1)).toMatch(bug.found);
 });
+
+test('the simulation finds a follower that throws once, although it fetches again', async () => {
+  const plant = () => {
+    let hasThrown = false;
+    return inPartitions((partition) => {
+      const appendAsFollower = partition.appendAsFollower.bind(partition);
+      partition.appendAsFollower = (...args) => {
+        if (hasThrown) return appendAsFollower(...args);
+        hasThrown = true;
+        throw new TypeError('planted');
+      };
+    });
+  };
+  const bug = { name: 'a follower throws once', found: /cannot fetch from broker \d+ .*TypeError: planted/, plant };
+  // Some seeds have only one broker.
+  expect(await firstFailure(bug, runMixed, 5)).toMatch(bug.found);
+});

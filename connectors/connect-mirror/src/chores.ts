@@ -1,6 +1,7 @@
 /** The periodic work of a task. The failure of one chore, topic or group never holds up the others. */
 import { KafkaError, NetworkError } from '@millrace/admin';
 import type { OptionTable, TaskContext } from '@millrace/connect';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { backoffMs } from '@millrace/platform/internal/waiting';
 
 const FIRST_RETRY_MS = 1_000;
@@ -65,7 +66,8 @@ export class Chores {
   }
 
   /** Logs the same failure once a minute. */
-  warn(what: string, { message }: Error): void {
+  warn(what: string, error: Error): void {
+    const { message } = error;
     const { logger, platform, signal } = this.#context;
     if (platform.clock.monotonic() >= this.#quietUntilMs) {
       this.#warned.clear();
@@ -73,6 +75,6 @@ export class Chores {
     }
     if (signal.aborted || this.#warned.has(what + message) || this.#warned.size >= MAX_WARNINGS) return;
     this.#warned.add(what + message);
-    logger.warn(`cannot ${what}`, { error: message });
+    logFailure(logger, 'warn', `cannot ${what}`, error);
   }
 }

@@ -1,5 +1,6 @@
 /** Which offset of a copy belongs to which offset of its source: written by the source connector, and read by the checkpoints. */
 import type { Logger } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import type { Producer } from '@millrace/producer';
 import { partitionKey, type TopicPartition } from '@millrace/network-client';
 import { encodeOffsetSync, type OffsetSync } from './records.js';
@@ -61,7 +62,7 @@ export class OffsetSyncs {
     this.#producer.send({ topic: this.topic, partition: 0, ...encodeOffsetSync(sync) }).catch((error: Error) => {
       // No further record may come, so the next flush has to replace the lost entry.
       this.#progress.get(partitionKey(sync.topic, sync.partition))!.isPending = true;
-      this.#logger.warn('cannot write the offsets of a copy', { topic: this.topic, error: error.message });
+      logFailure(this.#logger, 'warn', 'cannot write the offsets of a copy', error, { topic: this.topic });
     });
   }
 }

@@ -3,6 +3,7 @@
  * predecessor by their marks. The driver calls `look`, and again after the time that it returns.
  */
 import type { Platform } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { movesTowards, revert } from './cancel.js';
 import type { ClusterPort } from './cluster-port.js';
 import { canFinish, crammedBrokers, fullBrokers, healthOf } from './cluster-health.js';
@@ -86,6 +87,7 @@ export class AutoBalancer {
     try {
       await this.#decide(await this.#port.read(), settings);
     } catch (error) {
+      logFailure(this.#platform.logger, 'silent', 'the balancer failed', error);
       this.#status('warn', `failed, and tries again: ${(error as Error).message}`);
       this.#isWorkOutdated = true;
     }

@@ -12,6 +12,7 @@ import {
   type OffsetToCommit,
 } from '@millrace/network-client';
 import { TraceChannel, type IdentifiedOffset } from '@millrace/network-client/internal';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { ConsumerSettings } from './consumer-options.js';
 import type { GroupMembership } from './group/group-membership.js';
@@ -101,7 +102,7 @@ export class Commits {
     await committing.catch((error: Error) => {
       if (isRetriableFailure(error))
         this.#nextAutoCommitMs = Math.min(this.#nextAutoCommitMs, platform.clock.monotonic() + settings.retryBackoffMaxMs);
-      platform.logger.warn('offsets could not be committed', { group: this.#settings.groupId, error: error.message });
+      logFailure(platform.logger, 'warn', 'offsets could not be committed', error, { group: this.#settings.groupId });
     });
   }
 

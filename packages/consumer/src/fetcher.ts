@@ -13,6 +13,7 @@ import {
   type NetworkClient,
 } from '@millrace/network-client';
 import { type ChangeSignal, pacedRefresh } from '@millrace/network-client/internal';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
 import { fetchApi, type FetchResponse } from '@millrace/protocol/messages/fetch';
 import type { Assignment } from './assignment.js';
@@ -409,7 +410,7 @@ export class Fetcher {
       this.#delay(state);
     }
     if (this.#client.isClosed) return;
-    this.#client.platform.logger.debug('a fetch failed', { error: failure.message });
+    logFailure(this.#client.platform.logger, 'debug', 'a fetch failed', failure);
     // A leader that the metadata no longer lists is replaced soon.
     if (failure instanceof KafkaError && !failure.retriable && failure.code !== ErrorCode.BROKER_NOT_AVAILABLE)
       this.#failure ??= { error: failure };

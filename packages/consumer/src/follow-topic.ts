@@ -1,6 +1,7 @@
 /** Reads a topic from its beginning and through all failures, as the registry and Connect do with the topics that have their state. */
 import type { TopicPartition } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { Consumer, ConsumerRecord } from './index.js';
@@ -30,7 +31,7 @@ export function followTopic(consumer: Consumer, partitions: readonly TopicPartit
         await onPoll((await consumer.poll({ timeoutMs: POLL_TIMEOUT_MS, ...limit })).records);
       } catch (error) {
         if (signal.aborted) return;
-        platform.logger.warn('cannot read the topic, trying again', { topic: partitions[0]?.topic, error: (error as Error).message });
+        logFailure(platform.logger, 'warn', 'cannot read the topic, trying again', error, { topic: partitions[0]?.topic });
         if (onRestart !== undefined && error instanceof KafkaError && error.code === ErrorCode.OFFSET_OUT_OF_RANGE) {
           consumer.seekToBeginning(partitions);
           onRestart();

@@ -3,6 +3,7 @@
  * belong to the protocol type: consumers use them to assign partitions, schema registries to elect a leader.
  */
 import { NetworkError, type Timer } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
 import { heartbeatApi } from '@millrace/protocol/messages/heartbeat';
@@ -332,7 +333,7 @@ export class GroupMember {
       const errorCode = await this.#heartbeat();
       if (generation === this.#generation && errorCode !== ErrorCode.NONE) this.onError(errorCode);
     } catch (error) {
-      this.#client.platform.logger.debug('a heartbeat failed', { group: groupId, error: (error as Error).message });
+      logFailure(this.#client.platform.logger, 'debug', 'a heartbeat failed', error, { group: groupId });
       if (this.isSessionOver) this.requestJoin('no response from the coordinator for a whole session');
     } finally {
       this.#isBeating = false;

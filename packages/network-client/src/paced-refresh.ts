@@ -1,4 +1,5 @@
 /** Requests metadata in the background, one request at a time and with a pause after each, however often it is started. */
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import type { NetworkClient } from './network-client.js';
 
 interface RefreshOwner {
@@ -22,7 +23,7 @@ export function pacedRefresh(client: NetworkClient, owner: RefreshOwner): (reque
     isBusy = true;
     request()
       .catch((error: Error) => {
-        platform.logger.debug('metadata could not be refreshed', { error: error.message });
+        logFailure(platform.logger, 'debug', 'metadata could not be refreshed', error);
         owner.onFailure?.(error);
       })
       .finally(() => platform.timers.schedule(owner.pauseMs?.() ?? settings.retryBackoffMs, allowNext, { keepAlive: false }));

@@ -3,6 +3,7 @@
  * metrics and the interval. Brokers without a receiver do not announce the APIs, and then nothing is sent.
  */
 import type { MetricSample, Timer } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { codecById, ensureCodec, ErrorCode, KafkaError, ZERO_UUID, type Decoded } from '@millrace/protocol';
 import {
   getTelemetrySubscriptionsApi,
@@ -58,7 +59,7 @@ export class Telemetry {
           if (!this.#isClosed) this.#schedule(nextMs);
         },
         (error: Error) => {
-          this.#client.platform.logger.debug('telemetry could not be sent', { error: error.message });
+          logFailure(this.#client.platform.logger, 'debug', 'telemetry could not be sent', error);
           this.#subscription = null;
           if (!this.#isClosed && !this.#client.isClosed) this.#schedule(RETRY_MS);
         },

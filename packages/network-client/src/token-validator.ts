@@ -4,6 +4,7 @@ import type { SignedTokenRules, TokenRules, UnsecuredTokenRules } from '@millrac
 import { readPrefixedHttpSettings, type HttpSettings } from '@millrace/key-stores/internal/http-settings';
 import { httpClient, type HttpClient, type Platform } from '@millrace/platform';
 import { fetchAfterLookup } from '@millrace/platform/internal';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { requestLimitMs } from '@millrace/platform/internal/request-limit';
 import { backoffMs } from '@millrace/platform/internal/waiting';
 import { type AcceptedToken, TokenRefused } from '@millrace/protocol/sasl';
@@ -204,6 +205,7 @@ class RemoteKeys implements IssuerKeys {
       return this.#keys;
     } catch (error) {
       this.#backoffMs = backoffMs(++this.#failures, retryBackoffMs, retryBackoffMaxMs);
+      logFailure(logger, 'silent', 'cannot fetch the keys that verify tokens', error);
       logger.warn(`cannot fetch the keys that verify tokens from ${jwksUrl}: ${(error as Error).message}`);
       throw new KeysUnavailable(NO_KEYS, { cause: error });
     }

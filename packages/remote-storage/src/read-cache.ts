@@ -3,6 +3,7 @@
  * loaded. So a slow store does not delay the other partitions of a fetch, and the code of fetches is the same as for local records.
  */
 import type { Clock } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { batchMagic, batchSizeInBytes, ErrorCode, isTransactional, ProtocolError } from '@millrace/protocol';
 import type { Log, RecordsSlice, RemoteRead, RemoteReads } from '@millrace/storage';
 import { lastOffsetOf, type ProducerEntry, type ReplicaRead } from '@millrace/storage/tiering';
@@ -107,6 +108,7 @@ export class ReadCache implements RemoteReads {
         }
         return 'absent';
       } catch (error) {
+        logFailure(log.environment.logger, 'silent', `cannot read ${log.topic}-${log.partition} from remote storage`, error);
         return error instanceof ProtocolError ? 'damaged' : 'unreachable';
       }
     };

@@ -4,6 +4,7 @@
  * safe whatever another broker records meanwhile.
  */
 import type { Platform } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import type { Log } from '@millrace/storage';
 import { encodeLeaderEpochs, type LogSegment, snapshotAt } from '@millrace/storage/tiering';
 import type { SegmentEvent } from './metadata-records.js';
@@ -95,7 +96,10 @@ export class TieredLog {
     await this.#fenceDeletions(segments);
     this.#countOnCopies(segments);
     // A failure is no reason to stop the copies, and the next round tries again.
-    if (this.#abandoned.length > 0) await this.#deleteLateObjects().catch(() => {});
+    if (this.#abandoned.length > 0)
+      await this.#deleteLateObjects().catch((error: unknown) =>
+        logFailure(log.environment.logger, 'silent', `cannot delete abandoned copies of ${log.topic}-${log.partition}`, error),
+      );
     if (!this.#isLeader() || log.config.tiering === null) return false;
     log.deleteRecordsBefore(Math.min(this.#retainedFrom(segments), log.highWatermark));
     const deleting = this.#delete(this.#surplus(segments), (segment) => this.#deleteSurplus(segment));

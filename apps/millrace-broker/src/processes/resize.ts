@@ -2,6 +2,7 @@
 import { describePlan, type Goal, moveReplicas } from '@millrace/balancer';
 import type { BrokerConfig } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { BrokerAdmin } from './broker-admin.js';
@@ -35,8 +36,8 @@ export async function resize(parts: ResizeParts): Promise<void> {
     } catch (error) {
       if (signal.aborted) return;
       const retryInMs = backoffMs(failures, FIRST_BACKOFF_MS, MAX_BACKOFF_MS);
-      const fields = { wanted, nodeIds: idsOf(processes), reason: (error as Error).message, retryInMs };
-      platform.logger.warn('the data has not moved yet, and all processes keep serving', fields);
+      const fields = { wanted, nodeIds: idsOf(processes), retryInMs };
+      logFailure(platform.logger, 'warn', 'the data has not moved yet, and all processes keep serving', error, fields);
       await sleep(platform.timers, retryInMs, { signal });
     }
   }

@@ -5,6 +5,7 @@
 import { clientOptionsOf, ConfigError, type Config, type OptionTable, type TaskContext } from '@millrace/connect';
 import { configWithPrefix } from '@millrace/connect/internal';
 import { Consumer, consumerOptionTable, type ConsumerOptions, type ConsumerRecord } from '@millrace/consumer';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { sleep } from '@millrace/platform/internal/waiting';
 import type { CaptureOptions } from './options.js';
 
@@ -81,6 +82,7 @@ export class SignalTopic {
       try {
         await this.#read(signal);
       } catch (error) {
+        logFailure(this.#context.logger, 'silent', `cannot read the signal topic ${this.#topic}`, error);
         if (!signal.aborted) this.#setup.warn(`Cannot read the signal topic ${this.#topic}, retrying: ${(error as Error).message}`);
         await sleep(this.#context.platform.timers, RETRY_MS, { signal });
       }

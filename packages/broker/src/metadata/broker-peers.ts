@@ -1,7 +1,8 @@
 /** Requests from this broker to other brokers. */
 import type { MetadataImage } from '@millrace/metadata';
 import { type Api, ConnectionPool, type ConnectTimeouts, type SaslOptions, Traffic } from '@millrace/network-client';
-import type { Platform } from '@millrace/platform';
+import type { Logger, Platform } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { type Decoded, ErrorCode, KafkaError } from '@millrace/protocol';
 import { endpointOf } from './endpoints.js';
 
@@ -19,11 +20,13 @@ export interface BrokerPeersOptions {
 
 export class BrokerPeers {
   readonly #pool: ConnectionPool;
+  readonly #logger: Logger;
   readonly #listenerName: string;
   readonly #image: () => MetadataImage;
 
   constructor(platform: Platform, options: BrokerPeersOptions, image: () => MetadataImage) {
     const { nodeId, listenerName, requestTimeoutMs, sasl, metricsType = 'txn-marker-channel-metrics' } = options;
+    this.#logger = platform.logger;
     this.#listenerName = listenerName;
     this.#image = image;
     const traffic = new Traffic(platform.clock);
@@ -56,8 +59,14 @@ export class BrokerPeers {
     const broker = this.#image().brokers.get(brokerId);
     const endpoint = broker === undefined ? undefined : endpointOf(broker, this.#listenerName);
     if (endpoint === undefined) throw new KafkaError(ErrorCode.BROKER_NOT_AVAILABLE);
-    const connection = await this.#pool.connection(endpoint, channel);
-    return connection.send(api, message, options);
+    try {
+      const connection = await this.#pool.connection(endpoint, channel);
+      return await connection.send(api, message, options);
+    } catch (error) {
+      // The callers take any error for a failure of the network, and try again.
+      logFailure(this.#logger, 'silent', `${api.name} to broker ${brokerId} failed`, error);
+      throw error;
+    }
   }
 
   close(): void {

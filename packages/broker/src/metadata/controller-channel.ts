@@ -14,6 +14,7 @@ import {
   type Versioned,
 } from '@millrace/network-client';
 import { NetworkError, type Platform, TLS_FAILED } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { decodeResponseHeader, ErrorCode, KafkaError, Reader } from '@millrace/protocol';
 import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
 import { envelopeApi } from '@millrace/protocol/messages/envelope';
@@ -338,6 +339,8 @@ export class ControllerChannel {
         return await attempt(Math.max(1, Math.min(this.#options.socketTimeoutMs, deadline - clock.monotonic())));
       } catch (error) {
         // For its callers, a node that stops is one whose controller does not respond.
+        // Most callers try again after any error, without a line in the log.
+        logFailure(this.#platform.logger, 'silent', 'a request to the controller failed', error);
         if (this.#closed && error instanceof NetworkError) throw new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'The node is stopping.');
         if (this.#closed || !isWanted() || !isRetriableFailure(error) || clock.monotonic() + this.#options.retryBackoffMs >= lastRetry)
           throw error;

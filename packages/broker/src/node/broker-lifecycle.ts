@@ -4,6 +4,7 @@ import type { BrokerConfig } from '@millrace/config';
 import { uncleanRecoveryFeature } from '@millrace/controller/internal';
 import { machineFeature, type MetadataImage, supportedFeatures, supportsDirectoryAssignment } from '@millrace/metadata';
 import type { Platform, Timer } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, errorName, isRetriable, type UnknownTag } from '@millrace/protocol';
 import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
@@ -187,14 +188,14 @@ export class BrokerLifecycle {
         // The listeners have changed again in the meantime.
         if (this.#registration !== registration && !this.#isStopped) this.#registerAgain(this.#registration!);
       })
-      .catch(() => {});
+      .catch((error: unknown) => this.#noteBug(error));
   }
 
   /** Requests to be unfenced, and resolves when the broker can serve clients. Heartbeats continue from here on. */
   async unfence(): Promise<void> {
     this.#isReady = true;
     while (!this.#isStopped) {
-      const response = await this.#heartbeat(false).catch(() => null);
+      const response = await this.#heartbeat(false).catch((error: unknown) => this.#noteBug(error));
       if (response?.isFenced === false) break;
       await sleep(this.#platform.timers, EAGER_INTERVAL_MS);
     }
@@ -216,6 +217,7 @@ export class BrokerLifecycle {
         // There may be no controller for a moment. Without a handover, clients would wait until the session of this broker ends.
         if ((await this.#heartbeat(true, limitMs / 2)).shouldShutDown) return;
       } catch (error) {
+        this.#noteBug(error);
         logger.warn(`stopping without handing over leaderships: ${failureText(error)}`, failureFields(error));
         return;
       }
@@ -273,14 +275,19 @@ export class BrokerLifecycle {
           this.onBeat?.(this.#failures === 0);
           this.#schedule(this.#failures === 0 && (this.#isBeatDue || this.#handovers.isAwaited) ? HANDOVER_INTERVAL_MS : undefined);
         })
-        .catch(() => {});
+        .catch((error: unknown) => this.#noteBug(error));
     };
     this.#timer = this.#platform.timers.schedule(delayMs, beat, { keepAlive: false });
+  }
+
+  #noteBug(error: unknown): void {
+    logFailure(this.#platform.logger, 'silent', 'cannot keep the session with the controller', error);
   }
 
   // Heartbeats go on every two seconds, so only the first failure of a kind and the end of the outage are worth a line.
   #noteFailure(error: unknown): void {
     if (this.#isStopped) return;
+    this.#noteBug(error);
     const text = failureText(error);
     const level = this.#failures++ === 0 || text !== this.#lastFailure ? 'warn' : 'debug';
     this.#lastFailure = text;

@@ -6,6 +6,7 @@
 import type { FormerLeader } from '@millrace/controller';
 import type { MetadataImage, MetadataRecord, MetadataUpdate } from '@millrace/metadata';
 import type { Platform, Timer } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { type Decoded, ErrorCode, type Records } from '@millrace/protocol';
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@millrace/protocol/messages/describe-quorum';
@@ -529,7 +530,7 @@ export class MetadataQuorum {
         this.#step({ type: 'response', from: to, request, response });
       },
       (error: unknown) => {
-        this.#platform.logger.debug(`${request.type} to node ${to} of the metadata quorum failed`, { error: String(error) });
+        logFailure(this.#platform.logger, 'debug', `${request.type} to node ${to} of the metadata quorum failed`, error);
         if (!this.#closed) this.#step({ type: 'noResponse', from: to, request });
       },
     );

@@ -79,10 +79,10 @@ export class QuorumPeers {
     return this.#endpoints.get(nodeId) ?? null;
   }
 
-  /** @throws NetworkError or KafkaError without a response, RangeError if the address of the node is unknown */
+  /** @throws NetworkError or KafkaError without a response, Error if the address of the node is unknown */
   async send(to: number, request: RaftRequest): Promise<ReadResponse['response']> {
     const endpoint = this.#endpoints.get(to);
-    if (endpoint === undefined) throw new RangeError(`the address of node ${to} of the metadata quorum is not known`);
+    if (endpoint === undefined) throw new Error(`the address of node ${to} of the metadata quorum is not known`);
     const call = raftCall(request, this.#own, this.#options);
     // A vote must not wait behind a fetch, to which the leader responds only when it has new records.
     const isFetch = request.type === 'fetch' || request.type === 'fetchSnapshot';
@@ -103,11 +103,11 @@ export class QuorumPeers {
   /**
    * For requests outside of Raft.
    * @param registered the listeners of a controller that is no voter
-   * @throws NetworkError, or RangeError if the address of the node is unknown
+   * @throws NetworkError, or Error if the address of the node is unknown
    */
   async connection(nodeId: number, registered: readonly VoterEndpoint[], channel: string): Promise<BrokerConnection> {
     const endpoint = this.#endpoints.get(nodeId) ?? registered.find(({ name }) => name === this.#options.listenerName);
-    if (endpoint === undefined) throw new RangeError(`the address of node ${nodeId} is not known`);
+    if (endpoint === undefined) throw new Error(`the address of node ${nodeId} is not known`);
     return this.#pool.connection({ nodeId, host: endpoint.host, port: endpoint.port, rack: null }, channel);
   }
 

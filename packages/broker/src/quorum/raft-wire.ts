@@ -74,7 +74,7 @@ export interface ReadResponse {
 export interface RaftCall {
   readonly api: Api<never, unknown>;
   readonly message: Versioned<never>;
-  /** @throws RangeError if the response is not about the metadata partition */
+  /** @throws Error if the response is not about the metadata partition */
   read(response: never): ReadResponse;
 }
 
@@ -312,7 +312,7 @@ function thePartition<P extends VotingPartition>(
 ): P {
   const partition = topics[0]?.partitions[0];
   if (partition !== undefined) return partition;
-  if (errorCode === ErrorCode.NONE) throw new RangeError(`${name}: the response has no partition`);
+  if (errorCode === ErrorCode.NONE) throw new Error(`${name}: the response has no partition`);
   return { errorCode, leaderId: -1, leaderEpoch: -1, voteGranted: false } as unknown as P;
 }
 

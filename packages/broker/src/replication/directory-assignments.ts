@@ -3,6 +3,7 @@
  * moves the leaderships of the replicas in it.
  */
 import type { Platform } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { ErrorCode, errorName } from '@millrace/protocol';
 import type { AssignReplicasToDirsRequest, AssignReplicasToDirsResponse } from '@millrace/protocol/messages/assign-replicas-to-dirs';
 import type { Partition } from './partition.js';
@@ -57,7 +58,10 @@ export class DirectoryAssignments {
           this.#platform.logger.debug('the controller does not accept log directories now', { reason: errorName(errorCode) });
           return false;
         },
-        () => false,
+        (error: unknown) => {
+          logFailure(this.#platform.logger, 'silent', 'AssignReplicasToDirs failed', error);
+          return false;
+        },
       )
       .then((isDone) => {
         this.#isSending = false;

@@ -14,6 +14,7 @@ import {
   type SaslOptions,
 } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { type Decoded, ErrorCode, errorName, type Records } from '@millrace/protocol';
 import {
@@ -294,8 +295,8 @@ class ReplicaFetcher {
       } catch (error) {
         if (this.#stopped) return;
         this.#startNewSession();
-        const log = this.#failures++ === 0 ? 'warn' : 'debug';
-        this.#platform.logger[log](`cannot fetch from broker ${this.#leaderId}`, { error: String(error) });
+        const level = this.#failures++ === 0 ? 'warn' : 'debug';
+        logFailure(this.#platform.logger, level, `cannot fetch from broker ${this.#leaderId}`, error);
         await sleep(this.#platform.timers, this.#backoffMs(this.#failures));
       }
     }

@@ -3,6 +3,7 @@
  * has all of them and the controller knows the new directory, it takes the place of the current log. A move continues after a restart.
  */
 import type { Platform } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode } from '@millrace/protocol';
 import { type Log, type LogCopy, type LogManager, restartLike } from '@millrace/storage';
@@ -177,7 +178,7 @@ export class ReplicaMoves {
         if (this.#isOver(move)) return false;
         // A full disk and damage are reported once, where they are found.
         const level = failures++ === 0 || future.space?.isFull === true || partition.log.damage.needsRepair ? 'debug' : 'warn';
-        this.#platform.logger[level](`copying ${partition.name} to another log directory failed; trying again`, { error: String(error) });
+        logFailure(this.#platform.logger, level, `copying ${partition.name} to another log directory failed; trying again`, error);
         await sleep(this.#platform.timers, this.#options.backoffMs);
       }
     }

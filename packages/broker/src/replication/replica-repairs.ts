@@ -9,6 +9,7 @@ import {
 } from '@millrace/config/internal';
 import type { MetadataImage } from '@millrace/metadata';
 import { FileError, type Meter, type Platform, type Timer } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { backoffMs } from '@millrace/platform/internal/waiting';
 import { ErrorCode } from '@millrace/protocol';
 import { fetchApi, type FetchRequest } from '@millrace/protocol/messages/fetch';
@@ -174,7 +175,7 @@ export class ReplicaRepairs {
     } catch (error) {
       const kind = error instanceof FileError ? error.code : String(error);
       const isNews = !(error instanceof JobAborted) && !this.#isClosed && !partition.log.isClosed && repair.logged !== kind;
-      logger[isNews ? 'warn' : 'debug'](`cannot repair ${partition.name} now; will try again`, { error: String(error) });
+      logFailure(logger, isNews ? 'warn' : 'debug', `cannot repair ${partition.name} now; will try again`, error);
       if (isNews) repair.logged = kind;
     }
     this.#isRepairing = false;

@@ -1,5 +1,6 @@
 /** Chooses faults that clients also meet in a healthy cluster: during a rolling restart, a deployment, or a short network outage. */
 import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/internal/options';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { BATCH_HEADER_BYTES, batchBaseSequence, type Decoded, murmur2 } from '@millrace/protocol';
 import type { ProduceRequest } from '@millrace/protocol/messages/produce';
 import type { RequestContext } from '../apis/handler.js';
@@ -159,7 +160,7 @@ export class SeededChaos implements Chaos {
       case 'moveLeader':
         tryMoveLeader(this.#nodes, resource, produced?.partitionData[0]?.index ?? 0).then(
           (moved) => moved !== null && fire(),
-          (error: unknown) => node.platform.logger.warn(`chaos cannot move a leader of ${resource}`, { error: String(error) }),
+          (error: unknown) => logFailure(node.platform.logger, 'warn', `chaos cannot move a leader of ${resource}`, error),
         );
         return null;
       case 'delay':

@@ -5,6 +5,7 @@
 import type { BrokerConfig } from '@millrace/config';
 import { ConfigResourceType } from '@millrace/metadata';
 import type { Files, Platform, Timer } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { Backoff, sleep } from '@millrace/platform/internal/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { alterPartitionApi } from '@millrace/protocol/messages/alter-partition';
@@ -185,7 +186,7 @@ export class RemoteLogManager {
         failures = 0;
       } catch (error) {
         const message = `tiering of ${partition.name} failed; trying again`;
-        if (++failures < FAILURES_BEFORE_WARNING) logger.debug(message, { error: String(error) });
+        if (++failures < FAILURES_BEFORE_WARNING) logFailure(logger, 'debug', message, error);
         else this.#warn(message, error);
         await sleep(timers, this.#backoff.afterFailures(failures), { keepAlive: false });
       }
@@ -265,7 +266,7 @@ export class RemoteLogManager {
   }
 
   #warn(message: string, error: unknown): void {
-    if (!this.#isClosed) this.#platform.logger.warn(message, { error: String(error) });
+    if (!this.#isClosed) logFailure(this.#platform.logger, 'warn', message, error);
   }
 }
 

@@ -1,5 +1,6 @@
 /** The lookups of ListOffsets that need remote storage (KIP-405, KIP-1005, KIP-1023, KIP-1075). */
 import { runSteps } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { type Decoded, ErrorCode, ProtocolError } from '@millrace/protocol';
 import type { ListOffsetsRequest } from '@millrace/protocol/messages/list-offsets';
 import type { Limiter, SegmentReader } from '@millrace/remote-storage';
@@ -85,7 +86,7 @@ export class RemoteOffsets {
       const offset = timestamp === LATEST_TIERED ? pending - 1 : pending;
       return { timestamp: -1, offset, leaderEpoch: log.leaderEpochs.epochAt(offset) };
     } catch (error) {
-      this.#node.platform.logger.warn(`cannot search ${log.topic}-${log.partition} in remote storage`, { error: String(error) });
+      logFailure(this.#node.platform.logger, 'warn', `cannot search ${log.topic}-${log.partition} in remote storage`, error);
       return error instanceof ProtocolError ? ErrorCode.CORRUPT_MESSAGE : ErrorCode.KAFKA_STORAGE_ERROR;
     }
   }

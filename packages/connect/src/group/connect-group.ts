@@ -2,6 +2,7 @@
 import { clientSettings, type ClientOptions, type MemberAssignment } from '@millrace/network-client';
 import { RejoiningMember } from '@millrace/network-client/internal';
 import { Measurement, type Platform, type Timer } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import type { Decoded } from '@millrace/protocol';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import type { ConfigState } from '../herder/config-state.js';
@@ -165,7 +166,7 @@ export class ConnectGroup implements Membership {
       return true;
     } catch (error) {
       if (!this.#member.isStopped)
-        client.platform.logger.warn('cannot join the group, trying again', { group: groupId, error: (error as Error).message });
+        logFailure(client.platform.logger, 'warn', 'cannot join the group, trying again', error, { group: groupId });
       return false;
     }
   }

@@ -3,6 +3,7 @@
  * stops and pauses connectors and tasks until nothing differs, so it does not matter in which order configs, assignments and failures come.
  */
 import type { Platform } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { ConfigError } from '../errors.js';
 import { connectorOptions } from '../options/connector-options.js';
 import type { ConfigProviders } from '../options/config-providers.js';
@@ -330,7 +331,7 @@ export class Herder {
     const written = membership.isLeader ? this.append(taskRecords(name, configs)) : publishTasks(membership.leaderUrl ?? '', name, configs);
     await written.catch((error: Error) => {
       // The leader may be changing.
-      platform.logger.warn('cannot send the configs of tasks to the leader, trying again', { connector: name, error: error.message });
+      logFailure(platform.logger, 'warn', 'cannot send the configs of tasks to the leader, trying again', error, { connector: name });
       const retry = (): void => {
         if (this.#connectors.get(name)?.version === version) this.#connectors.delete(name);
         void this.#changed();
@@ -359,7 +360,7 @@ export class Herder {
     const { workerId, membership, statuses, platform } = this.#options;
     const status = { ...own, workerId: workerId(), generation: membership.generation };
     statuses.append([statusRecord(runnable, status)]).catch((failure: Error) => {
-      platform.logger.warn('cannot write the state of a connector', { connector: runnable.connector, error: failure.message });
+      logFailure(platform.logger, 'warn', 'cannot write the state of a connector', failure, { connector: runnable.connector });
     });
   }
 
@@ -367,7 +368,7 @@ export class Herder {
     const { tracksTopics, statuses, platform } = this.#options;
     if (!tracksTopics || this.statuses.topicsOf(connector).includes(topic)) return;
     statuses.append([topicRecord(topic, connector, task, platform.clock.now())]).catch((failure: Error) => {
-      platform.logger.warn('cannot write the topics of a connector', { connector, error: failure.message });
+      logFailure(platform.logger, 'warn', 'cannot write the topics of a connector', failure, { connector });
     });
   }
 }

@@ -1,6 +1,7 @@
 /** Requests between workers are signed with a key from `connect-configs` (KIP-507), so that only workers can write configs of tasks. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { Platform, Timer } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { ConfigError, RequestError } from '../errors.js';
 import { sessionKeyRecord, type SessionKey } from '../herder/config-state.js';
 import type { Herder } from '../herder/herder.js';
@@ -55,7 +56,7 @@ export class SessionKeys {
       const key = Buffer.from(random.bytes(this.#keyBytes)).toString('base64');
       await herder
         .append([sessionKeyRecord({ key, algorithm: this.#keyAlgorithm, createdMs: clock.now() })])
-        .catch((error: Error) => logger.warn('cannot write a session key', { error: error.message }));
+        .catch((error: Error) => logFailure(logger, 'warn', 'cannot write a session key', error));
     }
     const waitMs = Math.max(RETRY_MS, this.#leftMs(herder.configs.sessionKey));
     this.#timer?.cancel();

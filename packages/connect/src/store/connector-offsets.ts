@@ -2,6 +2,7 @@
  * The offsets of one source. With `offsets.storage.topic` they are in a topic of its own, in the cluster that it writes to. The store of the
  * worker then gets a copy and fills in what that topic lacks, so that the setting can be added and removed (KIP-618).
  */
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import type { SourcePosition } from '../connector.js';
 import type { LogRecord } from '../herder/config-state.js';
 import type { Config } from '../options/option.js';
@@ -72,7 +73,7 @@ export class ConnectorOffsets {
     await (write?.(first.recordsOf(connector, offsets)) ?? first.store(connector, offsets));
     if (first === shared) return;
     await shared.store(connector, offsets).catch((error: Error) => {
-      platform.logger.warn('cannot copy the offsets of a source to the store of the worker', { connector, error: error.message });
+      logFailure(platform.logger, 'warn', 'cannot copy the offsets of a source to the store of the worker', error, { connector });
     });
   }
 

@@ -3,6 +3,7 @@ import { wholeJavaPattern } from '@millrace/config/internal';
 import { Consumer, consumerOptionTable, type ConsumerOptions, type ConsumerRecord } from '@millrace/consumer';
 import { partitionKey, type OffsetToCommit, type TopicPartition } from '@millrace/network-client';
 import { TimeSlice } from '@millrace/network-client/internal';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { sleep } from '@millrace/platform/internal/waiting';
 import type { SinkConnector, SinkRecord, SinkTask as OpenedSink } from '../connector.js';
 import { explainTruncation } from '../cutoff.js';
@@ -259,10 +260,7 @@ export class SinkTask implements Task {
         this.#active.set(key, ((this.#read.get(key) ?? this.#taken.get(key))?.offset ?? offset) - offset);
       }
     } catch (error) {
-      this.#services.platform.logger.warn('cannot commit the offsets of a sink', {
-        connector: this.#id.connector,
-        error: (error as Error).message,
-      });
+      logFailure(this.#services.platform.logger, 'warn', 'cannot commit the offsets of a sink', error, { connector: this.#id.connector });
     }
   }
 

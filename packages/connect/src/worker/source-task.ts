@@ -4,6 +4,7 @@
  */
 import { TimeSlice } from '@millrace/network-client/internal';
 import type { Timer } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { Producer, producerOptionTable, type ProducerOptions, type ProducerRecord } from '@millrace/producer';
 import type { SourceConnector, SourcePosition, SourceRecord } from '../connector.js';
@@ -212,7 +213,7 @@ export class SourceTask implements Task {
       } catch (error) {
         if (attempt === MAX_ATTEMPTS || signal.aborted || error instanceof ConfigError) throw error;
         const { connector, task } = this.#id;
-        platform.logger.warn('a task cannot take over from older ones, trying again', { connector, task, error: (error as Error).message });
+        logFailure(platform.logger, 'warn', 'a task cannot take over from older ones, trying again', error, { connector, task });
         await sleep(platform.timers, RETRY_AFTER_MS, { signal });
       }
     }
@@ -448,9 +449,8 @@ export class SourceTask implements Task {
       .commit(() => this.#offsets.store(offsets))
       .catch((error: Error) => {
         // The next flush has newer offsets. Until then, a restart repeats some records.
-        this.#services.platform.logger.warn('cannot store the offsets of a source', {
+        logFailure(this.#services.platform.logger, 'warn', 'cannot store the offsets of a source', error, {
           connector: this.#id.connector,
-          error: error.message,
         });
       });
   }

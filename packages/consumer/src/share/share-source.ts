@@ -3,6 +3,7 @@
  * fetch takes along the acknowledgements that wait.
  */
 import { partitionKey, type BrokerNode, type NetworkClient, type TopicPartition } from '@millrace/network-client';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { ErrorCode, errorMessage, isRetriable, KafkaError, type Decoded } from '@millrace/protocol';
 import {
   shareAcknowledgeApi,
@@ -280,7 +281,7 @@ export class ShareSource {
 
   #onRequestFailure(failure: Error): void {
     if (this.#client.isClosed) return;
-    this.#client.platform.logger.debug('a request of the share group failed', { broker: this.nodeId, error: failure.message });
+    logFailure(this.#client.platform.logger, 'debug', 'a request of the share group failed', failure, { broker: this.nodeId });
     const isFinal = failure instanceof KafkaError && !failure.retriable && failure.code !== ErrorCode.BROKER_NOT_AVAILABLE;
     if (isFinal) this.#owner.onFailure(failure);
     this.#delay();

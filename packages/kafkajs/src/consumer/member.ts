@@ -10,6 +10,7 @@ import {
 } from '@millrace/consumer/internal';
 import { byTopic, type NetworkClient, partitionKey, type TopicPartition } from '@millrace/network-client';
 import { waitForFarewell } from '@millrace/network-client/internal';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import type { ClusterLink, Shared } from '../cluster-link.js';
 import { asBuffer } from '../codecs.js';
 import { KafkaJSNonRetriableError } from '../errors.js';
@@ -265,9 +266,10 @@ export class Member implements RunStrategy {
 
   #commitOrWarn(): Promise<void> {
     const { logger, settings } = this.#parts;
-    return this.commits
-      .autoCommit()
-      .catch((error: Error) => logger.warn(`offsets could not be committed: ${error.message}`, { groupId: settings.groupId }));
+    return this.commits.autoCommit().catch((error: Error) => {
+      logFailure(logger, 'silent', 'offsets could not be committed', error, { groupId: settings.groupId });
+      logger.warn(`offsets could not be committed: ${error.message}`, { groupId: settings.groupId });
+    });
   }
 }
 

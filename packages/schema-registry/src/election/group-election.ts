@@ -6,6 +6,7 @@
 import { clientSettings, type ClientOptions, type MemberAssignment } from '@millrace/network-client';
 import { RejoiningMember } from '@millrace/network-client/internal';
 import type { Logger, Platform } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import type { Decoded } from '@millrace/protocol';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import type { Election, ElectionListener } from './election.js';
@@ -82,8 +83,7 @@ export class GroupElection implements Election {
       else this.#stopLeadingIfAlone();
       return joined !== undefined;
     } catch (error) {
-      if (!this.#member.isStopped)
-        this.#logger.warn('the election failed, trying again', { group: groupId, error: (error as Error).message });
+      if (!this.#member.isStopped) logFailure(this.#logger, 'warn', 'the election failed, trying again', error, { group: groupId });
       this.#stopLeadingIfAlone();
       return false;
     }

@@ -1,5 +1,6 @@
 /** Runs one exporter: copies everything that is missing at the destination, and again after each change. */
 import type { Logger, Platform, Timer } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
 import { exporterStatus, updateExporterProgress, type Exporter, type ExporterStatus } from '../core/exporter.js';
 import { completeDeletions, dueDeletions, type ExporterDeletion } from '../core/exporter-deletions.js';
@@ -217,7 +218,7 @@ export class ExporterRun {
     this.#listed.clear();
     this.#imported.clear();
     const isPassing = error instanceof DestinationError && error.isPassing;
-    this.#logger.warn('an exporter failed', { exporter: name, error: error.message, willRetry: isPassing });
+    logFailure(this.#logger, 'warn', 'an exporter failed', error, { exporter: name, willRetry: isPassing });
     const trace = error.message.slice(0, MAX_TRACE_LENGTH);
     const status = exporterStatus(node.registry, name);
     if (!isPassing || status.trace !== trace) await this.#saveStatus({ ...status, state: isPassing ? status.state : 'PAUSED', trace });
@@ -236,7 +237,7 @@ export class ExporterRun {
       await node.write(operations.exporters, decide);
       return true;
     } catch (error) {
-      this.#logger.debug('cannot save the progress of an exporter', { exporter: name, error: (error as Error).message });
+      logFailure(this.#logger, 'debug', 'cannot save the progress of an exporter', error, { exporter: name });
       return false;
     }
   }

@@ -4,6 +4,7 @@
  * leader-claims.ts for why a replaced leader does no harm.
  */
 import type { Logger, Platform, Timer } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { withTimeout } from '@millrace/platform/internal/waiting';
 import type { Md5 } from '@millrace/schema';
 import { deletionRecords } from '../core/exporter-deletions.js';
@@ -175,7 +176,7 @@ export class RegistryStore {
         this.#queue
           .run(async () => this.#repair(await this.#claimed()))
           .catch((error: Error) => {
-            this.#logger.debug('cannot claim the log yet', { error: error.message });
+            logFailure(this.#logger, 'debug', 'cannot claim the log yet', error);
             this.#claimSoon(CLAIM_AGAIN_MS);
           });
       },
@@ -311,7 +312,7 @@ export class RegistryStore {
       return schemaTooLarge(error.message);
     }
     if (error instanceof LogTimeoutError) return storeTimedOut(operation.timesOut);
-    this.#logger.warn('a write failed', { operation: operation.timesOut, error: error instanceof Error ? error.message : String(error) });
+    logFailure(this.#logger, 'warn', 'a write failed', error, { operation: operation.timesOut });
     return storeFailed(operation.fails, error);
   }
 }

@@ -3,6 +3,7 @@ import { Admin } from '@millrace/admin';
 import { checkedNumber, checkOptionNames } from '@millrace/config/internal/options';
 import { clientSettings, ErrorCode, isRetriableFailure, KafkaError, type ClientOptions } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { TransactionError } from '@millrace/producer';
 import { partitionForKey } from '@millrace/protocol';
@@ -401,8 +402,7 @@ export class KafkaStreams {
     try {
       await check;
     } catch (error) {
-      if (!this.#stopping.signal.aborted)
-        this.#platform.logger.warn('cannot check the topics of the application', { error: errorOf(error).message });
+      if (!this.#stopping.signal.aborted) logFailure(this.#platform.logger, 'warn', 'cannot check the topics of the application', error);
     }
   }
 

@@ -3,6 +3,7 @@ import type { Admin } from '@millrace/admin';
 import { checkedNumber } from '@millrace/config/internal/options';
 import { ErrorCode, KafkaError } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/internal/log-failure';
 import { changelogName, topicName, type OutputRecord } from '../task/stream-task.js';
 import type { Topology } from '../topology/topology.js';
 import { recordBytes } from './record-failures.js';
@@ -97,7 +98,7 @@ export class TopicRules {
     } catch (error) {
       // The broker still checks each record, and the next refresh tries again.
       this.#rules ??= new Map();
-      platform.logger.debug('cannot read the settings of the output topics', { error: (error as Error).message });
+      logFailure(platform.logger, 'debug', 'cannot read the settings of the output topics', error);
     }
   }
 }
