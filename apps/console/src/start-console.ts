@@ -1,8 +1,9 @@
 /** Starts the console: the pages, and the API that they use. */
 import { Admin, type ClientOptions, Producer } from '@millrace/client';
 import { Doctor } from '@millrace/doctor';
+import { withAddressMap } from '@millrace/network-client/internal';
 import { readStores } from '@millrace/network-client/internal/properties';
-import { httpClient, nodeClock, nodeRandom, type HttpOptions } from '@millrace/platform';
+import { httpClient, nodeClock, nodePlatform, nodeRandom, type HttpOptions } from '@millrace/platform';
 import { requestLimitMs } from '@millrace/platform/internal/request-limit';
 import { Users } from '@millrace/schema-registry/users';
 import { SchemaRegistryClient } from '@millrace/serde/registry';
@@ -120,8 +121,11 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     random: nodeRandom(),
     isReadOnly,
   });
+  // The watch knows brokers by their announced addresses, so the map must apply below it.
+  const { addressMap, ...given } = options.client ?? {};
+  const platform = withAddressMap(given.platform ?? nodePlatform({ log: { level: 'silent' } }), addressMap);
   // Changes keep their connections to a silent broker, because it may still carry them out.
-  const direct: ClientOptions = { ...options.client, bootstrapServers, clientId: 'millrace-console', logLevel: 'silent' };
+  const direct: ClientOptions = { ...given, platform, bootstrapServers, clientId: 'millrace-console', logLevel: 'silent' };
   const brokers = new BrokerWatch(direct, bootstrapServers);
   const client: ClientOptions = { ...direct, platform: brokers.platform };
   // An address without a broker is noticed soon. A busy cluster gets more time. After a frozen broker, there is time to try another.
@@ -144,6 +148,12 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
         });
   const cluster = new ClusterWatch(admin, reassignments, brokers, clock);
   const isSecured = (client.securityProtocol ?? 'PLAINTEXT') !== 'PLAINTEXT' || client.sasl !== undefined;
+  const connectionFlags = [
+    '--bootstrap-server',
+    bootstrapServers,
+    ...(isSecured ? ['--command-config', 'client.properties'] : []),
+    ...Object.entries(addressMap ?? {}).flatMap(([from, to]) => ['--map-address', `${from}=${to}`]),
+  ];
   const services: Services = {
     bootstrapServers,
     clock,
@@ -154,7 +164,8 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     producer,
     brokers,
     cluster,
-    doctor: new Doctor(checks, ['--bootstrap-server', bootstrapServers, ...(isSecured ? ['--command-config', 'client.properties'] : [])], {
+    doctor: new Doctor(checks, connectionFlags, {
+      ...(addressMap !== undefined && { network: platform.network }),
       readStores: async () => client.ssl && readStores(brokers.platform, client.ssl),
       async withAdminAt(address, use) {
         const other = new Admin({ ...checkOptions, bootstrapServers: address });

@@ -1,5 +1,6 @@
-/** Addresses of brokers: `host:port` lists from settings, and nodes from metadata. */
+/** Addresses of brokers: `host:port` lists from settings, nodes from metadata, and the map that leads through a tunnel. */
 import { valueText } from '@millrace/config/internal/options';
+import type { ConnectOptions, Network, Platform } from '@millrace/platform';
 import { addressText, remoteAddressOf } from '@millrace/text/internal/address';
 
 export interface BrokerAddress {
@@ -34,4 +35,39 @@ export function parseBootstrapServers(servers: string | readonly string[]): Brok
     .filter((part) => part !== '');
   if (parts.length === 0) throw new TypeError("bootstrapServers: expected at least one address, such as 'localhost:9092'");
   return [...new Set(parts)].map(parseAddress);
+}
+
+/** The platform with a network that follows `addressMap`. TLS still checks the announced name. @throws TypeError naming the wrong entry */
+export function withAddressMap(platform: Platform, addressMap: Readonly<Record<string, string>> | undefined): Platform {
+  if (addressMap === undefined) return platform;
+  const routes = parseAddressMap(addressMap);
+  const routed = <Options extends ConnectOptions>(options: Options): Options => {
+    // A bootstrap address is often the near end of a tunnel, and the certificate behind it has the announced name too.
+    const route = routes.find(({ from }) => isSame(from, options)) ?? routes.find(({ to }) => isSame(to, options));
+    return route === undefined ? options : { ...options, ...route.to, serverName: route.from.host };
+  };
+  const { network } = platform;
+  const mapped: Network = {
+    listen: (options, accept) => network.listen(options, accept),
+    connect: (options) => network.connect(routed(options)),
+    ...(network.certificateChain !== undefined && { certificateChain: (options) => network.certificateChain!(routed(options)) }),
+  };
+  return { ...platform, network: mapped };
+}
+
+function parseAddressMap(addressMap: Readonly<Record<string, string>>): { from: BrokerAddress; to: BrokerAddress }[] {
+  const example = "such as { 'kafka-0.kafka:9092': 'localhost:19092' }";
+  // A Map has no properties, so it would map nothing.
+  if (Object.prototype.toString.call(addressMap) !== '[object Object]')
+    throw new TypeError(`addressMap: expected a plain object, ${example}`);
+  return Object.entries(addressMap).map(([announced, reachable]) => {
+    const from = remoteAddressOf(announced);
+    const to = typeof reachable === 'string' ? remoteAddressOf(reachable) : null;
+    if (from !== null && to !== null) return { from, to };
+    throw new TypeError(`addressMap['${announced}']=${valueText(reachable)}: expected host:port on both sides, ${example}`);
+  });
+}
+
+function isSame(one: BrokerAddress, other: BrokerAddress): boolean {
+  return one.port === other.port && one.host.toLowerCase() === other.host.toLowerCase();
 }

@@ -9,7 +9,7 @@ import {
 } from '@millrace/config/internal/options';
 import { GATEWAY_BOOTSTRAP, gatewayNetwork, type LogLevel, type Platform } from '@millrace/platform';
 import { runtime } from '#runtime';
-import { parseBootstrapServers, type BrokerAddress } from './address.js';
+import { parseBootstrapServers, withAddressMap, type BrokerAddress } from './address.js';
 import { checkLogger, checkLogLevel, leveledLogger, type ClientLogger } from './client-logger.js';
 import type { Instrumentation } from './instrumentation.js';
 import { checkedSasl, type SaslOptions } from './sasl-login.js';
@@ -28,6 +28,8 @@ export interface ClientOptions {
   brokers?: string | readonly string[] | undefined;
   /** The URL of a `millrace gateway`, such as `wss://shop.example/kafka`, in place of `bootstrapServers`. Required in a browser. */
   gateway?: string | undefined;
+  /** Maps `host:port` as a broker announces it to a `host:port` that this client can reach, such as the near end of a tunnel. */
+  addressMap?: Readonly<Record<string, string>> | undefined;
   clientId?: string | undefined;
   /** 'SSL' encrypts the connections. Default 'PLAINTEXT', and with `sasl` 'SASL_PLAINTEXT'. */
   securityProtocol?: SecurityProtocol | undefined;
@@ -116,6 +118,12 @@ export const clientOptionTable: OptionTable<ClientOptions> = {
     kafka: '–',
     about:
       'The `ws://` or `wss://` URL of a gateway, in place of `bootstrapServers`: for clients [in a browser](../../docs/guides/browser.md).',
+  },
+  addressMap: {
+    type: 'Record<string, string>',
+    kafka: '–',
+    about:
+      'Maps announced `host:port` addresses to reachable ones, for brokers [behind a tunnel](../../docs/guides/command-line.md#brokers-behind-a-tunnel).',
   },
   clientId: {
     type: 'string',
@@ -246,7 +254,7 @@ export function clientSettings(options: ClientOptions & ControllerOptions, defau
     maxResponseBytes: number('maxResponseBytes'),
     enableMetricsPush: booleanOption(clientOptionTable, options, 'enableMetricsPush'),
     instrumentation: options.instrumentation ?? null,
-    platform: secured(platformOf(options), options),
+    platform: secured(withAddressMap(platformOf(options), options.addressMap), options),
   };
 }
 
@@ -256,6 +264,7 @@ function checkGateway(gateway: string, servers: unknown, options: ClientOptions)
     throw new TypeError(`gateway=${valueText(gateway)}: expected a URL such as 'ws://localhost:9080' or 'wss://shop.example/kafka'`);
   if (servers !== undefined)
     throw new TypeError('gateway: give either gateway or bootstrapServers, not both. The gateway knows the brokers');
+  if (options.addressMap !== undefined) throw new TypeError('gateway: the option addressMap has no effect. Give the gateway --map-address');
   if (!isOff(options.ssl)) throw new TypeError('gateway: the option ssl has no effect. wss:// encrypts the connection to the gateway');
   if (protocolOf(options).endsWith('SSL') && !gateway.startsWith('wss:'))
     throw new TypeError(`gateway: securityProtocol '${protocolOf(options)}' needs a URL with wss://`);

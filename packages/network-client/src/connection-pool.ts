@@ -7,6 +7,7 @@ import { Backoff, sleep, backoffMs } from '@millrace/platform/internal/waiting';
 import type { KafkaError } from '@millrace/protocol';
 import { addressText, type BrokerAddress, type BrokerNode } from './address.js';
 import type { BrokerConnection, ConnectionSettings } from './broker-connection.js';
+import { hooksOf } from './connection-hooks.js';
 import { ClosedAtStart, openLike } from './open-connection.js';
 import { isRefusedLogin, LOGIN_BACKOFF_MS, temporaryRefusal, TOKEN_GRACE_MS } from './refused-logins.js';
 import { isRetriableFailure } from './retry.js';
@@ -57,6 +58,8 @@ export class ConnectionPool {
   readonly #entries = new Map<string, Entry>();
   /** Addresses whose last attempt failed. Only the first failure and the first refusal of an outage are warnings. */
   readonly #unreachable = new Map<string, 'failed' | 'refused'>();
+  /** Addresses that have had a connection. */
+  readonly #reached = new Set<string>();
   #firstAttemptMs: number | null = null;
   #hasConnected = false;
   /** From the connection that knew the latest features of the cluster. */
@@ -172,9 +175,9 @@ export class ConnectionPool {
     } catch (error) {
       if (error instanceof NetworkError && error.code === 'ETIMEDOUT') entry.timeouts++;
       this.#delayNext(entry);
-      const failure = isRefusedLogin(error) ? this.#onRefusedLogin(entry, error) : (error as Error);
+      const failure = isRefusedLogin(error) ? this.#onRefusedLogin(entry, error) : this.#withTunnelAdvice(node, error as Error);
       if (!this.#closed) this.#onFailed(addressText(node), failure);
-      if (!this.#closed) this.#warnOfWrongProtocol(entry, addressText(node), failure);
+      if (!this.#closed) this.#warnOfWrongProtocol(entry, addressText(node), error as Error);
       throw failure;
     } finally {
       entry.opening = null;
@@ -193,9 +196,23 @@ export class ConnectionPool {
     return { firstResponseTimeoutMs: Math.min(FIRST_RESPONSE_MS, requestTimeoutMs, shareMs) };
   }
 
+  /** Behind a tunnel, only the bootstrap address works. An address that has worked, or that the user gave, has an outage instead. */
+  #withTunnelAdvice(node: BrokerNode, error: Error): Error {
+    const { bootstrap = [], usesTls } = this.#settings;
+    // Nodes, clients of a gateway and clients with another API do not have the option.
+    const hasOption = typeof usesTls === 'boolean' && hooksOf(this.#settings) === undefined;
+    const address = addressText(node);
+    const isOnlyAnnounced = this.#hasConnected && !this.#reached.has(address) && !bootstrap.map(addressText).includes(address);
+    if (!hasOption || !isOnlyAnnounced || !(error instanceof NetworkError) || !isRetriableFailure(error)) return error;
+    const cause = `The bootstrap server has responded, but ${address}, which node ${node.nodeId} announces, does not`;
+    const advice = 'If it is behind a tunnel, map that address with the option addressMap, or --map-address in the tools';
+    return new NetworkError(error.code, `${error.message}. ${cause}. ${advice}`, error);
+  }
+
   #onConnected(broker: string): void {
     const { platform, events } = this.#settings;
     this.#hasConnected = true;
+    this.#reached.add(broker);
     if (this.#unreachable.delete(broker)) platform.logger.info(`connected to ${broker} again`);
     if (events?.isObserved('connect') === true) events.emit('connect', { broker });
   }

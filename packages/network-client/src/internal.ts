@@ -1,5 +1,6 @@
 /** What only the packages of Millrace use. It can change with every release. */
 export { optionsList } from '@millrace/config/internal/options';
+export { withAddressMap } from './address.js';
 export { ownOptions } from './client-options.js';
 export { checkSharedOptions, optionNames } from './shared-options.js';
 export { checkHealth } from './health.js';

@@ -66,6 +66,8 @@ export interface ConnectOptions {
   timeoutMs?: number;
   /** Connects with TLS. Simulated networks ignore it. */
   tls?: Tls;
+  /** The name that TLS requests and checks, if a tunnel leads to the server. Default: `host`. */
+  serverName?: string;
 }
 
 export interface Listener {

@@ -8,13 +8,13 @@ import { networkFailure } from './failures.js';
 import { addressOptions } from './name-lookups.js';
 
 export function certificateChain(timers: Timers, options: ConnectOptions & { timeoutMs: number }): Promise<PresentedCertificate[]> {
-  const { host, port, tls, timeoutMs } = options;
+  const { host, port, tls, timeoutMs, serverName = host } = options;
   return new Promise((resolve, reject) => {
     const socket = connect({
       host,
       port,
       ...addressOptions(timeoutMs),
-      ...(isIP(host) === 0 && { servername: host }),
+      ...(isIP(serverName) === 0 && { servername: serverName }),
       key: tls?.key,
       cert: tls?.cert,
       rejectUnauthorized: false,

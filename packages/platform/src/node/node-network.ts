@@ -186,7 +186,7 @@ export function nodeNetwork(timers: Timers, options: NodeNetworkOptions = {}): N
     async connect(where) {
       if (where.tls === undefined) return connect(timers, reuseBuffer, where);
       const { secureClient, wireOf } = await import('./node-tls.js');
-      const socket = secureClient(where.host, where.port, where.tls, where.timeoutMs);
+      const socket = secureClient(where, where.tls);
       const reason = where.tls.cert === undefined ? {} : { silenceReason: CERTIFICATE_REFUSED };
       return connected(timers, where, socket, 'secureConnect', () => ({ ...wireOf(socket, reuseBuffer), ...reason }));
     },

@@ -13,7 +13,7 @@ import {
   type TLSSocket,
 } from 'node:tls';
 import { addressText } from '@millrace/text/internal/address';
-import { NetworkError, TLS_FAILED, WRITE_HIGH_WATER_BYTES, type ListenerTls, type Tls } from '../network.js';
+import { NetworkError, TLS_FAILED, WRITE_HIGH_WATER_BYTES, type ConnectOptions, type ListenerTls, type Tls } from '../network.js';
 import type { Timer, Timers } from '../timers.js';
 import { addressOptions } from './name-lookups.js';
 import { plainAddress, type Wire } from './node-connection.js';
@@ -54,17 +54,17 @@ function contextOptions({ clientCertificates: _clients, verifiesHostName: _names
 }
 
 /** Emits 'secureConnect' when the handshake has succeeded and the certificate of the server is accepted. */
-export function secureClient(host: string, port: number, tls: Tls, timeoutMs?: number): TLSSocket {
+export function secureClient({ host, port, timeoutMs, serverName = host }: ConnectOptions, tls: Tls): TLSSocket {
   // The types of Node.js lack the last one.
   const options: ConnectionOptions & { highWaterMark: number } = {
     host,
     port,
     ...addressOptions(timeoutMs),
     // The name selects a certificate of the server. TLS does not allow addresses there.
-    ...(net.isIP(host) === 0 && { servername: host }),
+    ...(net.isIP(serverName) === 0 && { servername: serverName }),
     secureContext: contextOf(tls),
     rejectUnauthorized: true,
-    checkServerIdentity: tls.verifiesHostName ? checkServerIdentity : () => undefined,
+    checkServerIdentity: (_host, certificate) => (tls.verifiesHostName ? checkServerIdentity(serverName, certificate) : undefined),
     highWaterMark: WRITE_HIGH_WATER_BYTES,
   };
   return connect(options);
