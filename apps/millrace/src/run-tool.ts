@@ -4,7 +4,7 @@ import type { ToolIo } from './cli/io.js';
 import { oneLine } from './cli/one-line.js';
 import { styled } from './cli/output.js';
 import { withPrintableLines } from './cli/printable.js';
-import { ToolError, VERSION_TEXT } from './cli/tool.js';
+import { isKafkaScript, ToolError, VERSION_TEXT } from './cli/tool.js';
 import { tools } from './tools/table.js';
 
 export async function runTool(args: readonly string[], terminal: ToolIo): Promise<number> {
@@ -30,8 +30,7 @@ export async function runTool(args: readonly string[], terminal: ToolIo): Promis
   try {
     const metrics = await serveMetrics(io);
     try {
-      // The scripts in bin/ pass their own name.
-      const command = name.endsWith('.sh') ? name : `${io.command} ${name}`;
+      const command = isKafkaScript(name) ? name : `${io.command} ${name}`;
       return await (await entry.load()).run(rest, { ...(entry.printsRecords === true ? terminal : io), command });
     } finally {
       await metrics?.close();
@@ -68,15 +67,26 @@ async function serveMetrics({ environment }: ToolIo): Promise<{ close(): Promise
   return startJavaAgent(environment, { ...nodePlatform(), metrics: shareMetrics() });
 }
 
+const shortCommands = [
+  ['topics create|describe|delete NAME', 'work with a topic; `topics list` lists them'],
+  ['produce TOPIC', 'send lines of standard input, with --key and --header'],
+  ['consume TOPIC', 'print new records, or all with --from-beginning'],
+  ['groups describe|delete NAME', 'show the lag of a group, or delete it; `groups list` lists them'],
+  ['profile create|delete NAME', 'save a cluster for --profile; `profile list` lists them'],
+] as const;
+
 function overview(io: ToolIo): string {
   const width = Math.max(...Object.keys(tools).map((name) => name.length)) + 2;
   const rows = Object.entries(tools).map(([name, { summary }]) => `  ${name.padEnd(width)}${summary}`);
   return [
     `${styled(io.hasColours.out, 'bold', 'Usage:')} millrace <tool> [options]`,
     '',
+    ...shortCommands.map(([usage, summary]) => `  ${usage.padEnd(36)}${summary}`),
+    '',
+    styled(io.hasColours.out, 'bold', 'All tools:'),
     ...rows,
     '',
     'Each tool takes the flags of its Kafka counterpart: `topics` those of kafka-topics. `millrace <tool> --help` lists them.',
-    'Tools connect to 127.0.0.1:9092, or to MILLRACE_BOOTSTRAP_SERVERS, unless --bootstrap-server is given.',
+    'Tools connect to 127.0.0.1:9092, or to MILLRACE_BOOTSTRAP_SERVERS, unless --bootstrap-server, --profile or MILLRACE_PROFILE is given.',
   ].join('\n');
 }

@@ -12,6 +12,6 @@ describe('the address of the cluster', () => {
     [undefined, {}, {}, '127.0.0.1:9092'],
     [undefined, {}, { MILLRACE_BOOTSTRAP_SERVERS: '' }, '127.0.0.1:9092'],
   ])('is taken from the flag, the properties, the environment or the default: %j %j %j', (flag, properties, variables, servers) => {
-    expect(clusterAddress(flag, properties, fakeIo({ environment: variables })).servers).toBe(servers);
+    expect(clusterAddress({ bootstrapServer: flag }, properties, fakeIo({ environment: variables })).servers).toBe(servers);
   });
 });

@@ -30,8 +30,13 @@ describe('millrace completion', () => {
   test.skipIf(process.platform === 'win32').each([
     [
       ['millrace', 'consu'],
-      ['consumer-groups', 'consumer-perf-test'],
+      ['consume', 'consumer-groups', 'consumer-perf-test'],
     ],
+    [['millrace', 'topics', 'cr'], ['create']],
+    [['kafka-topics.sh', 'cr'], ['']],
+    [['millrace', 'groups', 'describe', '--mem'], ['--members']],
+    [['millrace', 'produce', 'orders', '--hea'], ['--header']],
+    [['millrace', 'profile', 'l'], ['list']],
     [['millrace', 'topics', '--cr'], ['--create']],
     [['kafka-topics.sh', '--cr'], ['--create']],
     [['/opt/bin/kafka-storage.sh', 'format', '--sta'], ['--standalone']],

@@ -70,6 +70,7 @@ export function fakeIo({
     },
     writeText: (path, text) => void (written[withSlashes(path)] = text),
     writeSecret: (path, text) => void (written[withSlashes(path)] = text),
+    remove: (path) => void delete written[withSlashes(path)],
     exists: (path) => textOf(path) !== undefined || list(path) !== null,
     list,
     written,

@@ -25,7 +25,7 @@ describe('millrace', () => {
     [['toString'], 'There is no tool toString. `millrace --help` lists the tools.'],
     [['topic'], 'There is no tool topic. Did you mean topics? `millrace --help` lists the tools.'],
     [['help', 'tpoics'], 'There is no tool tpoics. Did you mean topics? `millrace --help` lists the tools.'],
-    [['consume'], expect.stringContaining('Did you mean console-consumer or')],
+    [['consumer'], expect.stringContaining('Did you mean console-consumer or')],
     [['kafka-server-start.sh'], expect.stringContaining('Did you mean the program millrace-broker?')],
     [['start', 'server.properties'], expect.stringContaining('with a properties file: millrace-broker server.properties')],
     [['storage', 'bogus'], 'millrace storage: expected info, format, version-mapping, feature-dependencies or random-uuid, got bogus'],

@@ -19,12 +19,12 @@ export const nodeIds = [1, 2, 3];
 export const patience = { timeout: 40_000, interval: 100 };
 
 /** A CA of `millrace certificates`, and two key stores that it has signed. */
-async function authority() {
+export async function authority(names = 'node,127.0.0.1') {
   const files: Record<string, string> = {};
   const keyStores: string[] = [];
   while (keyStores.length < 2) {
     const io = fakeIo({ files, nowMs: Date.now });
-    await certificatesTool.run(['--directory', tmpdir(), '--node', 'node,127.0.0.1'], io);
+    await certificatesTool.run(['--directory', tmpdir(), '--node', names], io);
     Object.assign(files, io.written);
     keyStores.push(files[join(tmpdir(), 'node.pem')]);
   }
@@ -48,8 +48,11 @@ export async function freePorts(count: number): Promise<number[]> {
   return ports;
 }
 
-/** The user `broker` is no super user: an ACL gives it ClusterAction. */
-export async function secureCluster({ hasClientCertificate = false } = {}) {
+/** The user `broker` is no super user: an ACL gives it ClusterAction. `changed` returns the settings of a node that differ. */
+export async function secureCluster({
+  hasClientCertificate = false,
+  changed = (_id: number, _usual: Record<string, string>) => ({}),
+} = {}) {
   const home = mkdtempSync(join(tmpdir(), 'millrace-secure-'));
   const ports = await freePorts(6);
   const running = new Map<number, RunningNode>();
@@ -66,7 +69,7 @@ export async function secureCluster({ hasClientCertificate = false } = {}) {
         .map(([key, value]) => `${key}=${value}\n`)
         .join(''),
     );
-  const propertiesOf = (id: number) => ({
+  const usualProperties = (id: number) => ({
     'process.roles': 'broker,controller',
     'node.id': String(id),
     'log.dirs': join(home, `data-${id}`),
@@ -87,6 +90,7 @@ export async function secureCluster({ hasClientCertificate = false } = {}) {
     'broker.heartbeat.interval.ms': '200',
     'broker.session.timeout.ms': '60000',
   });
+  const propertiesOf = (id: number) => ({ ...usualProperties(id), ...changed(id, usualProperties(id)) });
   const start = async (id: number): Promise<void> => {
     const { config, errors } = loadBrokerConfig({ properties: propertiesOf(id) });
     expect(errors).toEqual([]);

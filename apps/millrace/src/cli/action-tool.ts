@@ -1,32 +1,28 @@
 /** Tools whose first word is an action, such as `kafka-features describe`. */
 import type { Command } from 'commander';
-import { parseFlags, toolCommand } from './command.js';
+import { connectionFlags, parseFlags, toolCommand } from './command.js';
 import type { ToolIo } from './io.js';
 import { ToolError, type Tool } from './tool.js';
 
-export interface Action {
+export interface Action<Options = unknown> {
   summary: string;
   /** Adds the flags of this action. */
-  flags(command: Command): Command;
-  /** `options` are the parsed flags. The result is the exit code. */
-  run(options: unknown, io: ToolIo): Promise<number>;
+  flags(command: Command, io: ToolIo): Command;
+  /** `options` are the parsed flags, and `names` the arguments that belong to no flag. The result is the exit code. */
+  run(options: Options, io: ToolIo, names: readonly string[]): Promise<number>;
 }
 
 /** Lets the flags of an action type themselves. */
-export function action<Options>(
-  summary: string,
-  flags: (command: Command) => Command,
-  run: (options: Options, io: ToolIo) => Promise<number>,
-): Action {
-  return { summary, flags, run: (options, io) => run(options as Options, io) };
+export function action<Options>(summary: string, flags: Action['flags'], run: Action<Options>['run']): Action {
+  return { summary, flags, run: (options, io, names) => run(options as Options, io, names) };
 }
 
 /** Flags that Kafka's tools take before the action. A value follows each of them. */
-const leadingFlags = ['--bootstrap-server', '--bootstrap-controller', '--command-config', '--config', '-b', '-C', '-c'];
+const leadingFlags = [...connectionFlags, '--bootstrap-controller', '--config', '-b', '-C', '-c'];
 
 export function actionTool(summary: string, actions: Readonly<Record<string, Action>>): Tool {
   const names = Object.keys(actions);
-  const commandOf = (chosen: string, { summary: about, flags }: Action, io: ToolIo): Command => flags(toolCommand(about, io, chosen));
+  const commandOf = (chosen: string, { summary: about, flags }: Action, io: ToolIo): Command => flags(toolCommand(about, io, chosen), io);
   return {
     async run(args, io) {
       const at = actionIndex(args);
@@ -39,7 +35,9 @@ export function actionTool(summary: string, actions: Readonly<Record<string, Act
       }
       const chosen = Object.hasOwn(actions, word) ? actions[word] : undefined;
       if (chosen === undefined) throw new ToolError(`${io.command}: expected ${listed(names)}${word && `, got ${word}`}`);
-      return chosen.run(parseFlags(commandOf(word, chosen, io), args.toSpliced(at, 1)), io);
+      const command = commandOf(word, chosen, io);
+      const options = parseFlags(command, args.toSpliced(at, 1));
+      return chosen.run(options, io, command.args);
     },
     commands: (io) => ({
       '': toolCommand(summary, io),
@@ -49,7 +47,7 @@ export function actionTool(summary: string, actions: Readonly<Record<string, Act
 }
 
 /** The index of the first word that is neither a flag nor the value of one; the number of arguments if there is none. */
-function actionIndex(args: readonly string[]): number {
+export function actionIndex(args: readonly string[]): number {
   let at = 0;
   while (at < args.length && args[at]!.startsWith('-')) at += leadingFlags.includes(args[at]!) ? 2 : 1;
   return Math.min(at, args.length);

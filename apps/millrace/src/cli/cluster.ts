@@ -2,6 +2,7 @@
 import type { Admin, ClusterDescription } from '@millrace/admin';
 import type { ConnectOptions, Platform } from '@millrace/platform';
 import { addressText } from '@millrace/text/internal/address';
+import { addressMapOf, type AddressMap } from './address-map.js';
 import { propertiesFile, type CommonOptions } from './command.js';
 import type { ToolIo } from './io.js';
 import { ToolError } from './tool.js';
@@ -15,11 +16,18 @@ export interface ClusterAddress {
   servers: string;
   /** A sentence for errors that says where the address comes from, if no flag gave it. */
   origin: string | null;
+  addressMap?: AddressMap | undefined;
 }
 
-/** The flag wins over the properties, and those over the environment. */
-export function clusterAddress(flag: string | undefined, properties: Readonly<Record<string, string>>, io: ToolIo): ClusterAddress {
-  if (flag !== undefined) return { servers: flag, origin: null };
+export function clusterAddress(flags: CommonOptions, properties: Readonly<Record<string, string>>, io: ToolIo): ClusterAddress {
+  return { ...serversOf(flags, properties, io), addressMap: addressMapOf(flags.mapAddress) };
+}
+
+/** The flags win over the properties, and those over the environment. */
+function serversOf(flags: CommonOptions, properties: Readonly<Record<string, string>>, io: ToolIo): ClusterAddress {
+  const ofFlag = flags.bootstrapController ?? flags.bootstrapServer;
+  if (ofFlag !== undefined)
+    return { servers: ofFlag, origin: flags.profile === undefined ? null : `This address comes from the profile ${flags.profile}.` };
   const ofProperties = properties['bootstrap.servers'];
   if (ofProperties !== undefined) return { servers: ofProperties, origin: 'This address comes from the client properties.' };
   const ofEnvironment = io.environment['MILLRACE_BOOTSTRAP_SERVERS'];
@@ -49,14 +57,13 @@ export async function withAdmin<T>(
   const { bootstrapController } = flags;
   if (bootstrapController !== undefined && flags.bootstrapServer !== undefined)
     throw new ToolError('Only one of --bootstrap-server or --bootstrap-controller can be specified');
-  const address = bootstrapController === undefined ? clusterAddress(flags.bootstrapServer, properties, io) : null;
+  const address = clusterAddress(flags, properties, io);
   const { connectAdmin, watchConnections } = await import('./connect-admin.js');
   // The client takes the address of brokers or of controllers, not both.
   delete properties['bootstrap.servers'];
   delete properties['bootstrap.controllers'];
-  const servers = address?.servers ?? bootstrapController ?? '';
-  const watch = watchConnections({ servers, origin: address?.origin ?? null, limitMs: connectLimitMs, io });
-  const where = address === null ? { 'bootstrap.controllers': servers } : { 'bootstrap.servers': servers };
+  const watch = watchConnections({ ...address, limitMs: connectLimitMs, io });
+  const where = { [bootstrapController === undefined ? 'bootstrap.servers' : 'bootstrap.controllers']: address.servers };
   const admin = connectAdmin({ ...properties, ...where }, staysOnFirstBroker ? onFirstBroker(watch.platform) : watch.platform);
   try {
     return await Promise.race([use(watch.reportingSlowCalls(admin)), watch.unreachable]);

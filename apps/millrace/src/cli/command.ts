@@ -1,24 +1,41 @@
 /** How every tool declares its flags: Kafka's common flags, old names, and errors of one line. The help and the shell completion are generated from this. */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
-// Only the parser: loading the tables of settings would delay --help.
-import { configProviders } from '@millrace/config/config-providers';
-import { backslashWarnings, propertiesRecord } from '@millrace/config/properties';
 import type { ToolIo } from './io.js';
 import { styled } from './output.js';
-import { ToolError, VERSION_TEXT } from './tool.js';
+import { flagsOfProfile, PROFILE_VARIABLE, refusalWithProfile, type ProfileFlags } from './profiles.js';
+import { propertiesFile } from './properties-file.js';
+import { isKafkaScript, ToolError, VERSION_TEXT } from './tool.js';
 
-export interface CommonOptions {
+export { propertiesFile, readProperties, readPropertiesText } from './properties-file.js';
+
+export interface CommonOptions extends ProfileFlags {
   bootstrapServer?: string;
   bootstrapController?: string;
   commandConfig?: string;
+  /** `FROM=TO` pairs. */
+  mapAddress?: string[] | undefined;
   /** Print JSON instead of Kafka's text. */
   json?: true;
+}
+
+/** It keeps the terminal, in which `parseFlags` looks for a profile. */
+class ToolCommand extends Command {
+  readonly io: ToolIo;
+
+  constructor(name: string | undefined, io: ToolIo) {
+    super(name);
+    this.io = io;
+  }
+
+  override createCommand(name?: string): Command {
+    return new ToolCommand(name, this.io);
+  }
 }
 
 /** @param action the word after the command, such as `format` in `storage format` */
 export function toolCommand(description: string, io: ToolIo, action?: string): Command {
   return (
-    new Command(action === undefined ? io.command : `${io.command} ${action}`)
+    new ToolCommand(action === undefined ? io.command : `${io.command} ${action}`, io)
       .description(description)
       .version(VERSION_TEXT, '--version', 'print the version')
       .helpOption('--help', 'print this help')
@@ -37,13 +54,33 @@ export function toolCommand(description: string, io: ToolIo, action?: string): C
 
 /** Adds the flags that locate the cluster. Like Kafka's tools, such a tool warns about arguments that belong to no flag, and ignores them. */
 export function withBootstrap(command: Command): Command {
-  return command
+  return withConnection(command)
     .allowExcessArguments()
     .action(() => {
       if (command.args.length > 0) command.configureOutput().writeErr?.(`Ignored: ${command.args.join(' ')}`);
-    })
+    });
+}
+
+/** The flags of `withConnection`. */
+export const connectionFlags: readonly string[] = ['--bootstrap-server', '--command-config', '--map-address', '--profile'];
+
+export function withConnection(command: Command, aboutConfig: string = 'a properties file with client settings'): Command {
+  return command
     .option('--bootstrap-server <host:port,…>', 'the brokers to connect to (default: MILLRACE_BOOTSTRAP_SERVERS or 127.0.0.1:9092)')
-    .option('--command-config <file>', 'a properties file with client settings');
+    .option('--command-config <file>', aboutConfig)
+    .addOption(mapAddressOption())
+    .addOption(profileOption());
+}
+
+export function mapAddressOption(): Option {
+  return repeated('--map-address <from=to>', 'reach the announced host:port `from` at the host:port `to`; may be given several times');
+}
+
+export function profileOption(): Option {
+  return new Option(
+    '--profile <name>',
+    'a cluster that `millrace profile create` has saved (default: MILLRACE_PROFILE, except in kafka-*.sh)',
+  );
 }
 
 /** For tools that also work with a quorum of controllers. */
@@ -90,7 +127,26 @@ export function parseFlags<T extends object>(command: Command, args: readonly st
     if (Object.hasOwn(removedFlags, unknown)) throw new ToolError(`${unknown} is not supported any more: ${removedFlags[unknown]}`);
     throw new ToolError(error.message.replace(/^error: /, ''), error.exitCode);
   }
-  return command.opts<T>();
+  return { ...command.opts<T>(), ...profileFlags(command) };
+}
+
+/** What the chosen profile stands for, if the tool takes one. */
+function profileFlags(command: Command): object {
+  if (!(command instanceof ToolCommand) || !command.options.some(({ long }) => long === '--profile')) return {};
+  const { io } = command;
+  const ofEnvironment = isKafkaScript(io.command) ? undefined : io.environment[PROFILE_VARIABLE] || undefined;
+  const profile = command.opts<ProfileFlags>().profile ?? ofEnvironment;
+  if (profile === undefined) return {};
+  const replaced = ['--bootstrap-server', '--bootstrap-controller', '--command-config', '--map-address'];
+  for (const option of command.options) {
+    const isReplaced = replaced.some((flag) => option.long === flag || option.description === deprecation(flag));
+    if (isReplaced && command.getOptionValue(option.attributeName()) !== undefined) throw refusalWithProfile(profile, option.long!);
+  }
+  return flagsOfProfile(profile, io);
+}
+
+function deprecation(instead: string): string {
+  return `deprecated: use ${instead}`;
 }
 
 /** The options that may be given several times. */
@@ -113,12 +169,12 @@ export function repeated(flags: string, description: string): Option {
 
 /** An older name that still works; see `newerOf`. */
 export function olderName(flags: string, instead: string): Option {
-  return new Option(flags, `deprecated: use ${instead}`).hideHelp();
+  return new Option(flags, deprecation(instead)).hideHelp();
 }
 
 /** An older name of an option that may be given several times. */
 export function olderRepeated(flags: string, instead: string): Option {
-  return repeated(flags, `deprecated: use ${instead}`).hideHelp();
+  return repeated(flags, deprecation(instead)).hideHelp();
 }
 
 /** The value that was given under either name, with a warning for the older one. */
@@ -179,35 +235,7 @@ export function keyValues(pairs: readonly string[] | undefined): Record<string, 
   return record;
 }
 
-/** The text of a properties file. It warns of values that are not what they look like. */
-export function readPropertiesText(io: ToolIo, path: string): string {
-  const text = io.readText(path, 'properties');
-  for (const warning of backslashWarnings(text, path)) io.err(`Warning: ${warning}`);
-  return text;
-}
-
-/** The settings of a properties file as they are written. */
-export function readProperties(io: ToolIo, path: string): Record<string, string> {
-  const text = readPropertiesText(io, path);
-  try {
-    return propertiesRecord(text);
-  } catch (error) {
-    throw new ToolError(`${path}, ${(error as Error).message}`);
-  }
-}
-
-/** The settings of a properties file, with the values of its `config.providers`; none without a path. */
-export function propertiesFile(io: ToolIo, path: string | undefined): Record<string, string> {
-  const properties = path === undefined ? {} : readProperties(io, path);
-  try {
-    const replace = configProviders(properties, io, 'throw');
-    return Object.fromEntries(Object.entries(properties).map(([name, text]) => [name, replace(text)]));
-  } catch (error) {
-    throw new ToolError(`${path}: ${(error as Error).message}`);
-  }
-}
-
-export interface ClientPropertyFlags {
+export interface ClientPropertyFlags extends ProfileFlags {
   commandConfig?: string;
   commandProperty?: string[];
 }
@@ -224,5 +252,8 @@ export function clientProperties(
     { flag: older.propertyFlag, value: older.property },
     { flag: '--command-property', value: flags.commandProperty },
   );
-  return { ...propertiesFile(io, config), ...looseKeyValues(property) };
+  const ofFlags = looseKeyValues(property);
+  const address = Object.keys(ofFlags).find((name) => /^bootstrap\.(servers|controllers)$|\.url$/.test(name));
+  if (flags.profile !== undefined && address !== undefined) throw refusalWithProfile(flags.profile, address);
+  return { ...propertiesFile(io, config), ...ofFlags };
 }

@@ -2,6 +2,7 @@
  * Ends a tool after seconds if it cannot reach its cluster. Its client alone would retry for a minute. Once a broker has responded, the
  * tool keeps retrying, because the broker may come back. If a tool waits for seconds, it says what it waits for.
  */
+import { withAddressMap } from '@millrace/network-client/internal';
 import {
   NetworkError,
   nodePlatform,
@@ -87,7 +88,9 @@ export class ConnectionWatch {
     });
     // The tool may end before anybody waits for this.
     this.unreachable.catch(() => {});
-    this.platform = { ...platform, network: this.#watched(platform), logger: this.#quietUntilReached(platform.logger) };
+    // The map applies below the watch, so that everything above it deals with announced addresses.
+    const network = this.#watched(withAddressMap(platform, options.addressMap));
+    this.platform = { ...platform, network, logger: this.#quietUntilReached(platform.logger) };
   }
 
   /** Whether a broker has responded. */

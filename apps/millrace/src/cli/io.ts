@@ -37,7 +37,9 @@ export interface ToolIo {
   /** Creates or replaces a text file. Throws if that fails. */
   writeText(path: string, text: string): void;
   /** Creates or replaces a text file that only this user can read, and its directory. Throws if that fails. */
-  writeSecret(path: string, text: string): void;
+  writeSecret(path: string, text: string, options?: { isPrivateDirectory: boolean }): void;
+  /** Deletes a file. Throws if that fails. */
+  remove(path: string): void;
   exists(path: string): boolean;
   /** The names in a directory. Null if the path is not one. */
   list(path: string): string[] | null;

@@ -1,5 +1,5 @@
 /** The terminal of this process. */
-import { fstatSync, writeFileSync } from 'node:fs';
+import { fstatSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { nodeClock, nodeFiles } from '@millrace/platform';
 import { decodeText } from '@millrace/text/decode-text';
@@ -29,12 +29,14 @@ export function nodeIo(): ToolIo {
     nowMs: () => clock.now(),
     readText: (path, kind) => decodeText(files.readAll(path), path, kind),
     writeText: (path, text) => files.replace(path, new TextEncoder().encode(text)),
-    writeSecret: (path, text) => {
-      files.makeDirectory(dirname(path));
+    writeSecret: (path, text, options) => {
+      if (options?.isPrivateDirectory === true) mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
+      else files.makeDirectory(dirname(path));
       // An existing file would keep its permissions.
       files.removeSync(path);
       writeFileSync(path, text, { mode: 0o600 });
     },
+    remove: (path) => files.removeSync(path),
     exists: (path) => files.exists(path),
     list: (path) => (files.stat(path)?.isDirectory === true ? files.list(path) : null),
     onInterrupt: (stop) => {

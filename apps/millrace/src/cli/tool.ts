@@ -23,3 +23,8 @@ export class ToolError extends Error {
 
 /** What `--version` prints: the Kafka release that the tools follow, and our own. */
 export const VERSION_TEXT: string = `4.4.0 (Millrace ${MILLRACE_VERSION})`;
+
+/** Whether a command is a script in bin/. These pass their own name, and behave like Kafka's. */
+export function isKafkaScript(command: string): boolean {
+  return command.endsWith('.sh');
+}

@@ -107,7 +107,8 @@ function wordCases(all: readonly Completions[], words: (entry: Completions, acti
 /** Also completes the scripts in bin/, such as kafka-topics.sh. */
 function bash(all: readonly Completions[]): string {
   const names = Object.keys(tools);
-  const scripts = names.filter((name) => !['start', 'schema', 'health', 'completion'].includes(name)).map((name) => `kafka-${name}.sh`);
+  const withoutScript = ['start', 'schema', 'health', 'completion', 'produce', 'consume', 'profile'];
+  const scripts = names.filter((name) => !withoutScript.includes(name)).map((name) => `kafka-${name}.sh`);
   const compgen = (what: string): string => `COMPREPLY=($(compgen ${what} -- "$cur"))`;
   return `# Tab completion for millrace in bash.
 _millrace() {
@@ -126,6 +127,8 @@ ${valueCases(all, { files: compgen('-f'), choices: (choices) => compgen(`-W ${qu
   case "$tool $action" in
 ${wordCases(all, ({ flags }, actions) => `words=${quoted([...actions.map(({ action }) => action), ...flags.map(({ name }) => name)].join(' '))}`)}
   esac
+  # The scripts have no short commands, which come before the flags in the list.
+  case \${COMP_WORDS[0]##*/} in kafka-topics.sh | kafka-groups.sh) words=--\${words#*--} ;; esac
   ${compgen('-W "$words"')}
 }
 complete -o default -F _millrace millrace ${scripts.join(' ')}

@@ -1,7 +1,9 @@
 /** `millrace doctor`: what is wrong with a cluster, and how to fix it. */
 import type { Admin } from '@millrace/admin';
 import type { Diagnosis, DoctorOptions } from '@millrace/doctor';
+import { nodePlatform } from '@millrace/platform';
 import type { Command } from 'commander';
+import { addressMapOf } from '../cli/address-map.js';
 import { withAdmin } from '../cli/cluster.js';
 import { type CommonOptions, numberFrom, parseFlags, propertiesFile, toolCommand, withBootstrap, withJson } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
@@ -19,12 +21,10 @@ const BOOTSTRAP_LIMIT_MS = 6_000;
 export const doctorTool: Tool = {
   async run(args, io) {
     const flags = parseFlags<CommonOptions & { timeout?: number }>(doctorCommand(io), args);
-    const { bootstrapServer, commandConfig, timeout = DEFAULT_TIMEOUT_MS } = flags;
-    const connection = [
-      ...(bootstrapServer === undefined ? [] : ['--bootstrap-server', bootstrapServer]),
-      ...(commandConfig === undefined ? [] : ['--command-config', commandConfig]),
-    ];
+    const { commandConfig, timeout = DEFAULT_TIMEOUT_MS } = flags;
+    const connection = connectionArguments(flags);
     const { Doctor } = await import('@millrace/doctor');
+    const { withAddressMap } = await import('@millrace/network-client/internal');
     // A request to a frozen broker must leave time to try another one.
     const limits = flags.timeout === undefined ? quickLimits : { 'request.timeout.ms': String(Math.ceil(timeout / 3)) };
     // The client would warn about each dead broker, which the findings name anyway.
@@ -36,6 +36,7 @@ export const doctorTool: Tool = {
     const options: DoctorOptions = {
       patienceMs: flags.timeout,
       hasShortRequests: true,
+      network: withAddressMap(nodePlatform(), addressMapOf(flags.mapAddress)).network,
       readStores: async () => (await import('../cli/client-settings.js')).clientStores(propertiesFile(io, commandConfig)),
       withAdminAt(address, use, requestTimeoutMs) {
         const overrides = {
@@ -59,6 +60,16 @@ export const doctorTool: Tool = {
   },
   commands: (io) => ({ '': doctorCommand(io) }),
 };
+
+/** The flags with which a printed command reaches the same cluster. */
+function connectionArguments({ profile, bootstrapServer, commandConfig, mapAddress = [] }: CommonOptions): string[] {
+  if (profile !== undefined) return ['--profile', profile];
+  return [
+    ...(bootstrapServer === undefined ? [] : ['--bootstrap-server', bootstrapServer]),
+    ...(commandConfig === undefined ? [] : ['--command-config', commandConfig]),
+    ...mapAddress.flatMap((pair) => ['--map-address', pair]),
+  ];
+}
 
 function doctorCommand(io: ToolIo): Command {
   const command = toolCommand(

@@ -9,7 +9,7 @@ import { cell, columnWidth, printHeading, printJson } from '../cli/output.js';
 import { oneLine } from '../cli/one-line.js';
 import { ToolError, type Tool } from '../cli/tool.js';
 
-interface GroupsOptions extends CommonOptions {
+export interface GroupsOptions extends CommonOptions {
   list?: true;
   groupType?: string;
   protocol?: string;
@@ -22,21 +22,27 @@ const groupTypes = ['classic', 'consumer', 'share', 'streams'];
 
 export const groupsTool: Tool = {
   async run(args, io) {
-    const options = groupsOptions(args, io);
-    const all = await withAdmin(options, io, (admin) =>
-      admin.listGroups({}).catch((error: unknown) => {
-        throw new ToolError(`Error while executing groups command : ${oneLine(error)}`);
-      }),
-    );
-    const groups = all.map(withPrintedType).filter((group) => isWanted(options, group));
-    if (options.json) printJson(io, groups);
-    else printGroups(groups, io);
-    return 0;
+    const options = parseFlags<GroupsOptions>(groupsCommand(io), args);
+    if (!options.list) throw new ToolError('Command must include exactly one action: --list.');
+    return listAllGroups(options, io);
   },
   commands: (io) => ({ '': groupsCommand(io) }),
 };
 
-function groupsCommand(io: ToolIo): Command {
+export async function listAllGroups(options: GroupsOptions, io: ToolIo): Promise<number> {
+  checkFilters(options);
+  const all = await withAdmin(options, io, (admin) =>
+    admin.listGroups({}).catch((error: unknown) => {
+      throw new ToolError(`Error while executing groups command : ${oneLine(error)}`);
+    }),
+  );
+  const groups = all.map(withPrintedType).filter((group) => isWanted(options, group));
+  if (options.json) printJson(io, groups);
+  else printGroups(groups, io);
+  return 0;
+}
+
+export function groupsCommand(io: ToolIo): Command {
   return withJson(withBootstrap(toolCommand('List groups of all types.', io)))
     .option('--list', 'list the groups')
     .option('--group-type <type>', `only groups of this type: ${groupTypes.join(', ')}`)
@@ -46,15 +52,12 @@ function groupsCommand(io: ToolIo): Command {
     .option('--streams', 'only streams groups');
 }
 
-function groupsOptions(args: readonly string[], io: ToolIo): GroupsOptions {
-  const options = parseFlags<GroupsOptions>(groupsCommand(io), args);
-  if (!options.list) throw new ToolError('Command must include exactly one action: --list.');
+function checkFilters(options: GroupsOptions): void {
   if (options.groupType !== undefined && !groupTypes.includes(options.groupType.toLowerCase()))
     throw new ToolError(`--group-type ${options.groupType}: expected ${groupTypes.join(', ')}`);
   const filters = { groupType: '--group-type', protocol: '--protocol', consumer: '--consumer', share: '--share', streams: '--streams' };
   for (const kind of ['consumer', 'share', 'streams'] as const)
     if (options[kind]) refuseFlags({ ...options, [kind]: undefined }, filters, filters[kind]);
-  return options;
 }
 
 function isWanted({ groupType, protocol, consumer, share, streams }: GroupsOptions, { type, protocolType }: GroupListing): boolean {

@@ -22,7 +22,7 @@ export const healthTool: Tool = {
   async run(args, io) {
     const options = parseFlags<HealthOptions>(healthCommand(io), args);
     const { bootstrapController } = options;
-    const servers = bootstrapController ?? clusterAddress(options.bootstrapServer, propertiesFile(io, options.commandConfig), io).servers;
+    const servers = bootstrapController ?? clusterAddress(options, propertiesFile(io, options.commandConfig), io).servers;
     const timeout = String(options.timeout);
     const { canStop, skipUnavoidable = false, allowLockout = false, json } = options;
     if (skipUnavoidable && canStop === undefined) throw new ToolError('--skip-unavoidable needs --can-stop');

@@ -28,8 +28,11 @@ export const tools: Readonly<Record<string, ToolEntry>> = {
   },
   topics: {
     summary: 'create, list, describe, alter, fork and delete topics',
-    load: async () => (await import('./topics/topics.js')).topicsTool,
+    load: async () => (await import('./topics/short-topics.js')).shortTopicsTool,
   },
+  produce: { summary: 'the short form of console-producer', load: async () => (await import('./console/produce.js')).produceTool },
+  consume: { summary: 'the short form of console-consumer', load: async () => (await import('./console/consume.js')).consumeTool },
+  profile: { summary: 'create, list and delete profiles of clusters', load: async () => (await import('./profile.js')).profileTool },
   'console-producer': {
     summary: 'send lines of standard input to a topic',
     load: async () => (await import('./console/console-producer.js')).consoleProducerTool,
@@ -51,7 +54,10 @@ export const tools: Readonly<Record<string, ToolEntry>> = {
     load: async () => (await import('./backup/backup-tools.js')).backupTool,
   },
   restore: { summary: 'restore a backup to a cluster', load: async () => (await import('./backup/backup-tools.js')).restoreTool },
-  groups: { summary: 'list groups of all types', load: async () => (await import('./groups.js')).groupsTool },
+  groups: {
+    summary: 'list, describe and delete groups of all types',
+    load: async () => (await import('./short-groups.js')).shortGroupsTool,
+  },
   'consumer-groups': {
     summary: 'list, describe, reset and delete consumer groups',
     load: async () => (await import('./consumer-groups/consumer-groups.js')).consumerGroupsTool,

@@ -2,15 +2,14 @@
 import type { ConsoleOptions, RunningConsole } from '@millrace/console';
 import type { Command, Option } from 'commander';
 import { clusterAddress } from '../cli/cluster.js';
-import { parseFlags, propertiesFile, repeated, toolCommand, wholeNumber } from '../cli/command.js';
+import { parseFlags, propertiesFile, repeated, toolCommand, wholeNumber, withConnection, type CommonOptions } from '../cli/command.js';
 import { httpConfigOption, readHttpConfig } from '../cli/http-config.js';
 import type { ToolIo } from '../cli/io.js';
 import { oneLine } from '../cli/one-line.js';
+import { chosenRegistry } from '../cli/profiles.js';
 import { type Tool, ToolError } from '../cli/tool.js';
 
-interface ConsoleFlags {
-  bootstrapServer?: string;
-  commandConfig?: string;
+interface ConsoleFlags extends CommonOptions {
   schemaRegistry?: string;
   connect?: string;
   metrics?: string[];
@@ -32,15 +31,15 @@ export const webConsoleTool: Tool = {
   async run(args, io) {
     const flags = parseFlags<ConsoleFlags>(consoleCommand(io), args);
     if (flags.hashPassword) return printHash(io);
-    const { bootstrapServer, commandConfig, schemaRegistry, connect, metrics, users, tlsCertificate, host, port, allowedHost, readOnly } =
-      flags;
+    const { commandConfig, connect, metrics, users, tlsCertificate, host, port, allowedHost, readOnly } = flags;
     const isOpen = !['127.0.0.1', '::1', 'localhost'].includes(host);
     if (isOpen && users === undefined && flags.openid === undefined)
       throw new ToolError(
         `--host ${host}: everybody who reaches this address could use the console. Add --users with a file of users, or --openid.`,
       );
     const properties = propertiesFile(io, commandConfig);
-    const { servers } = clusterAddress(bootstrapServer, properties, io);
+    const { servers, addressMap } = clusterAddress(flags, properties, io);
+    const schemaRegistry = chosenRegistry(flags, flags.schemaRegistry);
     const interrupted = new Promise<void>((resolve) => {
       io.onInterrupt(() => resolve());
     });
@@ -54,7 +53,7 @@ export const webConsoleTool: Tool = {
     try {
       running = await startConsole({
         bootstrapServers: servers,
-        client,
+        client: { ...client, addressMap },
         schemaRegistryUrl: schemaRegistry,
         connectUrl: connect,
         metricsUrls: metrics,
@@ -85,9 +84,8 @@ export const webConsoleTool: Tool = {
 };
 
 function consoleCommand(io: ToolIo): Command {
-  return toolCommand('Serve a web console for a cluster, with its topics, records, groups and schemas.', io)
-    .option('--bootstrap-server <host:port,…>', 'the brokers to connect to (default: MILLRACE_BOOTSTRAP_SERVERS or 127.0.0.1:9092)')
-    .option('--command-config <file>', 'a properties file with client settings, such as TLS and SASL')
+  const command = toolCommand('Serve a web console for a cluster, with its topics, records, groups and schemas.', io);
+  return withConnection(command, 'a properties file with client settings, such as TLS and SASL')
     .option('--schema-registry <url>', 'the schema registry, such as http://localhost:8081')
     .option('--connect <url>', 'a worker of Kafka Connect, such as http://localhost:8083')
     .addOption(

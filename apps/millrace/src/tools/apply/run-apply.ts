@@ -10,6 +10,7 @@ import { printable } from '../../cli/printable.js';
 import { oneLine } from '../../cli/one-line.js';
 import { passwordCheck } from '../node-access.js';
 import { registryHttp } from '../schema/registry-http.js';
+import { chosenRegistry } from '../../cli/profiles.js';
 import { ToolError } from '../../cli/tool.js';
 import { type ClusterFile, exportCluster, planFile, readClusterFile } from './cluster-file.js';
 import { Races } from './races.js';
@@ -70,7 +71,7 @@ async function withTarget<T>(flags: ApplyFlags, io: ToolIo, use: (target: Target
   const properties = propertiesFile(io, flags.commandConfig);
   const usesSasl = /^SASL_/i.test(properties['security.protocol'] ?? '');
   const jaas = usesSasl ? properties['sasl.jaas.config'] : undefined;
-  const urls = flags.schemaRegistry ?? io.environment['SCHEMA_REGISTRY_URL'];
+  const urls = chosenRegistry(flags, flags.schemaRegistry ?? io.environment['SCHEMA_REGISTRY_URL']);
   const token = io.environment['SCHEMA_REGISTRY_TOKEN'];
   const http = await registryHttp(io, urls ?? '', flags);
   const { Lockouts } = await import('@millrace/doctor/lockouts');

@@ -36,9 +36,9 @@ export async function withTransfer(
   given?: Platform,
 ): Promise<void> {
   const ofFile = propertiesFile(io, flags.commandConfig);
-  const { servers, origin } = clusterAddress(flags.bootstrapServer, ofFile, io);
-  const properties = { ...ofFile, 'bootstrap.servers': servers };
-  const options = { servers, origin, limitMs: CONNECT_LIMIT_MS, io };
+  const address = clusterAddress(flags, ofFile, io);
+  const properties = { ...ofFile, 'bootstrap.servers': address.servers };
+  const options = { ...address, limitMs: CONNECT_LIMIT_MS, io };
   const watch = given === undefined ? watchConnections(options) : new ConnectionWatch(given, options);
   const { platform } = watch;
   await ensureCodec(codecs.indexOf('zstd'));

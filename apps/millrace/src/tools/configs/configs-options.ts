@@ -128,6 +128,8 @@ export function configsOptions(args: readonly string[], io: ToolIo): ConfigsOpti
     ...(bootstrapServer !== undefined && { bootstrapServer }),
     ...(bootstrapController !== undefined && { bootstrapController }),
     ...(commandConfig !== undefined && { commandConfig }),
+    ...(flags.mapAddress !== undefined && { mapAddress: flags.mapAddress }),
+    ...(flags.profile !== undefined && { profile: flags.profile }),
     ...(json && { json }),
     ...(describe && { describe }),
     ...(alter && { alter }),

@@ -14,7 +14,7 @@ import {
 } from '@millrace/consumer';
 import type { Platform } from '@millrace/platform';
 import { clientOptions, clientSettings } from '../../cli/client-settings.js';
-import { CONNECT_LIMIT_MS } from '../../cli/cluster.js';
+import { CONNECT_LIMIT_MS, type ClusterAddress } from '../../cli/cluster.js';
 import { watchConnections } from '../../cli/connection-watch.js';
 import { durationMs } from '../consumer-groups/datetime.js';
 import type { ToolIo } from '../../cli/io.js';
@@ -22,15 +22,14 @@ import { ToolError } from '../../cli/tool.js';
 import type { ConsumedRecord, ConsumerPort, ShareConsumerPort, StartOffset } from './ports.js';
 import { assignRange, BoundedReader, type Partition } from './record-range.js';
 
-/** Runs `consume` until it ends, or no broker can be reached. `addressOrigin` is `ClusterAddress.origin`. */
+/** Runs `consume` until it ends, or no broker can be reached. */
 export async function withConsumer<Port extends Pick<ConsumerPort, 'close'>>(
   connect: (platform: Platform) => Port,
   consume: (consumer: Port) => Promise<number>,
-  { properties, addressOrigin }: { readonly properties: Readonly<Record<string, string>>; readonly addressOrigin: string | null },
+  { address }: { readonly address: ClusterAddress },
   io: ToolIo,
 ): Promise<number> {
-  const servers = properties['bootstrap.servers'] ?? '';
-  const watch = watchConnections({ servers, origin: addressOrigin, limitMs: CONNECT_LIMIT_MS, io });
+  const watch = watchConnections({ ...address, limitMs: CONNECT_LIMIT_MS, io });
   const consumer = connect(watch.platform);
   try {
     const code = await Promise.race([consume(consumer), watch.unreachable]);

@@ -1,6 +1,6 @@
 /** The flags of `kafka-console-consumer`. */
 import type { Command } from 'commander';
-import { clusterAddress } from '../../cli/cluster.js';
+import { clusterAddress, type ClusterAddress } from '../../cli/cluster.js';
 import { numberFrom, parseFlags, toolCommand, withBootstrap, wholeNumber } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
@@ -21,15 +21,14 @@ export interface ConsoleConsumerOptions extends PrintOptions {
   skipMessageOnError: boolean;
   /** The settings of the consumer. */
   properties: Record<string, string>;
-  /** See `ClusterAddress.origin`. */
-  addressOrigin: string | null;
+  address: ClusterAddress;
 }
 
 /** The offsets of that many records are kept in memory while they are counted. */
 const MAX_LAST = 1_000_000;
 const OLDER_CONFIG_FLAG = '--consumer.config';
 
-interface Flags extends PrintingFlags {
+export interface ConsumerFlags extends PrintingFlags {
   topic?: string;
   include?: string;
   partition?: number;
@@ -45,7 +44,10 @@ interface Flags extends PrintingFlags {
 
 /** @param randomGroup a number for the name of a new group, if none is given */
 export async function consoleConsumerOptions(args: readonly string[], io: ToolIo, randomGroup: number): Promise<ConsoleConsumerOptions> {
-  const flags = parseFlags<Flags>(consumerCommand(io), args);
+  return consumerOptionsOf(parseFlags<ConsumerFlags>(consumerCommand(io), args), io, randomGroup);
+}
+
+export async function consumerOptionsOf(flags: ConsumerFlags, io: ToolIo, randomGroup: number): Promise<ConsoleConsumerOptions> {
   if ((flags.topic === undefined) === (flags.include === undefined)) throw new ToolError('Exactly one of --include/--topic is required.');
   if (flags.partition !== undefined && flags.topic === undefined) throw new ToolError('The topic is required when partition is specified.');
   if (flags.offset !== undefined && flags.partition === undefined)
@@ -80,7 +82,7 @@ export function consumerCommand(io: ToolIo): Command {
   return withPrinting(command, OLDER_CONFIG_FLAG);
 }
 
-function startOffset({ offset, fromBeginning }: Flags): StartOffset {
+function startOffset({ offset, fromBeginning }: ConsumerFlags): StartOffset {
   if (offset === undefined) return fromBeginning ? 'earliest' : 'latest';
   const text = offset.toLowerCase();
   if (text === 'earliest' || text === 'latest') return text;
@@ -88,7 +90,7 @@ function startOffset({ offset, fromBeginning }: Flags): StartOffset {
   throw new ToolError(`The provided offset value '${offset}' is incorrect. Valid values are 'earliest', 'latest', or a non-negative long.`);
 }
 
-function rangeOf(flags: Flags, group: string | undefined, io: ToolIo): RecordRange | null {
+function rangeOf(flags: ConsumerFlags, group: string | undefined, io: ToolIo): RecordRange | null {
   const { last, fromTime, offset, fromBeginning } = flags;
   const stopsAtEnd = flags.exitAtEnd === true;
   const from = last !== undefined ? { last } : fromTime !== undefined ? { timestamp: startTime(fromTime, io) } : null;
@@ -116,17 +118,17 @@ function startTime(text: string, io: ToolIo): number {
 
 /** Without --group, the tool uses a new group and commits no offsets. */
 function consumerProperties(
-  flags: Flags,
+  flags: ConsumerFlags,
   randomGroup: number,
   io: ToolIo,
-): Pick<ConsoleConsumerOptions, 'properties' | 'addressOrigin' | 'range'> {
+): Pick<ConsoleConsumerOptions, 'properties' | 'address' | 'range'> {
   const { given, group } = givenSettings(flags, { flag: OLDER_CONFIG_FLAG, file: flags['consumer.config'] }, io);
   const level = flags.isolationLevel;
   if (level !== undefined && level !== 'read_uncommitted' && level !== 'read_committed')
     throw new ToolError(`--isolation-level ${level} is not one of read_uncommitted, read_committed`);
   if (flags.fromBeginning && given['auto.offset.reset'] === 'latest')
     throw new ToolError("Can't simultaneously specify --from-beginning and 'auto.offset.reset=latest', please remove one option");
-  const { servers, origin } = clusterAddress(flags.bootstrapServer, given, io);
+  const address = clusterAddress(flags, given, io);
   const range = rangeOf(flags, group, io);
   const joinsGroup = flags.partition === undefined && (range === null || range.from === null);
   const properties = {
@@ -138,7 +140,7 @@ function consumerProperties(
     ...(level !== undefined && { 'isolation.level': level }),
     ...(joinsGroup && { 'group.id': group ?? `console-consumer-${randomGroup}` }),
     ...(group === undefined && { 'enable.auto.commit': 'false' }),
-    'bootstrap.servers': servers,
+    'bootstrap.servers': address.servers,
   };
-  return { properties, addressOrigin: origin, range };
+  return { properties, address, range };
 }

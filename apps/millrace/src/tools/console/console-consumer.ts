@@ -8,18 +8,19 @@ import type { ConsumerPort } from './ports.js';
 import { printRecords } from './print-records.js';
 
 export const consoleConsumerTool: Tool = {
-  async run(args, io) {
-    const options = await consoleConsumerOptions(args, io, nodeRandom().below(100_000));
-    const { connectConsumer, withConsumer } = await import('./connect-consumer.js');
-    return withConsumer(
-      (platform) => connectConsumer(options.properties, platform),
-      (consumer) => consumeToConsole(options, consumer, io),
-      options,
-      io,
-    );
-  },
+  run: async (args, io) => connectAndConsume(await consoleConsumerOptions(args, io, nodeRandom().below(100_000)), io),
   commands: (io) => ({ '': consumerCommand(io) }),
 };
+
+export async function connectAndConsume(options: ConsoleConsumerOptions, io: ToolIo): Promise<number> {
+  const { connectConsumer, withConsumer } = await import('./connect-consumer.js');
+  return withConsumer(
+    (platform) => connectConsumer(options.properties, platform),
+    (consumer) => consumeToConsole(options, consumer, io),
+    options,
+    io,
+  );
+}
 
 export function consumeToConsole(options: ConsoleConsumerOptions, consumer: ConsumerPort, io: ToolIo): Promise<number> {
   const { topics, partition, from, range, skipMessageOnError } = options;

@@ -1,6 +1,6 @@
 /** The flags of `kafka-console-producer`. */
 import { Command, Option } from 'commander';
-import { clusterAddress } from '../../cli/cluster.js';
+import { clusterAddress, type ClusterAddress } from '../../cli/cluster.js';
 import {
   clientProperties,
   looseKeyValues,
@@ -16,11 +16,13 @@ import {
   type CommonOptions,
 } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
+import { chosenRegistry, defaultRegistry } from '../../cli/profiles.js';
 import { registryHttp } from '../schema/registry-http.js';
 import type { RegistryAccess } from './registry-values.js';
 import { evidentSchemaType, readSchemaText } from '../schema/schema-type.js';
 import { ToolError } from '../../cli/tool.js';
 import { readerSettings, type ReaderSettings } from './line-reader.js';
+import type { RecordToSend } from './ports.js';
 import { plainSerializers } from './serializers.js';
 
 export interface ConsoleProducerOptions {
@@ -41,8 +43,13 @@ export interface ConsoleProducerOptions {
   registry: RegistryAccess;
   /** The settings of the producer. */
   properties: Record<string, string>;
-  /** See `ClusterAddress.origin`. */
-  addressOrigin: string | null;
+  address: ClusterAddress;
+  /** The key of all records. */
+  key?: string | undefined;
+  /** They follow the headers that a record has in the input. */
+  headers?: RecordToSend['headers'];
+  /** Prints the partition and offset of each record. */
+  confirms?: boolean;
 }
 
 export type SchemaFormat = 'avro' | 'json' | 'protobuf';
@@ -66,7 +73,7 @@ export interface SchemaFlags {
 const plainFormats = ['string', ...Object.keys(plainSerializers)];
 const formats = ['avro', 'json', 'protobuf', ...plainFormats];
 
-interface Flags extends CommonOptions {
+export interface ProducerFlags extends CommonOptions {
   schemaRegistry?: string;
   keyFormat?: string;
   valueFormat?: string;
@@ -150,7 +157,11 @@ export function producerCommand(io: ToolIo): Command {
 }
 
 export function consoleProducerOptions(args: readonly string[], io: ToolIo): ConsoleProducerOptions {
-  const flags = parseFlags<Flags>(producerCommand(io), args);
+  return producerOptionsOf(parseFlags<ProducerFlags>(producerCommand(io), args), io, 1000);
+}
+
+/** @param lingerMs the default of `linger.ms` */
+export function producerOptionsOf(flags: ProducerFlags, io: ToolIo, lingerMs: number): ConsoleProducerOptions {
   if (flags.topic === undefined) throw new ToolError('Missing required argument "[topic]"');
   const schemaType = flags.avroContainer ? 'avro' : schemaTypeOf(flags.lineReader);
   if (flags.maxPartitionMemoryBytes !== undefined)
@@ -178,7 +189,7 @@ export function consoleProducerOptions(args: readonly string[], io: ToolIo): Con
     keyFormat: flags.keyFormat,
     valueFormat: flags.valueFormat,
     ...registryFlags(flags, readerProperties, schemaType, io),
-    ...producerProperties(flags, io),
+    ...producerProperties(flags, io, lingerMs),
   };
 }
 
@@ -201,7 +212,7 @@ function schemaTypeOf(className: string | undefined): SchemaFormat | null {
 
 /** Keys are text unless a format or schema is given for them. */
 function registryFlags(
-  flags: Flags,
+  flags: ProducerFlags,
   properties: Readonly<Record<string, string>>,
   ofReader: SchemaFormat | null,
   io: ToolIo,
@@ -227,7 +238,8 @@ function registryFlags(
   };
   const keySchema = schemaOf('key', flags.keyFormat, flags.keySchema);
   const valueSchema = schemaOf('value', flags.valueFormat, flags.valueSchema);
-  const urls = url ?? io.environment['SCHEMA_REGISTRY_URL'] ?? 'http://localhost:8081';
+  const needsRegistry = keySchema !== null || valueSchema !== null;
+  const urls = chosenRegistry(flags, url ?? io.environment['SCHEMA_REGISTRY_URL']) ?? defaultRegistry(needsRegistry ? flags : {});
   const readHttp: RegistryAccess['readHttp'] = () => registryHttp(io, urls, {}, properties);
   return {
     keySchema,
@@ -237,7 +249,7 @@ function registryFlags(
 }
 
 /** Flags win over properties, and those over the tool's defaults. */
-function producerProperties(flags: Flags, io: ToolIo): Pick<ConsoleProducerOptions, 'properties' | 'addressOrigin'> {
+function producerProperties(flags: ProducerFlags, io: ToolIo, lingerMs: number): Pick<ConsoleProducerOptions, 'properties' | 'address'> {
   const given = clientProperties(
     flags,
     {
@@ -251,12 +263,12 @@ function producerProperties(flags: Flags, io: ToolIo): Pick<ConsoleProducerOptio
   const codec = flags.compressionCodec === true ? 'gzip' : flags.compressionCodec;
   if (codec !== undefined && !['none', 'gzip', 'snappy', 'lz4', 'zstd'].includes(codec))
     throw new ToolError(`--compression-codec ${codec} is not one of none, gzip, snappy, lz4, zstd`);
-  const { servers, origin } = clusterAddress(flags.bootstrapServer, given, io);
+  const address = clusterAddress(flags, given, io);
   const properties: Record<string, string> = {
     'client.id': 'console-producer',
-    'linger.ms': '1000',
+    'linger.ms': String(lingerMs),
     ...given,
-    'bootstrap.servers': servers,
+    'bootstrap.servers': address.servers,
   };
   const set = (name: string, flag: string | number | undefined, standard?: string): void => {
     if (flag !== undefined) properties[name] = String(flag);
@@ -273,5 +285,5 @@ function producerProperties(flags: Flags, io: ToolIo): Pick<ConsoleProducerOptio
   set('buffer.memory', flags.maxMemoryBytes);
   set('batch.size', flags.batchSize ?? flags.maxPartitionMemoryBytes);
   set('send.buffer.bytes', flags.socketBufferSize);
-  return { properties, addressOrigin: origin };
+  return { properties, address };
 }

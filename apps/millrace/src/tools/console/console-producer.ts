@@ -10,7 +10,7 @@ import { consoleProducerOptions, producerCommand, type ConsoleProducerOptions } 
 import { linesOf, type Line } from './input-lines.js';
 import { recordOfJsonLine, type PartEncoder } from './json-line.js';
 import { isBlankWithoutSeparator, parseBinaryLine, parseLine } from './line-reader.js';
-import type { ProducerPort, RecordToSend } from './ports.js';
+import type { ProducerPort, RecordPlace, RecordToSend } from './ports.js';
 import { plainSerializers } from './serializers.js';
 
 /** Reading pauses while this many records are not acknowledged. */
@@ -20,40 +20,55 @@ const MAX_HELD_LINES = 1_000;
 const MAX_HELD_BYTES = 16 * 1024 * 1024;
 
 export const consoleProducerTool: Tool = {
-  async run(args, io) {
-    const options = consoleProducerOptions(args, io);
-    const records = await inputRecords(options, io).catch((error: unknown) => {
-      io.closeInput();
-      throw error;
-    });
-    const { connectProducer, watchConnections } = await import('./connect-producer.js');
-    const servers = options.properties['bootstrap.servers'] ?? '';
-    const watch = watchConnections({ servers, origin: options.addressOrigin, limitMs: CONNECT_LIMIT_MS, io });
-    const producer = connectProducer(options.properties, watch.platform);
-    try {
-      const code = await Promise.race([produceLines(options, producer, io, records), watch.unreachable]);
-      await producer.close();
-      return code;
-    } catch (error) {
-      // Without a broker, closing would wait for the delivery timeout.
-      await producer.close(watch.isReached ? undefined : 0);
-      throw error;
-    } finally {
-      io.closeInput();
-    }
-  },
+  run: async (args, io) => connectAndProduce(consoleProducerOptions(args, io), io),
   commands: (io) => ({ '': producerCommand(io) }),
 };
+
+export async function connectAndProduce(options: ConsoleProducerOptions, io: ToolIo): Promise<number> {
+  const records = await inputRecords(options, io).catch((error: unknown) => {
+    io.closeInput();
+    throw error;
+  });
+  const { connectProducer, watchConnections } = await import('./connect-producer.js');
+  const watch = watchConnections({ ...options.address, limitMs: CONNECT_LIMIT_MS, io });
+  const producer = connectProducer(options.properties, watch.platform);
+  try {
+    const code = await Promise.race([produceLines(options, producer, io, records), watch.unreachable]);
+    await producer.close();
+    return code;
+  } catch (error) {
+    // Without a broker, closing would wait for the delivery timeout.
+    await producer.close(watch.isReached ? undefined : 0);
+    throw error;
+  } finally {
+    io.closeInput();
+  }
+}
 
 type Encoders = Readonly<Record<'key' | 'value', PartEncoder>>;
 
 const asText: PartEncoder = { kind: 'string', encode: (text) => text };
 
 async function inputRecords(options: ConsoleProducerOptions, io: ToolIo): Promise<AsyncIterator<RecordToSend>> {
-  if (!options.isContainer)
-    return lineRecords(options, io, { key: await partEncoder(options, 'key', io), value: await partEncoder(options, 'value', io) });
-  const { containerRecords } = await import('./registry-values.js');
-  return containerRecords(options.registry, options.topic, options.valueSchema!, io.input);
+  const keyEncoder = await partEncoder(options, 'key', io);
+  const { key, headers = [] } = options;
+  const encodeKey = async (text: string): Promise<RecordToSend['key']> => keyEncoder.encode(text);
+  const keyOfAll =
+    key === undefined
+      ? null
+      : await encodeKey(key).catch((error: unknown) => Promise.reject(new ToolError(`--key ${key}: ${oneLine(error)}`)));
+  const records = options.isContainer
+    ? await (await import('./registry-values.js')).containerRecords(options.registry, options.topic, options.valueSchema!, io.input)
+    : lineRecords(options, io, { key: keyEncoder, value: await partEncoder(options, 'value', io) });
+  return key === undefined && headers.length === 0 ? records : withKeyAndHeaders(records, keyOfAll, headers);
+}
+
+async function* withKeyAndHeaders(
+  records: AsyncIterable<RecordToSend>,
+  key: RecordToSend['key'],
+  headers: RecordToSend['headers'],
+): AsyncGenerator<RecordToSend> {
+  for await (const record of records) yield { key: key ?? record.key, value: record.value, headers: [...record.headers, ...headers] };
 }
 
 /** Fetches or registers schemas now, so that a mistake ends the tool before the first line. */
@@ -83,7 +98,11 @@ export async function produceLines(
   let failures = 0;
   let wrongLine: unknown = null;
   const count = recordCounter(io, 'Sent');
-  const acknowledged = (): void => void (io.isTerminal || count(1));
+  const acknowledged = (place: RecordPlace): void => {
+    // With acks=0 the offset is unknown.
+    if (options.confirms === true) io.out(`Sent to partition ${place.partition}${place.offset < 0 ? '' : ` at offset ${place.offset}`}.`);
+    else if (!io.isTerminal) count(1);
+  };
   let isStopped = false;
   let wake = (): void => {};
   const release = io.onInterrupt(() => {

@@ -1,6 +1,6 @@
 /** `kafka-console-share-consumer`: prints the records that a share group delivers, and acknowledges them. */
 import type { Command } from 'commander';
-import { clusterAddress } from '../../cli/cluster.js';
+import { clusterAddress, type ClusterAddress } from '../../cli/cluster.js';
 import { parseFlags, toolCommand, withBootstrap } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { oneLine } from '../../cli/one-line.js';
@@ -18,8 +18,7 @@ export interface ConsoleShareConsumerOptions extends PrintOptions {
   rejectMessageOnError: boolean;
   /** The settings of the consumer. */
   properties: Record<string, string>;
-  /** See `ClusterAddress.origin`. */
-  addressOrigin: string | null;
+  address: ClusterAddress;
 }
 
 interface Flags extends PrintingFlags {
@@ -67,14 +66,14 @@ export async function consoleShareConsumerOptions(args: readonly string[], io: T
   if (flags.topic === undefined) throw new ToolError('--topic is a required argument');
   if (flags.reject && flags.release) throw new ToolError('At most one of --reject and --release may be specified.');
   const { given, group = 'console-share-consumer' } = givenSettings(flags, { flag: OLDER_CONFIG_FLAG, file: flags.consumerConfig }, io);
-  const { servers, origin } = clusterAddress(flags.bootstrapServer, given, io);
+  const address = clusterAddress(flags, given, io);
   return {
     topic: flags.topic,
     acknowledgement: flags.reject ? 'reject' : flags.release ? 'release' : 'accept',
     rejectMessageOnError: flags.rejectMessageOnError === true,
     ...(await printOptions(flags, io)),
-    properties: { 'client.id': 'console-share-consumer', ...given, 'group.id': group, 'bootstrap.servers': servers },
-    addressOrigin: origin,
+    properties: { 'client.id': 'console-share-consumer', ...given, 'group.id': group, 'bootstrap.servers': address.servers },
+    address,
   };
 }
 

@@ -1,5 +1,6 @@
 /** How the console consumer prints a record. */
 import type { ToolIo } from '../../cli/io.js';
+import { defaultRegistry } from '../../cli/profiles.js';
 import { ToolError } from '../../cli/tool.js';
 import { registryHttp } from '../schema/registry-http.js';
 import { deserializer, plainFormats, type Deserializer, type Deserializers } from './deserializers.js';
@@ -17,6 +18,7 @@ export interface FormatterOptions {
   keyFormat: string | undefined;
   valueFormat: string | undefined;
   schemaRegistry: string | undefined;
+  profile?: string | undefined;
   io: ToolIo;
   logicalTypes: 'avro' | 'text' | undefined;
   /** One JSON object per record. */
@@ -47,8 +49,7 @@ export async function messageFormatter(options: FormatterOptions): Promise<Messa
 }
 
 async function deserializersOf(options: FormatterOptions, isConfluent: boolean): Promise<Deserializers> {
-  const { properties } = options;
-  const url = options.schemaRegistry ?? properties['schema.registry.url'];
+  const { properties, schemaRegistry: url } = options;
   const of = async (part: 'key' | 'value', format: string | undefined): Promise<Deserializer> => {
     const className = format === undefined ? properties[`${part}.deserializer`] : plainFormats[format];
     const isSchemaFormat =
@@ -56,7 +57,7 @@ async function deserializersOf(options: FormatterOptions, isConfluent: boolean):
     if (!isSchemaFormat && (url === undefined || className !== undefined))
       return deserializer(className, properties[`${part}.deserializer.deserializer.encoding`]);
     const { registryDeserializer } = await import('./registry-values.js');
-    const urls = url ?? 'http://localhost:8081';
+    const urls = url ?? defaultRegistry(options);
     return registryDeserializer(
       {
         urls,

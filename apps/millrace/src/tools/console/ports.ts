@@ -58,8 +58,10 @@ export interface RecordToSend {
   headers: readonly (readonly [name: string, value: string | Uint8Array | null])[];
 }
 
+export type RecordPlace = Pick<ConsumedRecord, 'partition' | 'offset'>;
+
 export interface ProducerPort {
-  send(topic: string, record: RecordToSend): Promise<void>;
+  send(topic: string, record: RecordToSend): Promise<RecordPlace>;
   flush(): Promise<void>;
   /** Waits at most `timeoutMs` for pending requests. */
   close(timeoutMs?: number): Promise<void>;

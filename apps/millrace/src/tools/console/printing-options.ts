@@ -12,6 +12,7 @@ import {
   type CommonOptions,
 } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
+import { chosenRegistry } from '../../cli/profiles.js';
 import { ToolError } from '../../cli/tool.js';
 import type { PrintOptions } from './print-records.js';
 
@@ -74,9 +75,9 @@ export async function printOptions(flags: PrintingFlags, io: ToolIo): Promise<Pr
     { flag: '--property', value: flags.property },
     { flag: '--formatter-property', value: flags.formatterProperty },
   );
+  const ofFormatter = { ...propertiesFile(io, flags.formatterConfig), ...looseKeyValues(formatterFlags) };
   const properties = {
-    ...propertiesFile(io, flags.formatterConfig),
-    ...looseKeyValues(formatterFlags),
+    ...ofFormatter,
     ...(flags.keyDeserializer !== undefined && { 'key.deserializer': flags.keyDeserializer }),
     ...(flags.valueDeserializer !== undefined && { 'value.deserializer': flags.valueDeserializer }),
   };
@@ -91,7 +92,8 @@ export async function printOptions(flags: PrintingFlags, io: ToolIo): Promise<Pr
       properties,
       keyFormat: flags.keyFormat,
       valueFormat: flags.valueFormat,
-      schemaRegistry: flags.schemaRegistry,
+      schemaRegistry: chosenRegistry(flags, flags.schemaRegistry ?? ofFormatter['schema.registry.url']),
+      profile: flags.profile,
       io,
       logicalTypes: flags.logicalTypes,
       json: flags.json === true,

@@ -39,7 +39,10 @@ export const consumerGroupsTool: Tool = {
 export async function runConsumerGroups(options: GroupsOptions, admin: Admin, io: ToolIo): Promise<number> {
   if (options.list) return listGroups(options, admin, io);
   const groupIds = await selectGroups(options, admin);
-  if (options.delete) return deleteGroups(groupIds, admin, io);
+  if (options.delete) {
+    await deleteGroups(groupIds, admin, io);
+    return 0;
+  }
   if (options.deleteOffsets) return deleteOffsets(groupIds[0] ?? '', options.topic ?? [], admin, io);
   if (options.resetOffsets) return resetOffsets(groupIds, options, admin, io);
   if (options.members) return describeMembers(groupIds, options, admin, io);

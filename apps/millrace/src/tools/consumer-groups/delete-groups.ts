@@ -8,7 +8,8 @@ import { partitionsOfWholeTopics, splitScopes } from './topic-scope.js';
 
 type PartitionResult = TopicPartition & { error: Error | null };
 
-export async function deleteGroups(groupIds: readonly string[], admin: Admin, io: ToolIo): Promise<number> {
+/** Returns the groups that were deleted. */
+export async function deleteGroups(groupIds: readonly string[], admin: Admin, io: ToolIo): Promise<string[]> {
   const deleted: string[] = [];
   const failures: string[] = [];
   for (const groupId of groupIds) {
@@ -21,12 +22,12 @@ export async function deleteGroups(groupIds: readonly string[], admin: Admin, io
   }
   if (failures.length === 0) {
     io.out(`Deletion of requested consumer groups ('${deleted.join(', ')}') was successful.`);
-    return 0;
+    return deleted;
   }
   io.err('\nError: Deletion of some consumer groups failed:');
   for (const failure of failures) io.err(failure);
   if (deleted.length > 0) io.out(`\nThese consumer groups were deleted successfully: '${deleted.join("', '")}'`);
-  return 0;
+  return deleted;
 }
 
 export async function deleteOffsets(

@@ -1,14 +1,12 @@
 /** `millrace gateway`: lets clients in browsers reach a cluster over WebSocket, until Ctrl-C. */
 import { type Command, InvalidArgumentError } from 'commander';
 import { clusterAddress } from '../../cli/cluster.js';
-import { parseFlags, propertiesFile, repeated, toolCommand, wholeNumber } from '../../cli/command.js';
+import { parseFlags, propertiesFile, repeated, toolCommand, wholeNumber, withConnection, type CommonOptions } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { oneLine } from '../../cli/one-line.js';
 import { type Tool, ToolError } from '../../cli/tool.js';
 
-interface GatewayFlags {
-  bootstrapServer?: string;
-  commandConfig?: string;
+interface GatewayFlags extends CommonOptions {
   allowedOrigin?: string[];
   host: string;
   port: number;
@@ -24,13 +22,13 @@ export const gatewayTool: Tool = {
     const { host, port, tlsCertificate, maxConnections, maxConnectionsPerIp } = flags;
     const origins = checkedOrigins(flags.allowedOrigin ?? []);
     const properties = propertiesFile(io, flags.commandConfig);
-    const { servers } = clusterAddress(flags.bootstrapServer, properties, io);
+    const { servers, addressMap } = clusterAddress(flags, properties, io);
     const [{ startGateway }, { adminTable }, { clientOptions, clientSettings }] = await Promise.all([
       import('./gateway-server.js'),
       import('@millrace/config'),
       import('../../cli/client-settings.js'),
     ]);
-    const client = clientOptions(clientSettings(adminTable, { ...properties, 'bootstrap.servers': servers }));
+    const client = { ...clientOptions(clientSettings(adminTable, { ...properties, 'bootstrap.servers': servers })), addressMap };
     const isOpen = !['127.0.0.1', '::1', 'localhost'].includes(host);
     if (isOpen && client.sasl === undefined && flags.allowAnonymous !== true)
       throw new ToolError(
@@ -55,9 +53,8 @@ export const gatewayTool: Tool = {
 };
 
 function gatewayCommand(io: ToolIo): Command {
-  return toolCommand('Run a WebSocket gateway that connects browser clients to a cluster.', io)
-    .option('--bootstrap-server <host:port,…>', 'the brokers to connect to (default: MILLRACE_BOOTSTRAP_SERVERS or 127.0.0.1:9092)')
-    .option('--command-config <file>', 'a properties file with client settings; its credentials are used only to list the brokers')
+  const command = toolCommand('Run a WebSocket gateway that connects browser clients to a cluster.', io);
+  return withConnection(command, 'a properties file with client settings; its credentials are used only to list the brokers')
     .addOption(
       repeated(
         '--allowed-origin <origin>',

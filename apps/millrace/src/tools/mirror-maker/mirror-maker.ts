@@ -1,6 +1,7 @@
 /** `kafka-mirror-maker`, the first MirrorMaker: copies the records of topics to topics of the same names in another cluster. */
 import type { Command } from 'commander';
-import { newerOf, parseFlags, propertiesFile, toolCommand, wholeNumber } from '../../cli/command.js';
+import { addressMapOf, type AddressMap } from '../../cli/address-map.js';
+import { mapAddressOption, newerOf, parseFlags, propertiesFile, toolCommand, wholeNumber } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
 import { topicExpression } from '../../cli/topic-filter.js';
@@ -8,6 +9,7 @@ import { topicExpression } from '../../cli/topic-filter.js';
 interface Flags {
   'consumer.config'?: string;
   'producer.config'?: string;
+  mapAddress?: string[];
   include?: string;
   whitelist?: string;
   'num.streams': number;
@@ -18,6 +20,8 @@ interface Flags {
 export interface MirrorOptions {
   readonly consumer: Readonly<Record<string, string>>;
   readonly producer: Readonly<Record<string, string>>;
+  /** It applies to both clusters. */
+  readonly addressMap?: AddressMap | undefined;
   readonly topics: RegExp;
   /** The number of consumers. */
   readonly streams: number;
@@ -39,6 +43,7 @@ function mirrorCommand(io: ToolIo): Command {
   return toolCommand('Copy the records of topics to another cluster, continuously.', io)
     .option('--consumer.config <file>', 'a properties file for the source: bootstrap.servers, group.id, …')
     .option('--producer.config <file>', 'a properties file for the target: bootstrap.servers, …')
+    .addOption(mapAddressOption())
     .option('--include <pattern>', 'the topics, as a regular expression')
     .option('--whitelist <pattern>', 'deprecated: use --include')
     .option('--num.streams <number>', 'how many consumers share the partitions', wholeNumber, 1)
@@ -66,6 +71,7 @@ export function mirrorOptions(args: readonly string[], io: ToolIo): MirrorOption
   return {
     consumer,
     producer,
+    addressMap: addressMapOf(flags.mapAddress),
     topics: topicExpression(topics),
     streams: flags['num.streams'],
     commitIntervalMs: flags['offset.commit.interval.ms'],

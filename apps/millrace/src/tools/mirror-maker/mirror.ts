@@ -1,6 +1,7 @@
 /** Copies records until the process is interrupted. Offsets are committed only after the target has acknowledged the records. */
 import { consumerTable, producerTable } from '@millrace/config';
 import { Consumer, type ConsumerRecord } from '@millrace/consumer';
+import { withAddressMap } from '@millrace/network-client/internal';
 import { nodePlatform, type Platform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';
 import { clientSettings } from '../../cli/client-settings.js';
@@ -15,7 +16,7 @@ import type { MirrorOptions } from './mirror-maker.js';
 const MAX_POLLS_IN_FLIGHT = 20;
 
 export async function mirror(options: MirrorOptions, io: ToolIo): Promise<number> {
-  const platform = nodePlatform({ log: { level: 'warn', write: (text) => io.err(text.trimEnd()) } });
+  const platform = withAddressMap(nodePlatform({ log: { level: 'warn', write: (text) => io.err(text.trimEnd()) } }), options.addressMap);
   const producer = new Producer({ ...producerOptions(clientSettings(producerTable, options.producer)), platform });
   const copied = { records: 0 };
   const streams = Array.from({ length: options.streams }, () => new Stream(options, producer, platform, io, copied));

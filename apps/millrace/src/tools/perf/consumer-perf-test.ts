@@ -22,7 +22,7 @@ export function consumerPerfTest(flags: ConsumerPerfFlags & { numRecords: number
   const { numRecords, showDetailedStats, timeout } = flags;
   const timeText = dateFormat(flags.dateFormat);
   const topics = flags.topic ?? { pattern: wholeName(flags.include ?? '') };
-  return withLoad(flags.bootstrapServer, { 'client.id': 'perf-consumer-client', ...properties }, io, async (load) => {
+  return withLoad(flags, { 'client.id': 'perf-consumer-client', ...properties }, io, async (load) => {
     const { clock, random } = load.platform;
     const start: Totals = { timeMs: clock.now(), records: 0, bytes: 0, rebalanceMs: 0 };
     const now = { ...start };

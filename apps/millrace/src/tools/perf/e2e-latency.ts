@@ -18,7 +18,7 @@ interface Content {
 
 export function e2eLatency(flags: LatencyFlags, properties: Properties, io: ToolIo): Promise<number> {
   const { topic, numRecords } = flags;
-  return withLoad(flags.bootstrapServer, properties, io, async (load) => {
+  return withLoad(flags, properties, io, async (load) => {
     const { clock, random } = load.platform;
     await createIfMissing(load, topic);
     const producer = load.producer({ 'linger.ms': '0', acks: flags.producerAcks });

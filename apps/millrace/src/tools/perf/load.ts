@@ -10,6 +10,7 @@ import { clusterAddress, CONNECT_LIMIT_MS } from '../../cli/cluster.js';
 import { watchConnections } from '../../cli/connection-watch.js';
 import { consumerOptions } from '../console/connect-consumer.js';
 import { producerOptions } from '../console/connect-producer.js';
+import type { CommonOptions } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth } from '../../cli/output.js';
 
@@ -31,14 +32,14 @@ export const MIB = 1_048_576;
 
 /** Returns the exit code of `use`. @throws ToolError after seconds if no broker responds */
 export async function withLoad(
-  bootstrapServer: string | undefined,
+  flags: CommonOptions,
   properties: Properties,
   io: ToolIo,
   use: (load: Load) => Promise<number>,
 ): Promise<number> {
-  const { servers, origin } = clusterAddress(bootstrapServer, properties, io);
-  const given = { ...properties, 'bootstrap.servers': servers };
-  const watch = watchConnections({ servers, origin, limitMs: CONNECT_LIMIT_MS, io });
+  const address = clusterAddress(flags, properties, io);
+  const given = { ...properties, 'bootstrap.servers': address.servers };
+  const watch = watchConnections({ ...address, limitMs: CONNECT_LIMIT_MS, io });
   const { platform } = watch;
   const stopping = new AbortController();
   const closers: (() => Promise<void>)[] = [];

@@ -19,7 +19,7 @@ const LETTER_POOL_BYTES = 4 * MIB;
 
 /** The exit code is 1 if a record was not acknowledged. */
 export function producerPerfTest(flags: ProducerPerfFlags, properties: Properties, io: ToolIo): Promise<number> {
-  return withLoad(flags.bootstrapServer, { 'client.id': 'perf-producer-client', ...properties }, io, async (load) => {
+  return withLoad(flags, { 'client.id': 'perf-producer-client', ...properties }, io, async (load) => {
     const { topic, numRecords, warmupRecords, transactionDurationMs = DEFAULT_TRANSACTION_MS } = flags;
     const { clock, random } = load.platform;
     const payload = payloads(flags, random, io);

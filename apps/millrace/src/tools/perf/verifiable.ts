@@ -8,7 +8,7 @@ import type { VerifiableConsumerFlags, VerifiableProducerFlags } from './verifia
 export function verifiableProducer(flags: VerifiableProducerFlags, properties: Properties, io: ToolIo): Promise<number> {
   const { topic, maxMessages, throughput, acks, messageCreateTime, valuePrefix, repeatingKeys } = flags;
   // Without retries, each failure becomes an event.
-  return withLoad(flags.bootstrapServer, { retries: '0', ...properties, ...(acks !== undefined && { acks }) }, io, async (load) => {
+  return withLoad(flags, { retries: '0', ...properties, ...(acks !== undefined && { acks }) }, io, async (load) => {
     const { clock } = load.platform;
     const producer = load.producer();
     const pace = new Pace(load, throughput);
@@ -41,7 +41,7 @@ export function verifiableProducer(flags: VerifiableProducerFlags, properties: P
 }
 
 export function verifiableConsumer(flags: VerifiableConsumerFlags, properties: Properties, io: ToolIo): Promise<number> {
-  return withLoad(flags.bootstrapServer, properties, io, async (load) => {
+  return withLoad(flags, properties, io, async (load) => {
     const rebalanced = (name: string) => (partitions: readonly TopicPartition[]) =>
       printEvent(load, name, { partitions: partitions.map(({ topic, partition }) => ({ topic, partition })) });
     const consumer = load.consumer(consumerOverrides(flags), {

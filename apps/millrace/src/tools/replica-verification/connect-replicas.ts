@@ -3,6 +3,7 @@ import { adminTable } from '@millrace/config';
 import { byTopic, clientSettings as networkSettings, NetworkClient } from '@millrace/network-client';
 import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
 import { fetchApi } from '@millrace/protocol/messages/fetch';
+import type { AddressMap } from '../../cli/address-map.js';
 import { clientOptions, clientSettings } from '../../cli/client-settings.js';
 import type { ReplicaReader } from './replica-verification.js';
 
@@ -14,9 +15,10 @@ const LAST_VERSION_BY_NAME = 12;
 export function connectReplicas(
   properties: Readonly<Record<string, string>>,
   { fetchSize, maxWaitMs }: { fetchSize: number; maxWaitMs: number },
+  addressMap?: AddressMap,
 ): ReplicaReader {
   const options = clientOptions(clientSettings(adminTable, properties));
-  const client = new NetworkClient(networkSettings(options, 'replica-verification'));
+  const client = new NetworkClient(networkSettings({ ...options, addressMap }, 'replica-verification'));
   return {
     async fetch(nodeId, targets) {
       if (!client.metadata.view.brokers.has(nodeId)) await client.metadata.refresh();

@@ -45,7 +45,7 @@ export const replicaVerificationTool: Tool = {
     const options = verificationOptions(args, io);
     const { connectReplicas } = await import('./connect-replicas.js');
     const properties = propertiesFile(io, options.commandConfig);
-    const { servers } = clusterAddress(options.bootstrapServer, properties, io);
+    const { servers, addressMap } = clusterAddress(options, properties, io);
     let isStopped = false;
     const stop = new Promise<void>((resolve) => {
       const end = (): void => {
@@ -56,7 +56,7 @@ export const replicaVerificationTool: Tool = {
       const releases = [io.onInterrupt(end), io.onOutputClosed(end)];
     });
     const partitions = await withAdmin(options, io, (admin) => replicasToVerify(options, admin));
-    const reader = connectReplicas({ ...properties, 'bootstrap.servers': servers }, options);
+    const reader = connectReplicas({ ...properties, 'bootstrap.servers': servers }, options, addressMap);
     try {
       await Promise.race([stop, verifyReplicas(partitions, options, reader, io, () => isStopped)]);
     } finally {

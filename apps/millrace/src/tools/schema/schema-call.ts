@@ -2,13 +2,14 @@
 import { allSchemaTypes, type SchemaReference, type SchemaType } from '@millrace/schema';
 import type { SchemaRegistryClient, SchemaToRegister } from '@millrace/serde/registry';
 import type { ToolIo } from '../../cli/io.js';
+import type { ProfileFlags } from '../../cli/profiles.js';
 import { ToolError } from '../../cli/tool.js';
 import type { HttpFlags } from './registry-http.js';
 import { evidentSchemaType, readSchemaFile, schemaFileName } from './schema-type.js';
 
 const INVALID_SCHEMA = 42_201;
 
-export interface SchemaFlags extends HttpFlags {
+export interface SchemaFlags extends HttpFlags, ProfileFlags {
   url?: string;
   user?: string;
   token?: string;

@@ -1,9 +1,10 @@
 /** `millrace schema`: work with a schema registry, ours or Confluent's. Kafka has no such tool. */
 import type { SchemaRegistryClient, SchemaRegistryOptions } from '@millrace/serde/registry';
 import { Option, type Command } from 'commander';
-import { parseFlags, repeated, toolCommand, withJson } from '../../cli/command.js';
+import { parseFlags, profileOption, repeated, toolCommand, withJson } from '../../cli/command.js';
 import { httpConfigOption } from '../../cli/http-config.js';
 import type { ToolIo } from '../../cli/io.js';
+import { chosenRegistry, defaultRegistry } from '../../cli/profiles.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
 import { registryHttp } from './registry-http.js';
 import type { SchemaCall, SchemaFlags } from './schema-call.js';
@@ -169,7 +170,7 @@ export async function runSchema(args: readonly string[], io: ToolIo, connect: Co
   if (action === undefined) throw new ToolError(`${io.command}: expected ${Object.keys(actions).join(', ')}, got ${name}`);
   const command = actionCommand(name, action, io);
   const flags = parseFlags<SchemaFlags>(command, rest);
-  const urls = flags.url ?? io.environment['SCHEMA_REGISTRY_URL'] ?? 'http://localhost:8081';
+  const urls = chosenRegistry(flags, flags.url ?? io.environment['SCHEMA_REGISTRY_URL']) ?? defaultRegistry(flags);
   const client = await connect({
     urls,
     maxRetries: 1,
@@ -207,6 +208,7 @@ function plainCommand(name: string, action: Action, io: ToolIo): Command {
 function withRegistry(command: Command): Command {
   return command
     .option('--url <url,…>', 'the schema registry (default: SCHEMA_REGISTRY_URL or http://localhost:8081)')
+    .addOption(profileOption())
     .option('--user <name:password>', 'the credentials for basic authentication')
     .option('--token <token>', 'a bearer token')
     .addOption(httpConfigOption('the registry'))

@@ -10,7 +10,7 @@ import { describeShareGroups } from './describe-share-groups.js';
 import { resetShareOffsets } from './reset-share-offsets.js';
 import { shareGroupsCommand, shareGroupsOptions, type ShareGroupsOptions } from './share-groups-options.js';
 
-const shareGroups: GroupKind = { type: 'share', states: ['Empty', 'Stable', 'Dead'], unknown: 'is not a share group' };
+export const shareGroups: GroupKind = { type: 'share', states: ['Empty', 'Stable', 'Dead'], unknown: 'is not a share group' };
 
 export const shareGroupsTool: Tool = {
   async run(args, io) {

@@ -27,23 +27,27 @@ export const streamsGroupsTool: Tool = {
 export async function runStreamsGroups(options: StreamsGroupsOptions, admin: Admin, io: ToolIo): Promise<number> {
   if (options.list) return listGroupsOfKind(streamsGroups, options, admin, io);
   const groupIds = await selectGroupsOfKind(streamsGroups, options, admin);
-  if (options.delete) return deleteStreamsGroups(groupIds, options, admin, io);
+  if (options.delete) {
+    await deleteStreamsGroups(groupIds, options, admin, io);
+    return 0;
+  }
   if (options.deleteOffsets) return deleteStreamsOffsets(groupIds[0] ?? '', options, admin, io);
   if (options.resetOffsets) return resetStreamsOffsets(groupIds, options, admin, io);
   return describeStreamsGroups(groupIds, options, admin, io);
 }
 
-async function deleteStreamsGroups(
+/** Returns the groups that were deleted. */
+export async function deleteStreamsGroups(
   groupIds: readonly string[],
   { deleteAllInternalTopics }: StreamsGroupsOptions,
   admin: Admin,
   io: ToolIo,
-): Promise<number> {
+): Promise<string[]> {
   // Only the groups know their topics. One that cannot be described has none, and its deletion fails with the reason.
   const groups = deleteAllInternalTopics ? await admin.describeStreamsGroups(groupIds) : [];
   const deleted = await deleteGroupsOfKind(streamsGroups, groupIds, admin, io);
-  if (!deleteAllInternalTopics || deleted.length === 0) return 0;
+  if (!deleteAllInternalTopics || deleted.length === 0) return deleted;
   await deleteInternalTopics(groups.filter(({ groupId }) => deleted.includes(groupId)).flatMap(internalTopicsOf), admin);
   io.out(`Deletion of associated internal topics of the streams groups ('${deleted.join("', '")}') was successful.`);
-  return 0;
+  return deleted;
 }

@@ -6,6 +6,8 @@ import { topicPattern } from '../../cli/topic-filter.js';
 
 export interface TopicSelection {
   topic?: string;
+  /** `topic` is a name, not a pattern. */
+  isLiteral?: boolean;
   topicId?: string;
   excludeInternal?: true;
   ifExists?: true;
@@ -14,12 +16,17 @@ export interface TopicSelection {
 /** Returns the topics sorted by name. A topic ID wins over a name, unless it is the zero UUID. */
 export async function selectTopics(selection: TopicSelection, admin: Admin): Promise<TopicListing[]> {
   const { topicId } = selection;
-  const matches = selection.topic === undefined ? () => true : topicPattern(selection.topic);
+  const matches = nameFilter(selection);
   const isSelected = (topic: TopicListing): boolean =>
     topicId !== undefined && topicId !== ZERO_UUID ? topic.topicId === topicId : matches(topic.topic);
   return (await admin.listTopics({ includeInternal: true })).filter(
     (topic) => !(selection.excludeInternal && topic.isInternal) && isSelected(topic),
   );
+}
+
+function nameFilter({ topic, isLiteral }: TopicSelection): (name: string) => boolean {
+  if (topic === undefined) return () => true;
+  return isLiteral === true ? (name) => name === topic : topicPattern(topic);
 }
 
 export function requireTopics(found: readonly TopicListing[], selection: TopicSelection): void {

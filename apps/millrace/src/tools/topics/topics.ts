@@ -36,6 +36,8 @@ export interface TopicsOptions extends CommonOptions, MoveFlags {
   /** Milliseconds since the epoch. */
   at?: number;
   topic?: string;
+  /** `topic` is a name, not a pattern. */
+  isLiteral?: boolean;
   topicId?: string;
   config?: string[];
   deleteConfig?: string;
@@ -53,8 +55,15 @@ export interface TopicsOptions extends CommonOptions, MoveFlags {
   partitionSizeLimitPerResponse?: number;
 }
 
-const actions = { list: '--list', describe: '--describe', create: '--create', alter: '--alter', delete: '--delete', fork: '--fork' };
-const reports = {
+export const actions: Readonly<Record<'list' | 'describe' | 'create' | 'alter' | 'delete' | 'fork', string>> = {
+  list: '--list',
+  describe: '--describe',
+  create: '--create',
+  alter: '--alter',
+  delete: '--delete',
+  fork: '--fork',
+};
+export const reports: Readonly<Record<string, string>> = {
   underReplicatedPartitions: '--under-replicated-partitions',
   unavailablePartitions: '--unavailable-partitions',
   underMinIsrPartitions: '--under-min-isr-partitions',
@@ -62,21 +71,22 @@ const reports = {
 };
 
 export const topicsTool: Tool = {
-  async run(args, io) {
-    const options = topicsOptions(args, io);
-    if (options.fork) await (await import('./fork-topic.js')).forkTopic(options, io);
-    else
-      await withAdmin(options, io, (admin) =>
-        runTopics(options, admin, io).catch((error: unknown) => {
-          throw new ToolError(`Error while executing topic command : ${oneLine(error)}`, error instanceof ToolError ? error.exitCode : 1);
-        }),
-      );
-    return 0;
-  },
+  run: async (args, io) => connectAndRun(topicsOptions(args, io), io),
   commands: (io) => ({ '': topicsCommand(io) }),
 };
 
-function topicsCommand(io: ToolIo): Command {
+export async function connectAndRun(options: TopicsOptions, io: ToolIo): Promise<number> {
+  if (options.fork) await (await import('./fork-topic.js')).forkTopic(options, io);
+  else
+    await withAdmin(options, io, (admin) =>
+      runTopics(options, admin, io).catch((error: unknown) => {
+        throw new ToolError(`Error while executing topic command : ${oneLine(error)}`, error instanceof ToolError ? error.exitCode : 1);
+      }),
+    );
+  return 0;
+}
+
+export function topicsCommand(io: ToolIo): Command {
   const command = withJson(withBootstrap(toolCommand('Create, list, describe, alter, fork or delete topics.', io)))
     .option('--list', 'list topics')
     .option('--create', 'create a topic')
@@ -113,7 +123,7 @@ export function topicsOptions(args: readonly string[], io: ToolIo): TopicsOption
   return options;
 }
 
-function checkOptions(options: TopicsOptions, io: ToolIo): void {
+export function checkOptions(options: TopicsOptions, io: ToolIo): void {
   const action = requireOneAction({ ...options }, actions) as keyof typeof actions;
   const flag = actions[action];
   if (options.deleteConfig !== undefined)
