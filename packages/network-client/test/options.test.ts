@@ -21,7 +21,9 @@ test.each([
 });
 
 test('lists the known options for a name that resembles none', () => {
-  expect(() => check({ colour: 'red' })).toThrow(/unknown option 'colour'\. Known options: bootstrapServers, bootstrapTimeoutMs, brokers/);
+  expect(() => check({ colour: 'red' })).toThrow(
+    /unknown option 'colour'\. Known options: addressMap, bootstrapServers, bootstrapTimeoutMs, brokers/,
+  );
 });
 
 test.each([
