@@ -186,6 +186,8 @@ export class ProducerBatch {
 
   /** Settles every record as failed. `records` has the errors of records that the broker named, by index. */
   fail(failure: Error, records: ReadonlyMap<number, Error> | null = null): void {
+    // A consumer's `run` must not give up on a record for the flaws of others. The records of a transaction belong together.
+    if (records !== null && records.size > 0 && !this.format.isTransactional) Object.assign(failure, { isBadRecord: false });
     this.#failure = failure;
     this.#recordFailures = records;
     this.#resolve();
@@ -195,6 +197,12 @@ export class ProducerBatch {
   failureOf(index: number): Error | null {
     const part = this.#partOf(index);
     return part === undefined ? (this.#recordFailures?.get(index) ?? this.#failure) : part.batch.failureOf(index - part.firstIndex);
+  }
+
+  /** Whether the broker has named this record as a cause of the failure. */
+  isNamed(index: number): boolean {
+    const part = this.#partOf(index);
+    return part === undefined ? this.#recordFailures?.has(index) === true : part.batch.isNamed(index - part.firstIndex);
   }
 
   /** Returns where a record was written. Call it after `done`, for a record that did not fail. */

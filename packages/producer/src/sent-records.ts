@@ -45,7 +45,7 @@ export class SentRecords {
       batches.add(batch);
       await batch.done;
       const failure = batch.failureOf(index);
-      if (failure !== null) reject(failure);
+      if (failure !== null) reject(this.#namedFailure() ?? failure);
       else if (++done === batches.size && unplaced === 0) resolve();
     };
     const awaitRecord = (batch: ProducerBatch, index: number): void => {
@@ -63,6 +63,12 @@ export class SentRecords {
     this.#places.forEach((place, at) => (place instanceof WaitingRecord ? awaitPlace(place, at) : awaitRecord(place, this.#indexes[at]!)));
   }
 
+  /** The error of a record that the broker has named says more than those of the other records in its batch. */
+  #namedFailure(): Error | null {
+    const at = this.#places.findIndex((place, each) => !(place instanceof WaitingRecord) && place.isNamed(this.#indexes[each]!));
+    return at < 0 ? null : (this.#places[at] as ProducerBatch).failureOf(this.#indexes[at]!);
+  }
+
   #place(at: number, batch: ProducerBatch, index: number, timestamp: number): void {
     this.#places[at] = batch;
     this.#indexes[at] = index;
@@ -73,7 +79,7 @@ export class SentRecords {
     const index = this.#indexes[at]!;
     // One half of a batch that was split can fail alone.
     const failure = batch.failureOf(index);
-    if (failure !== null) throw failure;
+    if (failure !== null) throw this.#namedFailure() ?? failure;
     return batch.metadataOf(index, this.#timestamps[at] ?? this.#callTimestamp);
   }
 }

@@ -81,6 +81,27 @@ test.each(['CLUSTER_AUTHORIZATION_FAILED', 'UNSUPPORTED_FOR_MESSAGE_FORMAT', 'UN
   },
 );
 
+test.each([
+  [[1], 'this record', undefined],
+  [[2], 'the batch', false],
+  [[], 'the batch', undefined],
+])('says whether a record of sendBatch is at fault if the broker names the records %j', async (indexes, text, isBadRecord) => {
+  const world = new ProducerWorld(4);
+  const recordErrors = indexes.map((batchIndex) => ({ batchIndex, batchIndexErrorMessage: 'this record' }));
+  respond(world, { errorCode: ErrorCode.INVALID_RECORD, errorMessage: 'the batch', recordErrors });
+  const producer = world.producer();
+  const failures = [['a', 'b'], ['c']].map((values) =>
+    producer
+      .sendBatch(
+        't',
+        values.map((value) => ({ value })),
+      )
+      .catch((error) => error),
+  );
+  const [error] = await world.run(() => Promise.all(failures));
+  expect([error.message, error.isBadRecord]).toEqual([expect.stringContaining(text), isBadRecord]);
+});
+
 test('takes a duplicate for a success without an offset', async () => {
   const world = new ProducerWorld(5);
   respond(world, { errorCode: ErrorCode.DUPLICATE_SEQUENCE_NUMBER });
