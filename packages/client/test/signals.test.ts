@@ -211,7 +211,7 @@ test('an aborted call sends nothing when the broker comes back', async () => {
 
 test('health says whether a broker responds in time, and whether a consumer is in its group', async () => {
   const silent = silentCluster();
-  const unreachable = { isHealthy: false, clusterId: null, brokers: 0 };
+  const unreachable = { isHealthy: false, problemCodes: ['NO_BROKER'], clusterId: null, brokers: 0 };
   expect(await silent.simulation.complete(silent.kafka.health({ timeoutMs: 200 }))).toEqual({
     ...unreachable,
     problems: ['no broker responded within 200 ms'],
@@ -222,11 +222,15 @@ test('health says whether a broker responds in time, and whether a consumer is i
   const story = async (): Promise<void> => {
     await new FakeBroker(simulation.node('broker').platform, 'broker').listen();
     const producer = kafka.producer();
-    expect(await producer.health()).toEqual({ isHealthy: true, problems: [], clusterId: 'fake', brokers: 1 });
+    expect(await producer.health()).toEqual({ isHealthy: true, problems: [], problemCodes: [], clusterId: 'fake', brokers: 1 });
     await producer.close();
-    expect(await producer.health()).toEqual({ ...unreachable, problems: ['the client is closed'] });
+    expect(await producer.health()).toEqual({ ...unreachable, problems: ['the client is closed'], problemCodes: ['CLIENT_CLOSED'] });
     for (const consumer of [subscribed(kafka.consumer({ groupId: 'g' })), share(kafka)])
-      expect(await consumer.health()).toMatchObject({ isHealthy: false, problems: ["the consumer is not a member of group 'g'"] });
+      expect(await consumer.health()).toMatchObject({
+        isHealthy: false,
+        problems: ["the consumer is not a member of group 'g'"],
+        problemCodes: ['NOT_IN_GROUP'],
+      });
   };
   await simulation.complete(story());
 });

@@ -20,7 +20,7 @@ export {
   type ShareAcquireMode,
   type ShareConsumerOptions,
 } from './share/share-consumer-options.js';
-export { shareRunOptionTable, type ShareProcessing, type ShareRunOptions } from './share/share-runner.js';
+export { shareRunOptionTable, type ShareProcessing, type ShareRunOptions } from './share/share-run-options.js';
 export type { AcknowledgeType } from './share/acquired-records.js';
 export type { AcknowledgementResult } from './share/share-source.js';
 export type { DeadLetterOptions, DeadLetterRecord, RecordOrigin, RetryTopic } from './run/dead-letter.js';
@@ -28,7 +28,7 @@ export { runOptionTable, type BatchProcessing, type InTransaction, type MessageP
 export type { HandlerTransaction, RunTransaction, TransactionalProducer } from './run/run-transactions.js';
 export type { TopicPattern } from './subscription.js';
 export type { ClientOptions, CommittedOffset, OffsetResponse, OffsetToCommit, TopicPartition } from '@millrace/network-client';
-export type { Health, HealthOptions, SignalOptions } from '@millrace/network-client';
+export type { Health, HealthCode, HealthOptions, SignalOptions } from '@millrace/network-client';
 export { ErrorCode, KafkaError, NetworkError, type ClientEvent, type ClientEvents, type ClientLogger } from '@millrace/network-client';
 export * from './deprecated.js';
 export { silenceWarnings, type WarningCode } from '@millrace/platform/internal/warnings';

@@ -8,4 +8,5 @@ export type { PartitionState } from './partition-state.js';
 export { HandlerRetries, Lane, type Task } from './run/lane.js';
 export type { RunStrategy } from './run/run-loop.js';
 export { Runner } from './run/runner.js';
+export { SlowCalls } from './run/slow-calls.js';
 export { followTopic } from './follow-topic.js';

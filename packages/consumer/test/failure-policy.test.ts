@@ -27,9 +27,16 @@ test.each<[string, unknown, string]>([
 test.each<[string, Error, string[]]>([
   ['a refused batch', new KafkaError(ErrorCode.INVALID_RECORD), ['retry', 'bad record']],
   ['a result that is too large', new KafkaError(ErrorCode.MESSAGE_TOO_LARGE), ['bad record', 'bad record']],
+  ['a good record in a refused batch', withFields({ isBadRecord: false }, new KafkaError(ErrorCode.INVALID_RECORD)), ['retry', 'retry']],
   ['a serializer whose registry is down', new Error('no'), ['retry', 'retry']],
 ])('judges %s at its fourth and fifth failure, also behind the error of a transaction', (_what, error, verdicts) => {
   for (const thrown of [error, inTransaction(error)]) expect([4, 5].map((failures) => verdictOn(thrown, failures))).toEqual(verdicts);
+});
+
+test('blames the record for an invalid topic name only in a consumer group', () => {
+  const error = new KafkaError(ErrorCode.INVALID_TOPIC_EXCEPTION);
+  for (const thrown of [error, inTransaction(error)])
+    expect([verdictOn(thrown), verdictOn(thrown, 9, 'share')]).toEqual(['bad record', 'retry']);
 });
 
 test('a dead letter describes an error of another vm context, as Jest has them', () => {

@@ -496,6 +496,13 @@ test.each<[string, (consumer: ShareConsumer) => unknown, string]>([
     (consumer) => consumer.run({} as { eachMessage: () => void }),
     'run: eachMessage: expected a function, got undefined',
   ],
+  ['run with retries alone', (consumer) => consumer.run({ eachMessage() {}, retries: 3 }), 'run: retries needs deadLetter'],
+  [
+    'run with half a deadLetter',
+    (consumer) => consumer.run({ eachMessage() {}, deadLetter: { topic: 'd' } }),
+    'run: deadLetter.producer: expected',
+  ],
+  ['run without time', (consumer) => consumer.run({ eachMessage() {}, handlerTimeoutMs: 0 }), 'handlerTimeoutMs=0: expected'],
   ['poll 1.5 records', (consumer) => consumer.poll({ maxRecords: 1.5 }), 'poll: maxRecords=1.5'],
   [
     'close at a number',

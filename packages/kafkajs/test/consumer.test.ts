@@ -378,3 +378,23 @@ test("describes a group with groupProtocol 'consumer'", async () => {
   expect(MemberAssignment.decode(members[0].memberAssignment).assignment).toEqual({ orders: [0, 1] });
   await expect(world.admin.resetOffsets({ groupId: 'billing', topic: 'orders' })).rejects.toThrow('Stop its consumers first');
 });
+
+test.each(['eachMessage', 'eachBatch'])('warns with a code if %s outlasts rebalanceTimeout, and goes on', async (name) => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 1);
+  const warned = gate();
+  const logs = [];
+  const logCreator =
+    () =>
+    ({ log }) =>
+      log.code === 'MLR_SLOW_HANDLER' && logs.push(log) && warned.open();
+  const consumer = await world.consumer('orders', { rebalanceTimeout: 400 }, world.kafka({ logLevel: ours.logLevel.WARN, logCreator }));
+  await consumer.run({ [name]: () => warned });
+  await until(async () => (await world.committed('orders'))[0] === '1');
+  expect(logs[0]).toMatchObject({
+    topic: 'orders',
+    partition: 0,
+    offset: 0,
+    message: expect.stringContaining('after rebalanceTimeout=400'),
+  });
+});

@@ -40,7 +40,7 @@ export {
   type JoinResult,
   type MemberAssignment,
 } from './group-member.js';
-export type { Health, HealthOptions } from './health.js';
+export type { Health, HealthCode, HealthOptions } from './health.js';
 export type { SignalOptions } from './signals.js';
 export type { Instrumentation, ProcessingClient, ReceivedRecord, TracedClient, TracedRecord } from './instrumentation.js';
 export { listOffsets, offsetTimestamps, type ListOffsetsOptions, type OffsetResponse, type OffsetQuestion } from './list-offsets.js';

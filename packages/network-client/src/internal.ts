@@ -3,7 +3,7 @@ export { optionsList } from '@millrace/config/internal/options';
 export { withAddressMap } from './address.js';
 export { ownOptions } from './client-options.js';
 export { checkSharedOptions, optionNames } from './shared-options.js';
-export { checkHealth } from './health.js';
+export { checkHealth, type HealthProblem } from './health.js';
 export { abortable, checkSignal, onAbort, signalOf } from './signals.js';
 export { TimeSlice } from './time-slice.js';
 export type { ConnectionHooks, ObservedRequest } from './connection-hooks.js';

@@ -204,7 +204,7 @@ export class Producer<K = Data, V = Data> {
   /** Whether a broker responds, and no fatal error of a transaction has ended this producer. Resolves also if not. */
   health(options: HealthOptions = {}): Promise<Health> {
     return checkHealth(this.#client, options, () =>
-      this.#core.transaction?.isFatal === true ? [this.#core.transaction.obstacle.message] : [],
+      this.#core.transaction?.isFatal === true ? [{ code: 'PRODUCER_FAILED', text: this.#core.transaction.obstacle.message }] : [],
     );
   }
 

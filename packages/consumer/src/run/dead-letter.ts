@@ -1,8 +1,10 @@
 /** Records that could not be processed, as they are written to a retry topic or a dead-letter topic. */
-import { isError } from '@millrace/platform';
+import { valueText } from '@millrace/config/internal/options';
+import { isError, type LogFields, type Platform } from '@millrace/platform';
 import type { RecordHeader } from '@millrace/protocol';
 import type { ConsumerRecord } from '../consumer-record.js';
-import { textOf, type Letter } from '../send-what-fits.js';
+import type { ProcessSpans } from '../process-spans.js';
+import { sendWhatFits, textOf, type Letter, type LetterParts } from '../send-what-fits.js';
 
 /** A record for `producer.send`: key, value and headers of the original, followed by headers that say what happened. */
 export interface DeadLetterRecord {
@@ -15,7 +17,7 @@ export interface DeadLetterRecord {
 
 export interface DeadLetterOptions {
   readonly topic: string;
-  /** A `Producer`, or a function that writes the record. The original is committed when the promise resolves. */
+  /** A `Producer`, or a function that writes the record. The original counts as processed when the promise resolves. */
   readonly producer: { send(record: DeadLetterRecord): Promise<unknown> } | ((record: DeadLetterRecord) => Promise<unknown>);
 }
 
@@ -46,9 +48,76 @@ export interface RecordHistory {
   readonly headers: readonly RecordHeader[];
 }
 
+export interface FailedRecord {
+  readonly record: ConsumerRecord;
+  readonly error: unknown;
+  readonly failures: number;
+  /** Only a record of a retry topic has one. */
+  readonly history?: RecordHistory | undefined;
+}
+
+/** Where a failed record goes, and how. */
+export interface FailureRoute {
+  readonly platform: Platform;
+  readonly spans: ProcessSpans;
+  readonly groupId: string | null;
+  readonly deadLetter: DeadLetterOptions | undefined;
+  readonly retry?: RetryTopic | undefined;
+  write(copy: DeadLetterRecord): Promise<unknown>;
+}
+
 /** The names follow those of Kafka Connect (`__connect.errors.topic`) and Kafka Streams. */
-export const HEADER_PREFIX = '__consumer.errors.';
+const HEADER_PREFIX = '__consumer.errors.';
 const decoder = new TextDecoder();
+
+/** @throws TypeError */
+export function checkDeadLetter(deadLetter: DeadLetterOptions): void {
+  if (typeof deadLetter !== 'object' || deadLetter === null || typeof deadLetter.topic !== 'string' || deadLetter.topic === '')
+    throw new TypeError('run: deadLetter: expected { topic, producer }');
+  if (typeof deadLetter.producer !== 'function' && typeof deadLetter.producer?.send !== 'function')
+    throw new TypeError(`run: deadLetter.producer: expected a Producer or a function, got ${valueText(deadLetter.producer)}`);
+}
+
+/** Writes the record to the retry topic, or else to the dead-letter topic. @throws the record's error if it has nowhere to go, or that of the write */
+export async function moveFailedRecord(route: FailureRoute, failed: FailedRecord): Promise<void> {
+  const { deadLetter, retry } = route;
+  const { logger, clock } = route.platform;
+  const { record, error, failures } = failed;
+  const fields = failureFields(record, error, failures);
+  // A dead letter that is written to its own topic would come back without end.
+  if (deadLetter === undefined || deadLetter.topic === record.topic) {
+    logger.error('a record could not be processed', fields);
+    throw error;
+  }
+  const history = failed.history ?? { origin: record, timestamp: record.exactTimestamp, attempts: 0, headers: record.headers };
+  const context = failureContext({ ...history, attempts: history.attempts + failures }, route.groupId, error);
+  const letter = { key: record.key, value: record.value, headers: history.headers, prefix: HEADER_PREFIX, ...context };
+  const sendTo = (topic: string) => (parts: LetterParts) => {
+    // The delay of a retry and the retention count from now. With the time of its original, an old record would be deleted at once.
+    const copy = { topic, ...parts, timestamp: clock.now() };
+    return route.spans.resume(record, () => route.write(copy));
+  };
+  if (retry !== undefined) {
+    const where = { ...fields, retryTopic: retry.topic };
+    logger.warn('processing a record failed, writing it to a retry topic', where);
+    // A retry needs the whole record.
+    const omitted = await sendWhatFits({ ...letter, essential: { attempts: context.origin['attempts'] } }, sendTo(retry.topic), true);
+    if (omitted === '') return;
+    if (omitted !== null) return logger.warn('a record was too large for its retry topic, and lacks headers', { ...where, omitted });
+  }
+  const where = { ...fields, deadLetterTopic: deadLetter.topic };
+  logger.error('a record could not be processed, writing it to the dead-letter topic', where);
+  const omitted = await sendWhatFits(letter, sendTo(deadLetter.topic));
+  if (omitted !== '') logger.error('a dead letter was too large, and is written in part', { ...where, omitted });
+}
+
+export function sendLetter({ producer }: DeadLetterOptions, copy: DeadLetterRecord): Promise<unknown> {
+  return typeof producer === 'function' ? producer(copy) : producer.send(copy);
+}
+
+export function failureFields({ topic, partition, offset }: ConsumerRecord, error: unknown, failures: number): LogFields {
+  return { topic, partition, offset, failures, error: errorText(error) };
+}
 
 /** The history of a record in a retry topic. A record that another program wrote there, without the headers, is its own origin. */
 export function historyOf(record: ConsumerRecord): RecordHistory {

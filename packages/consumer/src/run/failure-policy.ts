@@ -12,13 +12,15 @@ export type Verdict = 'retry' | 'bad record' | 'fatal';
  * What the error codes of Kafka clients are about. All others are temporary, whatever `retriable` says about their request: a missing
  * permission or a closed producer fails good records too. The producer itself says which errors end it, and those end the run.
  * - `record`: the result of this record can never be written.
- * - `batch`: the same for some record of the producer's batch, which fails as a whole. A good record gets through in a later batch.
+ * - `topic`: the same if the record has chosen the topic's name. If a setting has, every record fails.
+ * - `batch`: the same for some record of the producer's batch, which fails as a whole. A good record gets through in a later batch,
+ *   and its error has `isBadRecord: false` if the broker has named the bad ones.
  * - `timeout`: the transaction may have taken too long, and then only a smaller one can succeed.
  */
-const causes: ReadonlyMap<unknown, 'record' | 'batch' | 'timeout'> = new Map([
+const causes: ReadonlyMap<unknown, 'record' | 'topic' | 'batch' | 'timeout'> = new Map([
   [ErrorCode.MESSAGE_TOO_LARGE, 'record'],
   [ErrorCode.RECORD_LIST_TOO_LARGE, 'record'],
-  [ErrorCode.INVALID_TOPIC_EXCEPTION, 'record'],
+  [ErrorCode.INVALID_TOPIC_EXCEPTION, 'topic'],
   [ErrorCode.INVALID_RECORD, 'batch'],
   [ErrorCode.INVALID_TIMESTAMP, 'batch'],
   [ErrorCode.INVALID_PRODUCER_EPOCH, 'timeout'],
@@ -37,14 +39,17 @@ interface DeclaredError {
 }
 
 /** Do not call it while the run stops or after the partition is lost: the error may then come from the shutdown itself. */
-export function verdictOn(error: unknown, failures: number = 1): Verdict {
+export function verdictOn(error: unknown, failures: number = 1, group: 'consumer' | 'share' = 'consumer'): Verdict {
   const { name, code, retriable, isFatal, isBadRecord } = Object(error) as DeclaredError;
   if (error instanceof KafkaError && isFatal === true) return 'fatal';
   // A transaction wraps the failure of a record that nobody has awaited.
-  if (error instanceof KafkaError && isFatal === false && error.cause !== undefined) return verdictOn(error.cause, failures);
+  if (error instanceof KafkaError && isFatal === false && error.cause !== undefined) return verdictOn(error.cause, failures, group);
   if (error instanceof KafkaError || isOfKafkajs(name)) {
     const cause = causes.get(code);
-    return cause === 'record' || (cause === 'batch' && failures >= ATTEMPTS_IN_REFUSED_BATCHES) ? 'bad record' : 'retry';
+    // A wrong setting must not empty a queue, which cannot be read again as a log can.
+    if (cause === 'topic') return group === 'share' ? 'retry' : 'bad record';
+    if (cause === 'batch') return failures >= ATTEMPTS_IN_REFUSED_BATCHES && isBadRecord !== false ? 'bad record' : 'retry';
+    return cause === 'record' ? 'bad record' : 'retry';
   }
   // A SerdeError knows whether the record or the schema is at fault.
   return retriable === false && isBadRecord !== false ? 'bad record' : 'retry';

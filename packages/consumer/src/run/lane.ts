@@ -1,9 +1,15 @@
 /** The records of one partition that a run has taken and not finished. A subclass decides in which order they reach which handler. */
-import type { RetryRule } from '@millrace/network-client/internal';
-import type { Timer } from '@millrace/platform';
+import { partitionText } from '@millrace/network-client';
+import type { HealthProblem, RetryRule } from '@millrace/network-client/internal';
+import type { Random, Timer } from '@millrace/platform';
+import { Backoff } from '@millrace/platform/internal/waiting';
+import type { ConsumerRecord } from '../consumer-record.js';
 import type { Place } from '../handed-out.js';
 import type { PartitionState } from '../partition-state.js';
 import type { Runner } from './runner.js';
+
+/** `health` reports a record that has outlasted the default retries. */
+const STUCK_AFTER_FAILURES = 5;
 
 /** Calls a handler for some records, one after the other. A rejection ends the run. */
 export type Task = () => Promise<void>;
@@ -44,7 +50,7 @@ export abstract class Lane {
   idleMs?(): number | null;
 
   /** Why the lane makes no progress, for `health`. */
-  problem?(): string | null;
+  problem?(): HealthProblem | null;
 
   get isStopping(): boolean {
     return this.stopOffset < Infinity;
@@ -92,4 +98,20 @@ export class HandlerRetries {
     this.#failures = earlier + 1;
     return earlier < this.#rule.retries ? this.#rule.afterFailures(this.#failures) : null;
   }
+}
+
+export interface RetrySettings {
+  readonly retries: number;
+  readonly retryBackoffMs: number;
+  readonly retryBackoffMaxMs: number;
+}
+
+export function handlerRetries(random: Random, { retries, retryBackoffMs, retryBackoffMaxMs }: RetrySettings): HandlerRetries {
+  const backoff = new Backoff(random, retryBackoffMs, retryBackoffMaxMs);
+  return new HandlerRetries({ retries, afterFailures: (failures) => backoff.afterFailures(failures) });
+}
+
+export function stuckProblem(record: ConsumerRecord, failures: number): HealthProblem | null {
+  if (failures <= STUCK_AFTER_FAILURES) return null;
+  return { code: 'RECORD_STUCK', text: `${partitionText(record)} is stuck at offset ${record.offset}, which has failed ${failures} times` };
 }

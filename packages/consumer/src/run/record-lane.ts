@@ -1,28 +1,24 @@
 /** Calls the application for records of one partition, and decides what follows a failure: a retry, another topic, or the end of the run. */
-import { partitionText, type Committer } from '@millrace/network-client';
-import { serialized, type TimeSlice } from '@millrace/network-client/internal';
-import type { LogFields, Platform } from '@millrace/platform';
-import { Backoff } from '@millrace/platform/internal/waiting';
+import type { Committer } from '@millrace/network-client';
+import { serialized, type HealthProblem, type TimeSlice } from '@millrace/network-client/internal';
+import type { Platform } from '@millrace/platform';
 import type { Commits } from '../commits.js';
 import type { ConsumerSettings } from '../consumer-options.js';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
 import type { ProcessSpans } from '../process-spans.js';
-import { sendWhatFits } from '../send-what-fits.js';
-import { errorText, failureContext, historyOf, HEADER_PREFIX, type DeadLetterRecord } from './dead-letter.js';
+import { failureFields, historyOf, moveFailedRecord, sendLetter, type DeadLetterRecord } from './dead-letter.js';
 import type { Departure } from './departure.js';
 import { verdictOn } from './failure-policy.js';
 import { Scope } from './handler-calls.js';
 import { timedOutCall, type HandlerCall, type HandlerOffsets } from './handler-offsets.js';
 import { withHandlerTimeout } from './handler-timeout.js';
-import { HandlerRetries, Lane, type Task } from './lane.js';
+import { handlerRetries, Lane, stuckProblem, type HandlerRetries, type Task } from './lane.js';
 import type { BatchProcessing, RunSettings } from './run-options.js';
 import type { HandlerTransaction, RunTransactions } from './run-transactions.js';
 import type { Runner } from './runner.js';
 import type { SlowCalls, WatchedCall } from './slow-calls.js';
 
-/** `health` reports a record that has outlasted the default retries. */
-const STUCK_AFTER_FAILURES = 5;
 const resolved = Promise.resolve();
 
 /** What the lanes of one `consumer.run` share. */
@@ -68,7 +64,7 @@ export abstract class RecordLane extends Lane {
   /** The index of the topic in `retryTopics`; -1 for other topics. */
   readonly #stage: number;
   readonly #member: Committer;
-  #stuck: { readonly offset: number; readonly problem: string } | null = null;
+  #stuck: { readonly offset: number; readonly problem: HealthProblem | null } | null = null;
   protected readonly pause: () => () => void;
 
   constructor(run: RunParts, state: PartitionState) {
@@ -91,7 +87,7 @@ export abstract class RecordLane extends Lane {
     return first === undefined || first.offset < this.highestBegun ? null : Math.max(0, this.#dueInMs(first));
   }
 
-  override problem(): string | null {
+  override problem(): HealthProblem | null {
     return this.#stuck !== null && this.#stuck.offset === this.firstUnprocessed?.offset ? this.#stuck.problem : null;
   }
 
@@ -157,9 +153,7 @@ export abstract class RecordLane extends Lane {
   }
 
   protected newRetries(): HandlerRetries {
-    const { retries, retryBackoffMs, retryBackoffMaxMs } = this.run.settings;
-    const backoff = new Backoff(this.run.platform.random, retryBackoffMs, retryBackoffMaxMs);
-    return new HandlerRetries({ retries, afterFailures: (failures) => backoff.afterFailures(failures) });
+    return handlerRetries(this.run.platform.random, this.run.settings);
   }
 
   protected eachMessage(message: ConsumerRecord, retries: HandlerRetries, call: LaneCall): unknown {
@@ -197,11 +191,8 @@ export abstract class RecordLane extends Lane {
           throw failure;
         }
       }
-      if (failures > STUCK_AFTER_FAILURES && offset === this.firstUnprocessed?.offset) {
-        const problem = `${partitionText(record)} is stuck at offset ${offset}, which has failed ${failures} times`;
-        this.#stuck = { offset, problem };
-      }
-      this.run.platform.logger.warn('processing a record failed, trying again', fieldsOf(record, error, failures));
+      if (offset === this.firstUnprocessed?.offset) this.#stuck = { offset, problem: stuckProblem(record, failures) };
+      this.run.platform.logger.warn('processing a record failed, trying again', failureFields(record, error, failures));
       await this.runner.stopped.until(() => this.isStopping, waitMs);
     }
     // The failed record stays unprocessed, so the commit ends there anyway.
@@ -216,50 +207,24 @@ export abstract class RecordLane extends Lane {
 
   /** Moves the record to the next retry topic, or to the dead-letter topic. It counts as processed only when it is written there. */
   async #giveUp(record: ConsumerRecord, error: unknown, failures: number, call: LaneCall): Promise<void> {
-    const { deadLetter, retryTopics } = this.run.settings;
-    const { logger, clock } = this.run.platform;
-    const fields = fieldsOf(record, error, failures);
+    const { platform, spans, settings, consumerSettings } = this.run;
+    const { deadLetter, retryTopics } = settings;
     const verdict = verdictOn(error, failures);
-    // A dead letter that is written to its own topic would come back without end.
-    if (deadLetter === undefined || deadLetter.topic === record.topic || verdict === 'fatal') {
-      logger.error('a record could not be processed', fields);
-      throw error;
-    }
+    const write = (copy: DeadLetterRecord): Promise<unknown> => this.#write(copy, record, call);
     const retry = verdict === 'bad record' ? undefined : retryTopics[this.#stage + 1];
-    const history =
-      this.#stage < 0 ? { origin: record, timestamp: record.exactTimestamp, attempts: 0, headers: record.headers } : historyOf(record);
-    const context = failureContext({ ...history, attempts: history.attempts + failures }, this.run.consumerSettings.groupId, error);
-    const letter = { key: record.key, value: record.value, headers: history.headers, prefix: HEADER_PREFIX, ...context };
-    const sendTo = (topic: string) => (parts: Omit<DeadLetterRecord, 'topic' | 'timestamp'>) => {
-      // The delay of a retry and the retention count from now. With the time of its original, an old record would be deleted at once.
-      const copy = { topic, ...parts, timestamp: clock.now() };
-      return this.run.spans.resume(record, () => this.#write(copy, record, call));
-    };
-    if (retry !== undefined) {
-      const where = { ...fields, retryTopic: retry.topic };
-      logger.warn('processing a record failed, writing it to a retry topic', where);
-      // A retry needs the whole record.
-      const omitted = await sendWhatFits({ ...letter, essential: { attempts: context.origin['attempts'] } }, sendTo(retry.topic), true);
-      if (omitted === '') return;
-      if (omitted !== null) return logger.warn('a record was too large for its retry topic, and lacks headers', { ...where, omitted });
-    }
-    const where = { ...fields, deadLetterTopic: deadLetter.topic };
-    logger.error('a record could not be processed, writing it to the dead-letter topic', where);
-    const omitted = await sendWhatFits(letter, sendTo(deadLetter.topic));
-    if (omitted !== '') logger.error('a dead letter was too large, and is written in part', { ...where, omitted });
+    await moveFailedRecord(
+      { platform, spans, groupId: consumerSettings.groupId, deadLetter: verdict === 'fatal' ? undefined : deadLetter, retry, write },
+      { record, error, failures, history: this.#stage < 0 ? undefined : historyOf(record) },
+    );
   }
 
   /** With transactions, the offset of the original needs one too. It includes the copy if that has the same producer. */
   #write(copy: DeadLetterRecord, original: ConsumerRecord, call: LaneCall): Promise<unknown> {
     const { transactions, settings } = this.run;
     const { producer } = settings.deadLetter!;
-    const send = (): Promise<unknown> => (typeof producer === 'function' ? producer(copy) : producer.send(copy));
+    const send = (): Promise<unknown> => sendLetter(settings.deadLetter!, copy);
     if (transactions === null) return send();
     const sendIn = (transaction: HandlerTransaction): Promise<unknown> => transaction.send({ ...copy, [serialized]: true } as never);
     return transactions.around(call, [original], Object.is(producer, settings.transaction) ? sendIn : send);
   }
-}
-
-function fieldsOf({ topic, partition, offset }: ConsumerRecord, error: unknown, failures: number): LogFields {
-  return { topic, partition, offset, failures, error: errorText(error) };
 }

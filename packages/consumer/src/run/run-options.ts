@@ -11,7 +11,7 @@ import {
 import { checkSignal } from '@millrace/network-client/internal';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { ensureTopic } from '../subscription.js';
-import type { DeadLetterOptions, RecordOrigin, RetryTopic } from './dead-letter.js';
+import { checkDeadLetter, type DeadLetterOptions, type RecordOrigin, type RetryTopic } from './dead-letter.js';
 import type { HandlerTransaction, RunTransaction, TransactionalProducer } from './run-transactions.js';
 
 /** The part of the arguments that `eachMessage` and `eachBatch` share. */
@@ -188,10 +188,7 @@ export function runSettings(options: RunOptions): RunSettings {
   if (deadLetter !== undefined) {
     if (eachMessage === undefined)
       throw new TypeError('run: deadLetter needs eachMessage: after a failed eachBatch it is not known which record failed');
-    if (typeof deadLetter !== 'object' || deadLetter === null || typeof deadLetter.topic !== 'string' || deadLetter.topic === '')
-      throw new TypeError('run: deadLetter: expected { topic, producer }');
-    if (typeof deadLetter.producer !== 'function' && typeof deadLetter.producer?.send !== 'function')
-      throw new TypeError(`run: deadLetter.producer: expected a Producer or a function, got ${valueText(deadLetter.producer)}`);
+    checkDeadLetter(deadLetter as DeadLetterOptions); // a transactional producer has `send` too
   }
   const retryTopics = checkedRetryTopics(options);
   const number = (name: keyof RunOptions): number => numberOption(runOptionTable, options, name);

@@ -45,7 +45,8 @@ import { blocksPartition } from './blocked-partition.js';
 import { DEFAULT_LIMIT, deliveryLimit } from './delivery-limit.js';
 import { shareConsumerSettings, type ShareConsumerOptions, type ShareConsumerSettings } from './share-consumer-options.js';
 import { ShareFetcher, type Delivery } from './share-fetcher.js';
-import { ShareRunner, type ShareCall, type ShareRunOptions } from './share-runner.js';
+import { shareRunSettings, type ShareRunOptions } from './share-run-options.js';
+import { ShareRunner, type ShareCall } from './share-runner.js';
 import type { AcknowledgementResult } from './share-source.js';
 
 /** The longest wait inside `poll`. Each round shows that the consumer still polls. */
@@ -169,7 +170,8 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       this.#releaseUnfinished();
       this.#endPolled();
     }
-    this.#fetcher.releaseUnread();
+    // A later delivery may be the last one, which a run with dead letters must not release. That run processes the record instead.
+    this.#fetcher.releaseUnread(this.#runner?.settings.deadLetter === undefined ? Infinity : 1);
     this.#fetcher.assigned = [];
     this.#followed = null;
     await abortable(signal, Promise.all([this.#fetcher.send(), this.#member.leave()]));
@@ -273,11 +275,14 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#endPolled();
     const signal = checkSignal('run', options?.signal);
     signal?.throwIfAborted();
-    const runner = new ShareRunner(options, {
+    const runner = new ShareRunner(shareRunSettings(options), {
       platform: this.#client.platform,
       spans: this.#spans,
       changed: this.#changed,
       calls: this.#calls,
+      fetcher: this.#fetcher,
+      groupId: this.#settings.groupId,
+      maxPollIntervalMs: this.#settings.maxPollIntervalMs,
       deliveryLimit: () => deliveryLimit(this.#client, this.#settings.groupId),
       blocksPartition: (record) => blocksPartition(this.#client, this.#settings.groupId, record),
       isStopping: () => this.#isStopping || this.#closing !== null,
@@ -321,11 +326,13 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     return this.#awaitEnd(this.#closing);
   }
 
-  /** Whether a broker responds, no run has ended, and a consumer with a subscription is a member of its group. Resolves also if not. */
+  /** Whether a broker responds, no run has ended or is stuck in retries, and a consumer with a subscription is a member of its group. Resolves also if not. */
   health(options: HealthOptions = {}): Promise<Health> {
     return checkHealth(this.#client, options, () => {
-      if (this.#departure !== null) return [RUN_HAS_ENDED];
-      return this.#topics.length > 0 && this.#member.epoch < 0 ? [`the consumer is not a member of group '${this.#settings.groupId}'`] : [];
+      if (this.#departure !== null) return [{ code: 'RUN_ENDED', text: RUN_HAS_ENDED }];
+      const isOutside = this.#topics.length > 0 && this.#member.epoch < 0;
+      if (isOutside) return [{ code: 'NOT_IN_GROUP', text: `the consumer is not a member of group '${this.#settings.groupId}'` }];
+      return this.#runner?.problems ?? [];
     });
   }
 

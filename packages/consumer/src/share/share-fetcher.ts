@@ -130,6 +130,11 @@ export class ShareFetcher {
     return first === undefined ? 0 : this.#client.platform.clock.monotonic() - first.fetchedMs;
   }
 
+  /** The highest delivery count of the records that wait here. */
+  get unreadDeliveryCount(): number {
+    return this.#buffer.reduce((most, { acquired }) => Math.max(most, acquired.unreadDeliveryCount), 0);
+  }
+
   /** Returns the next record that is here, if any. @throws a failure that a retry would not cure, and once for each damaged batch */
   next(): ConsumerRecord | undefined {
     if (this.#failure !== null) {

@@ -1,63 +1,26 @@
 /** Processes the records of a share group for `ShareConsumer.run`: several at a time, and in no order. */
-import { checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
-import type { ChangeSignal } from '@millrace/network-client/internal';
+import type { ChangeSignal, HealthProblem } from '@millrace/network-client/internal';
 import type { LogFields, Platform } from '@millrace/platform';
 import { Backoff } from '@millrace/platform/internal/waiting';
+import { warn } from '@millrace/platform/internal/warnings';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { ProcessSpans } from '../process-spans.js';
 import { errorText } from '../run/dead-letter.js';
 import { verdictOn } from '../run/failure-policy.js';
 import type { HandlerCalls } from '../run/handler-calls.js';
+import { withHandlerTimeout } from '../run/handler-timeout.js';
+import { stuckProblem } from '../run/lane.js';
+import { SlowCalls, type WatchedCall } from '../run/slow-calls.js';
 import type { AcknowledgeType } from './acquired-records.js';
 import type { OpenRecord } from './blocked-partition.js';
 import { Pace } from './pace.js';
 import { longestWaitMs, PostponedRecords } from './postponed-records.js';
-import type { Delivery } from './share-fetcher.js';
+import { RetriesInPlace, type RetriedCall } from './retries-in-place.js';
+import type { Delivery, ShareFetcher } from './share-fetcher.js';
+import type { ShareRunSettings } from './share-run-options.js';
 
-export interface ShareProcessing {
-  readonly message: ConsumerRecord;
-  /** Aborted when `stop` no longer waits for this call: the record is delivered again. */
-  readonly signal: AbortSignal;
-}
-
-export interface ShareRunOptions {
-  /** Its result may name the acknowledgement. Default: 'accept'. */
-  eachMessage: (processing: ShareProcessing) => unknown;
-  /** Default 1. */
-  recordsConcurrentlyProcessed?: number;
-  /** Default 600. Without it and `retryBackoffMaxMs`, a record also waits up to five minutes before each of its last two deliveries. */
-  retryBackoffMs?: number;
-  /** Default 30000. */
-  retryBackoffMaxMs?: number;
-  /** Default 15000. */
-  stopTimeoutMs?: number;
-  /** Ends the run as `stop` does. */
-  signal?: AbortSignal | undefined;
-}
-
-export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
-  eachMessage: {
-    type: '(processing) => Promise<void>',
-    about: "Called for each record. Returning 'release' is like throwing an error, and 'reject' like throwing one with `retriable: false`.",
-  },
-  recordsConcurrentlyProcessed: { type: 'number', default: 1, min: 1, about: 'The number of records processed concurrently.' },
-  retryBackoffMs: {
-    type: 'number',
-    default: 600,
-    about:
-      'How long a failed record is held before its release. It doubles with each delivery. Setting it or its maximum turns off the long waits for outages.',
-  },
-  retryBackoffMaxMs: { type: 'number', default: 30_000, about: 'The maximum of this exponential backoff.' },
-  stopTimeoutMs: {
-    type: 'number',
-    default: 15_000,
-    about: 'How long a stop waits for calls in progress. After that their `signal` is aborted and their records are released.',
-  },
-  signal: { type: 'AbortSignal', about: 'Ends the run as `stop` does.' },
-};
-
-export interface ShareCall extends Delivery {
-  readonly abort: AbortController;
+export interface ShareCall extends RetriedCall, WatchedCall {
+  readonly beganMs: number;
   isAbandoned: boolean;
 }
 
@@ -67,6 +30,9 @@ export interface ShareRunParts {
   readonly spans: ProcessSpans;
   readonly changed: ChangeSignal;
   readonly calls: HandlerCalls<ShareCall>;
+  readonly fetcher: ShareFetcher;
+  readonly groupId: string;
+  readonly maxPollIntervalMs: number;
   /** Never rejects. */
   deliveryLimit(): Promise<number>;
   /** Never rejects. */
@@ -79,92 +45,169 @@ type Outcome = AcknowledgeType | 'postponed';
 
 /** A limit that was read is used for this long. */
 const LIMIT_MAX_AGE_MS = 60_000;
+/** How long a stop waits for dead letters after `stopTimeoutMs`. */
+const LAST_LETTERS_WAIT_MS = 5_000;
 
 export class ShareRunner {
   /** The error that has ended the run. */
   failure: { readonly error: unknown } | null = null;
   readonly pace: Pace;
   readonly postponed: PostponedRecords;
-  readonly #hasOwnBackoff: boolean;
-  readonly #eachMessage: ShareRunOptions['eachMessage'];
-  readonly #limit: number;
-  readonly #stopTimeoutMs: number;
+  readonly settings: ShareRunSettings;
+  /** Null without `deadLetter`. A failed record is then released, and its redeliveries serve as retries. */
+  readonly #inPlace: RetriesInPlace<ShareCall> | null;
+  readonly #slowCalls: SlowCalls;
   readonly #backoff: Backoff;
   readonly #parts: ShareRunParts;
   readonly #running = new Set<ShareCall>();
   #hasStopped = false;
+  #isTakingUnbegun = false;
   #deliveryLimit: { readonly value: Promise<number>; readonly untilMs: number } | null = null;
 
-  /** @throws TypeError or RangeError naming the option */
-  constructor(options: ShareRunOptions, parts: ShareRunParts) {
-    checkOptions('run', options, shareRunOptionTable);
-    if (typeof options.eachMessage !== 'function')
-      throw new TypeError(`run: eachMessage: expected a function, got ${valueText(options.eachMessage)}`);
-    const number = (name: keyof ShareRunOptions): number => numberOption(shareRunOptionTable, options, name);
-    this.#eachMessage = options.eachMessage;
-    this.#limit = number('recordsConcurrentlyProcessed');
-    this.#stopTimeoutMs = number('stopTimeoutMs');
-    this.#backoff = new Backoff(parts.platform.random, number('retryBackoffMs'), number('retryBackoffMaxMs'));
+  constructor(settings: ShareRunSettings, parts: ShareRunParts) {
+    const { random, timers, logger } = parts.platform;
+    const { deadLetter } = settings;
+    this.settings = settings;
     this.#parts = parts;
-    this.#hasOwnBackoff = options.retryBackoffMs !== undefined || options.retryBackoffMaxMs !== undefined;
+    this.#backoff = new Backoff(random, settings.retryBackoffMs, settings.retryBackoffMaxMs);
+    this.#slowCalls = new SlowCalls({ timers, logger, limitMs: parts.maxPollIntervalMs, calls: () => this.#running });
+    this.#inPlace =
+      deadLetter === undefined
+        ? null
+        : new RetriesInPlace({
+            ...parts,
+            settings,
+            deadLetter,
+            attempt: (call) => this.#attemptInPlace(call),
+            deliveryLimit: () => this.deliveryLimit(),
+            isEnding: () => this.isEnding,
+            fail: (error) => this.#fail(error),
+          });
     this.pace = new Pace(parts.platform.clock);
     this.postponed = new PostponedRecords(parts.platform.clock, (record) => parts.blocksPartition(record));
   }
 
   get isIdle(): boolean {
-    return this.#running.size === 0;
+    return this.#running.size === 0 && !this.#isTakingUnbegun;
   }
 
   get isFull(): boolean {
-    return this.#running.size >= this.#limit;
+    return this.freeSlots <= 0;
   }
 
   get freeSlots(): number {
-    return this.#limit - this.#running.size;
+    return this.settings.recordsConcurrentlyProcessed - this.#running.size;
   }
 
   get isEnding(): boolean {
     return this.#hasStopped || this.failure !== null || this.#parts.isStopping();
   }
 
-  start({ record, acquired }: Delivery): void {
-    const call = { record, acquired, abort: new AbortController(), isAbandoned: false };
-    this.#running.add(call);
-    void this.#parts.calls.run(call, () => this.#process(call)).then((type) => this.#end(call, type));
+  get problems(): HealthProblem[] {
+    return [...this.#running].flatMap(({ record, failures }) => stuckProblem(record, failures) ?? []);
   }
 
-  /** Waits for the calls in progress, at most `stopTimeoutMs`, and releases the records of the others. */
+  start({ record, acquired }: Delivery): void {
+    const call: ShareCall = {
+      record,
+      acquired,
+      state: acquired,
+      abort: new AbortController(),
+      beganMs: this.#parts.platform.clock.monotonic(),
+      isAbandoned: false,
+      failures: 0,
+      watchedOffset: -1,
+      checks: 0,
+    };
+    this.#running.add(call);
+    void this.#parts.calls
+      .run<Outcome>(call, () => this.#inPlace?.process(call) ?? this.#processOnce(call))
+      .then((type) => this.#end(call, type));
+  }
+
+  /** Waits for the calls in progress, at most `stopTimeoutMs`, and releases the records of the others, or writes their dead letters. */
   async stop(): Promise<void> {
+    const { changed, platform } = this.#parts;
     this.#hasStopped = true;
     this.postponed.releaseAll();
-    this.#parts.changed.raise();
-    await this.#parts.changed.until(() => this.isIdle, this.#stopTimeoutMs);
-    for (const call of [...this.#running]) {
+    if (this.#inPlace !== null) void this.#takeUnbegun();
+    changed.raise();
+    await changed.until(() => this.isIdle, this.settings.stopTimeoutMs);
+    for (const call of this.#running) {
       call.isAbandoned = true;
       call.abort.abort();
-      this.#end(call, 'release');
+    }
+    if (this.#inPlace !== null) {
+      await changed.until(() => this.isIdle, LAST_LETTERS_WAIT_MS);
+      for (const { record } of this.#running)
+        platform.logger.error('the stop has ended before a dead letter was written, releasing its record', fieldsOf(record, null));
+      this.#isTakingUnbegun = false;
+      changed.raise();
+    }
+    for (const call of this.#running) this.#end(call, 'release');
+  }
+
+  /** The fetched records that are at their last delivery need dead letters. So do those of a fetch that is still in flight. */
+  async #takeUnbegun(): Promise<void> {
+    this.#isTakingUnbegun = true;
+    await this.#takeLastDeliveries();
+    // The renewals are sent after the responses to all earlier requests.
+    await this.#parts.fetcher.renewHeld();
+    await this.#takeLastDeliveries();
+    this.#isTakingUnbegun = false;
+    this.#parts.changed.raise();
+  }
+
+  async #takeLastDeliveries(): Promise<void> {
+    const { fetcher } = this.#parts;
+    if (fetcher.unreadDeliveryCount <= 1) return;
+    const limit = await this.deliveryLimit();
+    while (this.#isTakingUnbegun && fetcher.unreadDeliveryCount >= limit) {
+      try {
+        const delivery = fetcher.nextDelivery();
+        if (delivery === undefined) return;
+        this.start(delivery);
+      } catch (error) {
+        this.#fail(error);
+      }
     }
   }
 
-  async #process(call: ShareCall): Promise<Outcome> {
+  #attempt(call: ShareCall): unknown {
     const { record, abort } = call;
-    const beganMs = this.#parts.platform.clock.monotonic();
+    const { platform, spans } = this.#parts;
+    const { eachMessage, handlerTimeoutMs } = this.settings;
+    this.#slowCalls.begin(call, record.offset);
+    return spans.around([record], () => {
+      if (handlerTimeoutMs === null) return eachMessage({ message: record, signal: abort.signal });
+      const invoke = (signal: AbortSignal): unknown => eachMessage({ message: record, signal });
+      return withHandlerTimeout(platform.timers, handlerTimeoutMs, { record, abandoned: abort.signal, invoke });
+    });
+  }
+
+  async #attemptInPlace(call: ShareCall): Promise<unknown> {
+    try {
+      return await this.#attempt(call);
+    } finally {
+      this.#slowCalls.end(call);
+    }
+  }
+
+  async #processOnce(call: ShareCall): Promise<Outcome> {
     let outcome: Outcome;
     try {
-      const result = await this.#parts.spans.around([record], () => this.#eachMessage({ message: record, signal: abort.signal }));
+      const result = await this.#attempt(call);
       if (result === 'release') outcome = await this.#backOff(call, null);
       else outcome = result === 'reject' ? result : 'accept';
     } catch (error) {
       outcome = await this.#onError(call, error);
     }
-    if (outcome === 'accept') this.postponed.onSuccess(call, beganMs);
-    // Redelivered records are not passed on if they have to wait, so they are no reason to fetch ahead.
-    if (record.deliveryCount === 1 && outcome !== 'release') this.pace.onEnded(beganMs);
+    if (outcome === 'accept') this.postponed.onSuccess(call, call.beganMs);
     return outcome;
   }
 
   async #onError(call: ShareCall, error: unknown): Promise<Outcome> {
-    const verdict = this.isEnding ? 'retry' : verdictOn(error);
+    const verdict = this.isEnding ? 'retry' : verdictOn(error, 1, 'share');
     if (verdict === 'bad record') {
       this.#parts.platform.logger.error('a record could not be processed, rejecting it', fieldsOf(call.record, errorText(error)));
       return 'reject';
@@ -179,6 +222,7 @@ export class ShareRunner {
     const failedMs = platform.clock.monotonic();
     const deliveryCount = call.record.deliveryCount!;
     const fields = fieldsOf(call.record, error);
+    this.#slowCalls.end(call);
     this.postponed.onFailure(call);
     // Kafka allows no limit below two.
     const deliveriesLeft = deliveryCount === 1 ? Infinity : (await this.deliveryLimit()) - deliveryCount;
@@ -189,9 +233,14 @@ export class ShareRunner {
       );
       return 'release';
     }
-    const waitMs = this.#hasOwnBackoff ? 0 : longestWaitMs(deliveriesLeft);
+    const waitMs = this.settings.hasOwnBackoff ? 0 : longestWaitMs(deliveriesLeft);
     const delay = waitMs === 0 ? '' : ` within ${waitMs / 1000} s; set retryBackoffMs to choose the wait`;
-    if (error !== null || waitMs > 0) platform.logger.warn(`processing a record failed, releasing it${delay}`, fields);
+    if (error !== null) platform.logger.warn(`processing a record failed, releasing it${delay}`, fields);
+    else if (waitMs > 0)
+      warn(platform.logger, 'MLR_RELEASE_DELAYED', `the handler returned 'release', and the worker releases the record${delay}`, {
+        fields,
+        oncePer: this,
+      });
     await changed.until(() => this.isEnding, this.#backoff.afterFailures(deliveryCount));
     if (waitMs === 0 || this.isEnding) return 'release';
     this.postponed.add(call, failedMs, deliveriesLeft);
@@ -205,8 +254,15 @@ export class ShareRunner {
     return this.#deliveryLimit.value;
   }
 
+  #fail(error: unknown): void {
+    this.failure ??= { error };
+    this.#parts.changed.raise();
+  }
+
   #end(call: ShareCall, type: Outcome): void {
     if (!this.#running.delete(call)) return;
+    // Redelivered records are not passed on if they have to wait, so they are no reason to fetch ahead.
+    if (call.record.deliveryCount === 1 && type !== 'release') this.pace.onEnded(call.beganMs);
     if (type !== 'postponed') call.acquired.acknowledge(call.record.offset, type);
     this.#parts.changed.raise();
   }

@@ -6,6 +6,7 @@ import {
   Lane,
   type PartitionState,
   type Runner,
+  type SlowCalls,
   type Task,
 } from '@millrace/consumer/internal';
 import { offsetNumber } from '../arguments.js';
@@ -28,6 +29,7 @@ export interface LaneParts {
   readonly commits: CommitPolicy;
   readonly events: Events;
   readonly logger: Logger;
+  readonly slowCalls: SlowCalls;
   /** They outlive a lane, because a failed message is fetched again. */
   readonly retries: WeakMap<PartitionState, HandlerRetries>;
   isRunning(): boolean;
@@ -47,6 +49,8 @@ export function isWorthRetry(error: unknown): boolean {
 export class BatchLane extends Lane {
   /** The resolved offset. After the handler it is undefined, and the position of the partition has it. */
   firstUnprocessed: { offset: number; readonly leaderEpoch: number } | undefined;
+  watchedOffset = -1;
+  checks = 0;
   readonly #parts: LaneParts;
   /** The offset after the batch, with the markers at its end. */
   #end = -1;
@@ -136,26 +140,31 @@ export class BatchLane extends Lane {
   }
 
   async #eachMessage({ topic, partition, messages }: Batch, handler: EachMessageHandler): Promise<void> {
-    const { commits, core, run } = this.#parts;
+    const { commits, core, run, slowCalls } = this.#parts;
     for (let index = 0; index < messages.length && this.#mayGoOn; index++) {
       const message = messages[index]!;
       // It is read first, because the handler can change the message.
       const { offset } = message;
+      const number = Number(offset);
+      slowCalls.begin(this, number);
       try {
         await handler({ topic, partition, message, heartbeat: this.#heartbeat, pause: this.#pause });
       } catch (error) {
         this.#report('eachMessage', offset, error);
         throw error;
+      } finally {
+        slowCalls.end(this);
       }
-      this.#resolve(index === messages.length - 1 ? this.#end : Number(offset) + 1);
+      this.#resolve(index === messages.length - 1 ? this.#end : number + 1);
       if (run.rules.isAutomatic && commits.isDue) await commits.autoCommit();
       while (core.slice.isOver) await core.slice.next();
     }
   }
 
   async #eachBatch(batch: Batch, handler: EachBatchHandler): Promise<void> {
-    const { commits, run } = this.#parts;
+    const { commits, run, slowCalls } = this.#parts;
     const lastMessage = Number(batch.messages.at(-1)!.offset);
+    slowCalls.begin(this, Number(batch.firstOffset()));
     try {
       await handler({
         batch,
@@ -177,6 +186,8 @@ export class BatchLane extends Lane {
     } catch (error) {
       this.#report('eachBatch', batch.firstOffset(), error);
       throw error;
+    } finally {
+      slowCalls.end(this);
     }
     if (run.resolvesAll && !this.#wasInterrupted) this.#resolve(this.#end);
   }

@@ -7,6 +7,7 @@ import {
   type PartitionState,
   Runner,
   type RunStrategy,
+  SlowCalls,
 } from '@millrace/consumer/internal';
 import { byTopic, type NetworkClient, partitionKey, type TopicPartition } from '@millrace/network-client';
 import { waitForFarewell } from '@millrace/network-client/internal';
@@ -107,6 +108,14 @@ export class Member implements RunStrategy {
       runner: this.runner,
       commits: this.commits,
       retries: new WeakMap(),
+      slowCalls: new SlowCalls({
+        timers: platform.timers,
+        logger,
+        limitMs: settings.maxPollIntervalMs,
+        option: 'rebalanceTimeout',
+        advice: 'Give the work in the handler a timeout',
+        calls: () => [...this.runner.lanes.values()].filter((lane) => lane instanceof BatchLane),
+      }),
       isRunning: () => this.#isRunning,
       pause: (state) => {
         this.#setPaused(state, true);
