@@ -235,6 +235,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     if (this.#core.runs.runner !== null) throw new TypeError('run: this consumer is running already');
     if (this.#core.subscription.kind === 'none') throw new TypeError('run: subscribe to topics or assign partitions first');
     if (settings.transaction !== undefined) this.#ensureExactlyOnce();
+    if (settings.stopAtEnd) this.#ensureKnownEnd();
     this.#ensureFree('run');
     settings.signal?.throwIfAborted();
     this.#core.subscription.setRetryTopics(settings);
@@ -422,6 +423,13 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
       throw new TypeError('run: transaction needs subscribe, because only a group fences a consumer that has lost its partitions');
     if (!this.#settings.readCommitted)
       throw new TypeError("run: transaction needs a consumer with isolationLevel: 'read_committed', or it would process aborted records");
+  }
+
+  /** In these groups, nothing shows that the coordinator has yet to find the topics. */
+  #ensureKnownEnd(): void {
+    if (this.#core.subscription.kind === 'remote pattern')
+      throw new TypeError('run: stopAtEnd needs topics by name or a RegExp, because the broker matches a string pattern only later');
+    if (this.#settings.streamsGroup !== null) throw new TypeError('run: stopAtEnd cannot be used with streamsGroup');
   }
 
   #newFeed(): RecordFeed {

@@ -63,10 +63,13 @@ export class FetchedRecords {
     return undefined;
   }
 
-  /** Up to `most` of the next records, or undefined at the end. @throws ProtocolError for a damaged batch */
-  take(most: number): FetchedRun | undefined {
+  /**
+   * Up to `most` of the next records, or undefined at the end. It begins no batch from `endOffset` on.
+   * @throws ProtocolError for a damaged batch
+   */
+  take(most: number, endOffset: number = Infinity): FetchedRun | undefined {
     for (;;) {
-      if (!this.#isInBatch && !this.#nextBatch()) return undefined;
+      if (this.nextOffset >= endOffset || (!this.#isInBatch && !this.#nextBatch(endOffset))) return undefined;
       const run = this.#reader.nextRun(this.#isBehind ? 1 : most);
       if (run === undefined) {
         // Compaction may have removed the last records of the batch.
@@ -81,10 +84,15 @@ export class FetchedRecords {
   }
 
   /** Moves to the next batch with records for the application. */
-  #nextBatch(): boolean {
+  #nextBatch(endOffset: number): boolean {
     const reader = this.#reader;
-    while (reader.nextBatch()) {
+    while (this.nextOffset < endOffset && reader.nextBatch()) {
       this.leaderEpoch = batchPartitionLeaderEpoch(reader.buffer, reader.position);
+      if (reader.baseOffset >= endOffset) {
+        // Compaction has removed the last batches before the end.
+        this.nextOffset = endOffset;
+        return false;
+      }
       this.#aborted?.advanceTo(reader.lastOffset);
       if (reader.isControl) this.#endTransaction();
       else if (!(reader.isTransactional && this.#aborted?.isAborted(reader.producerId) === true)) {

@@ -24,7 +24,7 @@ import { FetchMetrics } from './consumer-metrics.js';
 import { FetchMemory } from './fetch-memory.js';
 import { fetchRequestOf, LAST_VERSION_BY_NAME } from './fetch-request.js';
 import { FetchedRecords } from './fetched-records.js';
-import type { FetchedResponse, PartitionState } from './partition-state.js';
+import { UNKNOWN_END, type FetchedResponse, type PartitionState } from './partition-state.js';
 import { PositionValidator } from './position-validator.js';
 
 type PartitionResponse = Decoded<FetchResponse>['responses'][number]['partitions'][number];
@@ -196,7 +196,7 @@ export class Fetcher {
     if (!this.memory.runner?.heldByKey) state.finished = null;
     try {
       while (records.length < maxRecords) {
-        const taken = fetched.take(maxRecords - records.length);
+        const taken = fetched.take(maxRecords - records.length, state.endOffset);
         state.advance(fetched);
         if (taken === undefined) {
           state.fetched = null;
@@ -222,7 +222,7 @@ export class Fetcher {
   }
 
   #needsRecords(state: PartitionState): boolean {
-    return state.hasPosition && !state.isPaused && state.fetched === null;
+    return state.hasPosition && !state.isPaused && state.fetched === null && state.endOffset !== UNKNOWN_END && !state.isAtEnd;
   }
 
   /** The replica that the leader named, while it is valid and online; otherwise the leader. Undefined until the metadata are recent enough. */

@@ -12,6 +12,8 @@ export interface FetchedResponse {
 
 /** The number of leader epochs whose first offsets a partition remembers. */
 const MAX_EPOCH_STARTS = 16;
+/** As an `endOffset`, it holds back all records. */
+export const UNKNOWN_END = -1;
 
 export class PartitionState {
   readonly topic: string;
@@ -67,6 +69,7 @@ export class PartitionState {
   onChange: ((state: PartitionState) => void) | null = null;
   #isPaused = false;
   #isProcessing = false;
+  #endOffset = Infinity;
   #fetched: FetchedRecords | null = null;
 
   constructor(topic: string, partition: number) {
@@ -100,6 +103,23 @@ export class PartitionState {
   set isProcessing(value: boolean) {
     this.#isProcessing = value;
     this.onChange?.(this);
+  }
+
+  /** Polls return no records from this offset on. */
+  get endOffset(): number {
+    return this.#endOffset;
+  }
+
+  set endOffset(value: number) {
+    if (value === this.#endOffset) return;
+    this.#endOffset = value;
+    this.onChange?.(this);
+  }
+
+  /** A position beyond the end may be out of range. It counts only if a fetch has shown that the log has it. */
+  get isAtEnd(): boolean {
+    if (this.#endOffset === UNKNOWN_END || this.position < this.#endOffset) return false;
+    return this.position === this.#endOffset || this.position <= this.highWatermark;
   }
 
   get fetched(): FetchedRecords | null {

@@ -4,6 +4,7 @@
  */
 import { warmUp } from '../warm-up.js';
 import { group } from './consumers.js';
+import { jobs } from './jobs.js';
 import { sends, transactions } from './producers.js';
 import { Scene } from './scene.js';
 
@@ -13,7 +14,8 @@ const stories = [sends, transactions, group];
 export async function runClientCalls(seed: number): Promise<number> {
   await warmUp();
   const scene = new Scene(seed, seed % 2 === 0 ? 'kafkajs' : 'millrace');
-  const story = stories[seed % stories.length]!;
+  // Only our own API has `stopAtEnd`, and that has the odd seeds.
+  const story = seed % 8 === 7 ? jobs : stories[seed % stories.length]!;
   try {
     return await scene.simulation.complete(
       scene.start().then(() => story(scene)),

@@ -34,6 +34,7 @@ export class Program {
       Kafka: kafkaOn(node, surroundings, this.consumers),
       process: { once: (signal: string, listener: () => unknown) => signal === 'SIGTERM' && this.#onTerminate.push(listener) },
       console: { log: (...values: unknown[]) => this.printed.push(format(...values)) },
+      performance: { now: () => node.platform.clock.monotonic() },
       setTimeout: (delayMs: number) => pause(node.platform, delayMs),
     };
     const main = new AsyncFunction(...Object.keys(globals), code.replaceAll(/^import .*$/gm, ''));

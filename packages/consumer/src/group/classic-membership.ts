@@ -118,6 +118,10 @@ export class ClassicMembership implements GroupMembership {
     return this.#member.needsJoin;
   }
 
+  get hasAssignment(): boolean {
+    return this.#join === null && !this.isAwaited && !this.isLost;
+  }
+
   get isAlone(): boolean {
     return this.#members === 1 && !this.isAwaited;
   }

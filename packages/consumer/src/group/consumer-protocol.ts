@@ -39,7 +39,12 @@ export function encodeSubscription(assignor: Assignor, subscription: Subscriptio
 }
 
 /** A member as the leader sees it. @throws ProtocolError for malformed bytes */
-export function decodeMember(memberId: string, groupInstanceId: string | null, metadata: Uint8Array, assignor: Assignor): GroupMember {
+export function decodeMember(
+  memberId: string,
+  groupInstanceId: string | null,
+  metadata: Uint8Array,
+  assignor: Pick<Assignor, 'ownedFromUserData'>,
+): GroupMember {
   const reader = new Reader(metadata);
   const decoded = consumerProtocolSubscription.decode(reader, readVersion(reader, consumerProtocolSubscription.maxVersion));
   const own = decoded.userData !== null && assignor.ownedFromUserData !== undefined ? assignor.ownedFromUserData(decoded.userData) : null;

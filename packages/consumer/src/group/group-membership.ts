@@ -22,6 +22,8 @@ export interface GroupMembership {
   readonly isReleasing: boolean;
   /** The group waits for the next `step` of this member. */
   readonly isAwaited: boolean;
+  /** The partitions of the consumer are those of its latest assignment, and no rebalance is known to follow. */
+  readonly hasAssignment: boolean;
   /** The group is known to have no other member. */
   readonly isAlone: boolean;
   /** Does what can be done now. Call again when something has changed. @throws KafkaError, and what the rebalance listener throws */

@@ -60,6 +60,10 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
     return this.member.assignment !== this.#stepped;
   }
 
+  get hasAssignment(): boolean {
+    return this.#stepped !== null && !this.isAwaited;
+  }
+
   get committer(): Committer {
     const { generation } = this;
     return { memberId: generation < 0 ? '' : this.memberId, generation, groupInstanceId: this.settings.groupInstanceId };

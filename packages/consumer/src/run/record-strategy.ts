@@ -1,6 +1,7 @@
 /** The strategy of `consumer.run`: puts polled records into lanes that keep the order of each partition, or of each key. */
 import { partitionKey, type NetworkClient } from '@millrace/network-client';
 import type { ConsumerCore } from '../consumer-core.js';
+import { EndOffsets } from './end-offsets.js';
 import { KeyLane } from './key-lane.js';
 import { HeldMemory } from './key-queue.js';
 import { OrderedLane } from './ordered-lane.js';
@@ -31,6 +32,7 @@ export function recordStrategy(
   commits.transactions = transactions;
   commits.isInUse ||= commits.isTransactional;
   transactions?.fencePredecessor();
+  const ends = parts.settings.stopAtEnd ? new EndOffsets(core, client, parts.consumerSettings, onFatal) : null;
   const { clock } = parts.platform;
   const begunMs = clock.monotonic();
   const earlierCalls = new WeakSet(offsets.calls.running);
@@ -56,20 +58,19 @@ export function recordStrategy(
     },
     onRound() {
       runner.abandonUnassigned();
+      ends?.onRound();
       return true;
     },
     onEnding() {
       for (const lane of runner.lanes.values()) runner.stop(lane, lane.highestBegun);
     },
-    onEnded: () =>
-      departure.afterRun(
-        {
-          hasFailed: runner.failure !== null,
-          durationMs: clock.monotonic() - begunMs,
-          stopTimeoutMs,
-          commitWaitMs: parts.settings.commitWaitMs,
-        },
+    onEnded() {
+      ends?.close();
+      const durationMs = clock.monotonic() - begunMs;
+      return departure.afterRun(
+        { hasFailed: runner.failure !== null, durationMs, stopTimeoutMs, commitWaitMs: parts.settings.commitWaitMs },
         offsets.calls.running.filter((call) => !earlierCalls.has(call)),
-      ),
+      );
+    },
   };
 }

@@ -67,6 +67,7 @@ export class RunLoop {
     const forgetSignal = onAbort(settings.signal, () => void this.stop());
     const running = this.#drive(strategy, settings).finally(() => {
       this.#strategy = fetcher.memory.runner = null;
+      this.#poller.onRound = undefined;
       forgetSignal();
     });
     this.#running = running.catch(() => {}); // the caller of run gets the error

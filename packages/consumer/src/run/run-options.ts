@@ -1,5 +1,6 @@
 /** Options of `consumer.run`. */
 import {
+  booleanOption,
   checkedNumber,
   checkOptionNames,
   checkOptions,
@@ -69,6 +70,8 @@ export interface RunOptions<Transaction extends RunTransaction = never> {
   retryBackoffMs?: number;
   /** Default 30000. */
   retryBackoffMaxMs?: number;
+  /** Default false. Ends the run when its partitions are processed up to the end offsets that they had when they were assigned. */
+  stopAtEnd?: boolean | undefined;
   /** Default 15000. */
   stopTimeoutMs?: number;
   /** Default: `maxPollIntervalMs`. */
@@ -125,6 +128,12 @@ export const runOptionTable: OptionTable<RunOptions> = {
   },
   retryBackoffMs: { type: 'number', default: 300, about: 'The backoff before the first retry. It doubles with each failure.' },
   retryBackoffMaxMs: { type: 'number', default: 30_000, about: 'The maximum of this exponential backoff.' },
+  stopAtEnd: {
+    type: 'boolean',
+    default: false,
+    about:
+      'Ends the run as `stop` does, when its partitions are [processed up to their end](../../docs/guides/consuming.md#stop-at-the-end-of-a-topic).',
+  },
   stopTimeoutMs: {
     type: 'number',
     default: 15_000,
@@ -167,6 +176,7 @@ export interface RunSettings {
   retries: number;
   retryBackoffMs: number;
   retryBackoffMaxMs: number;
+  stopAtEnd: boolean;
   stopTimeoutMs: number;
   commitWaitMs: number | null;
   retryTopics: readonly RetryTopic[];
@@ -191,6 +201,9 @@ export function runSettings(options: RunOptions): RunSettings {
     checkDeadLetter(deadLetter as DeadLetterOptions); // a transactional producer has `send` too
   }
   const retryTopics = checkedRetryTopics(options);
+  const stopAtEnd = booleanOption(runOptionTable, options, 'stopAtEnd');
+  if (stopAtEnd && retryTopics.length > 0)
+    throw new TypeError('run: stopAtEnd cannot be used with retryTopics, whose records come after the end; use retries and deadLetter');
   const number = (name: keyof RunOptions): number => numberOption(runOptionTable, options, name);
   const recordsConcurrentlyProcessed = number('recordsConcurrentlyProcessed');
   if (recordsConcurrentlyProcessed > 1 && eachBatch !== undefined)
@@ -210,6 +223,7 @@ export function runSettings(options: RunOptions): RunSettings {
     retries: retryTopics.length > 0 && options.retries === undefined ? 0 : number('retries'),
     retryBackoffMs: number('retryBackoffMs'),
     retryBackoffMaxMs: number('retryBackoffMaxMs'),
+    stopAtEnd,
     stopTimeoutMs: number('stopTimeoutMs'),
     commitWaitMs: options.commitWaitMs === undefined ? null : number('commitWaitMs'),
     retryTopics,
