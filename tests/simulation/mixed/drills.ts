@@ -7,10 +7,11 @@ import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import type { BrokerHost } from '../broker-host.js';
 import { newestImage } from '../cluster.js';
+import { runSlowly, slownesses } from '../slow-nodes.js';
 import { clientNode, pause } from '../world.js';
 import { checkpointed, type DamagedFiles } from './damaged-files.js';
 import { clientOf, type MixedWorld } from './mixed-world.js';
-import { oneOf } from './plan.js';
+import { oneOf, SESSION_MS } from './plan.js';
 import { readTopic } from './readers.js';
 import { expectOutcome, producerOptions } from './writers.js';
 
@@ -19,6 +20,8 @@ const MAX_WRITE_MS = 3_500;
 const MAX_READ_MS = 8_000;
 /** A session until the node steps aside, an election of the controller, and the timeouts and backoffs of the clients. */
 const MAX_FAILOVER_MS = 15_000;
+/** A disk that hangs shows only as silence, which counts after a whole session. */
+const MAX_HANGING_MS = MAX_FAILOVER_MS + SESSION_MS;
 /** A broker has this long to make durable what it knows of damage. */
 const KILL_DELAY_MS = 200;
 
@@ -29,6 +32,8 @@ export async function runDrill(world: MixedWorld, files: DamagedFiles): Promise<
   if (hosts.length > 1 && plan.has('full disks')) drills.push(() => writeWithFullDisk(world));
   if (hosts.length > 1 && plan.has('full disks')) drills.push(() => goOnWithout(world, 'has no free byte'));
   if (hosts.length > 1 && plan.has('slow disks')) drills.push(() => goOnWithout(world, 'has a disk that hangs'));
+  if (hosts.length > 1 && plan.has('slow disks'))
+    drills.push(() => runSlowly({ ...world, sessionMs: SESSION_MS }, oneOf(random, ...slownesses), dispensableHost(world)));
   if (hosts.length > 1 && plan.has('cluster faults'))
     drills.push(() => goOnWithout(world, oneOf(random, 'reaches no controller', 'reaches no node')));
   if (hosts.length > 1 && plan.has('unreadable sectors')) drills.push(() => readWithBadSector(world, files));
@@ -77,7 +82,8 @@ async function goOnWithout(world: MixedWorld, handicap: Handicap): Promise<void>
   await writeAndRead();
   const end = impose(world, host, handicap);
   const cause = `although only ${host.node.name} ${handicap}`;
-  await within(world, MAX_FAILOVER_MS, `connected clients stall ${cause}`, writeAndRead());
+  const limitMs = handicap === 'has a disk that hangs' ? MAX_HANGING_MS : MAX_FAILOVER_MS;
+  await within(world, limitMs, `connected clients stall ${cause}`, writeAndRead());
   await within(world, MAX_FAILOVER_MS, `a new topic stalls ${cause}`, addTopic('after').then(writeAndRead));
   end();
   await Promise.all([admin.close(), producer.close(), consumer.close()]);

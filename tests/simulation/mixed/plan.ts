@@ -33,6 +33,7 @@ export type Settings = Record<string, string>;
 
 export const METADATA_DIRECTORY = '/disk/metadata';
 export const REMOTE_DIRECTORY = '/remote';
+export const SESSION_MS = 2_000;
 
 export const oneOf = <T>(random: Random, ...choices: readonly T[]): T => choices[random.below(choices.length)]!;
 
@@ -120,7 +121,7 @@ export class Plan {
       'transaction.state.log.min.isr': inSync,
       'transaction.state.log.num.partitions': '1',
       'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000',
-      'broker.session.timeout.ms': '2000',
+      'broker.session.timeout.ms': String(SESSION_MS),
       'broker.heartbeat.interval.ms': '700',
       'replica.fetch.wait.max.ms': '900',
       'replica.fetch.max.bytes': this.#any(1, 1_048_576, 1_048_576),

@@ -16,6 +16,7 @@ import {
 import { NetworkError, type Platform, TLS_FAILED } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/internal/log-failure';
 import { decodeResponseHeader, ErrorCode, KafkaError, Reader } from '@millrace/protocol';
+import { brokerHeartbeatApi } from '@millrace/protocol/messages/broker-heartbeat';
 import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
 import { envelopeApi } from '@millrace/protocol/messages/envelope';
 import type { VoterChangeMessage } from '@millrace/raft';
@@ -81,6 +82,8 @@ export class ControllerChannel {
   readonly #pending = new Set<() => void>();
   /** False if the active controller's ACLs deny DescribeQuorum to this node. Asking again would only fill its log with denials. */
   #mayDescribeQuorum = true;
+  /** The node that got the last heartbeat, and whether it has responded as the active controller. */
+  #heartbeatTarget = { nodeId: -1, hasResponded: false };
   #closed = false;
 
   constructor(
@@ -146,12 +149,17 @@ export class ControllerChannel {
       () => !this.#closed,
       async (remainingMs) => {
         if (this.#local?.isActive === true) return this.#unlessFull(this.decide(known, request, of.request.maxVersion, null), remainingMs);
-        const connection = await this.#connectionFor(of.name, of.key === describeQuorumApi.key);
+        const isHeartbeat = of.key === brokerHeartbeatApi.key;
+        const isQuorumCheck = of.key === describeQuorumApi.key;
+        if (isHeartbeat) this.#chooseHeartbeatTarget();
+        const foundId = (isHeartbeat || isQuorumCheck) && this.#quorum.isWaitingForDisk ? this.#heartbeatTarget.nodeId : undefined;
+        const connection = await this.#connectionFor(of.name, isQuorumCheck, foundId);
         const sending = connection.send(of, request as Versioned<Request>, { timeoutMs: remainingMs, maxVersion });
         // A controller that is cut off never responds. The request is repeated as after a lost connection.
         const response = await this.#untilReplaced(sending);
         const { errorCode } = response as { errorCode?: number };
         if (errorCode === ErrorCode.NOT_CONTROLLER) throw new KafkaError(errorCode);
+        if (isHeartbeat) this.#heartbeatTarget.hasResponded = true;
         await this.#catchUpAfter(known);
         return response as Response;
       },
@@ -292,20 +300,32 @@ export class ControllerChannel {
     this.controllerChanged();
   }
 
-  async #connectionFor(channel: string, isReadOnly: boolean): Promise<BrokerConnection> {
+  /**
+   * The quorum learns of no election while it waits for the disk, so heartbeats then try one voter after the other. Otherwise the next
+   * controller would fence this broker while it still acknowledges records alone.
+   */
+  #chooseHeartbeatTarget(): void {
+    const { leaderId, isWaitingForDisk, voters } = this.#quorum;
+    const { nodeId, hasResponded } = this.#heartbeatTarget;
+    const next = voters[(voters.findIndex(({ id }) => id === nodeId) + 1) % voters.length];
+    const foundId = hasResponded ? nodeId : (next?.id ?? leaderId);
+    this.#heartbeatTarget = { nodeId: isWaitingForDisk ? foundId : leaderId, hasResponded: false };
+  }
+
+  async #connectionFor(channel: string, isReadOnly: boolean, nodeId?: number): Promise<BrokerConnection> {
     try {
-      return await this.#connection(channel);
+      return await this.#connection(channel, nodeId);
     } catch (error) {
       const isRefused = error instanceof NetworkError && refusedHandshakes.includes(error.code);
       if (!isRefused || !isReadOnly) throw error;
       // After a mistake with certificates only open connections work, and `doctor` would conclude that no controller is active.
-      return this.#connection('BrokerHeartbeat');
+      return this.#connection('BrokerHeartbeat', nodeId);
     }
   }
 
   /** The controller handles the requests of a connection one after another, so a heartbeat must not wait behind a creation of topics. */
-  async #connection(channel: string): Promise<BrokerConnection> {
-    const endpoint = this.#peers.endpoint(this.#quorum.leaderId);
+  async #connection(channel: string, nodeId: number = this.#quorum.leaderId): Promise<BrokerConnection> {
+    const endpoint = this.#peers.endpoint(nodeId);
     if (endpoint === null || endpoint.nodeId === this.#options.nodeId) throw new KafkaError(ErrorCode.NOT_CONTROLLER);
     const opening = this.#pool.connection({ ...endpoint, rack: null }, channel);
     // A frozen controller accepts the connection and never responds. Waiting for the timeout would let its successor fence this broker.

@@ -5,8 +5,8 @@ import { uncleanRecoveryFeature } from '@millrace/controller/internal';
 import { machineFeature, type MetadataImage, supportedFeatures, supportsDirectoryAssignment } from '@millrace/metadata';
 import type { Platform, Timer } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/internal/log-failure';
-import { sleep } from '@millrace/platform/internal/waiting';
-import { ErrorCode, errorName, isRetriable, type UnknownTag } from '@millrace/protocol';
+import { sleep, withTimeout } from '@millrace/platform/internal/waiting';
+import { ErrorCode, errorName, isRetriable, KafkaError, type UnknownTag } from '@millrace/protocol';
 import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import { brokerRegistrationApi, type BrokerRegistrationRequest } from '@millrace/protocol/messages/broker-registration';
 import { addressText } from '@millrace/text/internal/address';
@@ -49,6 +49,8 @@ export interface RegistrationOptions {
 const EAGER_INTERVAL_MS = 10;
 const SHUTDOWN_INTERVAL_MS = 50;
 const HANDOVER_INTERVAL_MS = 20;
+/** More than the one interval after which a request over the network fails with its own reason. */
+const LATE_INTERVALS = 1.25;
 /** A broker can be fenced after each heartbeat, if the next one comes too late. */
 const FENCED_WARNING_INTERVAL_MS = 60_000;
 
@@ -62,8 +64,8 @@ export class BrokerLifecycle {
   /** Called if no controller has learned of a failed log directory within log.dir.failure.timeout.ms. Its partitions then get no new leaders. */
   onDirectoryUnreported: ((reason: string) => void) | null = null;
   onResponse: ((response: BrokerHeartbeatResponse) => void) | null = null;
-  /** Called after each regular heartbeat. */
-  onBeat: ((hasResponse: boolean) => void) | null = null;
+  /** Called after each regular heartbeat, with null if it has failed. */
+  onBeat: ((response: BrokerHeartbeatResponse | null) => void) | null = null;
   readonly #platform: Platform;
   readonly #config: BrokerConfig;
   readonly #channel: ControllerChannel;
@@ -263,21 +265,25 @@ export class BrokerLifecycle {
 
   #schedule(delayMs: number = this.#config.int('broker.heartbeat.interval.ms')): void {
     if (this.#isStopped) return;
+    const { clock, timers } = this.#platform;
+    const intervalMs = this.#config.int('broker.heartbeat.interval.ms');
     const beat = (): void => {
       this.#timer = null;
       this.#isBeatDue = false;
-      this.#heartbeat(false)
+      const nextMs = clock.monotonic() + intervalMs;
+      // A request to the controller of this node has no timeout, and its response waits for the disk. The session would end meanwhile.
+      withTimeout(timers, LATE_INTERVALS * intervalMs, this.#heartbeat(false), timedOut, { keepAlive: false })
         .then(
-          () => this.#noteResponse(),
+          (response) => this.#noteResponse(response),
           (error: unknown) => this.#noteFailure(error),
         )
         .then(() => {
-          this.onBeat?.(this.#failures === 0);
-          this.#schedule(this.#failures === 0 && (this.#isBeatDue || this.#handovers.isAwaited) ? HANDOVER_INTERVAL_MS : undefined);
+          const isUrgent = this.#failures === 0 && (this.#isBeatDue || this.#handovers.isAwaited);
+          this.#schedule(isUrgent ? HANDOVER_INTERVAL_MS : Math.max(0, nextMs - clock.monotonic()));
         })
         .catch((error: unknown) => this.#noteBug(error));
     };
-    this.#timer = this.#platform.timers.schedule(delayMs, beat, { keepAlive: false });
+    this.#timer = timers.schedule(delayMs, beat, { keepAlive: false });
   }
 
   #noteBug(error: unknown): void {
@@ -288,6 +294,7 @@ export class BrokerLifecycle {
   #noteFailure(error: unknown): void {
     if (this.#isStopped) return;
     this.#noteBug(error);
+    this.onBeat?.(null);
     const text = failureText(error);
     const level = this.#failures++ === 0 || text !== this.#lastFailure ? 'warn' : 'debug';
     this.#lastFailure = text;
@@ -312,10 +319,15 @@ export class BrokerLifecycle {
     );
   }
 
-  #noteResponse(): void {
+  #noteResponse(response: BrokerHeartbeatResponse): void {
     if (this.#failures > 0) this.#platform.logger.info(`the controller responds again after ${this.#failures} failed heartbeats`);
     this.#failures = 0;
+    this.onBeat?.(response);
   }
+}
+
+function timedOut(): Promise<never> {
+  return Promise.reject(new KafkaError(ErrorCode.REQUEST_TIMED_OUT));
 }
 
 function addressesOf(listeners: readonly AdvertisedListener[]): Set<string> {

@@ -47,6 +47,7 @@ import { NO_EPOCH, type SharedParts } from './shared-parts.js';
 export interface BrokerParts {
   readonly services: BrokerServices;
   readonly lifecycle: BrokerLifecycle;
+  readonly handovers: LeaderHandovers;
   readonly publisher: MetadataPublisher;
   readonly repairs: ReplicaRepairs;
   readonly security: NodeSecurity | null;
@@ -93,11 +94,7 @@ export function brokerParts(shared: SharedParts, node: NodeServices, security: N
   const replicas = new ReplicaManager(ofReplicas, node.partitions, replicaManagerOptions(config), cluster);
   const { nodeId, logs, dynamicConfig, moves, peers, groups, transactions, shareStates, shareGroups, standing } = services;
   const publisher = new MetadataPublisher({ platform, nodeId, logs, dynamicConfig, replicas, moves, groups, transactions, shareStates });
-  lifecycle.onBeat = (hasResponse) => {
-    const { wantsFence } = standing;
-    standing.review(hasResponse, publisher.missingReplica());
-    if (standing.wantsFence !== wantsFence) lifecycle.beatSoon();
-  };
+  lifecycle.onBeat = (response) => standing.noteHeartbeat(response);
   shared.subscribers.push({
     publish: (update) => {
       lifecycle.refresh(update.image);
@@ -117,13 +114,13 @@ export function brokerParts(shared: SharedParts, node: NodeServices, security: N
     return publisher.stop();
   });
   services.remoteLogs?.attach(services);
-  return { services, lifecycle, publisher, repairs, security };
+  return { services, lifecycle, handovers, publisher, repairs, security };
 }
 
 /** Resolves when the broker leads its partitions and serves clients. */
 export async function joinAsBroker(
   { platform, config, logs, quorum, dynamicConfig, stops }: SharedParts,
-  { services: { remoteLogs, controller: channel, standing }, lifecycle, publisher, repairs, security }: BrokerParts,
+  { services: { remoteLogs, controller: channel, standing }, lifecycle, handovers, publisher, repairs, security }: BrokerParts,
   listeners: NodeListeners,
   controller: ActiveController | null,
 ): Promise<void> {
@@ -147,11 +144,17 @@ export async function joinAsBroker(
   await publisher.start(quorum.image);
   // Dynamic settings may have replaced the trust store of the file.
   if (security !== null) await security.refresh();
-  standing.onAside = (isAside) => listeners.refuseClients(isAside);
   await lifecycle.unfence();
   // The controller has now made this broker the leader of partitions. Clients must not find it before it leads them.
   await publisher.whenIdle();
   if (!stops.hasBegun) listeners.begin('broker');
+  void standing.watch({
+    missingReplica: () => publisher.missingReplica(),
+    prepareFence: () => handovers.prepareFence(),
+    holdGates: () => handovers.holdAll(),
+    beatSoon: () => lifecycle.beatSoon(),
+    refuseClients: (isRefusing) => listeners.refuseClients(isRefusing),
+  });
   remoteLogs?.start();
   repairs.start();
 }
@@ -192,6 +195,7 @@ function brokerServices(
       heartbeatIntervalMs: config.int('broker.heartbeat.interval.ms'),
       sessionTimeoutMs: config.int('broker.session.timeout.ms'),
       quorum,
+      controller: node.controller,
       peers,
     }),
     throttles,

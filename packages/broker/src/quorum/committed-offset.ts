@@ -53,8 +53,13 @@ export class CommittedOffset {
   }
 
   /** Call it with the flushed end of the log before that is acknowledged, and with its new end before a truncation. */
-  async setAcknowledged(offset: number): Promise<void> {
+  setAcknowledged(offset: number): Promise<void> {
     this.#acknowledgedOffset = offset;
+    return this.store();
+  }
+
+  /** Writes and syncs the file. */
+  async store(): Promise<void> {
     const file = this.#write();
     if (file !== null) await this.#sync(file);
   }

@@ -111,6 +111,7 @@ export class MetadataQuorum {
   #isReady = false;
   #stepping = false;
   #flushing = false;
+  #lacksRoomForState = false;
   #closed = false;
   /** An effect failed, so memory may differ from the disk, for example in a vote. The node processes no further events. */
   #isBroken = false;
@@ -199,7 +200,27 @@ export class MetadataQuorum {
 
   /** Whether the disk of the log is full. This node commits nothing meanwhile. */
   get isWaitingForRoom(): boolean {
-    return this.#log.isWaitingForRoom;
+    return this.#log.isWaitingForRoom || this.#lacksRoomForState;
+  }
+
+  /** Whether this node has no contact with a leader, and cannot look for one before its disk has finished a write. */
+  get isWaitingForDisk(): boolean {
+    return (this.#storing !== null || this.#flushing) && this.msWithoutLeader > 0;
+  }
+
+  /** Whether this node has a leader, and its image has all that the leader has reported as committed. */
+  get isCaughtUp(): boolean {
+    const role = this.#raft?.role;
+    const committed = role?.name === 'follower' ? role.leaderHighWatermark : this.#highWatermark;
+    return this.msWithoutLeader === 0 && committed >= 0 && this.image.offset + 1 >= committed;
+  }
+
+  /** Syncs a small file beside the log, and returns how many milliseconds that took. */
+  async timeOneSync(): Promise<number> {
+    const { clock } = this.#platform;
+    const startMs = clock.monotonic();
+    if (!this.#closed) await this.#options.committed.store();
+    return clock.monotonic() - startMs;
   }
 
   get kraftVersion(): number {
@@ -453,13 +474,16 @@ export class MetadataQuorum {
   async #untilRoom(write: () => Promise<void>): Promise<void> {
     for (let attempt = 0; !this.#closed; attempt++) {
       try {
-        return await write();
+        await write();
+        break;
       } catch (error) {
         if (!isDiskFull(error)) throw error;
+        this.#lacksRoomForState = true;
         if (attempt === 0) this.#platform.logger.error('no room for quorum-state; waiting for free space', { error: String(error) });
       }
       await sleep(this.#platform.timers, ROOM_CHECK_MS);
     }
+    this.#lacksRoomForState = false;
   }
 
   #whenStored(run: () => void): void {

@@ -1,4 +1,4 @@
-/** Prepares the partitions of this broker for the elections that the controller announces, and for its own shutdown. */
+/** Prepares the partitions of this broker for the elections that the controller announces, and for its own shutdown or fence. */
 import type { Platform } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { type Handover, handoverOf, handoverTag } from '../metadata/handover-tags.js';
@@ -9,6 +9,8 @@ import type { Partitions } from './partitions.js';
 const POLL_MS = 10;
 /** Longer than the default session of a broker, so that a dead follower leaves the in-sync set in this time. */
 const SHUTDOWN_LIMIT_MS = 10_000;
+/** A broker that steps aside may not learn that a dead follower has left the in-sync set, so a longer wait would not help. */
+const FENCE_LIMIT_MS = 5000;
 
 export class LeaderHandovers {
   readonly #platform: Platform;
@@ -40,23 +42,29 @@ export class LeaderHandovers {
     this.#prepare();
   }
 
-  /** Returns the partitions whose followers still lack acknowledged records. */
-  #holdAll(): string[] {
-    return [...this.#partitions.all()].filter((partition) => !partition.prepareHandover(Infinity)).map(({ name }) => name);
+  /** Closes the gates of all partitions. Returns those whose followers still lack acknowledged records. */
+  holdAll(holdMs: number = this.#holdMs): string[] {
+    return [...this.#partitions.all()].filter((partition) => !partition.prepareHandover(holdMs)).map(({ name }) => name);
   }
 
-  async prepareShutdown(): Promise<void> {
+  prepareShutdown(): Promise<void> {
+    return this.#prepareAll(Infinity, SHUTDOWN_LIMIT_MS, 'stopping');
+  }
+
+  /** The gates open by themselves, unless `holdAll` keeps them closed. */
+  prepareFence(): Promise<void> {
+    return this.#prepareAll(this.#holdMs, FENCE_LIMIT_MS, 'stepping aside');
+  }
+
+  async #prepareAll(holdMs: number, limitMs: number, step: string): Promise<void> {
     const { clock, timers, logger } = this.#platform;
-    const endMs = clock.monotonic() + SHUTDOWN_LIMIT_MS;
-    for (let late = this.#holdAll(); late.length > 0; late = this.#holdAll()) {
+    const endMs = clock.monotonic() + limitMs;
+    for (let late = this.holdAll(holdMs); late.length > 0; late = this.holdAll(holdMs)) {
       if (clock.monotonic() >= endMs)
-        return logger.warn(
-          `the followers did not catch up within ${SHUTDOWN_LIMIT_MS} ms; stopping anyway, which can lose records with acks=1`,
-          {
-            partitions: late.length,
-            first: late[0],
-          },
-        );
+        return logger.warn(`the followers did not catch up within ${limitMs} ms; ${step} anyway, which can lose records with acks=1`, {
+          partitions: late.length,
+          first: late[0],
+        });
       await sleep(timers, POLL_MS);
     }
   }

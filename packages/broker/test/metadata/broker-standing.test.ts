@@ -33,14 +33,14 @@ const faultsOf = (story: ClusterStory, id: number) => story.member(id).host.disk
 const isrOf = (story: ClusterStory, id: number, topic: string) => story.node(id).node.image.topicByName(topic)!.partitions[0]!.isr;
 
 test.each([
-  ['is full', { capacityBytes: 0 }],
-  ['hangs', { syncMs: [15_000, 15_000] }],
-])('a broker whose disk %s turns clients away within a session, and returns by itself', (_, fault) =>
+  ['is full', 1, { capacityBytes: 0 }],
+  ['hangs', 2, { syncMs: [15_000, 15_000] }],
+])('a broker whose disk %s turns clients away within %i sessions, and returns by itself', (_, sessions, fault) =>
   withVictim(async (story, victim, others) => {
     const healthy = { ...faultsOf(story, victim) };
     Object.assign(faultsOf(story, victim), fault);
     await create(story, 'news', others);
-    await story.wait(SESSION_MS);
+    await story.wait(sessions * SESSION_MS);
     await expect(story.fetchFrom(victim, 't', 1)).rejects.toThrow(/closed|reset/i);
     expect(await story.produceTo(others[0]!, 't', batch(['b']))).toMatchObject({ errorCode: ErrorCode.NONE });
     Object.assign(faultsOf(story, victim), healthy);
@@ -48,6 +48,60 @@ test.each([
     expect(await story.leaderOf('t', 0, victim)).toBe(others[0]);
   }),
 );
+
+const isFenced = (story: ClusterStory, askedId: number, id: number) => story.node(askedId).node.image.brokers.get(id)!.fenced;
+
+test('a broker whose syncs take less than a third of a session keeps its partitions', () =>
+  withVictim(async (story, victim, others) => {
+    faultsOf(story, victim).syncMs = [2_900, 2_900];
+    await create(story, 'news', others);
+    await story.wait(2 * SESSION_MS);
+    expect(story.replica(others[0]!, 't')).toMatchObject({ leaderId: victim, leaderEpoch: 0 });
+  }));
+
+test('a broker that steps aside first waits until its followers have what it has acknowledged', () =>
+  withVictim(async (story, victim, others) => {
+    const controllerId = story.node(victim).node.quorum.leaderId;
+    const follower = others.find((id) => id !== controllerId)!;
+    faultsOf(story, victim).syncMs = [15_000, 15_000];
+    await create(story, 'news', others);
+    await story.wait(SESSION_MS / 2);
+    story.simulation.network.partition(`n${victim}`, `n${follower}`);
+    expect(await story.produceTo(victim, 't', batch(['b']), 1)).toMatchObject({ errorCode: ErrorCode.NONE });
+    await story.until(() => story.member(victim).host.logger.lines.some((line) => line.includes('asking the controller to fence')));
+    const held = Promise.allSettled([story.produceTo(victim, 't', batch(['c']), 1)]);
+    expect(await Promise.race([held, story.wait(1_000).then(() => 'waits')])).toBe('waits');
+    expect(isFenced(story, controllerId, victim)).toBe(false);
+    story.simulation.network.heal();
+    await story.until(() => isFenced(story, controllerId, victim));
+    expect(story.replica(follower, 't').log.logEndOffset).toBeGreaterThanOrEqual(2);
+    faultsOf(story, victim).syncMs = [1, 1];
+  }));
+
+test('a broker whose disk hangs finds the next controller, and is not fenced while it acknowledges alone', () =>
+  withVictim(async (story, victim, others) => {
+    const controllerId = story.node(victim).node.quorum.leaderId;
+    faultsOf(story, victim).syncMs = [15_000, 15_000];
+    await story.stop(controllerId);
+    story.crash(controllerId, { powerLost: false });
+    await story.restart(controllerId);
+    await story.until(() => isFenced(story, others[0]!, victim));
+    expect(story.member(victim).host.logger.lines.join()).toContain('asking the controller to fence');
+    faultsOf(story, victim).syncMs = [1, 1];
+  }));
+
+test('a broker stays fenced while its disk is too slow', () =>
+  withVictim(async (story, victim, others) => {
+    faultsOf(story, victim).syncMs = [7_000, 7_000];
+    await create(story, 'news', others);
+    await story.until(() => isFenced(story, others[0]!, victim));
+    for (let second = 0; second < 60; second++) {
+      await story.wait(1_000);
+      expect(isFenced(story, others[0]!, victim)).toBe(true);
+    }
+    faultsOf(story, victim).syncMs = [1, 1];
+    await story.until(() => isrOf(story, others[0]!, 't').length === 3);
+  }));
 
 test('a broker that reaches no node serves its records, but does not claim that they are all', () =>
   withVictim(async (story, victim, others) => {
