@@ -96,7 +96,7 @@ const millrace: Client = {
     return ratesSince(started!, bytes === 0 ? 0 : read);
   },
   'one at a time': async (job) => {
-    const producer = new Producer({ bootstrapServers: job.broker, lingerMs: 0 });
+    const producer = new Producer({ bootstrapServers: job.broker });
     const value = valueOf(job);
     return oneAtATime(job, () => producer.send({ topic: job.topic, value }));
   },

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { addressText, remoteAddressOf } from '@millrace/text/internal/address';
+import type { Address } from '../arguments.js';
 import { ratioChart } from '../chart.js';
 import { ChildModule } from '../load/child-process.js';
 import { describeMachine, machineLine } from '../machine.js';
@@ -13,6 +14,7 @@ import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 import { inTurns, type Outcome } from '../macro/target.js';
 import { formatNumber, formatTable } from '../table.js';
 import type { ClientJob, Library, Rates } from './client-process.js';
+import { measureServices, serviceTable } from './services.js';
 
 const USAGE = `npm run bench:clients -- [options]
 
@@ -20,6 +22,7 @@ const USAGE = `npm run bench:clients -- [options]
   --rounds N              how often each job is measured (default: 5)
   --quick                 one round with a tenth of the records
   --kafkajs               only kafkajs and @millrace/kafkajs
+  --only PART             only 'services' (programs with default options) or 'throughput' (tuned batches)
   --json FILE             write the results as JSON too
   --chart FILE            draw them as SVG
 `;
@@ -42,6 +45,7 @@ const { values } = parseArgs({
     rounds: { type: 'string', default: '5' },
     quick: { type: 'boolean', default: false },
     kafkajs: { type: 'boolean', default: false },
+    only: { type: 'string' },
     json: { type: 'string' },
     chart: { type: 'string' },
     help: { type: 'boolean', default: false },
@@ -54,6 +58,10 @@ const names: readonly Library[] = [
 ];
 const rounds = values.quick ? 1 : Number(values.rounds);
 if (values.kafkajs && values.chart !== undefined) throw new TypeError('--chart draws the rates of @millrace, which --kafkajs leaves out');
+if (values.only !== undefined && !['services', 'throughput'].includes(values.only))
+  throw new RangeError(`--only ${values.only}: expected services or throughput`);
+if (values.only === 'services' && (values.kafkajs || values.chart !== undefined))
+  throw new TypeError('--kafkajs and --chart apply to the throughput, which --only services leaves out');
 if (!Number.isSafeInteger(rounds) || rounds < 1) throw new RangeError(`--rounds: ${values.rounds} is not a number from 1`);
 
 async function measure(job: ClientJob): Promise<Rates> {
@@ -69,16 +77,32 @@ function textOf(outcome: Outcome): string {
   return `${formatNumber(median)} (${formatNumber(min)}–${formatNumber(max)})`;
 }
 
+interface ThroughputResult {
+  readonly name: string;
+  readonly outcomes: Outcome[];
+  readonly ratio: number;
+  readonly aliasRatio: number;
+  readonly aliasProcessorRatio: number;
+}
+
 async function run(broker: string): Promise<void> {
   const machine = describeMachine();
-  console.log(
-    `Machine: ${machineLine(machine)}\nRecords per second on ${broker}, medians of ${rounds} round(s), lowest–highest in brackets.\n`,
-  );
+  console.log(`Machine: ${machineLine(machine)}\nOn ${broker}, medians of ${rounds} round(s), lowest–highest in brackets.\n`);
   const address = remoteAddressOf(broker);
   if (address === null) throw new Error(`${broker} is not an address (host:port)`);
+  const hasServices = values.only !== 'throughput' && !values.kafkajs;
+  const services = hasServices ? await measureServices(address, names, { rounds, isQuick: values.quick }) : [];
+  if (hasServices) console.log(`${serviceTable(names, services)}\n`);
+  const results = values.only === 'services' ? [] : await compareThroughput(broker, address);
+  const report = { takenAt: new Date().toISOString(), machine, rounds, results, services };
+  if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(report, null, 2)}\n`);
+  if (values.chart !== undefined) writeFileSync(values.chart, ratioChart('Rate of @millrace over the better of the two others', results));
+}
+
+async function compareThroughput(broker: string, address: Address): Promise<ThroughputResult[]> {
   const suffix = Date.now().toString(36);
   for (const bytes of [100, 1024]) await createTopic(address, `bench-${bytes}-${suffix}`, 1);
-  const results: { name: string; outcomes: Outcome[]; ratio: number; aliasRatio: number; aliasProcessorRatio: number }[] = [];
+  const results: ThroughputResult[] = [];
   for (const { work, valueBytes, records } of jobs) {
     const name = `${work}, ${valueBytes} bytes`;
     console.error(name);
@@ -110,13 +134,11 @@ async function run(broker: string): Promise<void> {
   ]);
   console.log(
     formatTable(
-      ['', ...names, ...unlessAlias('@millrace to the better other'), '@millrace/kafkajs to kafkajs', 'by processor time'],
+      ['records a second', ...names, ...unlessAlias('@millrace to the better other'), '@millrace/kafkajs to kafkajs', 'by processor time'],
       lines,
     ),
   );
-  const takenAt = new Date().toISOString();
-  if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify({ takenAt, machine, rounds, results }, null, 2)}\n`);
-  if (values.chart !== undefined) writeFileSync(values.chart, ratioChart('Rate of @millrace over the better of the two others', results));
+  return results;
 }
 
 if (values.help) console.log(USAGE);

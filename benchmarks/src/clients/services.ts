@@ -1,0 +1,97 @@
+/** Compares the client libraries in the programs that users write, with default options. */
+import { addressText } from '@millrace/text/internal/address';
+import type { Address } from '../arguments.js';
+import { ChildModule } from '../load/child-process.js';
+import { createTopic, deleteTopic } from '../macro/broker-calls.js';
+import { inTurns, type Outcome } from '../macro/target.js';
+import { ratioWithRange, type Spread } from '../percentiles.js';
+import { formatNumber, formatTable } from '../table.js';
+import type { Library } from './client-process.js';
+import { packedService } from './packed-project.js';
+import type { ServiceFigures, ServiceJob } from './service-process.js';
+
+interface ServiceRow {
+  readonly name: string;
+  readonly work: ServiceJob['work'];
+  readonly figure: keyof ServiceFigures;
+}
+
+export interface ServiceResult extends ServiceRow {
+  /** In the order of the libraries. */
+  readonly outcomes: readonly Outcome[];
+}
+
+const PARTITIONS = 12;
+
+const rows: readonly ServiceRow[] = [
+  { name: 'one awaited send after another, a second', work: 'serial', figure: 'perSecond' },
+  { name: 'a handler that awaits a send, a second', work: 'relay', figure: 'perSecond' },
+  { name: '100 callers that each await, a second', work: 'callers', figure: 'perSecond' },
+  { name: 'time to the first record, ms', work: 'first', figure: 'ms' },
+  { name: 'sends of 1,000 records, µs of CPU', work: 'batches', figure: 'cpuMicroseconds' },
+  { name: '2,000 single sends a second, µs of CPU', work: 'steady', figure: 'cpuMicroseconds' },
+  { name: 'eachMessage on a backlog, µs of CPU', work: 'backlog', figure: 'cpuMicroseconds' },
+  { name: 'eachMessage at the end of a log, µs of CPU', work: 'tail', figure: 'cpuMicroseconds' },
+];
+
+export async function measureServices(
+  address: Address,
+  libraries: readonly Library[],
+  { rounds, isQuick }: { readonly rounds: number; readonly isQuick: boolean },
+): Promise<ServiceResult[]> {
+  const program = packedService();
+  const common = { broker: addressText(address), seconds: isQuick ? 0.5 : 2, records: isQuick ? 50_000 : 500_000 };
+  const run = async (job: ServiceJob): Promise<ServiceFigures> => (await new ChildModule(program).request(job)) as ServiceFigures;
+
+  async function measure(library: Library, work: ServiceJob['work'], backlog: string, fresh: string): Promise<ServiceFigures> {
+    if (work !== 'tail') return run({ ...common, library, work, input: backlog, output: fresh });
+    const job = { ...common, input: fresh, output: fresh };
+    const feeder = new ChildModule(program);
+    try {
+      const feeding = feeder.request({ ...job, library: '@millrace', work: 'feed' }) as Promise<never>;
+      return await Promise.race([run({ ...job, library, work }), feeding]);
+    } finally {
+      feeder.kill();
+    }
+  }
+
+  return withTopic(address, async (backlog) => {
+    await run({ ...common, library: '@millrace', work: 'fill', input: backlog, output: backlog });
+    const targets = libraries.map((name) => ({ name }));
+    const results: ServiceResult[] = [];
+    for (const row of rows) {
+      console.error(row.name);
+      const outcomes = await inTurns(targets, rounds, ({ name }) => withTopic(address, (fresh) => measure(name, row.work, backlog, fresh)));
+      results.push({ ...row, outcomes });
+    }
+    return results;
+  });
+}
+
+async function withTopic<T>(address: Address, use: (topic: string) => Promise<T>): Promise<T> {
+  const topic = `bench-${crypto.randomUUID()}`;
+  await createTopic(address, topic, PARTITIONS);
+  try {
+    return await use(topic);
+  } finally {
+    await deleteTopic(address, topic);
+  }
+}
+
+/** The lead is above 1 if `@millrace` is better than both kafkajs and Platformatic's client. */
+export function serviceTable(libraries: readonly Library[], results: readonly ServiceResult[]): string {
+  const lines = results.map(({ name, figure, outcomes }) => {
+    const spreads = outcomes.map((outcome) => ('failed' in outcome ? undefined : outcome.values[figure]));
+    const of = (library: Library): Spread | undefined => spreads[libraries.indexOf(library)];
+    const peers = [of('kafkajs'), of('@platformatic/kafka')].filter((spread) => spread !== undefined);
+    const cells = spreads.map((spread) => (spread === undefined ? 'failed' : formatNumber(spread.median)));
+    return [name, ...cells, leadText(of('@millrace'), peers, figure === 'perSecond')];
+  });
+  return formatTable(['', ...libraries, 'lead of @millrace'], lines);
+}
+
+function leadText(ours: Spread | undefined, peers: readonly Spread[], isHigherBetter: boolean): string {
+  const best = peers.toSorted((left, right) => left.median - right.median).at(isHigherBetter ? -1 : 0);
+  if (ours === undefined || best === undefined) return '';
+  return isHigherBetter ? ratioWithRange(ours.byRound!, best.byRound!) : ratioWithRange(best.byRound!, ours.byRound!);
+}
