@@ -44,7 +44,8 @@ export function sourceConfig(server: PostgresServer, table: CopiedTable): Record
   };
 }
 
-export function sinkConfig(server: PostgresServer, table: CopiedTable): Record<string, string> {
+/** A sink that began under 0.5 applies the deletes of a table without a key by its notes alone. Later ones need the option. */
+export function sinkConfig(server: PostgresServer, table: CopiedTable, commit: string): Record<string, string> {
   return {
     ...converters,
     'connector.class': 'PostgresSink',
@@ -52,6 +53,7 @@ export function sinkConfig(server: PostgresServer, table: CopiedTable): Record<s
     topics: `shop.public.${table}`,
     'table.name.format': '${source.table}',
     ...(table === 'items' ? { 'truncate.enabled': 'true', 'merge.enabled': 'false' } : { 'pk.mode': 'record_value', 'pk.fields': 'tag' }),
+    ...(table === 'tags' && commit !== '96d88131' && { 'delete.enabled': 'true' }),
   };
 }
 

@@ -17,7 +17,7 @@ test.skipIf(missingPostgres !== null).each(archiveNames(/-sink-/))(titled('%s fo
   const worker = await startWorker(packages, servers, [postgresCdcSource, postgresSink]);
   onTestFinished(() => worker.stop());
   for (const table of copiedTables) {
-    await call(`${worker.url}/connectors/${table}/config`, 'PUT', sinkConfig(server, table));
+    await call(`${worker.url}/connectors/${table}/config`, 'PUT', sinkConfig(server, table, archive.split('-')[0]));
     await call(`${worker.url}/connectors/${table}/resume`, 'PUT');
   }
   const tasksOf = async (table: string) => (await call(`${worker.url}/connectors/${table}/status`, 'GET')).tasks;

@@ -18,6 +18,7 @@ export async function expectToOpenWhole(archive: string): Promise<void> {
   await Promise.all([
     'shareOffsets' in stored && checkShareGroup(stored, servers),
     'registry' in stored && checkRegistry(stored, servers),
+    'schemas.jsonl' in stored.files && checkExport(stored, join(directory, 'schemas.jsonl')),
     'streams' in stored && checkStreams(stored, servers, directory),
     'connect' in stored && checkConnect(stored, servers),
   ]);
@@ -68,6 +69,20 @@ export async function checkRegistry(stored, servers: string): Promise<void> {
     expect(await registryContents(running.url)).toEqual(stored.registry);
   } finally {
     await running.stop();
+  }
+}
+
+async function checkExport(stored, file: string): Promise<void> {
+  const target = await startBroker({ logLevel: 'silent', properties: { 'group.min.session.timeout.ms': 1_000 } });
+  const running = await startRegistry(packages, target.bootstrapServers);
+  try {
+    await promisify(execFile)(process.execPath, [currentProgram('millrace').path, 'schema', 'import', '--url', running.url, file]);
+    // A registry gives each version the time of its import.
+    const untimed = (contents) => JSON.parse(JSON.stringify(contents, (name, value) => (name === 'ts' ? undefined : value)));
+    expect(untimed(await registryContents(running.url))).toEqual(untimed(stored.registry));
+  } finally {
+    await running.stop();
+    await target.stop();
   }
 }
 

@@ -4,13 +4,14 @@
  *     node --import tsx tests/releases/write-data.ts <directory> <commit> <node|cluster|processes|streams|stores|damage> <stopped|killed>
  *     node --import tsx tests/releases/write-data.ts <directory> <commit> <mysql|mariadb|mongodb|sink> stopped
  */
-import { spawn } from 'node:child_process';
+import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
+import { promisify } from 'node:util';
 import { PostgresServer } from '../connect/postgres-server.js';
 import { readFiles, writeArchive } from './archive.js';
 import { CAPTURED_TOPIC, startDatabase } from './captured-databases.js';
@@ -198,7 +199,7 @@ async function writeSink(): Promise<object> {
     const worker = await startWorker(packages, bootstrapServers, [postgresCdcSource, postgresSink]);
     const sinks = copiedTables.map((table) => ({ table, url: `${worker.url}/connectors/${table}` }));
     for (const { table, url } of sinks) await call(`${url}-source/config`, 'PUT', sourceConfig(server, table));
-    for (const { table, url } of sinks) await call(`${url}/config`, 'PUT', sinkConfig(server, table));
+    for (const { table, url } of sinks) await call(`${url}/config`, 'PUT', sinkConfig(server, table, commit));
     await untilCopied(/eins.*klein/);
     await query(server, 'postgres', copiedStatements.whileSinkRuns);
     await untilCopied(/zwei/);
@@ -337,6 +338,7 @@ async function writeServices(): Promise<object> {
   await call(`${running.url}/config/orders-value`, 'PUT', { compatibility: 'FULL' });
   await call(`${running.url}/subjects/orders-value/versions/1`, 'DELETE');
   const contents = { registry: await registryContents(running.url) };
+  if (shape.isComplete) await writeExport(running.url);
   if (!isKilled) await running.stop();
   if (!shape.isComplete) return contents;
 
@@ -361,6 +363,11 @@ async function writeServices(): Promise<object> {
   const all = { ...contents, streams: sums.contents(), connect: await connectContents(worker.url) };
   if (!isKilled) await Promise.all([sums.app.close(), worker.stop()]);
   return all;
+}
+
+async function writeExport(url: string): Promise<void> {
+  const tool = join(clone, 'apps/millrace/dist/millrace.js');
+  await promisify(execFile)(process.execPath, [tool, 'schema', 'export', '--url', url, '--out', join(directory, 'schemas.jsonl')]);
 }
 
 /** A backup that is killed has written some records, but not all. */
