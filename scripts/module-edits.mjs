@@ -21,12 +21,50 @@ export function findImports(code, file) {
   return found;
 }
 
+/** Returns the specifier of each import of a module or of a declaration file, also of those in `import()`. */
+export function specifiersOf(code) {
+  return ts.preProcessFile(code).importedFiles.map(({ fileName }) => fileName);
+}
+
+/**
+ * Returns `{ isExport, specifier, names, start, end }` of each statement that imports or re-exports by name, in their order. `names` maps
+ * the names of this module to those of the other.
+ */
+export function findBindings(code, file) {
+  return bindingsIn(parse(code, file));
+}
+
+/** Returns `{ specifier, name }` of each value that a module takes from another one and exports, by the name of that export. */
+export function findReexports(code, file) {
+  const source = parse(code, file);
+  const imports = new Map();
+  const reexports = new Map();
+  for (const { isExport, specifier, names } of bindingsIn(source))
+    for (const [local, name] of names) (isExport ? reexports : imports).set(local, { specifier, name });
+  const lists = source.statements.filter((one) => ts.isExportDeclaration(one) && one.moduleSpecifier === undefined);
+  for (const { name, propertyName = name } of lists.flatMap(({ exportClause }) => exportClause.elements))
+    if (imports.has(propertyName.text)) reexports.set(name.text, imports.get(propertyName.text));
+  return reexports;
+}
+
+function bindingsIn(source) {
+  return source.statements.flatMap((statement) => {
+    const { moduleSpecifier, importClause, exportClause } = statement;
+    const elements = (exportClause ?? importClause?.namedBindings)?.elements;
+    if (elements === undefined || moduleSpecifier === undefined || importClause?.name !== undefined) return [];
+    const names = new Map(elements.map(({ name, propertyName = name }) => [name.text, propertyName.text]));
+    const isExport = ts.isExportDeclaration(statement);
+    return { isExport, specifier: moduleSpecifier.text, names, start: statement.getStart(source), end: statement.end };
+  });
+}
+
 /**
  * Lets all copies of a module export the values of the copy that was loaded first. A project with several tarballs then has each class, symbol
  * and registry once, so `instanceof` and private fields work across packages. Lines and columns stay as the source map has them.
  */
 export function shareExports(code, key) {
   const source = parse(code, key);
+  const imported = new Set(bindingsIn(source).flatMap(({ isExport, names }) => (isExport ? [] : [...names.keys()])));
   const exported = [];
   let text = code;
   const blank = (node) => {
@@ -47,10 +85,13 @@ export function shareExports(code, key) {
       blank(modifier(ts.SyntaxKind.ExportKeyword));
     }
   }
-  if (exported.length === 0) return code;
-  const first = `(globalThis[Symbol.for('millrace.modules')] ??= {})['${key}'] ??= [${exported.map(([local]) => local).join(', ')}]`;
-  const ending = `const [${exported.map((_, index) => `$shared${index}`).join(', ')}] = ${first};
-export { ${exported.map(([, name], index) => `$shared${index} as ${name}`).join(', ')} };\n`;
+  // Imported values are shared already. In the list below, they would force the user's bundler to keep their modules.
+  const own = exported.map(([local]) => local).filter((local) => !imported.has(local));
+  if (own.length === 0) return code;
+  const sharedName = (local) => (imported.has(local) ? local : `$shared${own.indexOf(local)}`);
+  const first = `(globalThis[Symbol.for('millrace.modules')] ??= {})['${key}'] ??= [${own.join(', ')}]`;
+  const ending = `const [${own.map((_, index) => `$shared${index}`).join(', ')}] = ${first};
+export { ${exported.map(([local, name]) => `${sharedName(local)} as ${name}`).join(', ')} };\n`;
   const mapAt = text.lastIndexOf('\n//# sourceMappingURL=');
   return mapAt < 0 ? `${text}\n${ending}` : `${text.slice(0, mapAt)}\n${ending}${text.slice(mapAt + 1)}`;
 }

@@ -5,14 +5,14 @@
  */
 import { createHash } from 'node:crypto';
 import { posix } from 'node:path';
-import { findImports, shareExports, specifierOf } from './module-edits.mjs';
+import { findBindings, findImports, findReexports, shareExports, specifierOf, specifiersOf } from './module-edits.mjs';
 import { withDependencies } from './published-packages.mjs';
 
 const COPIES = 'dist/node_modules';
 /** A relative path cannot choose by the condition `browser`, so it leads to this module, which can. */
 const CONDITIONAL_ENTRY = 'dist/conditional-entry.js';
 
-/** `staged` has `{ manifest, files, isBundle }` of each package, after its dependencies. Changes those that are `wanted`. */
+/** `staged` has `{ manifest, files, isBundle, isLight }` of each package, after its dependencies. Changes those that are `wanted`. */
 export function makeSelfContained(staged, wanted) {
   if (wanted.length === 0) return;
   const packages = new Map();
@@ -29,6 +29,7 @@ export function makeSelfContained(staged, wanted) {
       ...[...own.modules].map(([file, module]) => [file, redirected(module, file, placeOf, packages)]),
       ...copied.flatMap((other) => (other.copy ??= copyOf(other, packages))),
     ]);
+    if (own.isLight) one.files = withoutUnusedCopies(one.files);
     one.manifest = {
       ...own.manifest,
       dependencies: thirdParty(closure, 'dependencies'),
@@ -39,7 +40,7 @@ export function makeSelfContained(staged, wanted) {
   }
 }
 
-function prepare({ manifest: original, files, isBundle }, packages) {
+function prepare({ manifest: original, files, isBundle, isLight }, packages) {
   const manifest = JSON.parse(JSON.stringify(original, (key, value) => (key === '@millrace/source' ? undefined : value)));
   if (manifest.exports?.['.']?.browser !== undefined) {
     const { browser, default: otherwise } = manifest.exports['.'];
@@ -56,10 +57,64 @@ function prepare({ manifest: original, files, isBundle }, packages) {
     .digest('base64url')
     .slice(0, 12);
   const modules = sources.map(([file, source]) => {
-    const code = manifest.exports !== undefined && file.endsWith('.js') ? shareExports(source, `${build}/${file}`) : source;
-    return [file, { code, imports: findImports(code, file) }];
+    const isChunked = isLight && file.endsWith('.js');
+    const linked = isChunked ? linkedToChunks(source, file, packages) : source;
+    const code = manifest.exports !== undefined && file.endsWith('.js') ? shareExports(linked, `${build}/${file}`) : linked;
+    return [file, { code, imports: findImports(code, file), reexports: isChunked ? findReexports(linked, file) : null }];
   });
-  return { manifest, isBundle, files, build, modules: new Map(modules) };
+  return { manifest, isBundle, isLight, files, build, modules: new Map(modules) };
+}
+
+/**
+ * Imports each value of another package from the file that defines it. An entry of that package would be one more file to load, and would load
+ * all else that it exports. Lines move, so this suits only packages without source maps.
+ */
+function linkedToChunks(code, file, packages) {
+  return findBindings(code, file).reduceRight((text, { isExport, specifier, names, start, end }) => {
+    if (!specifier.startsWith('@millrace/')) return text;
+    const clauses = new Map();
+    for (const [local, imported] of names) {
+      const [origin, name] = originOf(specifier, imported, packages);
+      clauses.set(origin, [...(clauses.get(origin) ?? []), name === local ? name : `${name} as ${local}`]);
+    }
+    const statements = [...clauses].map(([origin, list]) => `${isExport ? 'export' : 'import'} { ${list.join(', ')} } from '${origin}';`);
+    return text.slice(0, start) + statements.join('\n') + text.slice(end);
+  }, code);
+}
+
+/** Follows the re-exports of a value. Returns the specifier of the file that defines it, and its name there. */
+function originOf(specifier, name, packages) {
+  const [, owner, rest] = /^(@millrace\/[^/]+)(.*)$/.exec(specifier);
+  const { manifest, modules } = packages.get(owner);
+  const file = posix.normalize(exportedFile(manifest, `.${rest}`, false));
+  const found = modules.get(file).reexports.get(name);
+  if (found === undefined || !/^(\.|@millrace\/)/.test(found.specifier)) return [`${owner}/${file}`, name];
+  const next = found.specifier.startsWith('.') ? posix.join(owner, posix.dirname(file), found.specifier) : found.specifier;
+  return originOf(next, found.name, packages);
+}
+
+/**
+ * Leaves out the modules and declarations of the copies that no import leads to, such as the messages that only brokers send. A module that
+ * stays has all that it can load, so it also serves the other tarballs of a project.
+ */
+function withoutUnusedCopies(files) {
+  const used = new Set([...files.keys()].filter((file) => !file.startsWith(COPIES) || !/\.c?[jt]s$/.test(file)));
+  // The set grows while it is read.
+  for (const file of used) {
+    if (!/\.(js|d\.ts)$/.test(file)) continue;
+    for (const target of specifiersOf(String(files.get(file))).flatMap((specifier) => targetsOf(specifier, file, files)))
+      used.add(file.endsWith('.d.ts') ? target.replace(/\.js$/, '.d.ts') : target);
+  }
+  return new Map([...files].filter(([file]) => used.has(file)));
+}
+
+/** The files of the copies that an import may lead to. A specifier with `#` has one for each condition. */
+function targetsOf(specifier, importer, files) {
+  if (specifier.startsWith('.')) return [posix.join(posix.dirname(importer), specifier)];
+  if (!specifier.startsWith('#') || !importer.startsWith(COPIES)) return [];
+  const directory = importer.slice(0, importer.lastIndexOf('/dist/'));
+  const pathsOf = (target) => (typeof target === 'string' ? [posix.join(directory, target)] : Object.values(target).flatMap(pathsOf));
+  return pathsOf(JSON.parse(files.get(`${directory}/package.json`)).imports[specifier]);
 }
 
 /** The files of a package as other tarballs contain it, without sources and source maps. */
@@ -82,6 +137,8 @@ function redirected({ code, imports }, path, placeOf, packages) {
 }
 
 function exportedFile({ name, exports }, subpath, isDeclaration) {
+  // Only `linkedToChunks` names a file.
+  if (subpath.startsWith('./dist/')) return subpath;
   const key = subpath in exports ? subpath : Object.keys(exports).find((one) => one.endsWith('*') && subpath.startsWith(one.slice(0, -1)));
   if (key === undefined) throw new Error(`${name} does not export ${subpath}`);
   const entry = exports[key];

@@ -43,18 +43,22 @@ export async function pack(
   return tarballs;
 }
 
-/** Returns `{ manifest, files, isBundle }` of each of these built packages, as its thin tarball has them. */
+/** Returns `{ manifest, files, isBundle, isLight }` of each of these built packages, as its thin tarball has them. */
 export async function publishedForms(packages, repository) {
   const light = withDependencies(['@millrace/client'], publishedPackages()).map(({ path }) => path);
+  // It loads bundlers, which may be installed only now.
+  const { planChunks, writeChunks } = await import('./client-chunks.mjs');
+  const plan = await planChunks();
   const scratch = mkdtempSync(join(tmpdir(), 'millrace-pack-'));
   try {
     const forms = [];
     for (const one of packages) {
-      const { directory, manifest, isBundle } = await stage(one, join(scratch, one.path), {
-        repository,
-        isLight: light.includes(one.path),
-      });
-      forms.push({ manifest, isBundle, files: publishedFiles(directory, manifest) });
+      const directory = join(scratch, one.path);
+      const { manifest: whole, isBundle } = await stage(one, directory, repository);
+      const isLight = light.includes(one.path);
+      if (isLight) await writeChunks(one.manifest, join(root, one.path), directory, plan);
+      const manifest = isLight ? await lighten(whole, directory) : whole;
+      forms.push({ manifest, isBundle, isLight, files: publishedFiles(directory, manifest) });
     }
     return forms;
   } finally {
@@ -62,7 +66,7 @@ export async function publishedForms(packages, repository) {
   }
 }
 
-async function stage({ path, manifest }, directory, { repository, isLight }) {
+async function stage({ path, manifest }, directory, repository) {
   const source = join(root, path);
   const isBundle = manifest.exports === undefined && manifest.scripts.build.includes('bundle.mjs');
   // The type check of a program leaves modules beside its bundle, which nothing runs.
@@ -75,9 +79,8 @@ async function stage({ path, manifest }, directory, { repository, isLight }) {
   if (repository !== null) writeFileSync(join(directory, 'README.md'), publishedReadme(path, repository));
   const published = publishedManifest(manifest, path, repository);
   if (manifest.name === '@millrace/kafkajs')
-    return { directory, manifest: await (await import('./kafkajs-package.mjs')).layOutAsKafkajs(published, source, directory) };
-  const whole = { ...published, ...addCommonJs(manifest, directory) };
-  return { directory, isBundle, manifest: isLight ? await lighten(whole, directory) : whole };
+    return { manifest: await (await import('./kafkajs-package.mjs')).layOutAsKafkajs(published, source, directory) };
+  return { isBundle, manifest: { ...published, ...addCommonJs(manifest, directory) } };
 }
 
 function publishedReadme(path, repository) {

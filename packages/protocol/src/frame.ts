@@ -1,7 +1,5 @@
-import { apiByKey } from './apis.js';
-import type { Decoded } from './decoded.js';
-import { requestHeader, responseHeader, type RequestHeader } from './generated/headers.js';
-import { NEVER_FLEXIBLE, type MessageCodec, type MessageInfo } from './message-codec.js';
+import { requestHeader, responseHeader } from './generated/headers.js';
+import type { MessageCodec, MessageInfo } from './message-codec.js';
 import type { Reader } from './reader.js';
 import { writeInt32 } from './records/batch-header-writes.js';
 import { Writer, type Piece } from './writer.js';
@@ -55,17 +53,6 @@ export function encodeResponseFrame<T>(
   responseHeader.encode(writer, { correlationId }, responseHeaderVersion(codec, version));
   codec.encode(writer, message, version);
   return sized(writer);
-}
-
-/** Reads a request header. The reader must be positioned after the size. The header of an unknown API is read as version 1. */
-export function decodeRequestHeader(reader: Reader): Decoded<RequestHeader> {
-  // Too short for the key and the version: reading the header as version 1 produces an error that names the field.
-  if (reader.remaining < 4) return requestHeader.decode(reader, 1);
-  const start = reader.offset;
-  const apiKey = reader.readInt16();
-  const version = reader.readInt16();
-  reader.offset = start;
-  return requestHeader.decode(reader, version >= (apiByKey(apiKey)?.flexibleVersion ?? NEVER_FLEXIBLE) ? 2 : 1);
 }
 
 /** Reads the response header for this request version and returns the correlation ID. */

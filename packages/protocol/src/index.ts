@@ -11,6 +11,7 @@ export * from './hashes.js';
 export * from './message-codec.js';
 export * from './protocol-error.js';
 export * from './reader.js';
+export * from './request-header.js';
 export * from './unknown-tag.js';
 export * from './uuid.js';
 export * from './writer.js';
