@@ -7,6 +7,7 @@ import { Admin } from '@millrace/admin';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { expect, onTestFinished, test } from 'vitest';
+import { succeeded } from '../src/cli/admin-results.js';
 import { nodeIo } from '../src/cli/node-io.js';
 import { runTool } from '../src/run-tool.js';
 import { fakeIo } from './fake-io.js';
@@ -42,6 +43,19 @@ async function clusterBehindTunnels() {
       'listener.name.outside.ssl.keystore.location': keyFile,
     }),
   });
+  succeeded(
+    await cluster.admin.createTopics([
+      {
+        topic: 'spread',
+        assignments: [
+          [1, 2],
+          [2, 3],
+          [3, 1],
+        ],
+      },
+    ]),
+  );
+  await cluster.settled();
   const tunnels = await Promise.all(ports.map(forwarder));
   const addressMap = Object.fromEntries(announced.map((address, index) => [address, tunnels[index]]));
   const ssl = { truststoreLocation: cluster.write('outside.pem', ca) };
@@ -51,9 +65,9 @@ async function clusterBehindTunnels() {
 test('clients reach each broker, check its announced name, and name an address that the map lacks', async () => {
   const { cluster, client, announced, tunnels } = await clusterBehindTunnels();
   await using producer = new Producer(client);
-  for (const partition of [0, 1, 2]) await producer.send({ topic: 'orders', partition, value: `p${partition}` });
+  for (const partition of [0, 1, 2]) await producer.send({ topic: 'spread', partition, value: `p${partition}` });
   await using consumer = new Consumer({ ...client, bootstrapServers: announced[1], groupId: 'readers', autoOffsetReset: 'earliest' });
-  consumer.subscribe('orders');
+  consumer.subscribe('spread');
   const values: string[] = [];
   for await (const { valueText } of consumer) if (values.push(valueText) === 3) break;
   expect(values.toSorted()).toEqual(['p0', 'p1', 'p2']);
@@ -69,13 +83,11 @@ test('clients reach each broker, check its announced name, and name an address t
   await expect(misnamed.listTopics()).rejects.toThrow('not for the host name localhost');
 
   const partial = { ...client, addressMap: { [announced[0]]: tunnels[0] } };
-  const [{ partitions }] = await cluster.admin.describeTopics(['orders']);
-  const { partition } = partitions.find(({ leaderId }) => leaderId === 2);
   const advice = /bootstrap server has responded, but localhost:\d+, which node 2 announces, does not.*addressMap/;
   await using admin = new Admin({ ...partial, defaultApiTimeoutMs: 3_000, requestTimeoutMs: 3_000 });
   await expect(admin.describeLogDirs([2]).then(([{ error }]) => Promise.reject(error))).rejects.toThrow(advice);
   await using lost = new Producer({ ...partial, enableIdempotence: false, deliveryTimeoutMs: 4_000, requestTimeoutMs: 3_000 });
-  await expect(lost.send({ topic: 'orders', partition, value: 'lost' })).rejects.toThrow(advice);
+  await expect(lost.send({ topic: 'spread', partition: 1, value: 'lost' })).rejects.toThrow(advice);
 });
 
 test('the tools and the console reach each broker with --map-address, and with a profile', async () => {
@@ -101,19 +113,19 @@ test('the tools and the console reach each broker with --map-address, and with a
     return io.printed();
   };
   await output('profile create tunnel', flags);
-  await output('produce orders --command-property partitioner.class=RoundRobinPartitioner', flags);
+  await output('produce spread --command-property partitioner.class=RoundRobinPartitioner', flags);
   for (const where of [flags, ['--profile', 'tunnel']]) {
-    expect((await output('consume orders --exit-at-end', where)).trim().split('\n').toSorted()).toEqual(['a', 'b', 'c']);
-    expect(await output('get-offsets --topic orders', where)).toMatch(/^orders:0:\d\norders:1:\d\norders:2:\d\n$/);
+    expect((await output('consume spread --exit-at-end', where)).trim().split('\n').toSorted()).toEqual(['a', 'b', 'c']);
+    expect(await output('get-offsets --topic spread', where)).toMatch(/^spread:0:\d\nspread:1:\d\nspread:2:\d\n$/);
     expect(await output('configs --describe --broker 3 --all', where)).toContain('node.id=3');
-    expect(await output('consumer-perf-test --topic orders --num-records 3', where)).toContain('MB.sec');
+    expect(await output('consumer-perf-test --topic spread --num-records 3', where)).toContain('MB.sec');
     expect(await output('health', where)).toContain('healthy');
     expect(await output('doctor', where)).toContain('3 brokers');
     const served = start('console --port 0', where);
     await expect.poll(served.io.printed, patience).toContain('is on');
     const url = /http:\S+\d/.exec(served.io.printed())[0];
     const page = async (path: string) => (await fetch(`${url}/api/${path}`)).text();
-    expect(await page('topics/orders')).toContain('"partition":2');
+    expect(await page('topics/spread')).toContain('"partition":2');
     expect(await page('status')).toContain('"down":[]');
     served.io.interrupt();
     expect(await served.code).toBe(0);
