@@ -130,6 +130,7 @@ interface ClientOptions {
   bootstrapServers?: string | readonly string[] | undefined;
   brokers?: string | readonly string[] | undefined;
   gateway?: string | undefined;
+  addressMap?: Readonly<Record<string, string>> | undefined;
   clientId?: string | undefined;
   securityProtocol?: SecurityProtocol | undefined;
   ssl?: SslOptions | undefined;

@@ -27,6 +27,7 @@ interface ConnectOptions {
   port: number;
   timeoutMs?: number;
   tls?: Tls;
+  serverName?: string;
 }
 interface Connection {
   readonly remoteHost: string;
