@@ -124,6 +124,8 @@ export class ShareFetch implements DataWaiter {
       }
       one.slice.release();
       one.shared.isReading = false;
+      // If this read had only aborted records, the next ones are there already.
+      if (fetched.length === 0 && (one.shared.nextFetchOffset(settings) ?? -1) > one.fetchOffset) this.#isWoken = true;
     }
     // Other members may have waited for the end of this read.
     for (const { shared } of readable) shared.notify(this);

@@ -15,9 +15,12 @@ import { ShareSource, type AcknowledgementResult, type SourceOwner } from './sha
 /** A broker that does not respond delays the fetches from the others by this much. */
 const LONGEST_TURN_MS = 500;
 const WHOLE_BATCHES_FROM = 2_000;
+/** A few markers in a row are usual, and no reason to lock more records than can begin. */
+const USUAL_GAP_FETCHES = 2;
 
 /** The records of one partition that were fetched and not returned yet. */
 interface Buffered {
+  readonly source: ShareSource;
   readonly acquired: AcquiredRecords;
   readonly fetchedMs: number;
   bytes: Uint8Array;
@@ -63,11 +66,11 @@ export class ShareFetcher {
     this.#owner = {
       memberId,
       refreshMetadata,
-      onRecords: (acquired, bytes) => {
+      onRecords: (acquired, bytes, source) => {
         onFetched(acquired.offsetCount, bytes.length);
         this.#tried.clear();
         const fetchedMs = client.platform.clock.monotonic();
-        this.#buffer.push({ acquired, fetchedMs, bytes, records: this.#open(acquired, bytes, acquired.firstOffset) });
+        this.#buffer.push({ source, acquired, fetchedMs, bytes, records: this.#open(acquired, bytes, acquired.firstOffset) });
       },
       onLockTimeout: (lockTimeoutMs) => {
         this.lockTimeoutMs = lockTimeoutMs;
@@ -104,7 +107,7 @@ export class ShareFetcher {
     const nowMs = this.#client.platform.clock.monotonic();
     if (this.#buffer.length > 0 || (this.#inTurn?.source.isBusy === true && nowMs < this.#inTurn.untilMs)) return;
     this.#inTurn = null;
-    const { maxPollRecords, fetchMaxWaitMs, fetchMinBytes } = this.#settings;
+    const { fetchMaxWaitMs, fetchMinBytes } = this.#settings;
     const leaders = [...this.#byLeader()];
     const ready = leaders.filter(([{ nodeId }]) => this.#source(nodeId).isReady);
     const untried = ready.filter(([{ nodeId }]) => !this.#tried.has(nodeId));
@@ -114,14 +117,16 @@ export class ShareFetcher {
       const source = this.#source(node.nodeId);
       this.#tried.add(node.nodeId);
       this.#inTurn = { source, untilMs: nowMs + LONGEST_TURN_MS };
-      void source.fetch(node, partitions, { maxRecords: Math.min(maxPollRecords, needed + ahead), isStrict: true, maxWaitMs: 0 });
+      void source.fetch(node, partitions, { maxRecords: this.#offsetsFor(source, needed + ahead), isStrict: true, maxWaitMs: 0 });
       return;
     }
     const part = Math.ceil((needed + ahead) / leaders.length);
     // A broker sends a batch again for each part of it, so the quickest workers take whole batches.
     const isStrict = ahead < WHOLE_BATCHES_FROM;
-    const limits = { maxRecords: Math.min(maxPollRecords, part), isStrict, maxWaitMs: fetchMaxWaitMs };
-    for (const [node, partitions] of ready) void this.#source(node.nodeId).fetch(node, partitions, limits);
+    for (const [node, partitions] of ready) {
+      const source = this.#source(node.nodeId);
+      void source.fetch(node, partitions, { maxRecords: this.#offsetsFor(source, part), isStrict, maxWaitMs: fetchMaxWaitMs });
+    }
   }
 
   /** How long the next record has waited here. */
@@ -149,7 +154,10 @@ export class ShareFetcher {
       } catch (error) {
         throw this.#skipDamaged(first, error as Error);
       }
-      if (record !== undefined) return record;
+      if (record !== undefined) {
+        first.source.gapFetches = 0;
+        return record;
+      }
       first.acquired.skipTo(Infinity, 0);
       this.#buffer.shift();
     }
@@ -231,6 +239,11 @@ export class ShareFetcher {
   /** Sends the last acknowledgements. The brokers then release what else this consumer holds. */
   async close(): Promise<void> {
     await Promise.all([...this.#sources.values()].map((source) => source.close()));
+  }
+
+  /** A broker limits offsets and not records, so the limit doubles while it finds only those of markers, aborted or compacted records. */
+  #offsetsFor({ gapFetches }: ShareSource, records: number): number {
+    return Math.min(this.#settings.maxPollRecords, records * 2 ** Math.max(0, gapFetches - USUAL_GAP_FETCHES));
   }
 
   #held(): AcquiredRecords[] {

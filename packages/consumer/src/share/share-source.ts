@@ -25,7 +25,7 @@ export interface AcknowledgementResult extends TopicPartition {
 
 export interface SourceOwner {
   readonly memberId: string;
-  onRecords(acquired: AcquiredRecords, bytes: Uint8Array): void;
+  onRecords(acquired: AcquiredRecords, bytes: Uint8Array, source: ShareSource): void;
   onLockTimeout(lockTimeoutMs: number): void;
   /** A failure that a retry would not cure. */
   onFailure(error: Error): void;
@@ -62,6 +62,8 @@ export class ShareSource {
   readonly nodeId: number;
   /** Records whose acknowledgements are not all sent. */
   held: AcquiredRecords[] = [];
+  /** The fetches in a row that have found only offsets without records. Each response counts, until the reader finds a record in it. */
+  gapFetches = 0;
   readonly #client: NetworkClient;
   readonly #settings: ShareConsumerSettings;
   readonly #owner: SourceOwner;
@@ -154,6 +156,8 @@ export class ShareSource {
         partitions: partitions.map(({ partitionIndex }) => partitionIndex),
       })),
     };
+    const { clock } = this.#client.platform;
+    const sentMs = clock.monotonic();
     const response = await connection
       .send(shareFetchApi, request, { timeoutMs: this.#client.settings.requestTimeoutMs + maxWaitMs })
       .catch((error: Error) => this.#onNoResponse(sent, error));
@@ -162,6 +166,10 @@ export class ShareSource {
       return;
     }
     this.#owner.onLockTimeout(response.acquisitionLockTimeoutMs);
+    const hasAcquired = response.responses.some(({ partitions }) => partitions.some(({ acquiredRecords }) => acquiredRecords.length > 0));
+    // Apache Kafka does not wait if it has skipped aborted records, although it has acquired nothing.
+    const hasSkipped = clock.monotonic() - sentMs < maxWaitMs / 2;
+    this.gapFetches = hasAcquired || hasSkipped ? this.gapFetches + 1 : 0;
     this.#takeRecords(response, sent);
   }
 
@@ -181,7 +189,7 @@ export class ShareSource {
         if (acquiredRecords.length === 0) continue;
         const acquired = new AcquiredRecords(topic, topicId, partition, acquiredRecords);
         this.held.push(acquired);
-        this.#owner.onRecords(acquired, each.records ?? new Uint8Array(0));
+        this.#owner.onRecords(acquired, each.records ?? new Uint8Array(0), this);
       }
     }
     this.#report(sent, (key) => refused.get(key));
@@ -290,6 +298,7 @@ export class ShareSource {
 
   #delay(): void {
     const { platform, settings } = this.#client;
+    this.gapFetches = 0;
     this.#notBeforeMs = platform.clock.monotonic() + settings.retryBackoffMs;
     platform.timers.schedule(settings.retryBackoffMs, () => this.#owner.onChange(), { keepAlive: false });
   }

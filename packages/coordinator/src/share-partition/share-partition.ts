@@ -240,7 +240,15 @@ export class SharePartition {
 
   /** Adds records that were never delivered, in groups that begin at batches of the log. Returns their ranges. */
   #addFetched({ batches, batchSize, isStrict }: Acquisition, maxRecords: number): InFlightRange[] {
-    const first = Math.max(this.#nextOffset, batches[0]!.firstOffset);
+    let first = Math.max(this.#nextOffset, batches[0]!.firstOffset);
+    // Aborted records do not count, or a small limit would need a fetch for every few of them.
+    for (const { firstOffset, lastOffset, isAborted } of batches) {
+      if (lastOffset < first) continue;
+      first = Math.max(first, firstOffset);
+      if (!isAborted) break;
+      this.#add(first, lastOffset, RecordState.ARCHIVED);
+      first = lastOffset + 1;
+    }
     const most = first + maxRecords - 1;
     const end = batches.find(({ lastOffset }) => lastOffset >= most)?.lastOffset ?? batches.at(-1)!.lastOffset;
     const last = isStrict ? Math.min(end, most) : end;

@@ -191,3 +191,15 @@ test('forgets records that the log has deleted', () => {
   ]);
   expect(partition.startOffset).toBe(10);
 });
+
+test('skips whole aborted batches in the strict mode, and does not count them', () => {
+  const partition = new SharePartition(0, []);
+  const log = batches(0, 3_000, 6_000, 6_010).map((batch) => ({ ...batch, isAborted: batch.firstOffset < 6_000 }));
+  const two = { maxRecords: 2, isStrict: true };
+  expect(partition.acquire(fetched('a', log.slice(0, 1), two), limits, 0)).toEqual([]);
+  expect(partition.nextFetchOffset(limits)).toBe(3_000);
+  expect(partition.acquire(fetched('a', log.slice(1), two), limits, 0)).toEqual([
+    { firstOffset: 6_000, lastOffset: 6_001, deliveryCount: 1 },
+  ]);
+  expect(partition.startOffset).toBe(6_000);
+});
