@@ -80,3 +80,18 @@ test('short runs get their records although their own join outlasts the delay, a
     }
     expect(counts).toEqual([0, 0, 20]);
   }));
+
+test('closing both clients of a transactional run together gives no warning', () =>
+  inScene({ isolationLevel: 'read_committed' }, async (scene) => {
+    const consumer = scene.consumer();
+    const producer = scene.kafka.producer({ transactionalId: 'p' });
+    const running = consumer.run({ transaction: producer, eachBatch: () => {} });
+    await scene.wait(6_000);
+    // Its marker moves the position without a call of the handler.
+    await scene.kafka.producer({ transactionalId: 'writer' }).transaction((transaction) => transaction.send({ topic: 't', value: 'more' }));
+    await scene.wait(300);
+    await Promise.all([consumer.close(), producer.close(), running]);
+    expect(scene.log.filter((line) => line.includes('WARN'))).toEqual([]);
+    expect(await scene.committed()).toBe(21);
+    await expect(producer.beginTransaction()).rejects.toThrow(/^beginTransaction: the producer is closed$/);
+  }));

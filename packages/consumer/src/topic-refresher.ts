@@ -5,6 +5,10 @@ import { NetworkError, TLS_FAILED } from '@millrace/platform';
 import { Backoff } from '@millrace/platform/internal/waiting';
 import { warn } from '@millrace/platform/internal/warnings';
 import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
+import { isMissing } from './topic-ids.js';
+
+/** Apache Kafka reports a topic as unknown while it creates it automatically. */
+const CREATION_MS = 3_000;
 
 export class TopicRefresher {
   readonly refresh: () => void;
@@ -12,6 +16,7 @@ export class TopicRefresher {
   readonly #topics: () => readonly string[];
   readonly #partitions: () => Iterable<TopicPartition>;
   #fruitlessRefreshes = 0;
+  #missingSinceMs = new Map<string, number>();
   #refusal: KafkaError | NetworkError | null = null;
 
   /** @param partitions those that the caller of the consumer has chosen, instead of topics */
@@ -62,9 +67,13 @@ export class TopicRefresher {
 
   /** A misspelt name would otherwise look like a topic without records. */
   #warnOfMissing(): void {
-    const { topics } = this.#client.metadata.view;
-    for (const topic of this.#topics()) {
-      if (topics.get(topic)?.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) this.#warnOnce(`topic '${topic}' does not exist`);
+    const { view, allowAutoTopicCreation } = this.#client.metadata;
+    const { topics } = view;
+    const nowMs = this.#client.platform.clock.monotonic();
+    const missing = this.#topics().filter((topic) => isMissing(view, topic));
+    this.#missingSinceMs = new Map(missing.map((topic) => [topic, this.#missingSinceMs.get(topic) ?? nowMs]));
+    for (const [topic, sinceMs] of this.#missingSinceMs) {
+      if (!allowAutoTopicCreation || nowMs - sinceMs >= CREATION_MS) this.#warnOnce(`topic '${topic}' does not exist`);
     }
     for (const { topic, partition } of this.#partitions()) {
       const count = topics.get(topic)?.partitions.length ?? 0;

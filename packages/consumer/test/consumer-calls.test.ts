@@ -250,11 +250,28 @@ test('warns once of a subscribed topic that does not exist', async () => {
   const consumer = world.consumer({ logger });
   consumer.subscribe('ordres');
   await world.run(async () => {
-    for (let count = 0; count < 10; count++) await consumer.poll({ timeoutMs: 500 });
+    while (world.simulation.timeMs < 6_000) await consumer.poll({ timeoutMs: 500 });
     await consumer.close({ timeoutMs: 100 });
   });
   expect(warnings).toEqual(["topic 'ordres' does not exist, waiting until it is created"]);
 });
+
+test.each([true, false])(
+  'warns of a topic that appears after a second only if it cannot be created automatically: %s',
+  async (allowAutoCreateTopics) => {
+    const world = new GroupWorld(13, 1);
+    const warnings: string[] = [];
+    const logger = { debug() {}, info() {}, error() {}, warn: (message: string) => void warnings.push(message) };
+    const consumer = world.consumer({ logger, allowAutoCreateTopics });
+    consumer.subscribe('new');
+    world.simulation.after(1_000, () => world.broker.topics.set('new', { topicId: 'CCCCCCCCCCCCCCCCCCCCCA', leaderEpochs: [0] }));
+    await world.run(async () => {
+      while (world.simulation.timeMs < 6_000) await consumer.poll({ timeoutMs: 500 });
+      await consumer.close({ timeoutMs: 100 });
+    });
+    expect(warnings).toHaveLength(allowAutoCreateTopics ? 0 : 1);
+  },
+);
 
 test('warns once of an assigned partition that does not exist', async () => {
   const world = new GroupWorld(14, 1);

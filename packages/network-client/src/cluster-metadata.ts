@@ -54,6 +54,10 @@ export class ClusterMetadata {
     return this.#settings.platform.clock.monotonic() - this.#updatedAtMs;
   }
 
+  get allowAutoTopicCreation(): boolean {
+    return this.#allowAutoTopicCreation;
+  }
+
   set allowAutoTopicCreation(allow: boolean) {
     this.#allowAutoTopicCreation = allow;
   }

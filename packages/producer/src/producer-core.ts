@@ -1,7 +1,7 @@
 /** The producer under our own API and that of kafkajs: the order of calls, the queues, the sender, and the life cycle of transactions. */
 import type { ClusterView, NetworkClient } from '@millrace/network-client';
 import { abortable, isError } from '@millrace/network-client/internal';
-import { ensureCodec, ErrorCode, KafkaError } from '@millrace/protocol';
+import { ensureCodec, ErrorCode } from '@millrace/protocol';
 import { BlockedRecords } from './blocked-records.js';
 import { OpenTransaction } from './open-transaction.js';
 import type { ProducerBatch } from './producer-batch.js';
@@ -10,7 +10,7 @@ import type { ProducerMetrics } from './producer-metrics.js';
 import type { ProducerSettings } from './producer-options.js';
 import { RecordAccumulator, type TopicQueues } from './record-accumulator.js';
 import { Sender, type SenderListener } from './sender.js';
-import { coordinatorFailure } from './transaction-error.js';
+import { coordinatorFailure, TransactionError } from './transaction-error.js';
 import { TransactionRequests } from './transaction-requests.js';
 
 /** What differs between the APIs. */
@@ -110,7 +110,7 @@ export class ProducerCore {
       const prepared = this.#prepare(requests, this.leftOver);
       this.leftOver = prepared.catch(() => {});
       await abortable(signal, prepared);
-      if (this.isClosing) throw new KafkaError(ErrorCode.INVALID_REQUEST, 'beginTransaction: the producer is closed');
+      if (this.isClosing) throw new TransactionError(ErrorCode.INVALID_REQUEST, 'beginTransaction: the producer is closed', true);
     } catch (error) {
       signal?.throwIfAborted();
       const failure = coordinatorFailure(error as Error, transactionalId);

@@ -101,8 +101,9 @@ export class RunTransactions {
       this.#waiting = null;
       return producer.transaction((transaction) => this.#commitMoved(transaction));
     }).catch((error: unknown) => {
-      if (verdictOn(error) === 'fatal') this.#parts.onFatal(error);
-      throw error;
+      if (verdictOn(error) !== 'fatal') throw error;
+      // That ends the run. If a shutdown has closed the producer, no record is repeated: each was committed with its results.
+      this.#parts.onFatal(error);
     });
     await waitForFarewell(client.platform.timers, this.#waiting, Math.max(stopTimeoutMs, MIN_COMMIT_WAIT_MS));
   }
