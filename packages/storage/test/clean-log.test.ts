@@ -1,6 +1,6 @@
 /** What the log cleaner keeps and removes, and what it leaves alone. */
 import { memoryFiles, memoryLogger } from '@millrace/platform/memory';
-import { nodeCompute, nodeRandom, nodeTimers } from '@millrace/platform';
+import { FileError, nodeCompute, nodeRandom, nodeTimers } from '@millrace/platform';
 import {
   batchCodec,
   buildEndTransactionMarker,
@@ -112,6 +112,17 @@ describe('a cleaned log', () => {
     await clean(log);
     expect(await contentOf(log)).toBe('1:b=1 3:a=3 4:c=1');
     expect(log).toMatchObject({ logStartOffset: 0, logEndOffset: 5, cleanedOffset: 5 });
+  });
+
+  test('stays online on a volume that does not let the broker set the time of a file', async () => {
+    platform.files.setModified = (path) => {
+      throw new FileError('EPERM', 'setModified', path);
+    };
+    const log = create();
+    append(log, 'a=1 a=2');
+    await clean(log);
+    expect(log.failure).toBeNull();
+    expect(await contentOf(log)).toBe('1:a=2');
   });
 
   test('applies a tombstone before the log start offset, which a crash can move back', async () => {

@@ -10,6 +10,7 @@ import type { Claim } from '../log/log-removals.js';
 import { summarize } from '../log/log-summaries.js';
 import type { Log } from '../log/log.js';
 import { CLEANED_SUFFIX, LOG_SUFFIX, SWAP_SUFFIX } from '../segment/file-names.js';
+import { trySetModified } from '../segment/file-time.js';
 import { LogSegment } from '../segment/log-segment.js';
 
 export class Replacement {
@@ -56,8 +57,9 @@ export class Replacement {
     this.segment.finish();
     await syncSegment(this.segment);
     claim.check();
-    // Retention uses this time for segments without timestamps.
-    files.setModified(this.segment.pathOf(LOG_SUFFIX), files.stat(this.sources.at(-1)!.pathOf(LOG_SUFFIX))?.modifiedMs ?? clock.now());
+    // Retention uses this time for segments without timestamps. If it cannot be set, they only stay longer.
+    const modifiedMs = files.stat(this.sources.at(-1)!.pathOf(LOG_SUFFIX))?.modifiedMs ?? clock.now();
+    trySetModified(this.#log.environment, this.segment.pathOf(LOG_SUFFIX), modifiedMs);
   }
 
   async discard(): Promise<void> {

@@ -4,9 +4,9 @@
  *
  * The file is touched regularly, so a command that deletes files by age leaves it. See `SegmentSummary` for why it is a name.
  */
-import { FileError } from '@millrace/platform';
 import { METADATA_TOPIC } from '../directory/directory-names.js';
 import { SUMMARY_SUFFIX } from '../segment/file-names.js';
+import { trySetModified } from '../segment/file-time.js';
 import { isDiskFull } from '../storage-error.js';
 import type { Log } from './log.js';
 
@@ -57,22 +57,11 @@ export class LogSummary {
 
   /** Like `update`, but also makes the file young, and creates it again if it was deleted. */
   renew(): void {
-    const { files, directory } = this.#log;
+    const { files, directory, environment } = this.#log;
     const path = `${directory}/${this.#name}`;
-    if (this.#name !== null && files.exists(path)) this.#touch(path);
+    if (this.#name !== null && files.exists(path)) trySetModified(environment, path, environment.clock.now());
     else this.#name = null;
     this.update();
-  }
-
-  /** Only the owner of a file may set its time. The log works without that, so an error must not take it offline. */
-  #touch(path: string): void {
-    const { files, clock, logger } = this.#log.environment;
-    try {
-      files.setModified(path, clock.now());
-    } catch (error) {
-      if (!(error instanceof FileError)) throw error;
-      logger.debug('cannot set the time of a summary', { error });
-    }
   }
 
   /** On a full disk the log goes without a summary. */
