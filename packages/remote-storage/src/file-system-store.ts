@@ -9,7 +9,8 @@ const PARTIAL_SUFFIX = '.partial';
 /** @throws Error if `storage.root` is not a directory. It is not created, because a missing mount would then go unnoticed. */
 export function fileSystemStore(files: Files, settings: StoreSettings): RemoteStore {
   const root = settings.string('storage.root');
-  if (files.stat(root)?.isDirectory !== true) throw settings.invalid('storage.root', 'a directory that exists');
+  if (files.stat(root)?.isDirectory !== true)
+    throw settings.invalid('storage.root', 'a directory that exists, below the mount point of the shared volume');
   return {
     async put(key, content) {
       const path = `${root}/${key}`;
