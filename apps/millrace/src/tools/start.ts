@@ -10,6 +10,7 @@ import { DEFAULT_BOOTSTRAP_SERVERS } from '../cli/cluster.js';
 import { keyValues, parseFlags, repeated, toolCommand, wholeNumber } from '../cli/command.js';
 import { LOCAL_NODE, NODE_SERVES, type ToolIo } from '../cli/io.js';
 import { ownCommand } from '../cli/own-command.js';
+import { refuseShadowedPort } from './shadowed-port.js';
 import { registerCommands, startWith } from './start-commands.js';
 import { overridesOfEnvironment } from './start-variables.js';
 import { type Tool, ToolError } from '../cli/tool.js';
@@ -42,6 +43,10 @@ export const startTool: Tool = {
     // A mistake in the file should not cost a start.
     if (flags.apply !== undefined) await (await import('./apply/cluster-file.js')).readClusterFile(flags.apply, io);
     if (flags.nodes !== undefined) return runCluster({ ...flags, nodes: flags.nodes }, io);
+    if (keyValues(flags.override)['listeners'] === undefined)
+      await refuseShadowedPort({ host: flags.host, port: flags.port }).catch((error: unknown) => {
+        throw withFlagAdvice(error, flags.port);
+      });
     const externalRegistry = keyValues(flags.override)['confluent.schema.registry.url'];
     const validation = flags.schemaRegistry || externalRegistry !== undefined ? new LateValidation() : undefined;
     if (externalRegistry !== undefined) await validation?.use(externalRegistry, keyValues(flags.override));
@@ -180,6 +185,7 @@ function startCommand(io: ToolIo): Command {
 async function startSchemaRegistry(bootstrapServers: string, flags: StartFlags, io: ToolIo): Promise<RunningRegistry | null> {
   const { startRegistry } = await import('@millrace/schema-registry');
   try {
+    await refuseShadowedPort({ host: flags.host, port: flags.schemaRegistryPort });
     if (flags.memory !== true) await (await import('./start-election.js')).removeEarlierRegistries(bootstrapServers);
     const registry = await startRegistry({
       properties: {
@@ -233,6 +239,7 @@ async function startConsole(
 async function startMetrics(broker: RunningBroker, host: string, port: number, io: ToolIo): Promise<MetricsServer | null> {
   const { serveMetrics } = await import('@millrace/metrics');
   try {
+    await refuseShadowedPort({ host, port });
     const server = await serveMetrics(broker.running.node.platform, { setting: '--metrics-port', host, port });
     if (io.environment[LOCAL_NODE] === undefined)
       io.out(`Prometheus finds metrics on http://${addressText({ host, port: server.port })}/metrics.`);

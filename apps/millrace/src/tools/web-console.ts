@@ -8,6 +8,7 @@ import type { ToolIo } from '../cli/io.js';
 import { oneLine } from '../cli/one-line.js';
 import { chosenRegistry } from '../cli/profiles.js';
 import { type Tool, ToolError } from '../cli/tool.js';
+import { refuseShadowedPort } from './shadowed-port.js';
 
 interface ConsoleFlags extends CommonOptions {
   schemaRegistry?: string;
@@ -152,6 +153,7 @@ async function printHash(io: ToolIo): Promise<number> {
 export async function startConsoleOf(options: ConsoleOptions, io: ToolIo): Promise<RunningConsole | null> {
   const { startConsole } = await import('@millrace/console');
   try {
+    await refuseShadowedPort({ host: '127.0.0.1', port: options.port ?? 0 });
     const running = await startConsole(options);
     io.out(`The console is on ${running.url}.`);
     return running;

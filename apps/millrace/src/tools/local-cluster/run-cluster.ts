@@ -5,6 +5,7 @@ import { addressText } from '@millrace/text/internal/address';
 import { keyValues } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
+import { refuseShadowedPort } from '../shadowed-port.js';
 import { clusterDirectory } from './cluster-directory.js';
 import { NodeProcess } from './node-process.js';
 
@@ -146,8 +147,8 @@ async function settingsOf(
 async function freePorts({ network }: Platform, members: readonly ClusterMember[]): Promise<ClusterMember[]> {
   const taken: { port: number; close(): Promise<void> }[] = [];
   const take = async (id: number, host: string, port: number): Promise<number> => {
-    const listener = await network
-      .listen({ host, port }, (connection) => connection.destroy())
+    const listener = await refuseShadowedPort({ host, port }, network)
+      .then(() => network.listen({ host, port }, (connection) => connection.destroy()))
       .catch((error: unknown) => {
         if (!(error instanceof NetworkError)) throw error;
         const reason = error.code === 'EADDRINUSE' ? 'the port is in use' : error.message;
