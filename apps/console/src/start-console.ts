@@ -4,6 +4,7 @@ import { Doctor } from '@millrace/doctor';
 import { withAddressMap } from '@millrace/network-client/internal';
 import { readStores } from '@millrace/network-client/internal/properties';
 import { httpClient, nodeClock, nodePlatform, nodeRandom, type HttpOptions } from '@millrace/platform';
+import { addShutdown } from '@millrace/platform/internal';
 import { requestLimitMs } from '@millrace/platform/internal/request-limit';
 import { Users } from '@millrace/schema-registry/users';
 import { SchemaRegistryClient } from '@millrace/serde/registry';
@@ -196,10 +197,10 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     ...((certificate === undefined ? {} : { https: keyAndCertificate(certificate) }) as object),
     logger: false,
     bodyLimit: MAX_BODY_BYTES,
-    // Live pages keep their connection open.
     forceCloseConnections: true,
     routerOptions: { maxParamLength: 2_000 },
   });
+  addShutdown(server);
   addErrors(server, bootstrapServers);
   addJsonParser(server);
   addGuard(server, { isReadOnly, allowedHosts, logins });

@@ -18,6 +18,7 @@ const usage = [
 ].join('\n');
 
 const MAX_START_AFTER_STOP_MS = 3_000;
+const MAX_EXIT_MS = 1_000;
 
 shareNameLookups();
 
@@ -48,6 +49,8 @@ async function run([file, ...more]: readonly string[]): Promise<number> {
     if (running === null) process.exit(0);
     await stopRequested;
     await running.stop();
+    // A request that was forwarded to another worker can outlive the stop, and would keep the process alive until its timeout.
+    void setTimeout(MAX_EXIT_MS, null, { ref: false }).then(() => process.exit());
     return 0;
   } catch (error) {
     console.error((error as Error).message);

@@ -1,6 +1,8 @@
 import { shareNameLookups } from '@millrace/platform/internal';
 import { runRegistry } from './run-registry.js';
 
+const MAX_EXIT_MS = 1_000;
+
 const stopRequested = new Promise<void>((resolve) => {
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => resolve());
 });
@@ -15,3 +17,5 @@ process.exitCode = await runRegistry(process.argv.slice(2), {
   err: (line) => console.error(line),
   stopRequested,
 });
+// A request that was forwarded to the leader can outlive the stop, and would keep the process alive until its timeout.
+setTimeout(() => process.exit(), MAX_EXIT_MS).unref();

@@ -54,6 +54,7 @@ type Context = SourceContext<typeof options>;
 /** With the limit of a body, this limits the memory. */
 const MAX_OPEN_REQUESTS = 500;
 const NOT_AUTHORIZED = 'The secret or the signature is wrong.';
+const STOPPING = 'The connector is stopping. Try again.';
 const [text, bytes] = [schemaOf('string'), schemaOf('bytes')];
 
 export const webhookSource: SourceConnector = defineSource({
@@ -88,7 +89,12 @@ class Inbox {
 
   constructor(context: Context) {
     this.#context = context;
-    context.signal.addEventListener('abort', () => this.#wake());
+    context.signal.addEventListener('abort', () => {
+      // Nobody takes these records any more, so the shutdown of the server would wait for them in vain.
+      for (const response of this.#waiting.keys()) respond(response, 503, STOPPING);
+      this.#waiting.clear();
+      this.#wake();
+    });
   }
 
   /** Waits for records, or for the end of the task. */
@@ -132,6 +138,7 @@ class Inbox {
       if (response.writableEnded) return;
       const body = Buffer.concat(chunks);
       if (!isAuthorized(request, body, given)) return finish(401, NOT_AUTHORIZED);
+      if (this.#context.signal.aborted) return finish(503, STOPPING);
       const onDone = (isWritten: boolean): void => (isWritten ? finish(200, 'Written.') : finish(202, 'The connector has left it out.'));
       try {
         this.#waiting.set(response, { ...recordOf(request, body, given), onDone });

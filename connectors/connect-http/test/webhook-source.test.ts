@@ -17,7 +17,7 @@ async function start(config: Record<string, string | number>) {
   await expect.poll(() => log).toContain('port=');
   const port = /port=(\d+)/.exec(log)![1]!;
   const post = async (body: string, headers = {}) => (await fetch(`http://127.0.0.1:${port}`, { method: 'POST', body, headers })).status;
-  return { port, taken, post };
+  return { source, port, taken, post };
 }
 
 test('refuses wrong requests, and writes a right one with its key and headers', async () => {
@@ -43,6 +43,17 @@ test('refuses a wrong secret before it waits for the body', async () => {
   const [response] = (await once(slow, 'response')) as [IncomingMessage];
   slow.destroy();
   expect([response.statusCode, await post('1', { authorization: 'Bearer s' })]).toEqual([401, 200]);
+});
+
+test('returns 503 for a request whose body arrives while the task stops', async () => {
+  const { source, port, post } = await start({});
+  expect(await post('1')).toBe(200);
+  const late = request(`http://127.0.0.1:${port}`, { method: 'POST', headers: { 'content-length': 1, expect: '100-continue' } });
+  await once(late, 'continue');
+  const stopped = source.stop();
+  const [response] = await once(late.end('2'), 'response');
+  await stopped;
+  expect(response.statusCode).toBe(503);
 });
 
 test('reads a repeated member in the same way if the body has a large number', async () => {

@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { connect, type AddressInfo } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { RegistryError } from '../src/core/registry-error.js';
@@ -380,17 +381,17 @@ describe('a log that fails', () => {
 test('a request that arrives while the server closes gets a 503 with an error code', async () => {
   const registry = await TestServer.start();
   await registry.server.listen({ host: '127.0.0.1', port: 0 });
-  const socket = connect((registry.server.server.address() as AddressInfo).port, '127.0.0.1');
-  const responses = socket[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
-  // The second request has begun when the first response arrives, so closing the server does not close the connection.
-  socket.write('GET /subjects HTTP/1.1\r\nhost: a\r\n\r\nGET /subjects HTTP/1.1\r\nhost: a\r\n');
-  expect(String((await responses.next()).value)).toMatch(/^HTTP\/1.1 200 /);
+  const { port } = registry.server.server.address() as AddressInfo;
+  // The server stays open while it waits for the body of this request.
+  const socket = connect(port, '127.0.0.1');
+  socket.write(
+    'POST /subjects/s HTTP/1.1\r\nhost: a\r\ncontent-type: application/json\r\ncontent-length: 2\r\nexpect: 100-continue\r\n\r\n',
+  );
+  await once(socket, 'data');
   const closed = registry.server.close();
-  await new Promise(setImmediate);
-  socket.write('\r\n');
-  let text = '';
-  for (let next = await responses.next(); next.done !== true; next = await responses.next()) text += String(next.value);
-  expect(text).toMatch(/^HTTP\/1.1 503 [^]*{"error_code":503,"message":"HTTP 503 Service Unavailable"}$/);
+  const response = await fetch(`http://127.0.0.1:${port}/subjects`);
+  expect([response.status, await response.json()]).toEqual([503, { error_code: 503, message: 'HTTP 503 Service Unavailable' }]);
+  socket.destroy();
   await closed;
   await registry.stop();
 });

@@ -3,6 +3,7 @@ import type { TlsOptions } from 'node:tls';
 import { fastify, type FastifyInstance, type FastifyReply, type FastifyRequest, type HTTPMethods } from 'fastify';
 import type { Admin } from '@millrace/admin';
 import type { Logger, Platform } from '@millrace/platform';
+import { addShutdown } from '@millrace/platform/internal';
 import { jsonText, parseJsonKeepingDigits } from '@millrace/text';
 import { hasMoreJsonValues } from '@millrace/text/internal';
 import { replaceLongFractions } from '../data/long-fractions.js';
@@ -98,9 +99,11 @@ export function createServer(context: ApiContext, routes: readonly Route[], tls:
     logger: false,
     ...(tls === null ? {} : { https: tls }),
     bodyLimit: MAX_BODY_BYTES,
+    forceCloseConnections: true,
     routerOptions: { maxParamLength: MAX_PARAMETER_LENGTH, ignoreTrailingSlash: true },
     frameworkErrors: (error, _request, reply) => sendError(reply, error, logger),
   });
+  addShutdown(server);
   // A hook would miss the responses to malformed URLs.
   server.server.prependListener('request', context.setHeaders);
   server.addHook('onRequest', async ({ method, headers, routeOptions }, reply) => {

@@ -1,13 +1,14 @@
 /** An HTTP server for metrics and queries, beside the Kafka protocol. It does not keep the process alive. */
 import type { RequestListener } from 'node:http';
 import { descriptors } from './descriptors.js';
+import { HttpShutdown } from './http-shutdown.js';
 
 /** Health checks must get through also when clients have taken all connections. */
 const MAX_UNCOUNTED_CONNECTIONS = 16;
 
 export interface HttpServer extends AsyncDisposable {
   readonly port: number;
-  /** Also closes the open connections. */
+  /** Gives the requests in progress 3 seconds to finish, and closes all connections. */
   close(): Promise<void>;
 }
 
@@ -19,6 +20,11 @@ export async function serveHttp(
   // Most programs never need it.
   const { createServer } = await import('node:http');
   const server = createServer((request, response) => {
+    if (shutdown.hasBegun) {
+      response.writeHead(503, { connection: 'close' }).end();
+      return;
+    }
+    shutdown.track(request, response);
     try {
       listener(request, response);
     } catch (error) {
@@ -27,6 +33,7 @@ export async function serveHttp(
       else response.writeHead(500, { 'content-type': 'text/plain; charset=utf-8' }).end(`${String(error)}\n`);
     }
   });
+  const shutdown = new HttpShutdown(server);
   let uncounted = 0;
   server.on('connection', (socket) => {
     socket.unref();
@@ -42,10 +49,9 @@ export async function serveHttp(
     server.listen({ host, port }, resolve);
   });
   server.unref();
-  const close = (): Promise<void> =>
-    new Promise((resolve) => {
-      server.close(() => resolve());
-      server.closeAllConnections();
-    });
+  const close = async (): Promise<void> => {
+    await shutdown.closeConnections();
+    await new Promise((resolve) => server.close(resolve));
+  };
   return { port: (server.address() as { port: number }).port, close, [Symbol.asyncDispose]: close };
 }

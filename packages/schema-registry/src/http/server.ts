@@ -3,6 +3,7 @@ import type { ServerOptions as TlsOptions } from 'node:https';
 import type { TLSSocket } from 'node:tls';
 import { fastify, type FastifyInstance, type FastifyReply, type FastifyRequest, type HTTPMethods } from 'fastify';
 import type { Logger, Platform } from '@millrace/platform';
+import { addShutdown } from '@millrace/platform/internal';
 import { RegistryError } from '../core/registry-error.js';
 import type { Authenticator } from '../auth/authenticator.js';
 import type { RegistryNode } from '../registry-node.js';
@@ -58,6 +59,7 @@ export async function createServer(
     frameworkErrors: (error, request, reply) => sendError(reply, request, registryErrorOf(error, logger)),
     // Fastify's own 503 response has no error_code: see refuseWhileClosing.
     return503OnClosing: false,
+    forceCloseConnections: true,
     ...(settings.tls === null ? {} : { https: settings.tls }),
   }) as FastifyInstance; // the type for TLS differs only in the raw server
   // Handlers build valid responses and check bodies themselves, with Confluent's messages.
@@ -111,12 +113,8 @@ function refuseOtherSites(server: FastifyInstance, allowedOrigins: string): void
 
 /** Clients retry after a 503, with another instance if they know one. */
 function refuseWhileClosing(server: FastifyInstance): void {
-  let isClosing = false;
-  server.addHook('preClose', (done) => {
-    isClosing = true;
-    done();
-  });
-  server.addHook('onRequest', (_request, _reply, done) => done(isClosing ? httpError(503) : undefined));
+  const shutdown = addShutdown(server);
+  server.addHook('onRequest', (_request, _reply, done) => done(shutdown.hasBegun ? httpError(503) : undefined));
 }
 
 function sendError(reply: FastifyReply, request: FastifyRequest, error: RegistryError): void {

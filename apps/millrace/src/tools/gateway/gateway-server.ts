@@ -9,6 +9,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { addressText, type BrokerAddress, type ClientOptions } from '@millrace/network-client';
 import { type Connection, GATEWAY_MESSAGE_BYTES, GATEWAY_PROTOCOL, type Timers, WRITE_HIGH_WATER_BYTES } from '@millrace/platform';
 import { type WebSocket, WebSocketServer } from 'ws';
+import { HttpShutdown } from '@millrace/platform/internal';
 import { ClusterBrokers } from './cluster-brokers.js';
 
 export interface GatewayOptions {
@@ -52,7 +53,8 @@ export async function startGateway(options: GatewayOptions): Promise<RunningGate
     warnedAtMs = clock.monotonic();
     options.warn(`Refused a connection from ${socket.remoteAddress}: ${printable(reason)}`);
   };
-  const sockets = limitConnections(server, options, refused);
+  const shutdown = new HttpShutdown(server);
+  limitConnections(server, options, refused);
   const webSockets = new WebSocketServer({
     noServer: true,
     clientTracking: false,
@@ -93,9 +95,8 @@ export async function startGateway(options: GatewayOptions): Promise<RunningGate
     url: `${options.certificate === null ? 'ws' : 'wss'}://${addressText({ host: options.host, port })}`,
     async stop() {
       brokers.close();
-      const closed = once(server.close(), 'close');
-      for (const socket of sockets) socket.destroy();
-      await closed;
+      await shutdown.closeConnections();
+      await once(server.close(), 'close');
     },
   };
 }
@@ -117,8 +118,8 @@ function httpServer(certificate: string | null): Server {
   }
 }
 
-/** Counts TCP connections, so that those in a handshake count too. Returns the open ones. */
-function limitConnections(server: Server, options: GatewayOptions, refused: (socket: Socket, reason: string) => void): ReadonlySet<Socket> {
+/** Counts TCP connections, so that those in a handshake count too. */
+function limitConnections(server: Server, options: GatewayOptions, refused: (socket: Socket, reason: string) => void): void {
   const { maxConnections, maxConnectionsPerIp } = options;
   const open = new Set<Socket>();
   const counts = new Map<string, number>();
@@ -140,7 +141,6 @@ function limitConnections(server: Server, options: GatewayOptions, refused: (soc
       else counts.set(address, left);
     });
   });
-  return open;
 }
 
 /** Browsers always send the origin. Other programs could send any, so they need none. */
