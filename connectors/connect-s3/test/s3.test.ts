@@ -261,7 +261,7 @@ test.each(['JsonFormat', 'ParquetFormat'])('replaces a file of %s only with the 
   expect(await stored()).toEqual([7]);
 });
 
-test.each(seeds({ short: 6, full: 300, failedOnce: [2] }))(
+test.each(seeds({ short: 3, full: 300, failedOnce: [2] }))(
   'no upload removes a stored row, wherever files end and topics differ: seed %i',
   async (seed) => {
     const random = seededRandom(seed);

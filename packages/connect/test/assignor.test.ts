@@ -1,3 +1,4 @@
+import { seeds } from '@millrace/tests/settings/seeds.js';
 import { describe, expect, test } from 'vitest';
 import { Assignor, keyOf, type Member } from '../src/group/assignor.js';
 import { decodeAssignment, decodeState, encodeAssignment, encodeState } from '../src/group/connect-protocol.js';
@@ -92,7 +93,7 @@ describe('the leader of a group of workers', () => {
 
   test('runs 100 tasks on workers that come and go, none of them twice', () => {
     const configured = Array.from({ length: 10 }, (_, index) => connector(`c${index}`, 10)).flat();
-    for (let seed = 1; seed <= 40; seed++) {
+    for (const seed of seeds({ short: 8, full: 200 })) {
       let state = seed;
       const below = (limit: number): number => (state = (state * 48_271) % 2_147_483_647) % limit;
       const group = new Group(below(2) * 500);

@@ -1,9 +1,11 @@
 /** Random joins, syncs, leaves, crashes, timeouts and commits, while the coordinator moves. Each class below plants a bug. */
+import { caseCount } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { type CoordinatorRecord, type Decision, type GroupContext, GroupCoordinator, type LogPosition } from '../src/index.js';
 import { type Plan, Simulation } from './simulation/simulation.js';
 
-const SEEDS = 200;
+const SEEDS = caseCount({ short: 50, full: 1_000 });
+const SEEDS_FOR_PLANTED_BUG = 200;
 
 test(`${SEEDS} seeds break no invariant`, () => {
   let generations = 0;
@@ -142,7 +144,7 @@ const planted: [string, string, Plan][] = [
 
 test.each(planted)('finds a planted bug: %s', (_, found, plan) => {
   const findsIt = (): void => {
-    for (let seed = 1; seed <= SEEDS; seed++) new Simulation(seed, plan).run();
+    for (let seed = 1; seed <= SEEDS_FOR_PLANTED_BUG; seed++) new Simulation(seed, plan).run();
   };
   expect(findsIt).toThrow(found);
 });

@@ -36,7 +36,7 @@ test('OpenSSL reads a certificate with any random bytes and dates', () => {
     expect(Date.parse(certificate.validFrom) / 1000).toBe(seconds);
     expect(Date.parse(certificate.validTo) / 1000).toBe(seconds + days * 86_400);
   });
-  fc.assert(property, { numRuns: caseCount({ short: 200, full: 5_000 }) });
+  fc.assert(property, { numRuns: caseCount({ short: 60, full: 5_000 }) });
 });
 
 test('a serial number does not start with zeros', () => {

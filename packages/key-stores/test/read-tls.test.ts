@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { createSecureContext } from 'node:tls';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { caseCount } from '@millrace/tests/settings/seeds.js';
 import { describe, expect, test } from 'vitest';
 import { distinguishedName, readTls, type Tls } from '@millrace/key-stores';
 
@@ -173,7 +174,7 @@ describe('says what is wrong', () => {
     // One of 256 wrong passwords does that. This form of a key is decrypted quickly, and its salt is new each time.
     const key = createPrivateKey(text('server.key')).export({ type: 'sec1', format: 'pem', cipher: 'aes-128-cbc', passphrase: 'keypass' });
     const settings = { ...inline('server.key'), 'ssl.keystore.key': key.toString() };
-    for (let guess = 0; guess < 2000; guess++)
+    for (let guess = 0; guess < caseCount({ short: 600, full: 5_000 }); guess++)
       expect(() => read({ ...settings, 'ssl.key.password': `guess${guess}` })).toThrow('ssl.key.password is not the password');
   });
 

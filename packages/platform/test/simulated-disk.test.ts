@@ -104,7 +104,7 @@ test('unsynced bytes are kept, lost, or cut at a sector boundary', () => {
     },
     ({ files }) => {
       const content = files.readAll('/a');
-      for (let index = 0; index < 2048; index++) expect(content[index]).toBe(content[index - (index % 512)]);
+      expect(content.findIndex((byte, index) => byte !== content[index - (index % 512)])).toBe(-1);
       return [0, 512, 1024, 1536].map((at) => content[at]);
     },
   );

@@ -9,7 +9,7 @@ const textOf = (value) => (typeof value === 'string' ? value : new TextDecoder()
 
 test('reports each failure once, before flush or close resolves', async () => {
   const problems = [];
-  for (const seed of seeds({ short: 120, full: 5000 })) {
+  for (const seed of seeds({ short: 60, full: 5000 })) {
     const found = await problemsOf(seed).catch((error) => [error.message]);
     if (found.length > 0) problems.push(`seed ${seed}: ${found[0]}`);
   }

@@ -1,19 +1,20 @@
 /** Many small worlds with lost requests and responses, refusals and resets. */
 import { ErrorCode } from '@millrace/protocol';
+import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { ProducerWorld, type Fault } from './producer-world.js';
 
 const values = Array.from({ length: 300 }, (_, index) => String(index));
 const faults: Fault[] = ['lost response', 'lost request', 'late replicas', ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.REQUEST_TIMED_OUT];
 
-test('writes every record once and in order, and resolves with its offset, in each of 100 seeds', async () => {
-  for (let seed = 1; seed <= 100; seed++) {
+test('writes every record once and in order, and resolves with its offset', async () => {
+  for (const seed of seeds({ short: 30, full: 1_000 })) {
     const { logs, results } = await runSeed(seed);
     for (const [partition, log] of logs.entries()) {
       expect(log, `seed ${seed}, partition ${partition}`).toEqual(values.filter((value) => Number(value) % 3 === partition));
     }
-    for (const [index, { partition, offset }] of results.entries())
-      if (offset >= 0) expect(logs[partition]![offset], `seed ${seed}, record ${index}`).toBe(String(index));
+    const misplaced = results.filter(({ partition, offset }, index) => offset >= 0 && logs[partition]![offset] !== String(index));
+    expect(misplaced, `seed ${seed}`).toEqual([]);
   }
 });
 

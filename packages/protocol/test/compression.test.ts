@@ -1,4 +1,4 @@
-import { seeds } from '@millrace/tests/settings/seeds.js';
+import { caseCount, seeds } from '@millrace/tests/settings/seeds.js';
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { forValidation } from '../src/compression/decoding.ts';
@@ -36,7 +36,7 @@ describe.each(codecs)('%s', (_name, codec) => {
   test('decompresses to the original bytes', () => {
     fc.assert(
       fc.property(bytes, (input) => Buffer.from(codec.decompress(codec.compress(input), MAX_BYTES)).equals(input)),
-      { numRuns: 150 },
+      { numRuns: caseCount({ short: 60, full: 1_000 }) },
     );
   });
 
@@ -216,7 +216,7 @@ describe.each(['snappy', 'lz4', 'zstd'])('%s in WebAssembly', (name) => {
         const expected = outcomeOf(plain, packed);
         return outcomeOf(codec, packed) === expected && outcomeOf(codec, packed, memory) === expected;
       }),
-      { numRuns: 300 },
+      { numRuns: caseCount({ short: 100, full: 2_000 }) },
     );
   });
 

@@ -1,12 +1,13 @@
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
+import { caseCount } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { loadCodecs } from '../scripts/vectors/codecs.js';
 import { Reader } from '../src/reader.js';
 import { Writer } from '../src/writer.js';
 import { arbitraryMessage } from './arbitrary-message.js';
 
-const RUNS_PER_VERSION = 12;
+const RUNS_PER_VERSION = caseCount({ short: 4, full: 50 });
 
 test.each([...(await loadCodecs()).values()].map(({ message, codec }) => ({ name: message.name, message, codec })))(
   '$name reads back the same in every version',

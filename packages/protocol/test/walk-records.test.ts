@@ -1,4 +1,5 @@
 /** Where a quick walk says that all is well, the cursor must say the same. */
+import { byForm } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { CHUNK_BYTES, LOOK_AHEAD_BYTES } from '../src/crc/crc32c-wasm-memory.js';
 import { Crc32cWasm } from '../src/crc/crc32c-wasm.js';
@@ -44,7 +45,7 @@ const walks = [
 test.each(walks)('the walk in %s accepts only what the cursor accepts, with the same timestamps', (_, walk) => {
   const bytes = (most: number): Uint8Array => Uint8Array.from({ length: below(most) }, () => below(256));
   const seen = { quick: 0, slow: 0, damaged: 0 };
-  for (let round = 0; round < 30_000; round++) {
+  for (let round = 0; round < byForm({ short: 6_000, full: 30_000 }); round++) {
     const builder = new RecordBatchBuilder();
     const count = 1 + below(4);
     for (let index = 0; index < count; index++) {
@@ -98,7 +99,7 @@ test.each(walks)('ordinary batches take the quick way in %s', (_, walk) => {
 
 test('the walk in WebAssembly finds damage wherever a record lies in its chunks', () => {
   const seen = { quick: 0, damaged: 0 };
-  for (let round = 0; round < 40; round++) {
+  for (let round = 0; round < byForm({ short: 15, full: 40 }); round++) {
     const builder = new RecordBatchBuilder();
     const count = 3_000;
     for (let index = 0; index < count; index++)

@@ -12,6 +12,9 @@ import { RegistryStore } from '../src/store/registry-store.js';
 import { MemoryLog } from './memory-log.js';
 import { someRules } from './registry-story.js';
 
+/** Deriving its key takes as long as all the rest of a start. */
+const exporterSecrets = new ExporterSecrets('secret');
+
 export interface TestServerOptions {
   readonly log?: MemoryLog;
   readonly rules?: Partial<RegistryRules>;
@@ -67,7 +70,7 @@ export class TestServer {
           version: '8.2.0',
           leaderTimeoutMs: 0,
           forwarding: { timers: platform.timers, headers: [], http: httpClient({ proxy: false }) },
-          exporterSecrets: new ExporterSecrets('secret'),
+          exporterSecrets,
           ...options.service,
         },
         maxBodyBytes: 1_048_576,

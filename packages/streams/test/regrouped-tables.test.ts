@@ -49,7 +49,7 @@ function build(kind: string, options: object) {
 }
 
 test('bad rows leave nothing behind in a regrouped aggregate', async () => {
-  for (const seed of seeds({ short: 60, full: 2_000 })) {
+  for (const seed of seeds({ short: 20, full: 2_000 })) {
     const random = seededRandom(seed);
     const pick = <T>(choices: T[]) => choices[random.below(choices.length)]!;
     const topology = build(pick(kinds), pick([{}, {}, { historyRetention: 1_000 }]));
@@ -72,7 +72,7 @@ test('bad rows leave nothing behind in a regrouped aggregate', async () => {
 }, 600_000);
 
 test('a join by foreign key follows corrected rows, also after restarts', async () => {
-  for (const seed of seeds({ short: 120, full: 2_000 })) {
+  for (const seed of seeds({ short: 30, full: 2_000 })) {
     const random = seededRandom(seed);
     const pick = <T>(choices: T[]) => choices[random.below(choices.length)]!;
     const kind = pick(['join', 'leftJoin']);

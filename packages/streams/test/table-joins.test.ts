@@ -27,7 +27,7 @@ function lastValues(driver: TopologyTestDriver, topic: string, earlier = {}) {
 }
 
 test('joined rows and their sums do not depend on caches and commits', () => {
-  for (const seed of [...seeds({ short: 200, full: 20_000 }), NESTED_JOIN_SEED]) {
+  for (const seed of [...seeds({ short: 50, full: 20_000 }), NESTED_JOIN_SEED]) {
     const random = seededRandom(seed);
     const { builder, tables, topics, steps } = randomTables(random);
     const outputs = tables.filter((_table, at) => at === tables.length - 1 || random.below(4) === 0);

@@ -79,6 +79,7 @@ test('shows the replicas of each partition, what followers fetch, and elections'
     const [leader = -1, follower = -1] = replicas;
     const added = [1, 2, 3].find((id) => !replicas.includes(id))!;
     await story.produceTo(leader, 't', batch(['a']));
+    const inSync = (): number => story.node(leader).node.image.topicByName('t')!.partitions[0]!.isr.length;
     const partitionOn = (id: number) =>
       ['ReplicasCount', 'InSyncReplicasCount', 'UnderReplicated', 'UnderMinIsr', 'AtMinIsr', 'LastStableOffsetLag'].map((name) =>
         valueOn(story, id, `kafka.cluster:type=Partition,name=${name},topic=t,partition=0 Value`),
@@ -95,14 +96,14 @@ test('shows the replicas of each partition, what followers fetch, and elections'
 
     const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [leader, follower, added] }] }];
     await story.ask(leader, alterPartitionReassignments, { timeoutMs: 10_000, topics });
-    await story.until(() => partitionOn(leader)[1] === 3);
+    await story.until(() => inSync() === 3 && partitionOn(leader)[1] === 3);
     const moved = (id: number, name: string) => valueOn(story, id, `kafka.server:type=BrokerTopicMetrics,name=${name} Count`)!;
     expect(moved(added, 'ReassignmentBytesInPerSec')).toBeGreaterThan(0);
     expect(moved(leader, 'ReassignmentBytesOutPerSec')).toBe(moved(added, 'ReassignmentBytesInPerSec'));
     expect(moved(follower, 'ReassignmentBytesInPerSec')).toBe(0);
 
     story.crash(follower);
-    await story.until(() => partitionOn(leader)[1] === 2);
+    await story.until(() => inSync() === 2 && partitionOn(leader)[1] === 2);
     expect(partitionOn(leader)).toEqual([3, 2, 1, 0, 1, 0]);
     expect(valueOn(story, leader, UNCLEAN_ELECTIONS)).toBe(0);
   }));

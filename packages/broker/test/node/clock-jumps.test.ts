@@ -15,6 +15,8 @@ import {
 import { batch, withBroker, valuesIn, type Story } from '../story.js';
 
 const HOUR_MS = 3_600_000;
+/** For tests that wait for hours. Nearly all their CPU time would go into heartbeats and empty metadata records. */
+const quiet = { 'metadata.max.idle.interval.ms': '0', 'broker.heartbeat.interval.ms': '60000', 'broker.session.timeout.ms': '300000' };
 const bytes = (text: string) => new TextEncoder().encode(text);
 
 async function coordinator(story: Story): Promise<void> {
@@ -104,7 +106,7 @@ describe.each([
     }));
 
   test('expires only offsets whose retention is over by the clock', () =>
-    withBroker({ 'offsets.retention.minutes': '120', 'offsets.retention.check.interval.ms': '60000' }, async (story) => {
+    withBroker({ ...quiet, 'offsets.retention.minutes': '120', 'offsets.retention.check.interval.ms': '60000' }, async (story) => {
       await coordinator(story);
       const topics = [
         { name: 't', partitions: [{ partitionIndex: 0, committedOffset: 5, committedLeaderEpoch: -1, committedMetadata: '' }] },
@@ -132,7 +134,7 @@ describe.each([
     }));
 
   test('retention deletes only records that are old enough by the clock', () =>
-    withBroker({ 'log.retention.check.interval.ms': '60000' }, async (story) => {
+    withBroker({ ...quiet, 'log.retention.check.interval.ms': '60000' }, async (story) => {
       await story.createTopic('t', {
         'retention.ms': String(2 * HOUR_MS),
         'segment.ms': '600000',

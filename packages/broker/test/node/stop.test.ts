@@ -1,6 +1,7 @@
 /** A clean shutdown under load keeps everything that was acknowledged. */
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
+import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { describeProducers, fetch, findCoordinator, listOffsets, offsetCommit, offsetFetch, produce } from '../apis.js';
 import { batch, Story, valuesIn } from '../story.js';
@@ -102,7 +103,7 @@ async function stopUnderLoad(story: Story, ms: number): Promise<Seen> {
 test('keeps acknowledged records and commits, and returns only errors that make clients look for the leader', async () => {
   const errorCodes = new Set<number>();
   let acknowledged = 0;
-  for (let seed = 1; seed <= 10; seed++) {
+  for (const seed of seeds({ short: 3, full: 30 })) {
     const simulation = new Simulation(seed);
     const seen = await simulation.complete(stopUnderLoad(new Story(simulation, {}), 20 + seed));
     for (const code of seen.errorCodes) errorCodes.add(code);

@@ -70,7 +70,7 @@ async function inSync(story: ClusterStory) {
   });
 }
 
-test.each(seeds({ short: 4, full: 300 }))('all replicas agree after damage, outages and moves, with seed %i', (seed) => {
+test.each(seeds({ short: 2, full: 300 }))('all replicas agree after damage, outages and moves, with seed %i', (seed) => {
   const random = seededRandom(seed);
   const isCompacted = seed % 4 > 0;
   const quick = { 'log.dirs': '/data,/more', 'log.flush.offset.checkpoint.interval.ms': '500', 'broker.session.timeout.ms': '1500' };

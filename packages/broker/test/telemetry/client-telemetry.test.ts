@@ -167,10 +167,12 @@ function keptOfClients(clients: number, length: number, padding = 0): string[] {
   const point = { name: 'org.apache.kafka.producer.x', value: 1, kind: 'gauge' } as const;
   const points = Array.from({ length }, (_, index) => ({ ...point, attributes: { a: String(index).padEnd(padding, 'x') } }));
   const metrics = encodeMetrics(points, 0, 1);
+  const errorCodes = new Set<number>();
   for (let index = 0; index < clients; index++) {
     const client = { ...shop, client_instance_id: `${String(index).padStart(21, '0')}A` };
-    expect(telemetry.push(client, { ...pushOf(0, 'gauge', subscriptionOf(state.image, client).id), metrics })).toBe(ErrorCode.NONE);
+    errorCodes.add(telemetry.push(client, { ...pushOf(0, 'gauge', subscriptionOf(state.image, client).id), metrics }));
   }
+  expect([...errorCodes]).toEqual([ErrorCode.NONE]);
   return values().map(([name]) => name);
 }
 

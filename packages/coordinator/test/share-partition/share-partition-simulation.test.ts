@@ -222,6 +222,6 @@ class World {
   }
 }
 
-test.each(seeds({ short: 40, full: 1_000 }))('delivers each record until it is finished, with seed %i', (seed) => {
+test.each(seeds({ short: 12, full: 1_000 }))('delivers each record until it is finished, with seed %i', (seed) => {
   new World(seed).run();
 });
