@@ -1,0 +1,110 @@
+/** `run({ transaction })` with a producer that only records what it is given. */
+import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { expect, test } from 'vitest';
+import { GroupWorld } from './group-world.js';
+
+class RecordingProducer {
+  /** The values and offsets of each committed transaction that had any. */
+  readonly committed: { values: unknown[]; offsets: number[] }[] = [];
+  readonly members: object[] = [];
+  /** The errors of the next commits. */
+  readonly failures: Error[] = [];
+  timeoutMs = 60_000;
+  begun = 0;
+
+  async transaction(work: (transaction: object) => Promise<void>): Promise<void> {
+    this.begun++;
+    const values: unknown[] = [];
+    const offsets: number[] = [];
+    await work({
+      timeoutMs: this.timeoutMs,
+      send: async ({ value }: { value: unknown }) => values.push(value),
+      sendBatch: async () => {},
+      sendOffsets: async (source: { groupMetadata(): object; consumedOffsets(): { offset: number }[] }) => {
+        this.members.push(source.groupMetadata());
+        offsets.push(...source.consumedOffsets().map(({ offset }) => offset));
+      },
+      commit: async () => {
+        if (values.length > 0 && this.failures.length > 0) throw this.failures.shift()!;
+        this.committed.push({ values, offsets });
+      },
+    });
+  }
+
+  get results(): { values: unknown[]; offsets: number[] }[] {
+    return this.committed.filter(({ values }) => values.length > 0);
+  }
+}
+
+const copy = { eachMessage: ({ message, transaction }) => transaction.send({ value: message.offset }) };
+const eachInItsOwn = [0, 1, 2].map((offset) => ({ values: [offset], offsets: [offset + 1] }));
+
+/** Runs for ten seconds on three records. */
+async function ran(producer: RecordingProducer, options: (world: GroupWorld) => object): Promise<GroupWorld> {
+  const world = new GroupWorld(1, 1);
+  world.end = 3;
+  const consumer = world.consumer({ isolationLevel: 'read_committed' });
+  consumer.subscribe('t');
+  await world.run(async () => {
+    const stopped = world.wait(10_000).then(() => consumer.stop());
+    await Promise.all([consumer.run({ transaction: producer, ...options(world) } as never), stopped]);
+  });
+  return world;
+}
+
+test('commits the offset after each record together with its results, and nothing outside of transactions', async () => {
+  const producer = new RecordingProducer();
+  const world = await ran(producer, () => copy);
+  expect(producer.results).toEqual(eachInItsOwn);
+  expect(producer.members.at(-1)).toMatchObject({ groupId: 'g', memberId: 'me', generation: 1 });
+  expect(world.commits).toEqual([]);
+  expect(world.members.size).toBe(0);
+});
+
+test('commits the offset after the last record of a batch', async () => {
+  const producer = new RecordingProducer();
+  await ran(producer, () => ({ eachBatch: ({ transaction }) => transaction.send({ value: 'sum' }) }));
+  expect(producer.results).toEqual([{ values: ['sum'], offsets: [3] }]);
+});
+
+test('begins an empty transaction before the first record, which fences a crashed predecessor', async () => {
+  const producer = new RecordingProducer();
+  await ran(producer, () => copy);
+  expect(producer.begun).toBeGreaterThan(producer.committed.length);
+});
+
+test('processes a record again after its commit has failed', async () => {
+  const producer = new RecordingProducer();
+  producer.failures.push(new KafkaError(ErrorCode.TRANSACTION_ABORTABLE, 'aborted'));
+  await ran(producer, () => copy);
+  expect(producer.results).toEqual(eachInItsOwn);
+});
+
+test('ends the run with a fatal error of the producer, without a retry', async () => {
+  expectLoggedErrors('a record could not be processed');
+  const producer = new RecordingProducer();
+  producer.failures.push(Object.assign(new KafkaError(ErrorCode.PRODUCER_FENCED, 'fenced'), { isFatal: true }));
+  await expect(ran(producer, () => copy)).rejects.toThrow('fenced');
+  expect(producer.results).toEqual([]);
+  expect(producer.committed.flatMap(({ offsets }) => offsets).filter((offset) => offset > 0)).toEqual([]);
+});
+
+test('ends the run if the producer cannot begin a transaction', async () => {
+  const producer = new RecordingProducer();
+  producer.transaction = () => Promise.reject(new TypeError('the option transactionalId is required'));
+  await expect(ran(producer, () => copy)).rejects.toThrow('transactionalId is required');
+});
+
+test('retries a batch that has outlasted the timeout of its transaction in smaller ones', async () => {
+  const producer = new RecordingProducer();
+  producer.timeoutMs = 100;
+  producer.failures.push(new KafkaError(ErrorCode.INVALID_PRODUCER_EPOCH, 'stale epoch'));
+  await ran(producer, (world) => ({
+    eachBatch: async ({ messages, transaction }) => {
+      await world.wait(60 * messages.length);
+      await transaction.send({ value: messages[0].offset });
+    },
+  }));
+  expect(producer.results).toEqual(eachInItsOwn);
+});
