@@ -262,6 +262,21 @@ test.each([1, 2, 3])(
   },
 );
 
+test('doctor names a slow disk, until it is fast again', async () => {
+  const cluster = await startedCluster();
+  const findings = async () => JSON.parse((await cluster.run(`millrace doctor --json ${cluster.flags}`)).out).findings;
+  const changeMetadata = async (topic: string) => {
+    await cluster.run(`millrace topics --create --topic ${topic} ${cluster.flags}`);
+    await cluster.wait(15_000);
+  };
+  cluster.machine(1).disk.faults.syncMs = [1_100, 1_100];
+  await changeMetadata('slow');
+  expect(await findings()).toMatchObject([{ severity: 'warning', title: 'Broker 1', detail: expect.stringContaining('its disk is slow') }]);
+  cluster.machine(1).disk.faults.syncMs = [1, 1];
+  await changeMetadata('fast');
+  expect(await findings()).toEqual([]);
+});
+
 test('doctor suggests a balance only if some disk has room', async () => {
   const cluster = await startedCluster();
   await cluster.run(`millrace topics --create --topic skewed --replica-assignment 1:2,1:2,1:2,1:2,1:2,1:2 ${cluster.flags}`);

@@ -12,6 +12,8 @@ export const UNREPAIRABLE_OFFSETS_ENTRY = 'millrace.log.unrepairable.offsets';
 export const UNWRITABLE_PARTITIONS_ENTRY = 'millrace.log.unwritable.partitions';
 /** On request: the paths of the partitions that the broker has set aside, as JSON. */
 export const STRAY_DIRECTORIES_ENTRY = 'millrace.log.stray.directories';
+/** On request: what slows the node down, such as its disk, as a JSON list of clauses. */
+export const SLOWNESS_ENTRY = 'millrace.slowness';
 
 export interface PartitionOffsets {
   readonly topic: string;

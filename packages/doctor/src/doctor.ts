@@ -302,6 +302,6 @@ function slowLogins(): ClusterFacts['gaps'][number] {
   const error = new Error('a node has not finished its check in time');
   return {
     ...incomplete('authentication between nodes', error),
-    advice: 'Run the checks again with a higher --timeout before you restart a node.',
+    advice: 'Run the checks again with a higher --timeout before you restart a node. A node that lacks CPU says so in its log.',
   };
 }

@@ -5,7 +5,7 @@
 import type { Admin, ClusterDescription, ConfigEntry, LogDirDescription, QuorumDescription } from '@millrace/admin';
 import type { Machine } from '@millrace/balancer';
 import { type ClusterState, clusterState, MACHINES_ENTRY, machinesOf, reportedMachines } from '@millrace/balancer/internal';
-import { LOGIN_PROBLEMS_ENTRY, NODE_USERS_ENTRY, STRAY_DIRECTORIES_ENTRY } from '@millrace/config/internal';
+import { LOGIN_PROBLEMS_ENTRY, NODE_USERS_ENTRY, SLOWNESS_ENTRY, STRAY_DIRECTORIES_ENTRY } from '@millrace/config/internal';
 import { NetworkError, type Timers, TLS_FAILED } from '@millrace/platform';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { type BrokerFacts, type ClusterFacts, incomplete, liveReplicas, replicationOf, valueOf } from '@millrace/rules/internal';
@@ -152,7 +152,7 @@ export class ClusterReader {
       if (described?.error) this.#gap('settings, damaged logs and certificates', described.error);
       this.#responding.add(broker.nodeId);
       // A broker has these entries only on request. The first one alone needs no permission.
-      const names = described?.error ? [MACHINES_ENTRY] : [MACHINES_ENTRY, NODE_USERS_ENTRY, STRAY_DIRECTORIES_ENTRY];
+      const names = described?.error ? [MACHINES_ENTRY] : [MACHINES_ENTRY, NODE_USERS_ENTRY, STRAY_DIRECTORIES_ENTRY, SLOWNESS_ENTRY];
       const [requested] = await this.#inTime((signal) => this.#admin.describeConfigs([{ ...resource, names }], { signal }));
       this.#reportedMachines ??= reportedMachines(requested?.configs ?? []);
       const configs = [...(described?.configs ?? []), ...(requested?.configs ?? [])];

@@ -40,6 +40,8 @@ export interface ListenerTls {
   current(): Tls;
   /** Called when a handshake has failed. `client` is the address and port. */
   onRefused(client: string, reason: string): void;
+  /** @internal Whether to close new connections before their handshake. After it, clients would suspect their certificates. */
+  isRefusing?(): boolean;
 }
 
 /** The keys and certificates of one side, in PEM, and what it expects of the other. `readTls` of `@millrace/key-stores` creates it. */

@@ -95,6 +95,14 @@ const UNTRUSTED = 'the certificate of the peer is self-signed and not trusted';
 const ALERT_OF_REQUIRED = 'the peer requires a client certificate';
 
 describe('client certificates', () => {
+  test('are not suspected if the listener refuses all connections', async () => {
+    const { network, listenerTls, refused } = new World({ ...server, clientCertificates: 'required' });
+    const listener = await network.listen({ host: HOST, port: 0, tls: { ...listenerTls, isRefusing: () => true } }, () => {});
+    onTestFinished(() => listener.close());
+    await expect(network.connect({ host: HOST, port: listener.port, tls: server })).rejects.toMatchObject({ code: 'ECONNRESET' });
+    expect(refused).toEqual([]);
+  });
+
   test('required: refuses clients without one, and those that are not trusted', async () => {
     const world = new World({ ...server, clientCertificates: 'required' });
     await world.serve(async () => {

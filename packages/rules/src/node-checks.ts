@@ -1,4 +1,5 @@
-/** Brokers that are down, and the quorum. */
+/** Brokers that are down or slow, and the quorum. */
+import { SLOWNESS_ENTRY } from '@millrace/config/internal';
 import { addressText } from '@millrace/text/internal/address';
 import { type BrokerFacts, type ClusterFacts, isUp, loginsOf, machineOf, type QuorumFacts, valueOf } from './cluster-facts.js';
 import { counted, type Finding, named, remedy } from './finding.js';
@@ -10,7 +11,7 @@ const MAX_VOTER_DELAY_MS = 10_000;
 
 /** For a node that may be down, frozen or cut off. */
 const CHECK_PROCESS =
-  'Check whether its process runs, and if not, start it. If it runs, check that its disk has room and that it reaches the controllers, and restart it if it hangs.';
+  'Check whether its process runs, and if not, start it. If it runs, check that its disk has room and that it reaches the controllers, and restart it if it hangs. Its log names a slow disk or a lack of CPU.';
 
 const failures = {
   refused: 'it refuses connections',
@@ -18,6 +19,24 @@ const failures = {
   login: 'it refuses credentials that other brokers accept',
   silent: 'it does not respond',
 } as const;
+
+export function slowBrokers(facts: ClusterFacts): Finding[] {
+  return facts.brokers.flatMap(({ nodeId, configs }): Finding[] => {
+    const causes = JSON.parse(valueOf(configs, SLOWNESS_ENTRY) ?? '[]') as string[];
+    if (causes.length === 0) return [];
+    return [
+      {
+        check: 'nodes',
+        severity: 'warning',
+        title: `Broker ${machineOf(facts, nodeId)}`,
+        detail: causes.join(', and '),
+        advice:
+          'Look for other programs that load its machine, and for limits on its CPU or its volume. It can make other checks time out.',
+        nodeIds: [nodeId],
+      },
+    ];
+  });
+}
 
 export function missingController(facts: ClusterFacts): Finding[] {
   if (!(facts.quorum instanceof Error)) return [];
@@ -145,7 +164,7 @@ function adviceWhileRunning(facts: ClusterFacts, id: number, broker: BrokerFacts
     };
   if (!isRunning) return null;
   if (broker === undefined) return { advice: 'Restart it, so that it registers again.' };
-  if (broker.isFenced) return { advice: 'It may be starting or stopping. If it stays fenced, read its log.' };
+  if (broker.isFenced) return { advice: 'It may be starting or stopping, or have a slow disk. If it stays fenced, read its log.' };
   return { advice: `The controller still hears from it. Check that clients can reach it at ${addressText(broker)}.${busyHint(broker)}` };
 }
 

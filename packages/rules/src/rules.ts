@@ -2,7 +2,7 @@
 import { type ClusterFacts, loginsOf } from './cluster-facts.js';
 import { damagedLogs, diskProblems, strayDirectories } from './disk-checks.js';
 import type { Arguments, Finding, ReportedFinding } from './finding.js';
-import { deadBrokers, laggingVoters, missingController, stoppedVoters } from './node-checks.js';
+import { deadBrokers, laggingVoters, missingController, slowBrokers, stoppedVoters } from './node-checks.js';
 import { blockedPartitions, replicasOnOneMachine, unhealthyPartitions } from './partition-checks.js';
 import { quorumWithoutSpare, topicsWithoutSpare, uncreatableTopics } from './risk-checks.js';
 import { controllersWithoutSuperUser, expiringCertificates, failedLogins } from './security-checks.js';
@@ -22,6 +22,7 @@ export const rules: readonly Rule[] = [
   { find: deadBrokers, alerts: ['KafkaNodeDown', 'KafkaFencedBrokers'] },
   { find: laggingVoters, alerts: ['KafkaNodeDown'] },
   { find: stoppedVoters, alerts: ['KafkaNodeDown'] },
+  { find: slowBrokers, alerts: ['KafkaNodeBusy'] },
   { find: diskProblems, alerts: ['KafkaDiskFull', 'KafkaOfflineLogDirectory'] },
   { find: damagedLogs, alerts: ['KafkaUnrepairableRecords'] },
   { find: stalledReassignments, alerts: ['KafkaReassignmentStalls'] },

@@ -90,7 +90,12 @@ export class SimulatedTls {
       const connection = await network.connect(options);
       const { tls, host, port } = options;
       if (tls === undefined) return connection;
-      const { cert } = this.#listeners.get(`${connection.remoteHost}:${port}`).current();
+      const listener = this.#listeners.get(`${connection.remoteHost}:${port}`);
+      if (listener.isRefusing?.()) {
+        connection.destroy();
+        throw new NetworkError('ECONNRESET', 'the connection was closed before the handshake');
+      }
+      const { cert } = listener.current();
       const lacksHost = tls.verifiesHostName && parse(cert).checkHost(host) === undefined;
       const reason = whyRefused(cert, tls.ca, SERVER_AUTH, clock.now()) ?? (lacksHost ? 'the certificate is for another host' : null);
       this.#clients.set(`${connection.localHost}:${connection.localPort}`, { cert: tls.cert, isRefusing: reason !== null });

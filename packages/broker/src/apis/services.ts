@@ -9,6 +9,7 @@ import type { LogLevels } from '../dynamic-config/log-levels.js';
 import type { ChangeLog } from '../events/change-log.js';
 import type { FetchSessionCache } from '../replication/fetch-session-cache.js';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
+import type { Slowness } from '../metrics/slowness.js';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.js';
 import type { QuorumPeers } from '../quorum/quorum-peers.js';
 import type { GroupCoordinators } from '../coordinators/group-coordinators.js';
@@ -90,6 +91,7 @@ export interface NodeServices {
   /** Null without authorizer.class.name: then everybody may do everything. */
   readonly authorizer: NodeAuthorizer | null;
   readonly logins: NodeLogins;
+  readonly slowness: Slowness;
   /** Only `startBroker` and `startCluster` set it. */
   interceptor?: RequestInterceptor;
 }

@@ -14,6 +14,7 @@ import type { BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker
 import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
 import { metadataApi } from '@millrace/protocol/messages/metadata';
 import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
+import type { Slowness } from '../metrics/slowness.js';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.js';
 import type { BrokerPeers } from './broker-peers.js';
 import type { ControllerChannel } from './controller-channel.js';
@@ -32,6 +33,7 @@ export interface BrokerStandingOptions {
   readonly quorum: MetadataQuorum;
   readonly controller: ControllerChannel;
   readonly peers: BrokerPeers;
+  readonly slowness: Slowness;
 }
 
 /** The parts of the broker that stepping aside needs. */
@@ -134,7 +136,9 @@ export class BrokerStanding {
     const ableSinceMs = Math.max(this.#resumedMs, this.#controllerSinceMs ?? -Infinity);
     const silentMs = Math.min(quorum.msWithoutLeader, this.#platform.clock.monotonic() - ableSinceMs);
     if (silentMs <= sessionTimeoutMs) return null;
-    return 'it cannot follow the metadata log. Check its disk, and its connection to the controllers';
+    const { causes } = this.#options.slowness;
+    if (causes.length > 0) return `it cannot follow the metadata log, because ${causes.join(', and ')}`;
+    return 'it cannot follow the metadata log. Check its connection to the controllers';
   }
 
   async #requestFence(broker: StandingBroker, problem: string): Promise<void> {

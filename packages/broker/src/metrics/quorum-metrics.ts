@@ -17,6 +17,9 @@ export class QuorumMetrics {
   /** An append whose commit is awaited. Measuring one at a time is enough. */
   #awaited: { readonly endOffset: number; readonly atMs: number } | null = null;
   #leaderlessSinceMs: number | null;
+  /** When each write began that still waits for the disk, the oldest first. */
+  readonly #diskWaits = new Set<{ readonly startMs: number }>();
+  #lastDiskWait = { durationMs: 0, endMs: -Infinity };
 
   constructor(clock: Clock, metrics: Metrics) {
     this.#clock = clock;
@@ -36,6 +39,32 @@ export class QuorumMetrics {
       ...sizeOf('commit-latency', this.#commitMs),
       ...sizeOf('election-latency', this.#electionMs),
     };
+  }
+
+  /** The last write that has waited for the disk, or the current one if that has taken longer. */
+  get diskWait(): { readonly durationMs: number; readonly endMs: number } {
+    const endMs = this.#clock.monotonic();
+    const [oldest] = this.#diskWaits;
+    const durationMs = endMs - (oldest?.startMs ?? endMs);
+    return durationMs > this.#lastDiskWait.durationMs ? { durationMs, endMs } : this.#lastDiskWait;
+  }
+
+  /** Returns the function to call when the write is durable. It returns the duration. */
+  beginDiskWait(): () => number {
+    const wait = { startMs: this.#clock.monotonic() };
+    this.#diskWaits.add(wait);
+    return () => {
+      const endMs = this.#clock.monotonic();
+      const durationMs = endMs - wait.startMs;
+      if (this.#diskWaits.delete(wait)) this.#lastDiskWait = { durationMs, endMs };
+      return durationMs;
+    };
+  }
+
+  /** A wait for room says nothing about the speed of the disk. */
+  forgetDiskWaits(): void {
+    this.#diskWaits.clear();
+    this.#lastDiskWait = { durationMs: 0, endMs: -Infinity };
   }
 
   /** This node leads, and has appended records. */

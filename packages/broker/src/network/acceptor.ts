@@ -62,7 +62,8 @@ export class Acceptor {
 
   /** Binds the port. Connections are accepted but not served until `begin`. @throws NetworkError such as EADDRINUSE */
   async open(): Promise<void> {
-    const { host, port, backlog, tls } = this.#options;
+    const { host, port, backlog } = this.#options;
+    const tls = this.#options.tls && { ...this.#options.tls, isRefusing: () => this.#isRefusing };
     this.#listener = await this.#platform.network.listen({ host, port, backlog, ...(tls !== undefined && { tls }) }, (socket) => {
       if (this.#early === null) this.#accept(socket);
       else this.#early.push(socket);

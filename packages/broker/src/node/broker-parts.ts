@@ -196,6 +196,7 @@ function brokerServices(
       sessionTimeoutMs: config.int('broker.session.timeout.ms'),
       quorum,
       controller: node.controller,
+      slowness: node.slowness,
       peers,
     }),
     throttles,

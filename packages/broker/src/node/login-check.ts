@@ -364,9 +364,7 @@ export class LoginCheck {
   #brokers(): Peer[] {
     const { quorum, config } = this.#shared;
     const brokers = aliveBrokers(quorum.image, config.interBrokerListenerName);
-    // Without the metadata, this broker may have stepped aside. It then closes connections, which looks like a refused certificate.
-    const firstId = quorum.msWithoutLeader > 0 ? config.nodeId + 1 : config.nodeId;
-    const later = brokers.filter(({ nodeId }) => nodeId >= firstId);
+    const later = brokers.filter(({ nodeId }) => nodeId >= config.nodeId);
     const earlier = brokers.filter(({ nodeId }) => nodeId < config.nodeId);
     return [...later, ...earlier].slice(0, MAX_BROKERS);
   }

@@ -59,7 +59,7 @@ function shared(run: Check): Check {
 export function readinessProblem(node: NodeServices): string | null {
   const { quorum, image, nodeId, dynamicConfig } = node;
   if (quorum.isWaitingForRoom) return 'the disk of the metadata log is full';
-  if (quorum.msWithoutLeader > 0) return 'the node has no contact with a leader of the quorum';
+  if (quorum.msWithoutLeader > 0) return node.slowness.explain('the node has no contact with a leader of the quorum');
   return dynamicConfig.broker.isBroker && image.brokers.get(nodeId)?.fenced !== false ? 'the broker is fenced' : whyBrokerIsUnfit(node);
 }
 

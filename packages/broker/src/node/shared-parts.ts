@@ -17,6 +17,7 @@ import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
 import type { ActiveController } from '../metadata/active-controller.js';
 import { ControllerChannel } from '../metadata/controller-channel.js';
 import { RequestMetrics } from '../metrics/request-metrics.js';
+import { Slowness } from '../metrics/slowness.js';
 import { openMetadataLog } from '../quorum/metadata-log.js';
 import { MetadataQuorum, type QuorumListener } from '../quorum/metadata-quorum.js';
 import { MetadataStore } from '../quorum/metadata-store.js';
@@ -163,6 +164,9 @@ export function nodeServices(
   });
   shared.subscribers.push({ leading: () => controller.controllerChanged(), leaderChanged: () => controller.controllerChanged() });
   shared.stops.set('controllerChannel', () => controller.close());
+  const slowness = new Slowness(platform, quorum);
+  slowness.start();
+  shared.stops.set('slowness', () => slowness.close());
   return withImage({
     platform,
     nodeId: config.nodeId,
@@ -179,6 +183,7 @@ export function nodeServices(
     clientQuotas,
     authorizer,
     logins,
+    slowness,
     telemetry: servesMetrics ? new ClientTelemetry(platform, () => quorum.image, config.int('telemetry.max.bytes')) : null,
     requestMetrics: new RequestMetrics(platform.metrics, platform.clock),
   });

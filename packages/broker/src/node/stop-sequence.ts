@@ -1,5 +1,6 @@
 /** The order in which a node stops. Each part adds its step when it is created, so a failed start stops exactly what exists. */
 const order = [
+  'slowness',
   'logins',
   'security',
   'balancer',

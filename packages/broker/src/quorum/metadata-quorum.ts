@@ -208,6 +208,12 @@ export class MetadataQuorum {
     return (this.#storing !== null || this.#flushing) && this.msWithoutLeader > 0;
   }
 
+  /** How long the current or the last write has waited for a disk that has room. */
+  get diskWait(): QuorumMetrics['diskWait'] {
+    if (this.isWaitingForRoom) this.metrics.forgetDiskWaits();
+    return this.metrics.diskWait;
+  }
+
   /** Whether this node has a leader, and its image has all that the leader has reported as committed. */
   get isCaughtUp(): boolean {
     const role = this.#raft?.role;
@@ -217,10 +223,9 @@ export class MetadataQuorum {
 
   /** Syncs a small file beside the log, and returns how many milliseconds that took. */
   async timeOneSync(): Promise<number> {
-    const { clock } = this.#platform;
-    const startMs = clock.monotonic();
+    const endWait = this.metrics.beginDiskWait();
     if (!this.#closed) await this.#options.committed.store();
-    return clock.monotonic() - startMs;
+    return endWait();
   }
 
   get kraftVersion(): number {
@@ -397,6 +402,7 @@ export class MetadataQuorum {
     if (this.#flushing || this.#closed) return;
     this.#flushing = true;
     const end = this.#log.logEndOffset;
+    const endWait = this.metrics.beginDiskWait();
     this.#log
       .flush()
       // A truncation may be waiting for the disk, and its records must not be acknowledged again.
@@ -405,6 +411,7 @@ export class MetadataQuorum {
         () =>
           this.#whenStored(() => {
             this.#flushing = false;
+            endWait();
             if (this.#closed) return;
             this.#noteCommitted();
             this.#step({ type: 'logFlushed', offset: Math.min(end, this.#log.logEndOffset) });
@@ -457,8 +464,10 @@ export class MetadataQuorum {
 
   /** No later effect is carried out and no event is handled before `stored` resolves, because each of them may depend on it. */
   #standStill(stored: Promise<void>, finishEffect?: () => void): void {
+    const endWait = this.metrics.beginDiskWait();
     this.#storing = stored
       .then(() => {
+        endWait();
         this.#storing = null;
         if (this.#closed) return;
         this.#run(finishEffect);

@@ -33,15 +33,18 @@ const faultsOf = (story: ClusterStory, id: number) => story.member(id).host.disk
 const isrOf = (story: ClusterStory, id: number, topic: string) => story.node(id).node.image.topicByName(topic)!.partitions[0]!.isr;
 
 test.each([
-  ['is full', 1, { capacityBytes: 0 }],
-  ['hangs', 2, { syncMs: [15_000, 15_000] }],
-])('a broker whose disk %s turns clients away within %i sessions, and returns by itself', (_, sessions, fault) =>
+  ['is full', 1, { capacityBytes: 0 }, /turning clients away.* is full/],
+  ['hangs', 2, { syncMs: [15_000, 15_000] }, /turning clients away.*its disk is slow/],
+])('a broker whose disk %s turns clients away within %i sessions, and returns by itself', (_, sessions, fault, cause) =>
   withVictim(async (story, victim, others) => {
     const healthy = { ...faultsOf(story, victim) };
     Object.assign(faultsOf(story, victim), fault);
     await create(story, 'news', others);
     await story.wait(sessions * SESSION_MS);
     await expect(story.fetchFrom(victim, 't', 1)).rejects.toThrow(/closed|reset/i);
+    const log = story.member(victim).host.logger.lines.join('\n');
+    expect(log).toMatch(cause);
+    expect(log.includes('its disk is slow')).toBe('syncMs' in fault);
     expect(await story.produceTo(others[0]!, 't', batch(['b']))).toMatchObject({ errorCode: ErrorCode.NONE });
     Object.assign(faultsOf(story, victim), healthy);
     await story.until(() => isrOf(story, others[0]!, 't').length === 3);
@@ -57,6 +60,8 @@ test('a broker whose syncs take less than a third of a session keeps its partiti
     await create(story, 'news', others);
     await story.wait(2 * SESSION_MS);
     expect(story.replica(others[0]!, 't')).toMatchObject({ leaderId: victim, leaderEpoch: 0 });
+    expect(story.node(victim).node.slowness.causes).toEqual([expect.stringContaining('its disk is slow')]);
+    expect(story.node(others[0]!).node.slowness.causes).toEqual([]);
   }));
 
 test('a broker that steps aside first waits until its followers have what it has acknowledged', () =>

@@ -119,6 +119,10 @@ export class SecureAcceptor {
   handshake(socket: net.Socket): void {
     const client = addressOf(socket);
     socket.on('error', () => {});
+    if (this.#options.isRefusing?.() === true) {
+      socket.destroy();
+      return;
+    }
     const [oldest] = this.#pending.keys();
     if (this.#pending.size >= MAX_HANDSHAKES) this.#refuse(oldest!, `${MAX_HANDSHAKES} clients have not finished their TLS handshake`);
     // The time limit of Node.js only reports an error, and leaves the connection open.

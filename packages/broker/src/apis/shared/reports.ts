@@ -9,6 +9,7 @@ import {
   LOGIN_REPORT_ENTRY,
   NODE_USERS_ENTRY,
   RESPONDING_BROKERS_ENTRY,
+  SLOWNESS_ENTRY,
   STOP_REASONS_PREFIX,
   STRAY_DIRECTORIES_ENTRY,
   TIMEOUT_PREFIX,
@@ -71,6 +72,7 @@ const reports: ReadonlyMap<string, Report> = new Map(
     [UNWRITABLE_PARTITIONS_ENTRY]: { grantedBy: [], when: 'always', format: 'list', read: unwritablePartitions },
     [UNDECIDED_TRANSACTIONS_ENTRY]: damageReport(({ undecidedTransactions }) => undecidedTransactions),
     [STRAY_DIRECTORIES_ENTRY]: { grantedBy: [], when: 'on request', format: 'json', read: strayDirectories },
+    [SLOWNESS_ENTRY]: { grantedBy: [], when: 'on request', format: 'json', read: ({ slowness }) => slowness.causes },
     // It has nothing but the IDs of brokers, which every client may see.
     'millrace.machines': { grantedBy: 'everybody', when: 'on request', format: 'json', read: machines },
     [DENIED_NODES_ENTRY]: { grantedBy: [], when: 'always', format: 'json', read: ({ authorizer }) => authorizer?.deniedNodes ?? [] },

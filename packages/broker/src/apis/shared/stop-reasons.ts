@@ -58,11 +58,12 @@ function uncheckedIn({ nodeId, isStale, uncheckedPeers }: LoginReport): readonly
 /** A missing result blocks the stop, unless the quorum shows that the node is down. The rules for voters and replicas cover that case. */
 async function whyUnknown(node: NodeServices, uncheckedIds: readonly number[], deadline: Deadline): Promise<string | null> {
   if (uncheckedIds.length === 0) return null;
-  if (uncheckedIds.includes(node.nodeId)) return 'it runs, but its authentication could not be checked in time';
+  if (uncheckedIds.includes(node.nodeId)) return node.slowness.explain('it runs, but its authentication could not be checked in time');
   const fetching = checkedQuorum(node, Math.max(1, deadline.leftMs)).then(recentlyFetching, () => uncheckedIds);
   const liveIds = await deadline.race(fetching, uncheckedIds);
   const unknown = [...new Set(uncheckedIds)].filter((id) => liveIds.includes(id));
-  return unknown.length === 0 ? null : `the authentication of node ${named(unknown)} could not be checked in time`;
+  if (unknown.length === 0) return null;
+  return node.slowness.explain(`the authentication of node ${named(unknown)} could not be checked in time`);
 }
 
 function isDedicatedLeader(node: NodeServices): boolean {
