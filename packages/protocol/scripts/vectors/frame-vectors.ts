@@ -1,6 +1,5 @@
 import { isDeepStrictEqual, inspect } from 'node:util';
 import {
-  decodeRequestHeader,
   decodeResponseHeader,
   encodeRequestFrame,
   encodeResponseFrame,
@@ -8,6 +7,7 @@ import {
   responseHeaderVersion,
 } from '../../src/frame.ts';
 import { Reader } from '../../src/reader.ts';
+import { decodeRequestHeader } from '../../src/request-header.ts';
 import type { KnownMessage } from './codecs.ts';
 import { messageValue, type Json } from './message-value.ts';
 
