@@ -1,9 +1,10 @@
 /**
  * Workers of a share group that call `run` with default options, in virtual time. The seed chooses the brokers, the workers, their jobs,
  * an outage of the service behind their handlers, and restarts. No good job may be lost, and none may wait while a worker is idle.
+ * Other seeds choose `retries`, `deadLetter` and `handlerTimeoutMs`. Then no job at all may be lost, however often the workers restart.
  */
 import { format, memberProperties, startNode } from '@millrace/broker';
-import { Kafka, type ConsumerRecord, type Producer, type ShareConsumer } from '@millrace/client';
+import { Kafka, type DeadLetterRecord, type Producer, type ShareConsumer, type ShareProcessing } from '@millrace/client';
 import { loadBrokerConfig } from '@millrace/config';
 import { Simulation } from '@millrace/platform/simulated';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
@@ -25,7 +26,11 @@ export interface Job {
   readonly durationMs: number;
   /** Each attempt fails. */
   readonly isBad: boolean;
-  readonly attempts: { readonly atMs: number; readonly deliveryCount: number }[];
+  /** This many of its first attempts never return. */
+  readonly hangs: number;
+  readonly attempts: { readonly atMs: number; readonly deliveryCount: number; readonly signal: AbortSignal }[];
+  /** The headers of its dead letters, without their prefix. */
+  readonly letters: Record<string, string>[];
   successes: number;
 }
 
@@ -52,8 +57,8 @@ export class JobQueue {
   }
 
   async add(count: number, describe: (index: number) => Partial<Job> = () => ({})): Promise<Job[]> {
-    const plain = { partition: 0, durationMs: 0, isBad: false, successes: 0 };
-    const jobs: Job[] = Array.from({ length: count }, (_, index) => ({ ...plain, attempts: [], ...describe(index) }));
+    const plain = { partition: 0, durationMs: 0, isBad: false, hangs: 0, successes: 0 };
+    const jobs: Job[] = Array.from({ length: count }, (_, index) => ({ ...plain, attempts: [], letters: [], ...describe(index) }));
     const records = jobs.map(({ partition }, index) => ({ partition, value: String(this.jobs.length + index) }));
     this.jobs.push(...jobs);
     await this.#producer.sendBatch(TOPIC, records);
@@ -66,7 +71,21 @@ export class JobQueue {
     const worker = { consumer, calls: 0, idleSinceMs: this.simulation.timeMs };
     this.workers.push(worker);
     consumer.subscribe(TOPIC);
-    void consumer.run({ ...this.runOptions, eachMessage: ({ message }) => this.#handle(worker, message) });
+    void consumer.run({ ...this.runOptions, eachMessage: (processing) => this.#handle(worker, processing) });
+  }
+
+  /** Stands in for the producer of `deadLetter`. */
+  readonly writeLetter = async ({ value, headers }: DeadLetterRecord): Promise<void> => {
+    await this.wait(this.simulation.random.below(300));
+    const texts = headers.map((header) => [header.key.replace('__consumer.errors.', ''), String(Buffer.from(header.value!))]);
+    this.jobs[Number(String(Buffer.from(value!)))]!.letters.push(Object.fromEntries(texts));
+  };
+
+  /** Waits until each job has succeeded or is a dead letter. */
+  async finishWithLetters(): Promise<void> {
+    const isOpen = (job: Job): boolean => job.successes + job.letters.length === 0;
+    while (this.jobs.some(isOpen) && this.simulation.timeMs - this.#lastCallMs < LONGEST_SILENCE_MS) await this.wait(250);
+    expect(this.jobs.filter(isOpen).length, 'jobs that are neither done nor dead letters').toBe(0);
   }
 
   async restartOldest(): Promise<void> {
@@ -102,11 +121,12 @@ export class JobQueue {
     }
   }
 
-  async #handle(worker: Worker, message: ConsumerRecord): Promise<void> {
+  async #handle(worker: Worker, { message, signal }: ShareProcessing): Promise<void> {
     const job = this.jobs[Number(message.valueText)]!;
     this.#lastCallMs = this.simulation.timeMs;
     worker.idleSinceMs = this.#lastCallMs;
-    job.attempts.push({ atMs: this.#lastCallMs, deliveryCount: message.deliveryCount! });
+    job.attempts.push({ atMs: this.#lastCallMs, deliveryCount: message.deliveryCount!, signal });
+    if (job.attempts.length <= job.hangs) await new Promise(() => {});
     if (job.isBad) throw new Error('a bad job');
     if (this.simulation.timeMs < this.outageEndsMs) throw new Error('connect ECONNREFUSED');
     worker.calls++;
@@ -204,6 +224,69 @@ export function runShareWorkers(seed: number): Promise<void> {
     expect(late.length, 'jobs that used up most deliveries before their first attempt').toBe(0);
   }).catch((error: Error) => {
     error.message += ` ${JSON.stringify({ brokers, partitions, workers, runOptions, usualMs, trouble, hasBadJobs })}`;
+    throw error;
+  });
+}
+
+export function runWorkersWithDeadLetters(seed: number): Promise<void> {
+  const simulation = new Simulation(seed);
+  const { random } = simulation;
+  const oneOf = <T>(...choices: T[]): T => choices[random.below(choices.length)]!;
+  const partitions = oneOf(1, 3);
+  const brokers = oneOf(1, 1, 3);
+  const workers = oneOf(1, 3);
+  const trouble = oneOf('none', 'restarts', 'restarts', 'lost connections');
+  // A lost connection at the last delivery is a documented limit.
+  const limit = trouble === 'lost connections' ? 5 : oneOf(2, 3, 5);
+  const consumerOptions = oneOf({}, {}, { shareAcquireMode: 'batch_optimized' }, { shareAcquireMode: 'record_limit' });
+  const runOptions = {
+    recordsConcurrentlyProcessed: oneOf(1, 10),
+    retries: oneOf(0, 3, 1_000),
+    retryBackoffMaxMs: 2_000,
+    handlerTimeoutMs: oneOf(undefined, 3_000),
+    stopTimeoutMs: oneOf(0, 15_000),
+  };
+  const { retries, handlerTimeoutMs } = runOptions;
+  const outageMs = oneOf(0, 10_000, 70_000);
+  const describe = (): Partial<Job> => ({
+    partition: random.below(partitions),
+    durationMs: random.below(oneOf(1, 20, 2_000)),
+    isBad: retries < 1_000 && random.below(15) === 0,
+    hangs: handlerTimeoutMs !== undefined && random.below(15) === 0 ? oneOf(1, 5) : 0,
+  });
+  const groupConfigs = { 'share.delivery.count.limit': String(limit) };
+  expectLoggedErrors('a record could not be processed');
+  return withQueue(simulation, { brokers, partitions, groupConfigs }, async (queue) => {
+    queue.consumerOptions = consumerOptions;
+    queue.runOptions = { ...runOptions, deadLetter: { topic: 'dead', producer: queue.writeLetter } };
+    await queue.add(oneOf(1, 40), describe);
+    for (let count = 0; count < workers; count++) queue.start();
+    await queue.wait(random.below(8_000));
+    queue.outageEndsMs = simulation.timeMs + outageMs;
+    for (let step = 0; step < 9; step++) {
+      await queue.add(3, describe);
+      await queue.wait(random.below(6_000));
+      if (trouble === 'restarts') await queue.restartOldest();
+      if (trouble === 'lost connections' && step % 4 === 2) simulation.network.reset('workers', `n${1 + random.below(brokers)}`);
+    }
+    await queue.finishWithLetters();
+    for (const { attempts, letters, successes, hangs } of queue.jobs) {
+      const deliveries = attempts.map(({ deliveryCount }) => deliveryCount);
+      const signals = attempts.map(({ signal }) => signal);
+      // Only a stop may cut the retries short.
+      if (trouble !== 'restarts')
+        for (const letter of letters) expect(letter['attempts'], 'the attempts of a dead letter').toBe(String(retries + 1));
+      if (handlerTimeoutMs !== undefined) expect(new Set(signals).size, 'signals').toBe(attempts.length);
+      if (trouble !== 'none') continue;
+      expect(successes + letters.length, 'outcomes of a job').toBe(1);
+      expect(new Set(deliveries).size, 'deliveries with attempts').toBe(1);
+      expect(
+        signals.map(({ aborted }) => aborted),
+        'aborted signals',
+      ).toEqual(attempts.map((_, index) => index < hangs));
+    }
+  }).catch((error: Error) => {
+    error.message += ` ${JSON.stringify({ brokers, partitions, workers, trouble, limit, consumerOptions, runOptions, outageMs })}`;
     throw error;
   });
 }

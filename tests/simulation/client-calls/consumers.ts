@@ -9,28 +9,54 @@ interface Plan {
   readonly fromBeginning: boolean;
   /** Handlers fail for some records, and pause their partitions for a while. */
   readonly isUnsteady: boolean;
-  handle(value: number, pause: () => () => void): Promise<void>;
+  /** With it, some calls of unsteady handlers hang. Only our own API has the option. */
+  readonly handlerTimeoutMs: number | undefined;
+  handle(value: number, call: Call): Promise<void>;
+}
+
+interface Call {
+  readonly pause: () => () => void;
+  readonly signal: AbortSignal;
+  /** Tries to mark the records of the call as processed. */
+  claim(): Promise<void>;
+}
+
+/** Ends only after the run has given the call up. An attempt that has timed out must then be unable to mark its records. */
+async function hang(scene: Scene, timeoutMs: number, { signal, claim }: Call, problems: string[]): Promise<never> {
+  await scene.wait(timeoutMs + 1);
+  if (!signal.aborted) problems.push('the signal of a call that hangs is not aborted');
+  await scene.wait(scene.below(60));
+  if (signal.reason?.name === 'TimeoutError') {
+    const error = await scene.track('a late commit', claim());
+    if (!/handlerTimeoutMs|is closed/.test(String(error?.message))) problems.push(`an attempt that has timed out is not fenced: ${error}`);
+  }
+  throw new Error('too late');
 }
 
 /** Starts a member, and returns the function that closes it. */
 async function join(scene: Scene, plan: Plan, pattern?: RegExp): Promise<() => Promise<void>> {
-  const { groupProtocol, way, fromBeginning, isUnsteady, handle } = plan;
+  const { groupProtocol, way, fromBeginning, isUnsteady, handlerTimeoutMs, handle } = plan;
   const autoCommit = way !== 'own commits';
   const groupId = pattern === undefined ? 'g' : 'other';
   const handlers = (commit: (topic: string, partition: number, offset: number) => Promise<void>) =>
     way === 'each batch'
       ? {
-          async eachBatch({ batch, messages = batch.messages, resolveOffset, pause }) {
+          async eachBatch({ batch, messages = batch.messages, topic, partition, resolveOffset, pause, signal }) {
+            const claim = (): Promise<void> => {
+              resolveOffset(messages.at(-1).offset);
+              return commit(topic, partition, messages.at(-1).offset + 1);
+            };
             for (const { value, offset } of messages) {
-              await handle(Number(String(value)), pause);
+              await handle(Number(String(value)), { pause, signal, claim });
               if (isUnsteady) resolveOffset(offset);
             }
           },
         }
       : {
-          async eachMessage({ topic, partition, message, pause }) {
-            await handle(Number(String(message.value)), pause);
-            if (!autoCommit) void scene.track('commit', commit(topic, partition, Number(message.offset) + 1));
+          async eachMessage({ topic, partition, message, pause, signal }) {
+            const claim = (): Promise<void> => commit(topic, partition, Number(message.offset) + 1);
+            await handle(Number(String(message.value)), { pause, signal, claim });
+            if (!autoCommit) void scene.track('commit', claim());
           },
         };
   scene.note('join');
@@ -49,6 +75,7 @@ async function join(scene: Scene, plan: Plan, pattern?: RegExp): Promise<() => P
     const running = consumer.run({
       ...handlers((topic, partition, offset) => consumer.commit([{ topic, partition, offset }])),
       ...(way === 'concurrent' && { recordsConcurrentlyProcessed: 6, stopTimeoutMs: 200 }),
+      handlerTimeoutMs,
       retryBackoffMs: 30,
     });
     void scene.track('run', running).then((error) => scene.demand(error === null, `rejected: run: ${error?.message}`));
@@ -90,12 +117,21 @@ export async function group(scene: Scene): Promise<number> {
   const way = scene.choose('way', ['each message', 'each batch', 'own commits', 'concurrent']);
   const callMs = way === 'concurrent' ? 80 : scene.choose('call', [3, 25]);
   const failures = new Map<number, number>();
+  const problems: string[] = [];
   const plan: Plan = {
     way,
     groupProtocol: scene.choose('protocol', ['classic', 'consumer']),
     fromBeginning: scene.choose('fromBeginning', [true, false]),
     isUnsteady: scene.choose('unsteady', [true, false]),
-    async handle(value, pause) {
+    // The longer limit leaves room for a whole batch.
+    handlerTimeoutMs:
+      scene.api === 'millrace' ? scene.choose('handlerTimeoutMs', [undefined, way === 'each batch' ? 2_500 : 300]) : undefined,
+    async handle(value, call) {
+      const { pause } = call;
+      if (plan.handlerTimeoutMs !== undefined && plan.isUnsteady && !failures.has(value) && scene.below(30) === 0) {
+        failures.set(value, 0);
+        await hang(scene, plan.handlerTimeoutMs, call, problems);
+      }
       if (plan.isUnsteady && scene.below(25) === 0) scene.simulation.after(scene.below(200), pause());
       await scene.wait(scene.below(callMs));
       // Four failures use up the retries of an impatient kafkajs consumer, which then crashes and starts again.
@@ -145,6 +181,7 @@ export async function group(scene: Scene): Promise<number> {
   await scene.close(close);
   await scene.settled(3_000);
   await checkCommits(scene.isCalm);
+  scene.demand(problems.length === 0, problems.join('; '));
   scene.demandOrder(processed);
   if (scene.isCalm) scene.demandNoDuplicates(processed);
   return processed.length;
