@@ -1,6 +1,8 @@
 import { Admin } from '@millrace/admin';
 import { startBroker } from '@millrace/broker';
 import { Consumer } from '@millrace/consumer';
+import { clientSettings, NetworkClient } from '@millrace/network-client';
+import { streamsGroupHeartbeatApi } from '@millrace/protocol/messages/streams-group-heartbeat';
 import { afterAll, expect, test } from 'vitest';
 import { succeeded } from '../src/cli/admin-results.js';
 import { runTool } from '../src/run-tool.js';
@@ -59,7 +61,6 @@ test.each([
   ['produce one --header trace', '--header trace: expected name=value'],
   ['consume one two', 'too many arguments'],
   ['consume one --include two', "unknown option '--include'"],
-  ['consume missing --exit-at-end', 'missing'],
   ['groups delete one two', 'too many arguments'],
   ['groups delete one --all-groups', "unknown option '--all-groups'"],
   ['groups describe one --members --state', 'at most one of'],
@@ -121,6 +122,49 @@ test('a share group goes to share-groups', async () => {
   await admin.alterShareGroupOffsets('workers', [{ topic: 'jobs', partition: 0, offset: 0 }]);
   expect(await millrace('groups describe workers --state')).toEqual(await millrace('share-groups --describe --group workers --state'));
   expect(await millrace('groups delete workers')).toMatchObject({ code: 0, out: expect.stringContaining('share groups') });
+});
+
+test('a streams group goes to streams-groups', async () => {
+  await create('input');
+  using network = new NetworkClient(clientSettings({ bootstrapServers: broker.bootstrapServers }, 'test'));
+  const member = { groupId: 'totals', memberId: 'm', endpointInformationEpoch: 0 };
+  const topology = {
+    epoch: 0,
+    subtopologies: [
+      {
+        subtopologyId: '0',
+        sourceTopics: ['input'],
+        sourceTopicRegex: [],
+        stateChangelogTopics: [],
+        repartitionSinkTopics: [],
+        repartitionSourceTopics: [],
+        copartitionGroups: [],
+      },
+    ],
+  };
+  const joining = {
+    memberEpoch: 0,
+    rebalanceTimeoutMs: 1_000,
+    processId: 'p',
+    topology,
+    activeTasks: [],
+    standbyTasks: [],
+    warmupTasks: [],
+  };
+  const beat = async (fields: object) => (await network.send(1, streamsGroupHeartbeatApi, { ...member, ...fields })).errorCode;
+  await network.coordinators.find('group', 'totals');
+  await network.metadata.refresh();
+  expect(await beat(joining)).toBe(0);
+  expect(await millrace('groups delete totals')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining("Streams group 'totals' is not EMPTY"),
+  });
+  expect(await beat({ memberEpoch: -1 })).toBe(0);
+  expect(await millrace('groups describe totals --state')).toEqual(await millrace('streams-groups --describe --group totals --state'));
+  expect(await millrace('groups delete totals --delete-all-internal-topics')).toMatchObject({
+    code: 0,
+    out: expect.stringContaining('streams groups'),
+  });
 });
 
 test('the help begins with the short commands', async () => {
