@@ -1,4 +1,4 @@
-// Installs all packages that are missing, the development tools included: what `npm run build` needs after `npm start`.
+// Installs all packages that are missing, the development tools included: what `npm run typecheck` needs after `npm start`.
 import { installPackages } from './prepare.mjs';
 
 await installPackages().catch((error) => {

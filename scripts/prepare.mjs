@@ -79,7 +79,9 @@ export function npmCommand(args) {
 }
 
 export function npm(args, { cwd = root, output = 'inherit' } = {}) {
-  const child = spawn(...npmCommand(args), { cwd, stdio: ['ignore', output, 'inherit'] });
+  // Turborepo would otherwise report each build to its maker, and ask for its newest version.
+  const env = { ...process.env, TURBO_TELEMETRY_DISABLED: '1', TURBO_NO_UPDATE_NOTIFIER: '1' };
+  const child = spawn(...npmCommand(args), { cwd, env, stdio: ['ignore', output, 'inherit'] });
   // Ctrl-C reaches the child by itself. A SIGTERM to this process alone must be passed on.
   const passOn = () => child.kill('SIGTERM');
   process.on('SIGTERM', passOn);

@@ -1,8 +1,9 @@
 /** What lets the commands of the docs work on a bare clone. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
 
 const root = join(import.meta.dirname, '../..');
 const manifestOf = (directory: string) => JSON.parse(readFileSync(join(root, directory, 'package.json'), 'utf8'));
@@ -22,6 +23,15 @@ test('every script that the docs name exists', () => {
 test('the docs name the tarballs of this version', () => {
   const versionOf = (file: string) => manifestOf(file.includes('kafkajs') ? 'packages/kafkajs' : 'apps/millrace').version;
   expect(inDocs('[a-z}>]+-[0-9.]+\\.tgz').filter((file) => !file.endsWith(`-${versionOf(file)}.tgz`))).toEqual([]);
+});
+
+test('the scripts run Turborepo without its telemetry', () => {
+  expect(Object.keys(scripts).filter((name) => /(?<!run\.cjs) turbo /.test(scripts[name]))).toEqual([]);
+  const directory = mkdtempSync(join(tmpdir(), 'millrace-turbo-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const env = { ...process.env, TURBO_CONFIG_DIR_PATH: directory, TURBO_TELEMETRY_DISABLED: undefined, DO_NOT_TRACK: undefined };
+  const ended = spawnSync(process.execPath, ['scripts/run.cjs', 'turbo', 'telemetry', 'status'], { cwd: root, env, encoding: 'utf8' });
+  expect(ended.stdout).toMatch(/Status: .*Disabled/);
 });
 
 test.each([
