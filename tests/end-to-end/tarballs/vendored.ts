@@ -1,5 +1,5 @@
 /** Tarballs in `vendor/`, with each package manager. */
-import { readFileSync } from 'node:fs';
+import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { transformSync } from 'esbuild';
 import { expect, test } from 'vitest';
@@ -25,12 +25,12 @@ export function testVendored(packed: string, home: string): void {
 
     const source = readFileSync(join(import.meta.dirname, 'programs/together.mts.txt'), 'utf8');
     project.write('together.mjs', transformSync(source, { loader: 'ts' }).code);
-    expect(JSON.parse(await project.node('together.mjs'))).toEqual({
-      value: { item: 'lamp' },
-      isCommitted: true,
-      isSerdeError: true,
-      differing: [],
-    });
+    // The copy that is loaded first serves all, and those of the clients lack some messages.
+    for (const first of ['client', 'producer', 'serde', 'broker']) {
+      rmSync(join(project.directory, 'data'), { recursive: true, force: true });
+      const output = await project.node('--import', `@millrace/${first}`, 'together.mjs');
+      expect(JSON.parse(output), first).toEqual({ value: { item: 'lamp' }, isCommitted: true, isSerdeError: true, differing: [] });
+    }
     project.write('alias.cjs', "console.log(require('library') === require('kafkajs'), require('kafkajs/package.json').name);");
     expect(await project.node('alias.cjs')).toBe('true @millrace/kafkajs\n');
     if (manager !== 'npm' && manager !== 'pnpm') return;
