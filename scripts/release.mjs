@@ -49,8 +49,10 @@ function version({ isDryRun }) {
   const replaceIn = (path, from, to) => writeFileSync(join(root, path), readFileSync(join(root, path), 'utf8').replaceAll(from, to));
   for (const path of ['packages/config/src/version.ts', 'deploy/helm/millrace/Chart.yaml'])
     replaceIn(path, next.oldVersion, next.newVersion);
-  for (const page of output('git', 'grep', '-lF', '.tgz', '--', '*.md', ':!docs/upgrading.md').split('\n'))
+  for (const page of output('git', 'grep', '-lF', '.tgz', '--', '*.md', ':!docs/upgrading.md').split('\n')) {
+    replaceIn(page, `/releases/download/v${next.oldVersion}/`, `/releases/download/${tag}/`);
     for (const { oldVersion, newVersion } of releases) replaceIn(page, `-${oldVersion}.tgz`, `-${newVersion}.tgz`);
+  }
   run('npm', 'install', '--package-lock-only', '--omit-lockfile-registry-resolved', '--loglevel=error');
   run('npm', 'run', '-s', 'format');
   run('git', 'add', '--all');

@@ -1,4 +1,4 @@
-# Publishes the packages and the site when `npm run release -- version` has made a tag. See docs/releasing.md.
+# Publishes the tarballs, the packages and the site when `npm run release -- version` has made a tag. See docs/releasing.md.
 name: Release
 
 on:
@@ -15,6 +15,36 @@ jobs:
     uses: ./.github/workflows/ci.yml
     with:
       full: true
+
+  # It does not wait for npm, because these tarballs install without our names there.
+  tarballs:
+    needs: test
+    runs-on: ubuntu-latest
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: npm run pack -- "$RUNNER_TEMP/tarballs"
+      # A second run completes a draft. It leaves a published release alone, because lock files have the checksums of its tarballs.
+      - name: Attach the tarballs to the release
+        env:
+          GH_TOKEN: ${{ github.token }}
+          IS_PRERELEASE: ${{ contains(github.ref_name, '-') }}
+        run: |
+          tag=$GITHUB_REF_NAME
+          notes="To install a tarball, see $GITHUB_SERVER_URL/$GITHUB_REPOSITORY/blob/$tag/docs/installation.md"
+          gh release view "$tag" || gh release create "$tag" --draft --verify-tag --title "Millrace ${tag#v}" --notes "$notes"
+          is_draft=$(gh release view "$tag" --json isDraft --jq .isDraft)
+          if [ "$is_draft" = true ]; then
+            gh release upload "$tag" "$RUNNER_TEMP"/tarballs/*.tgz --clobber
+            gh release edit "$tag" --draft=false --prerelease="$IS_PRERELEASE"
+          fi
 
   packages:
     needs: test

@@ -3,13 +3,15 @@ import { execFile } from 'node:child_process';
 import { existsSync, mkdtempSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
 import { build } from 'esbuild';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { type RunningBroker, startBroker } from '@millrace/broker';
+import { serveHttp } from '@millrace/platform';
 import { apis } from '@millrace/protocol';
 import { titled } from '../compatibility/foreign-programs.js';
+import { blockWith } from './samples/page-samples.js';
 import { INSTALLATION_MS } from './tarballs/installation.js';
 import { Project, tarballOf } from './tarballs/project.js';
 
@@ -110,6 +112,29 @@ test('a producer loads few files for its first record, and none for rare feature
   expect(loaded).toContainEqual(expect.stringContaining('protocol/dist/chunks/for-producer.js'));
   expect(loaded.filter((url) => /for-consumer|for-admin|key-stores|undici|jose|tls/.test(url.split('/node_modules/').at(-1)))).toEqual([]);
   expect(loaded.length).toBeLessThanOrEqual(16);
+});
+
+test('the client installs from a release with the command of the docs, and again from the lock file', async () => {
+  const { version } = JSON.parse(readFileSync(join(root, 'packages/client/package.json'), 'utf8'));
+  // Like GitHub, it redirects to an address that is valid only for a while.
+  let downloads = 0;
+  await using server = await serveHttp({ host: '127.0.0.1', port: 0 }, ({ url }, response) => {
+    const name = basename(url);
+    if (url === `/owner/millrace/releases/download/v${version}/${name}`)
+      response.writeHead(302, { location: `/assets/${++downloads}/${name}` }).end();
+    else if (url === `/assets/${downloads}/${name}`) response.end(readFileSync(join(packed, name)));
+    else response.writeHead(404).end();
+  });
+  const project = new Project(home, 'from-release');
+  await project.install({});
+  await project.run('sh', '-ec', 'echo allow-remote=root >> .npmrc; echo audit=false >> .npmrc');
+  const { code } = blockWith('docs/installation.md', '/releases/download/');
+  await project.run('sh', '-ec', code.replace('<repository-url>', `http://127.0.0.1:${server.port}/owner/millrace`));
+  const downloadsAtFirst = downloads;
+  await project.installElsewhere();
+  expect(downloads).toBeGreaterThan(downloadsAtFirst);
+  project.write('main.mjs', programs.producer.replace('@millrace/producer', '@millrace/client'));
+  expect(await project.node('main.mjs', broker.bootstrapServers, 'from-release')).toBe(outputs[0]);
 });
 
 test('the client installs at most 200 scripts', () => {
