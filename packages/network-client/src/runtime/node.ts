@@ -40,7 +40,7 @@ export const runtime: Runtime = {
   // Both are loaded on first use, because most clients do without them.
   loadKeyStores: () => import('@millrace/key-stores'),
   async signJwt(payload, describe, key) {
-    const jwt = new (await import('jose')).SignJWT(payload);
+    const jwt = new (await import('jose/jwt/sign')).SignJWT(payload);
     describe(jwt);
     return jwt.sign(createPrivateKey(key));
   },
