@@ -1,5 +1,5 @@
 # Runs the steps of .ci/run as parallel jobs. The nightly run and a release add all long suites in their full form, and the tests with the
-# clock ahead. Each night has new seeds.
+# clock ahead. Each night has new seeds, and an audit of the dependencies.
 name: CI
 
 on:
@@ -37,6 +37,21 @@ jobs:
           node-version: 24
       - run: npm run check
       - run: npm run docs
+
+  # The lock file also has the libraries that the tarballs vendor, which the audit of a user cannot see. A new advisory must not fail an
+  # unrelated pull request, so this runs only at night.
+  audit:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 24
+      - run: npm audit --omit=dev
 
   test:
     name: npm test, Node.js ${{ matrix.node }}

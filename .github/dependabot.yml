@@ -1,0 +1,33 @@
+# One pull request a week has all minor and patch updates. A major version gets one of its own, because it may drop Node.js 20.
+version: 2
+updates:
+  - package-ecosystem: npm
+    directories: [/, /docs/site, /examples/nestjs]
+    schedule:
+      interval: weekly
+    # A compromised release is usually withdrawn within days. Security updates do not wait.
+    cooldown:
+      default-days: 7
+    versioning-strategy: increase
+    commit-message:
+      prefix: dependencies
+    groups:
+      compatible:
+        update-types: [minor, patch]
+    ignore:
+      # A release sets these versions.
+      - dependency-name: '@millrace/*'
+      - dependency-name: millrace
+      # The types must be those of the oldest Node.js that we support.
+      - dependency-name: '@types/node'
+        update-types: ['version-update:semver-major']
+
+  - package-ecosystem: github-actions
+    directory: /
+    schedule:
+      interval: monthly
+    commit-message:
+      prefix: ci
+    groups:
+      actions:
+        patterns: ['*']
