@@ -1,8 +1,8 @@
 /** Runs before each test file. */
 import { devNull } from 'node:os';
 import fc from 'fast-check';
-import { afterAll, beforeEach, vi } from 'vitest';
-import { checkLoggedErrors, forgetExpectedErrors } from '../tests/settings/logged-errors.js';
+import { afterAll, beforeEach, type RunnerTask, vi } from 'vitest';
+import { checkExpectedErrors, checkLoggedErrors, forgetExpectedErrors } from '../tests/settings/logged-errors.js';
 import { firstSeed } from '../tests/settings/seeds.js';
 import { holdOutput } from './test-output.js';
 
@@ -33,9 +33,16 @@ Object.assign(process.env, {
 });
 
 // The next file may run in the same process.
-afterAll(() => {
+// oxlint-disable-next-line no-empty-pattern -- Vitest reads the names of fixtures from this parameter.
+afterAll(({}, file) => {
   vi.restoreAllMocks().unstubAllGlobals().unstubAllEnvs().useRealTimers();
   // After `shareMetrics`, all later brokers and clients would write to one registry.
   Reflect.deleteProperty(globalThis, Symbol.for('millrace.metrics'));
   checkLoggedErrors();
+  // A test that was skipped or has failed may not have reached its fault.
+  if (file.tasks.every(hasPassed)) checkExpectedErrors();
 });
+
+function hasPassed(task: RunnerTask): boolean {
+  return task.type === 'suite' ? task.tasks.every(hasPassed) : task.result?.state === 'pass';
+}

@@ -6,7 +6,7 @@ import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { workerProperties } from './worker-properties.js';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 
 /** The second batch has a record that Kafka refuses. */
 let isBroken = true;
@@ -96,7 +96,7 @@ async function readUntil(topic: string, last: string): Promise<string[]> {
 }
 
 test('a batch that fails leaves nothing, and is written once after a restart', async () => {
-  expectLoggedErrors(/^a (record|task has) failed .*not a topic/);
+  allowLoggedErrors(/^a (record|task has) failed .*not a topic/);
   await call('PUT', '/connectors/pairs/config', { 'connector.class': 'test.Pairs', 'exactly.once.support': 'required' });
   await expect.poll(() => call('GET', '/connectors/pairs/tasks/0/status')).toContain('FAILED');
   expect(await readUntil('pairs', '1')).toEqual(['0', '1']);

@@ -60,7 +60,8 @@ afterAll(async () => {
 });
 
 test('counts records before and after the transformations, and errors', async () => {
-  expectLoggedErrors('a record failed', 'a task has failed');
+  expectLoggedErrors(/^a record failed \(stage=VALUE_CONVERTER .*"not JSON/);
+  expectLoggedErrors(/^a task has failed \(connector=strict .*"not JSON/);
   await expect
     .poll(bean('source-task-metrics,connector=in,task=0'))
     .toMatchObject({ 'source-record-poll-total': 4, 'source-record-write-total': 3, 'source-record-active-count': 0 });

@@ -20,7 +20,7 @@ const withoutDebezium = (responses: Response[]): Response[] =>
   );
 
 test('the REST API responds as that of an Apache worker', async () => {
-  expectLoggedErrors('a request has failed');
+  expectLoggedErrors('a request has failed (error="Offset objects should either be null');
   const directory = mkdtempSync(join(tmpdir(), 'millrace-connect-'));
   writeFileSync(join(directory, 'lines.txt'), 'one\ntwo\nthree\n');
   const broker = await startBroker();

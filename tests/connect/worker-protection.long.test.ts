@@ -11,7 +11,7 @@ import { hashPassword } from '@millrace/schema-registry/users';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { request } from './requests.js';
 import { workerProperties } from './worker-properties.js';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'millrace-protection-'));
 const connectors = [defineSink({ name: 'Drain', version: '1', options: {}, open: () => ({ put() {} }) })];
@@ -74,7 +74,7 @@ test.each([
 });
 
 test('shows the offsets of an overridden group, and fails the stored connector under a stricter policy', async () => {
-  expectLoggedErrors("The 'None' policy does not allow 'group.id'");
+  allowLoggedErrors("The 'None' policy does not allow 'group.id'");
   await using producer = new Producer({ bootstrapServers: broker.bootstrapServers });
   await producer.send({ topic: 'in', value: 'one' });
   await using first = await distributed('policy', {}, { start: [{ ...sink, 'consumer.override.group.id': 'own' }] });
@@ -110,7 +110,7 @@ test.each(['consumer.override.', 'source.cluster.', 'target.admin.'])(
 );
 
 test("does not give the worker's password to other brokers", async () => {
-  expectLoggedErrors('do not get the credentials of the worker');
+  allowLoggedErrors('do not get the credentials of the worker');
   await using other = await startBroker();
   const login = {
     'sasl.mechanism': 'PLAIN',
@@ -266,7 +266,7 @@ test('pauses a source when 64 MiB wait for Kafka', async () => {
 });
 
 test('logs unknown settings, and only the ID of a task', async () => {
-  expectLoggedErrors('a dead letter was too large, and is written in part (connector=large ');
+  allowLoggedErrors('a dead letter was too large, and is written in part (connector=large ');
   const lines = [];
   await using producer = new Producer({ bootstrapServers: broker.bootstrapServers });
   await producer.send({ topic: 'large', value: 'x'.repeat(5_000) });

@@ -10,7 +10,7 @@ import { defineSink, defineSource, RetriableError, startWorker, type Connector, 
 import { Consumer, type ConsumerRecord } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { ticks, webhook } from './readme-connectors.js';
 import { workerProperties } from './worker-properties.js';
 
@@ -260,7 +260,7 @@ test('a task lets the event loop turn between records and batches that need no I
 });
 
 test('the dead letter of an old record of the largest size is written whole, with the present time', async () => {
-  expectLoggedErrors(/^a dead letter was too large.*omitted="the error and the origin"/);
+  allowLoggedErrors(/^a dead letter was too large.*omitted="the error and the origin"/);
   const sink = defineSink({ name: 'test.Nothing', version: '1', options: {}, open: () => ({ put() {} }) });
   await using producer = new Producer({ bootstrapServers: broker.bootstrapServers });
   await producer.send({ topic: 'large', value: 'x'.repeat(1_048_400), timestamp: 7 });

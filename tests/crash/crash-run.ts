@@ -11,7 +11,7 @@ import type { Random } from '@millrace/platform';
 import { seededRandom } from '@millrace/platform/simulated';
 import { BrokerProcess, type BrokerSettings } from '../processes/broker-program.js';
 import type { Program } from '../processes/program.js';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { ClusterPromises, OFFSETS_PARTITIONS } from './cluster-promises.js';
 import { offsetsOf, rememberCheckpoints } from './checkpoint-files.js';
 import { ensureRecoveryPoints, losses, scratches, type DamagedDirectory, type LossName, type ScratchName } from './damage.js';
@@ -220,7 +220,7 @@ export class CrashRun {
     if (done.some((kind) => bringBackLogStarts.includes(kind))) this.#expectLogStarts();
     // An older list of epochs can look exactly like a flipped bit in the last batch, which the broker must report and repair.
     if (done.includes('older leader epochs') || done.includes('all checkpoints older'))
-      expectLoggedErrors(/^found damaged records .*"a batch has leader epoch \d+, expected \d+"/);
+      allowLoggedErrors(/^found damaged records .*"a batch has leader epoch \d+, expected \d+"/);
   }
 
   /** An older log start offset restores deleted records, and one from between the two removes them again. */

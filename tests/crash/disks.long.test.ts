@@ -10,7 +10,7 @@ import { missingKcat, titled } from '../compatibility/foreign-programs.js';
 import { BrokerProcess, type BrokerSettings } from '../processes/broker-program.js';
 import { freePort } from '../processes/free-port.js';
 import { bundleProgram, type Program } from '../processes/program.js';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 
 const run = promisify(execFile);
 const mayMount = spawnSync('unshare', ['--mount', 'mount', '-t', 'tmpfs', 'tmpfs', tmpdir()], { stdio: 'ignore' }).status === 0;
@@ -60,7 +60,7 @@ const PATIENT = '-X enable.idempotence=true -X message.timeout.ms=300000 -X batc
 const ONLY_ONCE = '-X retries=0 -X batch.size=100000';
 
 test.skipIf(missingForMount !== null)(titled('a broker survives a full file system, and heals', missingForMount), async () => {
-  expectLoggedErrors(`the disk of ${directory} is full`);
+  allowLoggedErrors(`the disk of ${directory} is full`);
   // Only the broker sees the mount, and it ends with the process.
   const runBy = ['unshare', '--mount', 'sh', '-c', 'mount -t tmpfs -o size=16m tmpfs "$0" && exec "$@"', directory];
   await start({ directory, runBy, properties: { 'offsets.topic.num.partitions': '1' } });
@@ -134,7 +134,7 @@ test.skipIf(missingKcat() !== null)(
       await producing;
 
       renameSync(second, `${second}-gone`);
-      expectLoggedErrors(/^(log directory is offline|log failed) .*\/second\b.*\(ENOENT\)/);
+      allowLoggedErrors(/^(log directory is offline|log failed) .*\/second\b.*\(ENOENT\)/);
       await expect.poll(() => broker.errors.join()).toContain('log directory is offline');
       expect(await tool('log-dirs', '--describe')).toContain('KafkaStorageException');
       await expect(kcat('-P -t lost -X message.timeout.ms=500', ['0'])).rejects.toThrow('Delivery failed');

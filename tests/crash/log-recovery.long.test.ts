@@ -5,10 +5,10 @@ import { expect, test } from 'vitest';
 import { damagedDirectories, operatedDirectory } from '../compatibility/operated-directories.js';
 import { type Image, loadedConfig, owner, ROOT, writeImage } from '../compatibility/served-directories.js';
 import { seeds } from '../settings/seeds.js';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { ofDamagedLogs } from '../settings/storage-errors.js';
 
-expectLoggedErrors(...ofDamagedLogs);
+allowLoggedErrors(...ofDamagedLogs);
 
 const changingCalls = /^(?:write|truncate|sync|rename|remove|replace)/;
 

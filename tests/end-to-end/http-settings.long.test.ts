@@ -37,7 +37,7 @@ import { workerProperties } from '../connect/worker-properties.js';
 import { BrokerProcess } from '../processes/broker-program.js';
 import { freePort } from '../processes/free-port.js';
 import { bundleProgram } from '../processes/program.js';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { givesUp, host, privateAuthority, SHORT_TIMEOUT_MS, startFullServer, startProxy, startSilentServer } from './http-peers.js';
 
 const { directory, tlsSettings, startService, remove } = privateAuthority();
@@ -49,7 +49,7 @@ let lastId = 0;
 
 beforeAll(async () => {
   // The services respond to each request with an empty list, which these two sinks reject.
-  expectLoggedErrors('A bulk request to connection.url returned no results', 'Cannot upload s3://bucket/');
+  allowLoggedErrors('A bulk request to connection.url returned no results', 'Cannot upload s3://bucket/');
   broker = await startBroker({ host, properties: { 'group.initial.rebalance.delay.ms': 0 } });
   await using producer = new Producer({ bootstrapServers: broker.bootstrapServers });
   await producer.send({ topic: 'json', value: '{"a":1}' });

@@ -6,7 +6,7 @@ import { nodePlatform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePort } from '../processes/free-port.js';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 
 const soon = { timeout: 20_000 };
 
@@ -31,7 +31,7 @@ test.each([
   { quorum: 'dynamic', oldEpoch: 2, newEpoch: 1 },
   { quorum: 'static', oldEpoch: 1, newEpoch: 3 },
 ])('a broker refuses a second quorum, and goes on with the restored one: %j', async ({ quorum, oldEpoch, newEpoch }) => {
-  expectLoggedErrors('began a second quorum', 'node 2 has the ID of this cluster, but another metadata log');
+  allowLoggedErrors('began a second quorum', 'node 2 has the ID of this cluster, but another metadata log');
   const [address, bootstrapServers] = [`127.0.0.1:${await freePort()}`, `127.0.0.1:${await freePort()}`];
   const common = {
     'controller.listener.names': 'CONTROLLER',
@@ -106,7 +106,7 @@ async function combinedCluster() {
 const endOf = async ({ start }: ReturnType<typeof volume>) => (await start().then(({ failed }) => failed, Object)).message;
 
 test('a combined node that has lost its volume stops, and starts only when the operator gives up the old data', async () => {
-  expectLoggedErrors('began a second quorum');
+  allowLoggedErrors('began a second quorum');
   const { combined, first, join, bootstrapServers } = await combinedCluster();
   const second = await join(2, 'broker');
   await first.stop();
@@ -122,7 +122,7 @@ test('a combined node that has lost its volume stops, and starts only when the o
 });
 
 test('a former voter that was formatted alone stops when the new leader asks for its old directory', async () => {
-  expectLoggedErrors('began a second quorum');
+  allowLoggedErrors('began a second quorum');
   const { combined, first, join } = await combinedCluster();
   const quorums = [];
   for (const id of [2, 3]) {

@@ -10,7 +10,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { freePort } from './free-port.js';
 import { bundleProgram, type Program } from './program.js';
 import { SupervisedMachine } from './supervised-machine.js';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 
 const SERVE = 'all processes serve';
 const MOVED = 'the data has moved';
@@ -113,7 +113,7 @@ test('takes over a single node, grows, shrinks and grows again under load, and r
 });
 
 test('restarts dead processes, has one log, one readiness and one page of metrics, and stops in order on Ctrl-C', async () => {
-  expectLoggedErrors(
+  allowLoggedErrors(
     /^process ended \(process=(1|1001) reason="signal SIGKILL"/,
     /^process ended \(process=1001 .*the directory is not formatted/,
   );
@@ -260,7 +260,7 @@ test('keeps replicas on different machines, and names an ID or a port that is ta
     await expect.poll(machinesOfReplicas).toEqual(Array.from({ length: PARTITIONS }, () => [1, 2]));
     if (count === 1) await orders.expectAll();
     if (count === 3) {
-      expectLoggedErrors('process ended (process=1002 reason="signal SIGKILL"');
+      allowLoggedErrors('process ended (process=1002 reason="signal SIGKILL"');
       // The controller is on the other machine, and would wait for the end of the session.
       process.kill(run.pidOf(1002), 'SIGKILL');
       await run.logs('INFO started (process=1002 ', 2);

@@ -4,11 +4,11 @@ import { archiveNames } from './archive.js';
 import { topicContents } from './contents.js';
 import { lastStableOffset, logDamage } from './damaged-logs.js';
 import { currentProgram, openArchive, packages } from './opened-archive.js';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { ofDamagedLogs } from '../settings/storage-errors.js';
 
 test.each(archiveNames(/-damage-/))('%s keeps its damage marks and skipped ranges, and all intact records', async (archive) => {
-  expectLoggedErrors(...ofDamagedLogs);
+  allowLoggedErrors(...ofDamagedLogs);
   const { stored, servers } = await openArchive(archive);
   const tool = currentProgram('millrace').path;
   const valuesOf = async (topic: string) => {

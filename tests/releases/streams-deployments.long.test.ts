@@ -12,7 +12,7 @@ import { TalkingProcess } from '../compatibility/foreign-process.js';
 import { titled } from '../compatibility/foreign-programs.js';
 import { streamsGroupSettings } from '../compatibility/streams-group-suite.js';
 import { sharedDirectory } from '../settings/run-directory.js';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { seeds } from '../settings/seeds.js';
 import { runDeployment } from '../simulation/streams-deployments.js';
 import { librariesOf, missingCommit, comparedReleases } from './earlier-release.js';
@@ -165,7 +165,7 @@ describe.skipIf(missing !== null)(titled('a rolling upgrade of Kafka Streams fro
 
   test.each(seeds({ short: 4, full: 200 }))('loses no order in the simulated deployment %i', async (seed) => {
     // The instance of 0.4 logs this.
-    expectLoggedErrors('closed without a last commit');
+    allowLoggedErrors('closed without a last commit');
     const { streams } = await librariesOf('0.4');
     expect(await runDeployment(seed, { earlier: streams })).toBeGreaterThanOrEqual(6);
   });

@@ -6,7 +6,14 @@ import { apiTable, startBroker } from '@millrace/broker';
 import { Producer } from '@millrace/client';
 import { publishingErrors } from '@millrace/platform/internal';
 import { Simulation } from '@millrace/platform/simulated';
-import { checkLoggedErrors, expectLoggedErrors, forgetExpectedErrors, watchLog } from './logged-errors.js';
+import {
+  allowLoggedErrors,
+  checkExpectedErrors,
+  checkLoggedErrors,
+  expectLoggedErrors,
+  forgetExpectedErrors,
+  watchLog,
+} from './logged-errors.js';
 
 afterEach(forgetExpectedErrors);
 
@@ -37,6 +44,19 @@ test('an expected message does not excuse a TypeError that is logged without its
   expectLoggedErrors('a task has failed');
   logger.error('a task has failed', { error: "Cannot read properties of null (reading 'id')" });
   expect(() => checkLoggedErrors()).toThrow('Cannot read properties');
+});
+
+test('each expectation needs one of its lines after its call, and an allowed line need not occur', () => {
+  const { logger } = new Simulation(1).node('broker').platform;
+  allowLoggedErrors('orders-0 is offline', 'orders-1 is offline');
+  logger.error('orders-0 is offline');
+  expectLoggedErrors('orders-0 is offline');
+  expectLoggedErrors('/data is full', '/data has failed');
+  logger.error('/data has failed');
+  checkLoggedErrors();
+  expect(() => checkExpectedErrors()).toThrow(/:\norders-0 is offline$/);
+  logger.error('orders-0 is offline');
+  checkExpectedErrors();
 });
 
 test('a server on a simulated node publishes each error once', ({ onTestFinished }) => {

@@ -15,18 +15,38 @@ const typeErrorMessage = /Cannot (?:read|set) properties of |Cannot destructure 
 /** The code of a simulated node runs on for a moment after its crash. A real process would not have logged that. */
 const afterCrash = /\bECRASHED\b/;
 
-const expected = new Map<string, string | RegExp>();
+type Pattern = string | RegExp;
+
+const allowed = new Map<string, Pattern>();
+/** The calls of `expectLoggedErrors` that no line has matched yet. */
+const unmet = new Set<readonly Pattern[]>();
 const unexpected = new Set<string>();
 
 subscribe('millrace:internal:logged-error', (line) => note(line as string));
 
-/** Each pattern is a part of a line. It holds until the end of the test file, because tests share servers, and a line can come late. */
-export function expectLoggedErrors(...patterns: (string | RegExp)[]): void {
-  for (const pattern of patterns) expected.set(String(pattern), pattern);
+/**
+ * Declares the lines of one fault, of which at least one must be logged before the test file ends. Each pattern is a part of a line, and
+ * names its object or its cause. It holds until the end of the file, because tests share servers, and a line can come late.
+ */
+export function expectLoggedErrors(...patterns: Pattern[]): void {
+  allowLoggedErrors(...patterns);
+  unmet.add(patterns);
+}
+
+/** The same for lines that only some seeds or timings cause. Call it where the fault is injected. */
+export function allowLoggedErrors(...patterns: Pattern[]): void {
+  for (const pattern of patterns) allowed.set(String(pattern), pattern);
 }
 
 export function forgetExpectedErrors(): void {
-  expected.clear();
+  allowed.clear();
+  unmet.clear();
+}
+
+/** @throws Error with the expectations that no line has matched */
+export function checkExpectedErrors(): void {
+  const lines = Array.from(unmet, (patterns) => patterns.join(' or '));
+  if (lines.length > 0) throw new Error(`expected errors were not logged (see allowLoggedErrors):\n${lines.join('\n')}`);
 }
 
 /** Includes the output of one of our programs in the check. */
@@ -67,12 +87,13 @@ export function bugIn(line: string): string | null {
 function note(line: string): void {
   if (!errorPrefix.test(line) || afterCrash.test(line)) return;
   const text = line.replace(errorPrefix, '');
-  if (isExpected(text)) return;
+  for (const patterns of unmet) if (matchesAny(text, patterns)) unmet.delete(patterns);
+  if (matchesAny(text, [...allowed.values()])) return;
   if (unexpected.size < MAX_LINES) unexpected.add(text);
 }
 
-function isExpected(text: string): boolean {
+function matchesAny(text: string, patterns: readonly Pattern[]): boolean {
   const bug = bugIn(text) ?? '';
-  const matches = (pattern: string | RegExp): boolean => (typeof pattern === 'string' ? text.includes(pattern) : text.search(pattern) >= 0);
-  return [...expected].some(([source, pattern]) => source.includes(bug) && matches(pattern));
+  const matches = (pattern: Pattern): boolean => (typeof pattern === 'string' ? text.includes(pattern) : text.search(pattern) >= 0);
+  return patterns.some((pattern) => String(pattern).includes(bug) && matches(pattern));
 }

@@ -1,4 +1,7 @@
-/** What a broker rightly logs when a test injects a fault of storage. Pass a list to `expectLoggedErrors`. None covers a request that throws. */
+/**
+ * What a broker rightly logs when a test injects a fault of storage. Pass a list to `expectLoggedErrors` or `allowLoggedErrors`.
+ * None covers a request that throws.
+ */
 
 const followerCannotAppend = /records of broker \d+ cannot be appended: KAFKA_STORAGE_ERROR/;
 

@@ -1,6 +1,6 @@
 /** Injects random faults: crashes at any file operation and any time, failing and full disks, broken connections, killed members. */
 import type { Random } from '@millrace/platform';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { ofFailedDisks, ofFullDisks } from '../settings/storage-errors.js';
 import type { RestartPlan } from './broker-host.js';
 import { BROKER_HOST } from './broker-host.js';
@@ -25,7 +25,7 @@ export function planRestart(random: Random, isCalmNow: () => boolean): RestartPl
 
 /** Repeats an action at random intervals until the faults end. */
 export function unleash(world: World, members: readonly string[]): void {
-  expectLoggedErrors(...ofFailedDisks, ...ofFullDisks);
+  allowLoggedErrors(...ofFailedDisks, ...ofFullDisks);
   const { simulation, random } = world;
   const next = (): void => {
     if (isCalm(world)) {

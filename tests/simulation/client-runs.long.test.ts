@@ -5,7 +5,7 @@ import { protocols } from './recipes/deployment.js';
 import { expectLoggedErrors } from '../settings/logged-errors.js';
 import { first, inScene, numbers, twenty, type Scene } from './run-scene.js';
 
-expectLoggedErrors('a record could not be processed', 'a record failed at its last delivery');
+expectLoggedErrors(/^a record could not be processed.* \(topic=t /);
 
 describe.each(Object.entries(protocols))('with the %s protocol', (_name, protocol) => {
   test.each([true, false])('an ended run leaves its group, closes its connections and says so: enableAutoCommit=%s', (enableAutoCommit) =>
@@ -520,7 +520,7 @@ test('concurrent transactions of one producer all commit', () =>
 describe('a share worker', () => {
   test('waits longer after each delivery, and logs an error at the last one of its group', () =>
     inScene({}, async (scene) => {
-      expectLoggedErrors('a record failed at its last delivery');
+      expectLoggedErrors(/^a record failed at its last delivery.* \(topic=t .*error=no\)/);
       const worker = await scene.worker({ 'share.delivery.count.limit': '3' });
       const timesMs: number[] = [];
       void worker.run({

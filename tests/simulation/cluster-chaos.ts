@@ -3,7 +3,7 @@
  * unsynced data. So a power failure only comes while all replicas are in sync, and until they are again no other node ends without a
  * clean shutdown, because the controller must assume that it lost data too (KIP-966).
  */
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { ofFailedDisks, ofFullDisks } from '../settings/storage-errors.js';
 import type { BrokerHost, RestartPlan } from './broker-host.js';
 import type { ClusterWorld } from './cluster.js';
@@ -25,7 +25,7 @@ export class ClusterChaos {
   #withoutPower: BrokerHost | null = null;
 
   constructor(world: ClusterWorld, members: readonly string[]) {
-    expectLoggedErrors(...ofFailedDisks, ...ofFullDisks);
+    allowLoggedErrors(...ofFailedDisks, ...ofFullDisks);
     this.#world = world;
     this.#members = members;
   }
@@ -87,7 +87,7 @@ export class ClusterChaos {
 
   /** Its reads fail too, so a log can report unreadable bytes before the directory is offline. */
   #breakSecondDirectory(host: BrokerHost): void {
-    expectLoggedErrors(new RegExp(`^found damaged records .* segment=${SECOND_DIRECTORY}/.* reason="the disk cannot read`));
+    allowLoggedErrors(new RegExp(`^found damaged records .* segment=${SECOND_DIRECTORY}/.* reason="the disk cannot read`));
     this.#forAWhile(host, { brokenPath: SECOND_DIRECTORY }, { brokenPath: null });
   }
 

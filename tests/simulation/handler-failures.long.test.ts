@@ -4,12 +4,8 @@ import { expectLoggedErrors } from '../settings/logged-errors.js';
 import { protocols } from './recipes/deployment.js';
 import { first, inScene, numbers, twenty } from './run-scene.js';
 
-expectLoggedErrors(
-  'a record could not be processed',
-  'a record failed at its last delivery',
-  'a dead letter could not',
-  'the stop has ended',
-);
+expectLoggedErrors(/^a record could not be processed.* \(topic=t /);
+expectLoggedErrors(/^the stop has ended before a dead letter was written.* \(topic=t /);
 
 const never = () => new Promise(() => {});
 const linesWith = (scene, text) => scene.log.filter((line) => line.includes(text));

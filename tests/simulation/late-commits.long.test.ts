@@ -4,7 +4,7 @@ import { expectLoggedErrors } from '../settings/logged-errors.js';
 import { BROKER_HOST } from './broker-host.js';
 import { first, inScene } from './run-scene.js';
 
-expectLoggedErrors('a record could not be processed');
+expectLoggedErrors(/^a record could not be processed \(topic=t .*error="(bad record|a bad record|an outage)"/);
 
 const send = (scene, offset, beforeCommit = async () => {}) =>
   scene.kafka.producer({ transactionalId: 'p' }).transaction(async (transaction) => {

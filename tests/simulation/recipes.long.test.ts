@@ -3,10 +3,10 @@ import { test } from 'vitest';
 import { seeds } from '../settings/seeds.js';
 import { protocols, runRecipe, runUnawaitedSends } from './recipes/deployment.js';
 import { recipes } from './recipes/recipes.js';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 
 // Handlers fail on purpose, and an abandoned one still sends to its aborted transaction.
-expectLoggedErrors('a record could not be processed', /nobody awaited them.*(the producer is closed|the transaction has ended)/);
+allowLoggedErrors('a record could not be processed', /nobody awaited them.*(the producer is closed|the transaction has ended)/);
 
 const names = Object.keys(protocols) as (keyof typeof protocols)[];
 const all = seeds({ ci: recipes.length, short: recipes.length * names.length, full: 1_000, failedOnce: [384] });

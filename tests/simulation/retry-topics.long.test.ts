@@ -8,7 +8,7 @@ import { brokerProperties } from './one-broker.js';
 import { warmUp } from './warm-up.js';
 import { expectLoggedErrors } from '../settings/logged-errors.js';
 
-expectLoggedErrors('a record could not be processed');
+expectLoggedErrors(/^a record could not be processed.* \(topic=(orders|retry-2) /);
 
 const bootstrapServers = `${BROKER_HOST}:${BROKER_PORT}`;
 const retryTopics = [

@@ -5,7 +5,7 @@ import { expectLoggedErrors } from '../settings/logged-errors.js';
 import { protocols } from './recipes/deployment.js';
 import { first, inScene, type Scene } from './run-scene.js';
 
-expectLoggedErrors('a record could not be processed');
+expectLoggedErrors(/^a record could not be processed.* \(topic=t .*error=no /);
 
 async function stopEarlyTwice(consumer: Consumer): Promise<void> {
   for (let round = 0; round < 2; round++) await Promise.all([consumer.run({ eachMessage: () => {} }), consumer.stop()]);

@@ -7,7 +7,7 @@ import { format, memberProperties, startNode } from '@millrace/broker';
 import { Kafka, type DeadLetterRecord, type Producer, type ShareConsumer, type ShareProcessing } from '@millrace/client';
 import { loadBrokerConfig } from '@millrace/config';
 import { Simulation } from '@millrace/platform/simulated';
-import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect } from 'vitest';
 import { warmUp } from './warm-up.js';
 
@@ -127,7 +127,10 @@ export class JobQueue {
     worker.idleSinceMs = this.#lastCallMs;
     job.attempts.push({ atMs: this.#lastCallMs, deliveryCount: message.deliveryCount!, signal });
     if (job.attempts.length <= job.hangs) await new Promise(() => {});
-    if (job.isBad) throw new Error('a bad job');
+    if (job.isBad) {
+      allowLoggedErrors('a bad job');
+      throw new Error('a bad job');
+    }
     if (this.simulation.timeMs < this.outageEndsMs) throw new Error('connect ECONNREFUSED');
     worker.calls++;
     if (job.durationMs > 0) await this.wait(job.durationMs);
@@ -144,7 +147,6 @@ export interface QueueShape {
 
 export async function withQueue<T>(simulation: Simulation, shape: QueueShape, story: (queue: JobQueue) => Promise<T>): Promise<T> {
   const { brokers = 1, partitions = 1, groupConfigs } = shape;
-  expectLoggedErrors('a bad job');
   await warmUp();
   const run = async (): Promise<T> => {
     await startBrokers(simulation, brokers);
@@ -255,7 +257,7 @@ export function runWorkersWithDeadLetters(seed: number): Promise<void> {
     hangs: handlerTimeoutMs !== undefined && random.below(15) === 0 ? oneOf(1, 5) : 0,
   });
   const groupConfigs = { 'share.delivery.count.limit': String(limit) };
-  expectLoggedErrors('a record could not be processed');
+  allowLoggedErrors('a record could not be processed');
   return withQueue(simulation, { brokers, partitions, groupConfigs }, async (queue) => {
     queue.consumerOptions = consumerOptions;
     queue.runOptions = { ...runOptions, deadLetter: { topic: 'dead', producer: queue.writeLetter } };

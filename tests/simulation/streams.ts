@@ -22,7 +22,7 @@ import { outcomeOf, type Outcome } from './one-broker.js';
 import { TopicsLedger } from './topics-ledger.js';
 import { warmUp } from './warm-up.js';
 import { clientNode, go, isCalm, pause, pick } from './world.js';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 
 export const oneNode: ClusterShape = { name: '1 node', nodes: [{ id: 1, isController: true, isBroker: true }], firstVoters: [1] };
 const PARTITIONS = 2;
@@ -55,8 +55,6 @@ export interface StreamsStoryOptions {
 
 export async function runStreams(seed: number, options: StreamsStoryOptions = {}): Promise<Outcome> {
   await warmUp();
-  // An instance can be closed after a fault has cost it its membership or its transaction.
-  expectLoggedErrors('closed without a last commit');
   const story = new StreamsStory(seed, options);
   try {
     return await story.run();
@@ -286,6 +284,8 @@ class StreamsStory {
     }
     const endMs = this.#simulation.timeMs + (isCalm(this.#world) ? Infinity : 500 + random.below(8_000));
     while (!this.#isOver && app.state !== 'ERROR' && this.#simulation.timeMs < endMs) await pause(platform, 100);
+    // The close is a fault too: it waits at most 200 ms for promises, and the instance may have lost its membership or its transaction.
+    allowLoggedErrors('closed without a last commit');
     await app.close();
   }
 

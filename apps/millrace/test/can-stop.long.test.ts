@@ -1,6 +1,6 @@
 /** Asks whether a node can stop just after another one has failed, and compares the answer with the real state of a simulated cluster. */
 import { nodeChecks } from '@millrace/broker/internal';
-import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { clusterShapes, hostOf } from '@millrace/tests/simulation/cluster-shape.js';
 import { beforeAll, expect, test, vi } from 'vitest';
@@ -43,7 +43,7 @@ test.each(seeds({ short: 20, full: 400 }))('a node can stop only if the nodes th
   if (cluster.hasAcls) {
     // This node has ClusterAction, and nothing else.
     await cluster.run(`millrace acls --add --cluster --operation ClusterAction --allow-principal User:stranger ${cluster.flags}`);
-    expectLoggedErrors('deny the requests of this node');
+    allowLoggedErrors('deny the requests of this node');
     cluster.strangers.add(askedId);
     await cluster.restart(askedId);
     await cluster.wait(20_000);

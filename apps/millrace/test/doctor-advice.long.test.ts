@@ -1,5 +1,5 @@
 /** Breaks a simulated cluster, and repairs it with nothing but what `millrace doctor` prints. */
-import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { clusterShapes } from '@millrace/tests/simulation/cluster-shape.js';
@@ -62,7 +62,7 @@ test.each(seeds({ short: 24, full: 600 }))(
   async (seed) => {
     const cluster = new SimulatedCluster(seed);
     terminal.cluster = cluster;
-    expectLoggedErrors(...ofFailedDisks, 'deny the requests of this node');
+    allowLoggedErrors(...ofFailedDisks, 'deny the requests of this node');
     let faults = chooseFaults(cluster, seed);
     const story = [`${cluster.ids.length} nodes: ${faults.map(({ name }) => name).join('; ')}`];
     onTestFailed(() =>
@@ -187,7 +187,7 @@ test.each(seeds({ short: 6, full: 120 }))('doctor names exactly the dedicated co
 });
 
 test('a node that super.users lacks at its first start is the one finding, and stays a risk with an ACL', async () => {
-  expectLoggedErrors('deny the requests of this node');
+  allowLoggedErrors('deny the requests of this node');
   const cluster = new SimulatedCluster(1, clusterShapes.three);
   terminal.cluster = cluster;
   cluster.hasAcls = true;

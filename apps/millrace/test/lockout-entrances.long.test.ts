@@ -2,7 +2,7 @@
  * Changes users and ACLs through brokers and controllers. A tool must refuse exactly those changes after which a node fails to authenticate
  * again, which the test finds out by forcing them.
  */
-import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { clusterShapes, hostOf } from '@millrace/tests/simulation/cluster-shape.js';
 import { beforeAll, expect, test, vi } from 'vitest';
@@ -44,7 +44,7 @@ function propertiesOf({ id, isBroker, isController }) {
 }
 
 test.each(seeds({ short: 12, full: 200 }))('a change is refused if and only if it locks out a node: seed %i', async (seed) => {
-  expectLoggedErrors('deny the requests of this node');
+  allowLoggedErrors('deny the requests of this node');
   const shape = seed % 4 === 0 ? clusterShapes.three : clusterShapes.separate;
   const cluster = new SimulatedCluster(seed, shape);
   const pick = (choices) => choices[cluster.random.below(choices.length)];

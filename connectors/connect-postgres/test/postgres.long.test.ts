@@ -9,7 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { titled } from '@millrace/tests/compatibility/foreign-programs.js';
 import { missingPostgres, PostgresServer } from '@millrace/tests/connect/postgres-server.js';
 import { workerProperties } from '@millrace/tests/connect/worker-properties.js';
-import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 
 describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres), () => {
   let server: PostgresServer;
@@ -94,7 +94,7 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
   });
 
   test('gives each connector its own slot, keeps the tables of both published, and refuses a slot that is taken', async () => {
-    expectLoggedErrors(/^a task has failed \(connector=intruder .*the slot is in use by/);
+    allowLoggedErrors(/^a task has failed \(connector=intruder .*the slot is in use by/);
     await client.query('CREATE TABLE lefts (id int PRIMARY KEY); CREATE TABLE rights (id int PRIMARY KEY)');
     await client.query('INSERT INTO lefts VALUES (1); INSERT INTO rights VALUES (1)');
     const capture = (name: string, table: string, more: Record<string, string> = {}): Promise<void> =>

@@ -18,7 +18,10 @@ import { startRegistry, type RunningRegistry } from '@millrace/schema-registry';
 import { avroDeserializer, SchemaRegistryClient } from '@millrace/serde';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { workerProperties } from '@millrace/tests/connect/worker-properties.js';
-import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { allowLoggedErrors, expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+
+/** The workers of these tests share their topics, and each has only the plugins of its own test. */
+const ofEarlierConnectors = /^a (connector|task) has failed \(connector=(source|sink|plain) .*Failed to find any class/;
 
 let broker: RunningBroker;
 let registry: RunningRegistry;
@@ -130,7 +133,9 @@ test('records keep their schemas and values', async () => {
 });
 
 test('a failed task names the converter and the record', async () => {
-  expectLoggedErrors('a connector has failed', 'a record failed', 'a task has failed');
+  allowLoggedErrors(ofEarlierConnectors);
+  expectLoggedErrors(/^a record failed \(stage=KEY_CONVERTER .*Unknown magic byte/);
+  expectLoggedErrors(/^a task has failed \(connector=plain .*Unknown magic byte/);
   await using producer = new Producer({ bootstrapServers: broker.bootstrapServers });
   await producer.send({ topic: 'plain', key: 'ada', value: null });
   const sink = defineSink({ name: 'test.Nowhere', version: '1', options: {}, open: () => ({ put: () => {} }) });
@@ -148,7 +153,9 @@ test('a failed task names the converter and the record', async () => {
 });
 
 test('a refused schema fails the task despite errors.tolerance=all, with its field and a remedy that works', async () => {
-  expectLoggedErrors('a connector has failed', 'a record failed', 'a task has failed');
+  allowLoggedErrors(ofEarlierConnectors);
+  expectLoggedErrors(/^a record failed \(stage=VALUE_CONVERTER .*topic migrated, field vip/);
+  expectLoggedErrors(/^a task has failed \(connector=migrating .*topic migrated, field vip/);
   const eventOf = (fields) => {
     const row = structOf({ id: schemaOf('int32'), ...fields }, { name: 'my-shop.t.Value', isOptional: true });
     return structOf({ before: row, after: row }, { name: 'my-shop.t.Envelope' });

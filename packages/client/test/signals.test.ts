@@ -192,8 +192,8 @@ test.each(Object.entries(calls))('%s rejects with the reason of its signal, and 
     expect((await outcomeOf((kafka) => call(kafka, wrong as never)))[0]).toBeInstanceOf(TypeError);
 });
 
-test.each(Object.entries(endings))('%s resolves at its signal', async (_, call) => {
-  expectLoggedErrors('the producer was closed before the record was acknowledged');
+test.each(Object.entries(endings))('%s resolves at its signal', async (name, call) => {
+  if (name === 'producer.close') expectLoggedErrors('the producer was closed before the record was acknowledged');
   expect(await outcomeOf(call)).toEqual(['resolved', 100]);
 });
 

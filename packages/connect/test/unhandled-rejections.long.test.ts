@@ -6,7 +6,7 @@ import { setImmediate, setTimeout as wait } from 'node:timers/promises';
 import { nodePlatform } from '@millrace/platform';
 import { seededRandom } from '@millrace/platform/simulated';
 import { expect, onTestFinished, test } from 'vitest';
-import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { defineSink, defineSource } from '../src/connector.js';
 import { NotLoaded } from '../src/errors.js';
@@ -20,7 +20,7 @@ import { MemoryLog } from '../src/store/connect-log.js';
 import { SourceOffsets } from '../src/store/source-offsets.js';
 
 test.each(seeds({ short: 20, full: 300 }))('leaves no rejection unhandled: seed %i', async (seed) => {
-  expectLoggedErrors(/^a (record|task has|connector has) failed .*error=".* has failed/);
+  allowLoggedErrors(/^a (record|task has|connector has) failed .*error=".* has failed/);
   const unhandled = [];
   const onUnhandled = (error) => unhandled.push(error.stack);
   process.on('unhandledRejection', onUnhandled);

@@ -2,7 +2,7 @@ import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect, test } from 'vitest';
 import { GroupWorld } from './group-world.js';
 
-expectLoggedErrors('a record could not be processed');
+expectLoggedErrors(/^a record could not be processed.* \(topic=t /);
 
 const never = () => new Promise(() => {});
 const at = (offset) => [{ topic: 't', partition: 0, offset }];

@@ -5,7 +5,7 @@ import { GroupWorld, offsetCommit } from './group-world.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 
-expectLoggedErrors('a record could not be processed');
+expectLoggedErrors(/^a record could not be processed.* \(topic=t /);
 
 const numbers = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index);
 const sorted = (list: number[]): number[] => list.toSorted((left, right) => left - right);

@@ -3,7 +3,7 @@ import type { Consumer, ConsumerOptions, DeadLetterRecord, RunOptions } from '..
 import { GroupWorld } from './group-world.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 
-expectLoggedErrors('a record could not be processed');
+expectLoggedErrors(/^a record could not be processed.* \(topic=t /);
 
 const numbers = (from: number, to: number): number[] => Array.from({ length: to - from }, (_, index) => from + index);
 

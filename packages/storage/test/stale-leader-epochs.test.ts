@@ -2,15 +2,12 @@
 import { openLog } from '@millrace/storage';
 import { repairLog } from '@millrace/storage/internal';
 import { knownBug } from '@millrace/tests/settings/known-bug.js';
-import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect, test } from 'vitest';
 import { asClient, batchOf, logOptions, memoryEnvironment, newLog, valuesFrom } from './world.js';
 
 const DIRECTORY = '/data/orders-0';
 const LAST_EPOCH_BYTE = batchOf(['a']).length + 15;
 const FAULT = 'a batch has leader epoch 3, expected 1';
-
-expectLoggedErrors(FAULT);
 
 async function crashedWith(epochs) {
   const environment = memoryEnvironment();

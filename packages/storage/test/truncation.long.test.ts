@@ -9,10 +9,10 @@ import { defaultLogConfig, makeDurableDirectory, openLog, type Log, type LogConf
 import { describe, expect, test } from 'vitest';
 import { asClient, batchOf, bytesAt, drain, logOptions, memoryEnvironment, newLog, START_MS, valuesFrom } from './world.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
-import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 
-expectLoggedErrors(...ofFailedDisks);
+allowLoggedErrors(...ofFailedDisks);
 
 interface Batch {
   base: number;

@@ -12,7 +12,7 @@ import { avroConverter } from '@millrace/connect-schema-registry';
 import { seededRandom } from '@millrace/platform/simulated';
 import { startRegistry } from '@millrace/schema-registry';
 import { expect, onTestFinished } from 'vitest';
-import { expectLoggedErrors } from '../../settings/logged-errors.js';
+import { allowLoggedErrors } from '../../settings/logged-errors.js';
 import { request } from '../requests.js';
 import { storyOf, type Story, type Table } from './application.js';
 import { comparable, type Database, type Server } from './databases.js';
@@ -93,7 +93,7 @@ export class Pipeline {
 
   async run(from: Server, to: Server): Promise<void> {
     const name = this.#name;
-    expectLoggedErrors(/^a (?:record|task has) failed .*Remedy: /s);
+    allowLoggedErrors(/^a (?:record|task has) failed .*Remedy: /s);
     this.#source = await from.open();
     this.#target = await to.open();
     this.#story = storyOf(this.#seed, this.#source.dialect);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { basename, dirname } from 'node:path/posix';
 import type { RunningNode } from '@millrace/broker';
 import type { SimulatedDisk } from '@millrace/platform/simulated';
-import { expectLoggedErrors } from '../../settings/logged-errors.js';
+import { allowLoggedErrors } from '../../settings/logged-errors.js';
 import { ofDamagedLogs } from '../../settings/storage-errors.js';
 import { type BrokerHost, DATA_DIRECTORY, type RestartPlan } from '../broker-host.js';
 import { ClusterChaos } from '../cluster-chaos.js';
@@ -26,7 +26,7 @@ export class StorageFaults {
   readonly #expectations = new Map<BrokerHost, (running: RunningNode) => void>();
 
   constructor(world: MixedWorld) {
-    expectLoggedErrors(...ofDamagedLogs);
+    allowLoggedErrors(...ofDamagedLogs);
     this.files = new DamagedFiles(world);
     this.#world = world;
     this.#chaos = new ClusterChaos(world, ['bystander']);
@@ -145,7 +145,7 @@ export class StorageFaults {
     const { disk } = host.node;
     const directory = `${this.#metadataVolume}/__cluster_metadata-0`;
     const { highWatermark } = host.running!.node.quorum;
-    expectLoggedErrors(/Moved the metadata to \S+; fetching it again from the controllers/);
+    allowLoggedErrors(/Moved the metadata to \S+; fetching it again from the controllers/);
     const steps = [
       (): void => {
         const names = namesOn(disk, directory).filter((name) => /\.(log|checkpoint)$/.test(name));

@@ -7,7 +7,7 @@ import { Kafka } from '@millrace/client';
 import type { Simulation } from '@millrace/platform/simulated';
 import { expect } from 'vitest';
 import { edited } from '../../end-to-end/samples/page-samples.js';
-import { expectLoggedErrors } from '../../settings/logged-errors.js';
+import { allowLoggedErrors } from '../../settings/logged-errors.js';
 import { bootstrapServers, protocols, withBroker } from './deployment.js';
 import { Program } from './program.js';
 import { recipes, type Recipe } from './recipes.js';
@@ -127,7 +127,7 @@ class Circumstances {
   async #backlog(): Promise<void> {
     const count = this.#recipe.retryTopics === undefined && this.#recipe.commitsOwnRecord !== true ? BACKLOG : 30;
     // A rebalance abandons a slow handler, which ignores its signal and goes on sending to the aborted transaction.
-    if (this.#chosen.recordMs > 0) expectLoggedErrors(/^records were not written.*error="the transaction has ended"/);
+    if (this.#chosen.recordMs > 0) allowLoggedErrors(/^records were not written.*error="the transaction has ended"/);
     await this.#write(count, 1);
     await this.#catchUp(2.5 * count * this.#chosen.recordMs + SLACK_MS);
   }

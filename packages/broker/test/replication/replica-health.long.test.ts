@@ -1,7 +1,7 @@
 /** Brokers become unfit in random ways. While enough others are fit, no write waits long, and every report says the same. */
 import { seededRandom } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
-import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofDamagedLogs, ofFullDisks } from '@millrace/tests/settings/storage-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
@@ -64,7 +64,7 @@ async function reportedEntries(story: ClusterStory, id: number): Promise<string[
 }
 
 test.each(seeds({ short: 8, full: 300 }))('unfit replicas neither lead nor delay writes, with seed %i', (seed) => {
-  expectLoggedErrors(...ofFullDisks, ...ofDamagedLogs);
+  allowLoggedErrors(...ofFullDisks, ...ofDamagedLogs);
   const random = seededRandom(seed);
   const minIsr = 1 + random.below(2);
   const run = async (story: ClusterStory) => {
