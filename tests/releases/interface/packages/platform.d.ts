@@ -260,6 +260,7 @@ interface Listener {
 interface ListenerTls {
   current(): Tls;
   onRefused(client: string, reason: string): void;
+  isRefusing?(): boolean;
 }
 type LogFields = Record<string, unknown>;
 type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
