@@ -275,6 +275,7 @@ interface RunOptions<Transaction extends RunTransaction = never> {
   retries?: number;
   retryBackoffMs?: number;
   retryBackoffMaxMs?: number;
+  stopAtEnd?: boolean | undefined;
   stopTimeoutMs?: number;
   commitWaitMs?: number;
   retryTopics?: readonly RetryTopic[];

@@ -179,6 +179,7 @@ declare class ClusterMetadata {
   get view(): ClusterView;
   get isStale(): boolean;
   get ageMs(): number;
+  get allowAutoTopicCreation(): boolean;
   set allowAutoTopicCreation(allow: boolean);
   set isUnused(check: (topic: string, idleMs: number) => boolean);
   onUpdate(listener: (view: ClusterView) => void): void;
