@@ -61,6 +61,7 @@ import { GroupProtocol } from '@millrace/consumer';
 import { HandlerTransaction } from '@millrace/consumer';
 import { HangingTransaction } from '@millrace/admin';
 import { Health } from '@millrace/network-client';
+import { HealthCode } from '@millrace/network-client';
 import { HealthOptions } from '@millrace/network-client';
 import { InTransaction } from '@millrace/consumer';
 import { Instrumentation } from '@millrace/network-client';
@@ -203,7 +204,9 @@ declare const warningCodes: readonly [
   'MLR_PENDING_OFFSETS',
   'MLR_PROCESSED_TWICE',
   'MLR_READ_AHEAD',
+  'MLR_RELEASE_DELAYED',
   'MLR_RUN_UNCOMMITTED',
+  'MLR_SLOW_HANDLER',
   'MLR_UNFENCED_COMMIT',
   'MLR_UNUSED_LISTENER',
   'MLR_NO_HANDLER',
@@ -312,6 +315,7 @@ export type { GroupProtocol };
 export type { HandlerTransaction };
 export type { HangingTransaction };
 export type { Health };
+export type { HealthCode };
 export type { HealthOptions };
 export type { InTransaction };
 export type { IsolationLevel };

@@ -7,6 +7,7 @@ import { Committer } from '@millrace/network-client';
 import { Decoded } from '@millrace/protocol';
 import { ErrorCode } from '@millrace/protocol';
 import { Health } from '@millrace/network-client';
+import { HealthCode } from '@millrace/network-client';
 import { HealthOptions } from '@millrace/network-client';
 import { KafkaError } from '@millrace/protocol';
 import { NetworkError } from '@millrace/platform';
@@ -272,6 +273,7 @@ interface RunOptions<Transaction extends RunTransaction = never> {
   partitionsConcurrentlyProcessed?: number;
   recordsConcurrentlyProcessed?: number;
   readAheadBytes?: number;
+  handlerTimeoutMs?: number | undefined;
   retries?: number;
   retryBackoffMs?: number;
   retryBackoffMaxMs?: number;
@@ -334,6 +336,9 @@ interface ShareProcessing {
 interface ShareRunOptions {
   eachMessage: (processing: ShareProcessing) => unknown;
   recordsConcurrentlyProcessed?: number;
+  handlerTimeoutMs?: number | undefined;
+  deadLetter?: DeadLetterOptions | undefined;
+  retries?: number | undefined;
   retryBackoffMs?: number;
   retryBackoffMaxMs?: number;
   stopTimeoutMs?: number;
@@ -396,7 +401,9 @@ declare const warningCodes: readonly [
   'MLR_PENDING_OFFSETS',
   'MLR_PROCESSED_TWICE',
   'MLR_READ_AHEAD',
+  'MLR_RELEASE_DELAYED',
   'MLR_RUN_UNCOMMITTED',
+  'MLR_SLOW_HANDLER',
   'MLR_UNFENCED_COMMIT',
   'MLR_UNUSED_LISTENER',
   'MLR_NO_HANDLER',
@@ -470,6 +477,7 @@ export type { GroupMembershipOperation };
 export type { GroupProtocol };
 export type { HandlerTransaction };
 export type { Health };
+export type { HealthCode };
 export type { HealthOptions };
 export type { InTransaction };
 export type { IsolationLevel };

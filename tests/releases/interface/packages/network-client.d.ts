@@ -346,9 +346,11 @@ type Handler<Request, Response> = (request: Decoded<Request>, version: number) =
 interface Health {
   readonly isHealthy: boolean;
   readonly problems: readonly string[];
+  readonly problemCodes: readonly HealthCode[];
   readonly clusterId: string | null;
   readonly brokers: number;
 }
+type HealthCode = 'CLIENT_CLOSED' | 'NO_BROKER' | 'NOT_IN_GROUP' | 'RUN_ENDED' | 'RECORD_STUCK' | 'PRODUCER_FAILED';
 interface HealthOptions extends SignalOptions {
   readonly timeoutMs?: number;
 }
@@ -709,6 +711,7 @@ export { GroupMember };
 export type { GroupMemberOptions };
 export type { GroupProtocol };
 export type { Health };
+export type { HealthCode };
 export type { HealthOptions };
 export type { Instrumentation };
 export type { JoinResult };
