@@ -1,5 +1,6 @@
 /** The command line of the benchmarks. */
 import { remoteAddressOf } from '@millrace/text/internal/address';
+import { STAMP_BYTES } from './applications/stamps.js';
 
 export const allParts = [
   'limits',
@@ -35,7 +36,12 @@ export type ClusterPart = (typeof clusterParts)[number];
 export const allWorkloads = ['omb-16', 'omb-100', 'keys'] as const;
 export type WorkloadName = (typeof allWorkloads)[number];
 
+const codecs = ['none', 'gzip', 'snappy', 'lz4', 'zstd'] as const;
+export type Codec = (typeof codecs)[number];
+
 const MAX_CLIENT_PROCESSES = 256;
+/** A larger record would exceed the default limits of producers and brokers. */
+const MAX_RECORD_BYTES = 1_000_000;
 
 export interface Address {
   host: string;
@@ -79,6 +85,12 @@ export interface BenchOptions {
   /** Records a second, or 0 for peak throughput. Null for the rate of each workload. */
   rate: number | null;
   replicationFactor: number | null;
+  /** The most that a round writes to the user's cluster, replicas included. */
+  maxGigabytes: number | null;
+  /** These three replace the values of each workload. */
+  recordBytes: number | null;
+  partitions: number | null;
+  compression: Codec | null;
   clientProcesses: number | null;
   /** Directory for report.json and report.html. */
   report: string | null;
@@ -91,7 +103,7 @@ export class ArgumentError extends Error {
 
 export const usage = `npm run bench -- [options]
 
-  --quick                 the overview, in about a minute: throughput, latency, limits and the machines for a load;
+  --quick                 the overview, in about a minute: throughput, latency, limits and the broker processes for a load;
                           with --only, --json, --loads, --compare, --broker or --warm-pages: one short round of each table
   --only a,b              all, or of ${allParts.join(', ')}
   --cluster               measure clusters of three nodes instead, of Millrace and of Apache Kafka if its jars are in
@@ -116,10 +128,14 @@ Your own cluster, of Millrace or any other Kafka:
   --command-config FILE          client properties for TLS and authentication
   --workload a,b                 omb-16 (default): 16 partitions, 50,000 records/s; omb-100: 100 partitions, 200,000 records/s;
                                  keys: 100 partitions, 50,000 records/s with keys
-  --rate N                       records/s of 1 KiB in place of the workload's, or max for peak throughput
+  --rate N                       records/s in place of the workload's, or max for peak throughput
   --replication-factor N         default 3, or the number of brokers if there are fewer
+  --max-gigabytes N              end a round when it has written about N GB, replicas included; default with --rate max: 50
 
 For the overview and your own cluster:
+  --record-size BYTES            the size of a value, from ${STAMP_BYTES} to ${MAX_RECORD_BYTES}; default 1024
+  --partitions N                 the partitions of the topic, in place of the workload's
+  --compression CODEC            one of ${codecs.join(', ')}; default none
   --client-processes N           spread the producers and consumers over N processes
   --report DIR                   for report.html and report.json; default: a new directory in benchmarks/reports
 `;
@@ -148,6 +164,10 @@ export function parseArguments(argv: readonly string[]): BenchOptions {
     workloads: null,
     rate: null,
     replicationFactor: null,
+    maxGigabytes: null,
+    recordBytes: null,
+    partitions: null,
+    compression: null,
     clientProcesses: null,
     report: null,
   };
@@ -183,6 +203,10 @@ export function parseArguments(argv: readonly string[]): BenchOptions {
     else if (name === '--workload') options.workloads = parseParts(value(), allWorkloads, name);
     else if (name === '--rate') options.rate = parseRate(name, value());
     else if (name === '--replication-factor') options.replicationFactor = parseCount(name, value());
+    else if (name === '--max-gigabytes') options.maxGigabytes = parseGigabytes(name, value());
+    else if (name === '--record-size') options.recordBytes = parseRecordSize(name, value());
+    else if (name === '--partitions') options.partitions = parseCount(name, value());
+    else if (name === '--compression') options.compression = parseCodec(name, value());
     else if (name === '--client-processes') options.clientProcesses = parseCount(name, value());
     else if (name === '--report') options.report = value();
     else throw new ArgumentError(`unknown argument ${argv[i]}; --help lists them`);
@@ -205,7 +229,8 @@ export function parseArguments(argv: readonly string[]): BenchOptions {
 }
 
 const forTables = ['--only', '--cluster', '--json', '--loads', '--compare', '--broker', '--warm-pages'];
-const forUsersCluster = ['--bootstrap-server', '--command-config', '--workload', '--rate', '--replication-factor'];
+const forUsersCluster = ['--bootstrap-server', '--command-config', '--workload', '--rate', '--replication-factor', '--max-gigabytes'];
+const forLoad = ['--record-size', '--partitions', '--compression'];
 const forReports = ['--client-processes', '--report'];
 
 function checkWorkloadFlags(options: BenchOptions, flags: readonly string[]): void {
@@ -220,12 +245,14 @@ function checkWorkloadFlags(options: BenchOptions, flags: readonly string[]): vo
   if (options.bootstrapServer === null) refuse(forUsersCluster, 'needs --bootstrap-server');
   else refuse([...forTables, '--directory', '--source'], 'cannot be used with --bootstrap-server');
   if (isOnlyOverview) refuse(['--warm-pages'], 'does not apply to the overview');
+  if (!isOnlyOverview && options.bootstrapServer === null) refuse(forLoad, 'needs --quick, --only overview or --bootstrap-server');
   if (!hasOverview) refuse(forReports, 'needs the part overview or --bootstrap-server');
   if ((options.clientProcesses ?? 0) > MAX_CLIENT_PROCESSES) refuse(['--client-processes'], `can be at most ${MAX_CLIENT_PROCESSES}`);
 }
 
 const valued = new Set([
   ...forUsersCluster,
+  ...forLoad,
   ...forReports,
   '--only',
   '--loads',
@@ -272,6 +299,25 @@ function parseServers(flag: string, text: string): string {
 
 function parseRate(flag: string, text: string): number {
   return text === 'max' ? 0 : parseCount(flag, text, 'a number of records a second, or max');
+}
+
+function parseGigabytes(flag: string, text: string): number {
+  if (!(Number(text) > 0 && Number.isFinite(Number(text))))
+    throw new ArgumentError(`${flag}: ${JSON.stringify(text)} is not a number above 0`);
+  return Number(text);
+}
+
+function parseRecordSize(flag: string, text: string): number {
+  const what = `a number of bytes from ${STAMP_BYTES} to ${MAX_RECORD_BYTES}`;
+  const bytes = parseCount(flag, text, what);
+  if (bytes < STAMP_BYTES || bytes > MAX_RECORD_BYTES) throw new ArgumentError(`${flag}: ${JSON.stringify(text)} is not ${what}`);
+  return bytes;
+}
+
+function parseCodec(flag: string, text: string): Codec {
+  const codec = codecs.find((name) => name === text);
+  if (codec === undefined) throw new ArgumentError(`${flag}: ${JSON.stringify(text)} is not one of ${codecs.join(', ')}`);
+  return codec;
 }
 
 function parseSeconds(text: string): number {

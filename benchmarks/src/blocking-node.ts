@@ -1,12 +1,11 @@
 /** The longest pauses of a node on a real disk. The node runs in this thread, and its clients in another process. */
 import { fork } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { startBroker } from '@millrace/broker';
 import type { LoadName } from './blocking-loads.js';
 import { longestTurn } from './longest-turn.js';
+import { workDirectory } from './work-directory.js';
 
 const loads: readonly LoadName[] = [
   'first requests',
@@ -26,7 +25,7 @@ const properties = {
 
 /** Returns a row for each load: its name, the work that the clients saw done, and the pause. */
 export async function measureNode(): Promise<string[][]> {
-  const directory = mkdtempSync(join(tmpdir(), 'millrace-blocking-'));
+  const directory = workDirectory(null);
   const broker = await startBroker({ directory, properties });
   const clients = fork(new URL('blocking-loads.ts', import.meta.url), [broker.bootstrapServers]);
   const ended = new AbortController();

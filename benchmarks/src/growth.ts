@@ -1,7 +1,5 @@
 /** One node with some partitions and records, and with ten times both: what grows by how much. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
@@ -10,6 +8,7 @@ import { createTopic } from './macro/broker-calls.js';
 import { brokerCommand, type RunningBroker, startMillrace } from './macro/millrace-process.js';
 import { processorMs, residentBytes } from './macro/resident-memory.js';
 import { formatNumber, formatTable } from './table.js';
+import { workDirectory } from './work-directory.js';
 
 const FEW_TOPICS = 5;
 const PARTITIONS = 100;
@@ -28,7 +27,7 @@ export async function growth(): Promise<void> {
 
 async function measure(topicCount: number): Promise<Map<string, number>> {
   const topics = Array.from({ length: topicCount }, (_, index) => `topic-${index}`);
-  const directory = mkdtempSync(join(tmpdir(), 'millrace-bench-'));
+  const directory = workDirectory(null);
   const figures = new Map<string, number>();
   let broker = await startMillrace(brokerCommand(false), directory);
   try {

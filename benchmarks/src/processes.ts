@@ -1,6 +1,5 @@
 /** `millrace-broker --processes 2` against a single node, on loads that one event loop limits, and what a further process costs. Needs Linux. */
-import { mkdtempSync, readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readdirSync, readFileSync, readlinkSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
@@ -14,6 +13,7 @@ import { respondsToApiVersions } from './macro/broker-calls.js';
 import { brokerCommand, type RunningBroker, startMillrace } from './macro/millrace-process.js';
 import { processorMs, residentBytes } from './macro/resident-memory.js';
 import { formatNumber, formatTable } from './table.js';
+import { workDirectory } from './work-directory.js';
 
 const PORT_STEP = 100;
 const CONNECTIONS = 4;
@@ -38,7 +38,7 @@ const { values } = parseArgs({ options: { rounds: { type: 'string', default: '5'
 const [rounds, durationMs] = [Number(values.rounds), Number(values.seconds) * 1000];
 if (!Number.isInteger(rounds) || rounds < 1 || !(durationMs > 0)) throw new Error('--rounds and --seconds: expected numbers above 0');
 
-const directory = mkdtempSync(join(tmpdir(), 'millrace-processes-'));
+const directory = workDirectory(null);
 // Both setups get the same load: two generators with a topic each.
 const generators = [new LoadGenerator(), new LoadGenerator()];
 const started: RunningBroker[] = [];

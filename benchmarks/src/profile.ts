@@ -129,5 +129,6 @@ export const quick: Profile = {
 };
 
 export function sizeName(bytes: number): string {
+  if (bytes % KIB !== 0) return `${bytes} bytes`;
   return bytes >= MIB ? `${bytes / MIB} MiB` : `${bytes / KIB} KiB`;
 }

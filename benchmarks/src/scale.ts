@@ -1,7 +1,5 @@
 /** `npm run bench:scale`: what many partitions, batches, group members and nodes cost. Arguments select some of these parts. */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
@@ -16,6 +14,7 @@ import { processorMs, residentBytes } from './macro/resident-memory.js';
 import { inTurns, type Outcome } from './macro/target.js';
 import { IN_FLIGHT, KIB, sizeName } from './profile.js';
 import { formatNumber } from './table.js';
+import { workDirectory } from './work-directory.js';
 
 const ROUNDS = 5;
 /** The speed of new pages of the page cache changes within seconds. With short rounds, all topics meet the same changes. */
@@ -170,7 +169,7 @@ function medianOf(outcome: Outcome, name: string): number {
 }
 
 async function withNode(work: (node: Node) => Promise<void>): Promise<void> {
-  const directory = mkdtempSync(join(tmpdir(), 'millrace-bench-'));
+  const directory = workDirectory(null);
   const broker = await startMillrace(brokerCommand(false), directory);
   const generator = new LoadGenerator();
   try {

@@ -1,14 +1,13 @@
-/** Estimates the machines for a load from the CPU time of saturated brokers. sizing-check.ts tests the model. */
+/** Estimates the broker processes for a load from the CPU time of saturated brokers. sizing-check.ts tests the model. */
+import { RECORD_BYTES } from './applications/application.js';
 import { sizeName } from './profile.js';
-import { lowestLimit } from './rows.js';
-import { formatMegabytes } from './table.js';
+import { formatMegabytes, formatNumber } from './table.js';
 import { bytesPerSecond, type Measurement, sum } from './workloads/measure-workload.js';
 
 /** Requests get smaller as a cluster grows, so three nodes say little about a large one. */
-const MAX_MACHINES = 12;
+const MAX_PROCESSES = 12;
 const PLANNED_SHARE = 0.5;
 const GIGABIT = 125e6;
-const linksGbit = [10, 1];
 const loadsMegabytes = [10, 50, 100, 250];
 
 export interface Sizing {
@@ -27,41 +26,42 @@ export function bytesPerCore(saturated: Measurement): number {
 export function sizingOf(measurements: readonly Measurement[], disk: number): Sizing | null {
   const saturated = measurements.filter((one) => one.replicas > 1 && one.workload.rate === 0 && bytesPerCore(one) > 0);
   if (saturated.length === 0) return null;
-  const { replicas } = saturated[0]!;
+  const { replicas, workload, storedRatio } = saturated[0]!;
+  // With one consumer group, a cluster receives, writes and sends each produced byte once for each replica.
+  const replicated = loadsMegabytes.map((load) => load * 1e6 * replicas * storedRatio);
+  const sizeFlag = workload.recordBytes === RECORD_BYTES ? '' : ` --record-size ${workload.recordBytes}`;
+  const codecFlag = workload.codec === 'none' ? '' : ` --compression ${workload.codec}`;
+  const check = `--workload keys --rate ${Math.ceil(50e6 / workload.recordBytes)}${sizeFlag}${codecFlag}`;
   return {
-    introduction: `How many machines like this one? With ${replicas} replicas, one consumer group, and one broker process on each:`,
-    header: ['batches, network', 'per machine', 'limit', ...loadsMegabytes.map((load) => `for ${load} MB/s`)],
-    lines: saturated.flatMap((one) => linksGbit.map((gbit) => lineOf(one, disk, gbit))),
-    notes: `Take 1 KiB batches if your services send a record for each request, and the first row if a few producers send in bulk.
-"Per machine" is half of what the limiting resource allows, which leaves room for peaks and a failed machine.
-For another load, divide its MB/s by that figure, and take at least ${replicas} machines. TLS needs more, and the network is assumed.
-Only ${replicas} nodes were measured, and larger clusters are less efficient. Start with the number shown, and add machines
-until this keeps up (for 50 MB/s): npm run bench -- --bootstrap-server HOST:PORT --workload keys --rate 50000`,
+    introduction: `How many broker processes, each with a core like this machine's? With ${replicas} replicas and one consumer group:`,
+    header: ['', 'per process', ...loadsMegabytes.map((load) => `for ${load} MB/s`)],
+    lines: [
+      ...saturated.map(processesLine),
+      ['disk writes, in total', '', ...replicated.map(formatMegabytes)],
+      ['network each way, in total', '', ...replicated.map((bytes) => `${formatNumber(bytes / GIGABIT)} Gbit/s`)],
+    ],
+    notes: `Take the second row if your services send a record for each request, and the first if a few producers send in bulk.
+"Per process" is half of what a core allows, which leaves room for peaks and a failed machine. TLS needs more CPU time.
+Use at least ${replicas} machines, whose disks and links together have twice these totals. This disk writes ${formatMegabytes(disk)}.
+Only ${replicas} processes were measured, and larger clusters are less efficient. Start with the number shown, and add processes
+until this keeps up (for 50 MB/s): npm run bench -- --bootstrap-server HOST:PORT ${check}`,
   };
 }
 
-function lineOf(saturated: Measurement, disk: number, gbit: number): string[] {
+function processesLine(saturated: Measurement): string[] {
   const { replicas, workload } = saturated;
-  // With one consumer group, a cluster receives, writes and sends each produced byte once for each replica.
-  const limit = lowestLimit([
-    // The check does not confirm that a second process doubles this.
-    { name: 'CPU', value: bytesPerCore(saturated) },
-    { name: 'disk', value: disk / replicas },
-    { name: 'network', value: (gbit * GIGABIT) / replicas },
-  ]);
-  const planned = PLANNED_SHARE * limit.value;
-  // Rounding errors must not add a machine.
-  const machines = loadsMegabytes.map((load) => Math.max(replicas, Math.ceil((load * 1e6) / planned - 1e-9)));
+  const planned = PLANNED_SHARE * bytesPerCore(saturated);
+  // Rounding errors must not add a process.
+  const processes = loadsMegabytes.map((load) => Math.max(replicas, Math.ceil((load * 1e6) / planned - 1e-9)));
   return [
-    `${sizeName(workload.batchBytes)}, ${gbit} Gbit/s`,
+    `processes, ${sizeName(Math.max(workload.batchBytes, workload.recordBytes))} batches`,
     formatMegabytes(planned),
-    limit.name,
-    ...machines.map((count) => machinesText(count, replicas)),
+    ...processes.map((count) => processesText(count, replicas)),
   ];
 }
 
 /** In the check, six brokers did less with a core than three. So a larger cluster than the measured one gets only a lower bound. */
-function machinesText(count: number, measured: number): string {
-  if (count > MAX_MACHINES) return `over ${MAX_MACHINES}`;
-  return count > measured ? `${count} or more` : `${count} machines`;
+function processesText(count: number, measured: number): string {
+  if (count > MAX_PROCESSES) return `over ${MAX_PROCESSES}`;
+  return count > measured ? `${count} or more` : String(count);
 }

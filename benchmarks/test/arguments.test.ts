@@ -83,6 +83,12 @@ describe('the command line', () => {
     [['--bootstrap-server=a:1', '--only=fetch'], '--only cannot be used with --bootstrap-server'],
     [['--bootstrap-server=a:1', '--json=a'], '--json is for the tables: this run writes report.json to --report DIR'],
     [['--only=fetch', '--report=a'], '--report needs the part overview or --bootstrap-server'],
+    [['--quick', '--record-size=7'], '--record-size: "7" is not a number of bytes from 8 to 1000000'],
+    [['--quick', '--record-size=1k'], '--record-size: "1k" is not a number of bytes from 8 to 1000000'],
+    [['--quick', '--compression=zip'], '--compression: "zip" is not one of none, gzip, snappy, lz4, zstd'],
+    [['--partitions=3'], '--partitions needs --quick, --only overview or --bootstrap-server'],
+    [['--quick', '--max-gigabytes=1'], '--max-gigabytes needs --bootstrap-server'],
+    [['--bootstrap-server=a:1', '--max-gigabytes=0'], '--max-gigabytes: "0" is not a number above 0'],
     [['--client-processes=257'], '--client-processes can be at most 256'],
   ])('refuses %j in one line', (argv, message) => {
     expect(refusal(...argv)).toBe(message);

@@ -13,19 +13,34 @@ export function round({
   clients = [0.5],
   others = 0,
   p99 = 9,
+  recordBytes = 1024,
 } = {}): Measurement {
-  const records = (megabytes * 1e6) / 1024;
+  const records = (megabytes * 1e6) / recordBytes;
   const rates = { produced: records, consumed: records };
   const latency = rate === 0 ? null : { p50: 2, p75: 3, p90: 4, p95: 5, p99, 'p99.9': 20, max: 30 };
   const name = `${replicas} × ${kib} KiB at ${rate}`;
   return {
-    workload: { name, partitions: 100, producers: 2, consumers: 2, rate, hasKeys: true, lingerMs: 5, batchBytes: kib * 1024 },
+    workload: {
+      name,
+      partitions: 100,
+      producers: 2,
+      consumers: 2,
+      rate,
+      hasKeys: true,
+      recordBytes,
+      codec: 'none',
+      lingerMs: 5,
+      batchBytes: kib * 1024,
+    },
     replicas,
     rates,
     timeline: [1, 2].map((seconds) => ({ seconds, ...rates })),
     latency: { produce: latency, endToEnd: latency },
     acknowledged: 2 * records,
     elapsedMs: 2000,
+    throttleMs: { producers: 0, consumers: 0 },
+    storedRatio: 1,
+    endedBy: 'time',
     cores: { total: 4, used: [...brokers, ...clients].reduce((sum, cores) => sum + cores, others), brokers, clients },
   };
 }

@@ -1,11 +1,17 @@
-import { expect, test } from 'vitest';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
 import { addLatency, newBuckets, percentilesOf } from '../src/applications/latencies.js';
 import { addStamp, ensureAllArrived, totalOf } from '../src/applications/stamps.js';
+import { parseArguments } from '../src/arguments.js';
 import { limitOf, warningsOf } from '../src/workloads/findings.js';
 import { medianRound } from '../src/workloads/measure-workload.js';
+import { ratiosOf } from '../src/workloads/ratios.js';
+import { readReport } from '../src/workloads/report-files.js';
 import { reportPage } from '../src/workloads/report-page.js';
 import { reportText } from '../src/workloads/run-report.js';
-import { namedWorkloads, spreadOver } from '../src/workloads/workloads.js';
+import { fittedTo, namedWorkloads, spreadOver } from '../src/workloads/workloads.js';
 import { hardware, reportOf, round } from './measurements.js';
 
 test('the percentiles of several processes are at most 1 % too high', () => {
@@ -68,6 +74,59 @@ test('the text has rates, latencies, shares and the disk that was measured', () 
   expect(text).toMatch(/ 25 % +17 % +10 % +none/);
   expect(text).toContain('disk 600 MB/s (/data)');
   expect(text).toMatch(/^Summary .*: 100,000 records\/s, or 102 MB\/s, produced and consumed/m);
+});
+
+test.each([
+  ['', { recordBytes: 1024, partitions: 16, codec: 'none', rate: 50_000 }],
+  ['--record-size=100 --partitions=3 --compression=lz4', { recordBytes: 100, partitions: 3, codec: 'lz4', rate: 50_000 }],
+  ['--record-size=102400', { rate: 500 }],
+  ['--record-size=102400 --rate=7000', { rate: 7000 }],
+  ['--record-size=102400 --rate=max', { rate: 0 }],
+])('the flags "%s" change a workload', (flags, changed) => {
+  const options = parseArguments(`--bootstrap-server=a:1 ${flags}`.trim().split(' '));
+  expect(fittedTo(options, namedWorkloads['omb-16'])).toMatchObject(changed);
+});
+
+test('the text counts bytes by the size of the records', () => {
+  const text = reportText(reportOf(round({ megabytes: 10, recordBytes: 100, rate: 100_000 })));
+  expect(text).toMatch(/consume +100,000 +10.0 [^]*100 bytes each[^]*it kept the rate[^]*100,000 records\/s, or 10.0 MB\/s/);
+});
+
+test('a quota is named as the limit, unless the rate was kept', () => {
+  const throttleMs = { producers: 1200, consumers: 0 };
+  expect(limitOf({ ...round({ rate: 200_000 }), throttleMs }, null)).toBe('a quota: the cluster throttled the producers');
+  const kept = { ...round({ rate: 100_000 }), throttleMs };
+  expect(limitOf(kept, null)).toBe('none: it kept the rate');
+  expect(warningsOf(reportOf(kept))).toEqual([expect.stringContaining('throttled the producers for up to 1,200 ms')]);
+});
+
+test('an interrupted round does not claim that its records arrived', () => {
+  const report = reportOf({ ...round(), endedBy: 'interruption' });
+  for (const text of [reportText(report), reportPage([{ name: 'a', report }])]) {
+    expect(text).toContain('200,000 records were acknowledged, but not checked for arrival');
+    expect(text).toContain('measured for only 2.00 s');
+  }
+});
+
+test('a comparison divides the second run by the first, and marks other settings', () => {
+  const runs = [
+    { name: 'before', report: reportOf(round({ megabytes: 100 }), round({ rate: 1, p99: 8 }), round({ replicas: 3 })) },
+    { name: 'after', report: reportOf(round({ megabytes: 150, recordBytes: 512 }), round({ rate: 1, p99: 4 })) },
+  ];
+  expect(ratiosOf(runs).lines).toEqual([
+    ['1 × 16 KiB at 0 (different settings)', '3.00', '1.50', '', ''],
+    ['1 × 16 KiB at 1', '1.00', '1.00', '0.500', '0.500'],
+  ]);
+  expect(reportPage(runs)).toContain('after divided by before');
+});
+
+test('reads a report of 0.6', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'millrace-report-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const added = ['recordBytes', 'codec', 'throttleMs', 'storedRatio', 'endedBy'];
+  const text = JSON.stringify(reportOf(round()), (name, value) => (added.includes(name) ? undefined : value));
+  writeFileSync(join(directory, 'report.json'), text);
+  expect(readReport(directory).report).toEqual(reportOf(round()));
 });
 
 test('the page keeps the text of a report as text', () => {

@@ -29,7 +29,8 @@ function bench(flags: string) {
   for (const stream of [child.stdout, child.stderr]) stream.setEncoding('utf8').on('data', (text) => (output += text));
   const ended = once(child, 'close').then(([code]) => ({ code, output }));
   onTestFinished(() => void child.kill());
-  return { ended, output: () => output, pressCtrlC: () => process.kill(-child.pid!, 'SIGINT') };
+  const closeOutput = () => Promise.all([child.stdout, child.stderr].map((stream) => once(stream.destroy(), 'close')));
+  return { ended, output: () => output, closeOutput, pressCtrlC: () => process.kill(-child.pid!, 'SIGINT') };
 }
 
 async function succeeding(flags: string): Promise<string> {
@@ -130,7 +131,7 @@ describe('on three nodes with TLS, authentication and ACLs', () => {
     };
     await expect.poll(written, { interval: 500, timeout: 120_000 }).toBeGreaterThan(0);
     running.pressCtrlC();
-    expect(await running.ended).toEqual({ code: 130, output: expect.stringMatching(/Interrupted\. Cleaning up …\n$/) });
+    expect(await running.ended).toEqual({ code: 130, output: expect.stringMatching(/Interrupted\. Cleaning up …\n/) });
     await expect.poll(() => namesIn(admin)).toEqual(others);
   });
 
@@ -153,6 +154,69 @@ test('latency includes the wait of records that were due but never sent', async 
   expect(latency.endToEnd.p50).toBeGreaterThan(0.45 * elapsedMs);
 });
 
+describe('on one broker', () => {
+  const waiting = { interval: 200, timeout: 120_000 };
+
+  async function oneBroker() {
+    const broker = await startBroker({ logLevel: 'silent' });
+    const admin = new Admin({ bootstrapServers: broker.bootstrapServers });
+    onTestFinished(async () => {
+      await admin.close();
+      await broker.stop();
+    });
+    return { broker, admin, server: `--bootstrap-server ${broker.bootstrapServers}` };
+  }
+
+  test('runs the given load on a topic with limited retention, shows progress, and gives figures after Ctrl-C', async () => {
+    const { broker, admin, server } = await oneBroker();
+    const running = bench(`${server} --record-size 300 --partitions 3 --compression gzip --rate 500 --seconds 200 --report load`);
+    await expect.poll(running.output, waiting).toMatch(/^ {2}\d+ of 200 s: [\d,]+ records\/s produced/m);
+    const [{ topic }] = await admin.listTopics();
+    const [{ configs }] = await admin.describeConfigs([{ type: 'topic', name: topic }]);
+    expect(configs.find(({ name }) => name === 'retention.ms').value).toBe('3600000');
+    const records = await broker.readRecords({ topic });
+    expect(new Set(records.map(({ partition, value }) => `${partition}: ${value.length}`))).toEqual(
+      new Set(['0: 300', '1: 300', '2: 300']),
+    );
+    running.pressCtrlC();
+    expect(await running.ended).toEqual({ code: 130, output: expect.stringMatching(/consume .* ms\n.* not checked for arrival/) });
+    expect(reportIn('load').workloads[0][0].storedRatio).toBeLessThan(0.9);
+    await expect.poll(() => namesIn(admin)).toEqual([]);
+  });
+
+  test('removes its topic after Ctrl-C although nothing reads its output', async () => {
+    const { admin, server } = await oneBroker();
+    const running = bench(`${server} --rate 20 --seconds 600 --report unread`);
+    await expect.poll(() => namesIn(admin), waiting).toHaveLength(2);
+    await running.closeOutput();
+    running.pressCtrlC();
+    await running.ended;
+    await expect.poll(() => namesIn(admin), waiting).toEqual([]);
+  });
+
+  test('names a quota as the limit', async () => {
+    const { admin, server } = await oneBroker();
+    await admin.alterClientQuotas([{ entity: { 'client-id': null }, quotas: { producer_byte_rate: 200_000 } }]);
+    expect(await succeeding(`${server} --rate 1000 --seconds 2 --report quota`)).toContain('a quota: the cluster throttled the producers');
+  });
+
+  test('ends a round at --max-gigabytes, and runs where the retention is refused', async () => {
+    const { broker, server } = await oneBroker();
+    broker.faults.inject({ api: 'CreateTopics', error: 'POLICY_VIOLATION', times: 1 });
+    const output = await succeeding(`${server} --rate max --record-size 1000000 --max-gigabytes 0.02 --seconds 600 --report capped`);
+    expect(output).toMatch(/refused a retention of one hour[^]*records arrived[^]*reached --max-gigabytes/);
+  });
+});
+
+test('the tables remove their files after Ctrl-C', async () => {
+  const disk = join(home, 'tables');
+  const running = bench(`--only limits --directory ${disk}`);
+  await expect.poll(running.output, { timeout: 120_000 }).toContain('limits of this machine');
+  running.pressCtrlC();
+  await running.ended;
+  expect(readdirSync(disk)).toEqual([]);
+});
+
 test.skipIf(missingKafka !== null)(titled('runs on Apache Kafka', missingKafka), async () => {
   const kafka = await startApacheKafka({ port: APACHE_PORT, directory: join(home, 'kafka') });
   onTestFinished(() => kafka.kill());
@@ -167,7 +231,7 @@ test.skipIf(missingKafka !== null)(titled('runs on Apache Kafka', missingKafka),
 describe('the overview', () => {
   const disk = join(home, 'disk');
 
-  test('fits on a screen, and gives the machines for 50 MB/s', async () => {
+  test('fits on a screen, and gives the broker processes for 50 MB/s', async () => {
     const output = await succeeding(`--quick --seconds 1 --directory ${disk} --report whole`);
     expect(output.split('\n').length).toBeLessThan(55);
     expect(output).toMatch(/records\/s +MB\/s +p50[^]*CPU +disk +network +the limit was[^]*for 50 MB\/s/);
@@ -192,7 +256,8 @@ describe('the overview', () => {
     page.on('request', (request) => events.push(request.url()));
     const url = pathToFileURL(join(home, 'both/comparison.html')).href;
     await page.goto(url);
-    const peak = page.locator('section', { hasText: '1 node, peak' });
+    const peak = page.locator('section', { has: page.getByRole('heading', { name: '1 node, peak' }) });
+    expect(await page.locator('h2').first().textContent()).toBe('part divided by whole');
     expect(await peak.locator('h3').allTextContents()).toEqual(['whole', 'part']);
     expect(await peak.locator('canvas').count()).toBe(2);
     expect(events).toEqual([url]);

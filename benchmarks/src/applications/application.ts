@@ -2,8 +2,11 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import type { Codec } from '../arguments.js';
 
 export const RECORD_BYTES = 1024;
+/** This frees the disks of the user's cluster if the benchmark is killed before it can delete its topic. */
+export const RETENTION_MS: number = 60 * 60_000;
 
 /** Like events in JSON, this compresses to about a third. */
 export function eventText(length: number): string {
@@ -16,7 +19,7 @@ export function eventText(length: number): string {
 export interface Job {
   readonly broker: string;
   readonly topic: string;
-  readonly codec: 'none' | 'snappy' | 'lz4' | 'zstd';
+  readonly codec: Codec;
   /** A PEM file with the trusted certificates; empty without TLS. */
   readonly truststore: string;
   readonly producers: number;

@@ -2,26 +2,31 @@
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
+import { ignoreOutputErrors } from '../interruption.js';
 import { eventText, RECORD_BYTES } from './application.js';
 import { connectionOptions } from './connection.js';
 import { addLatency, newBuckets } from './latencies.js';
-import type { Command, Share, Status } from './node-processes.js';
+import type { Command, Share, Status, Throttling } from './node-processes.js';
 import { addStamp, sharedNowMs, STAMP_BYTES, type Tally } from './stamps.js';
 
 const MAX_UNACKNOWLEDGED = 16_000;
-
-const values = Array.from({ length: 512 }, () => Buffer.from(eventText(RECORD_BYTES)));
+const MAX_UNACKNOWLEDGED_BYTES = MAX_UNACKNOWLEDGED * RECORD_BYTES;
+/** The values repeat after several batches. A repetition within one would compress too well. */
+const DISTINCT_BYTES = 512 * 1024;
 
 class Run {
   readonly #share: Share;
+  readonly #values: Buffer[];
   readonly #producers: Producer[];
   readonly #consumers: Consumer[];
   readonly #reading: Promise<void>[];
   readonly #latencies = { produce: newBuckets(), endToEnd: newBuckets() };
   readonly #sent: Tally = { records: 0, checksum: 0 };
   readonly #arrived: Tally = { records: 0, checksum: 0 };
+  readonly #throttleMs = { producers: 0, consumers: 0 };
   #acknowledged = 0;
   #read = 0;
+  #fetchedBytes = 0;
   #measuredFromMs = Infinity;
   #isProducing = true;
   #isReading = true;
@@ -30,12 +35,20 @@ class Run {
   constructor(share: Share) {
     this.#share = share;
     const { job, groupId } = share;
+    this.#values = Array.from({ length: Math.ceil(DISTINCT_BYTES / job.recordBytes) }, () => Buffer.from(eventText(job.recordBytes)));
     const tls = job.truststore === '' ? {} : { securityProtocol: 'SSL' as const, ssl: { truststoreLocation: job.truststore } };
     const common = { ...connectionOptions(job.broker, job.properties), ...tls };
     const group = { groupId, heartbeatIntervalMs: 100, autoOffsetReset: 'earliest' } as const;
     const batching = { compression: job.codec, lingerMs: job.lingerMs, batchSize: job.batchBytes };
     this.#producers = Array.from({ length: share.producers }, () => new Producer({ ...common, ...batching }));
     this.#consumers = Array.from({ length: share.consumers }, () => new Consumer({ ...common, ...group }));
+    for (const producer of this.#producers) producer.on('throttle', (event) => this.#throttled('producers', event.throttleTimeMs));
+    for (const consumer of this.#consumers) {
+      consumer.on('throttle', (event) => this.#throttled('consumers', event.throttleTimeMs));
+      consumer.on('request', ({ api, responseBytes }) => {
+        if (api === 'Fetch') this.#fetchedBytes += responseBytes;
+      });
+    }
     this.#reading = this.#consumers.map((consumer) => this.#consume(consumer).catch(this.#fail));
   }
 
@@ -54,8 +67,14 @@ class Run {
       sent: this.#sent,
       arrived: this.#arrived,
       latencies: command.kind === 'latencies' ? this.#latencies : null,
+      fetchedBytes: this.#fetchedBytes,
+      throttleMs: this.#throttleMs,
       failure: this.#failure,
     };
+  }
+
+  #throttled(side: keyof Throttling, timeMs: number): void {
+    this.#throttleMs[side] = Math.max(this.#throttleMs[side], timeMs);
   }
 
   async #close(): Promise<void> {
@@ -66,7 +85,9 @@ class Run {
   }
 
   async #produce(producer: Producer): Promise<void> {
-    const { topic, rate, producers, backlog, maxUnread, hasKeys } = this.#share.job;
+    const { topic, rate, producers, backlog, maxUnread, hasKeys, recordBytes } = this.#share.job;
+    const values = this.#values;
+    const maxUnacknowledged = Math.min(MAX_UNACKNOWLEDGED, MAX_UNACKNOWLEDGED_BYTES / recordBytes);
     const intervalMs = (producers * 1000) / rate;
     const beganMs = sharedNowMs();
     let sent = 0;
@@ -82,7 +103,7 @@ class Run {
     while (this.#isProducing) {
       const nowMs = sharedNowMs();
       const dueMs = rate > 0 ? beganMs + sent * intervalMs : nowMs;
-      if (dueMs > nowMs || sent - done >= MAX_UNACKNOWLEDGED || backlog + this.#acknowledged - this.#read > maxUnread) {
+      if (dueMs > nowMs || sent - done >= maxUnacknowledged || backlog + this.#acknowledged - this.#read > maxUnread) {
         await setTimeout(1);
         continue;
       }
@@ -127,6 +148,7 @@ class Run {
   };
 }
 
+ignoreOutputErrors();
 let run: Run;
 process.on('message', (command: Command) => {
   if (command.kind === 'open') run = new Run(command.share);

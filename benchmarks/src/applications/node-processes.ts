@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { interruption, unlessInterrupted } from '../interruption.js';
 import { ChildModule } from '../load/child-process.js';
-import type { Application, Job, JobResult } from './application.js';
+import { type Application, type Job, type JobResult, RECORD_BYTES } from './application.js';
 import type { Properties } from './connection.js';
 import { type Percentiles, percentilesOf } from './latencies.js';
 import { ensureAllArrived, sharedNowMs, type Tally, totalOf } from './stamps.js';
@@ -10,6 +10,8 @@ import { ensureAllArrived, sharedNowMs, type Tally, totalOf } from './stamps.js'
 const POLL_MS = 10;
 const SAMPLE_MS = 250;
 const MAX_SAMPLES = 600;
+const PROGRESS_MS = 5000;
+const MAX_PROGRESS_LINES = 60;
 const MAX_STALL_MS = 120_000;
 const MAX_CLOSE_MS = 15_000;
 
@@ -17,13 +19,15 @@ const MAX_CLOSE_MS = 15_000;
 export interface NodeSettings {
   readonly properties: Properties | null;
   readonly hasKeys: boolean;
+  /** The size of a value. */
+  readonly recordBytes: number;
   readonly lingerMs: number;
   readonly batchBytes: number;
   /** The job ends early at about this many records, so that it cannot fill a disk. */
   readonly maxRecords: number;
 }
 
-export const usualBatching = { hasKeys: true, lingerMs: 5, batchBytes: 131_072 } as const;
+export const usualBatching = { hasKeys: true, recordBytes: RECORD_BYTES, lingerMs: 5, batchBytes: 131_072 } as const;
 
 /** The clients of one process. */
 export interface Share {
@@ -40,6 +44,9 @@ export type Command =
   | { readonly kind: 'measure'; readonly fromMs: number }
   | { readonly kind: 'status' | 'produce' | 'drain' | 'latencies' | 'close' };
 
+/** The longest throttle time that a broker has returned, in milliseconds. It includes the warm-up, because one pause can outlast a round. */
+export type Throttling = Readonly<Record<'producers' | 'consumers', number>>;
+
 /** The response of a process to each command. */
 export interface Status {
   readonly atMs: number;
@@ -52,6 +59,8 @@ export interface Status {
   readonly sent: Tally;
   readonly arrived: Tally;
   readonly latencies: Readonly<Record<'produce' | 'endToEnd', number[]>> | null;
+  readonly fetchedBytes: number;
+  readonly throttleMs: Throttling;
   readonly failure: string | null;
 }
 
@@ -66,6 +75,15 @@ export interface Rates {
   readonly consumed: number;
 }
 
+export interface Progress {
+  readonly isWarmup: boolean;
+  readonly elapsedMs: number;
+  readonly durationMs: number;
+  /** Since the last progress. */
+  readonly rates: Rates;
+  readonly throttleMs: Throttling;
+}
+
 export interface NodeResult extends JobResult {
   readonly rates: Rates;
   readonly timeline: readonly (Rates & { readonly seconds: number })[];
@@ -73,6 +91,11 @@ export interface NodeResult extends JobResult {
   readonly latency: Readonly<Record<'produce' | 'endToEnd', Percentiles | null>>;
   /** The cores that each process used. */
   readonly clientCores: readonly number[];
+  readonly throttleMs: Throttling;
+  /** The fetched bytes over the bytes of the values. Compression lowers it, and keys and the framing of batches raise it. */
+  readonly storedRatio: number;
+  /** After Ctrl-C, nothing waits for the records in flight or checks that all have arrived. */
+  readonly endedBy: 'time' | 'size' | 'interruption';
 }
 
 export function groupOf({ topic, rate }: Pick<Job, 'topic' | 'rate'>): string {
@@ -82,9 +105,11 @@ export function groupOf({ topic, rate }: Pick<Job, 'topic' | 'rate'>): string {
 export class NodeApplication implements Application {
   readonly name = 'our client';
   readonly #children: readonly ChildModule[];
+  readonly #onProgress: (progress: Progress) => void;
 
   /** `script` is the compiled node-application.ts. */
-  constructor(script: string, processes: number = 1) {
+  constructor(script: string, processes: number = 1, onProgress: (progress: Progress) => void = () => {}) {
+    this.#onProgress = onProgress;
     this.#children = Array.from({ length: processes }, () => new ChildModule(script));
   }
 
@@ -93,7 +118,16 @@ export class NodeApplication implements Application {
     try {
       await this.#open(job);
       const samples = await this.#measure(job, onEdge);
-      return resultOf(job, samples, await this.#drain(job));
+      try {
+        const drained = await this.#drain(job);
+        return resultOf(job, samples, drained, samples.at(-1)!.acknowledged < job.maxRecords ? 'time' : 'size');
+      } catch (error) {
+        // The benchmark's own brokers stop at Ctrl-C too, which spoils the round.
+        if (!interruption.aborted || job.properties === null) throw error;
+        // The producers count their unsent records when they next wake up.
+        await sleep(POLL_MS);
+        return resultOf(job, samples, await this.#request({ kind: 'latencies' }), 'interruption');
+      }
     } finally {
       // A client that outlives its job could create the deleted topic again.
       const late = setTimeout(() => this.stop(), MAX_CLOSE_MS);
@@ -127,10 +161,10 @@ export class NodeApplication implements Application {
     await this.#send({ kind: 'produce' });
     // The first record of a new cluster can wait for seconds, for a producer ID.
     if (job.producers > 0) await this.#until('no record is acknowledged', ({ acknowledged }) => acknowledged > 0);
-    await this.#watch(job.warmupMs, job.maxRecords / 3);
+    await this.#watch(job.warmupMs, job.maxRecords / 3, true);
     const first = await this.#send({ kind: 'measure', fromMs: sharedNowMs() });
     onEdge();
-    const samples = job.producers > 0 ? await this.#watch(job.durationMs, job.maxRecords) : [await this.#readBacklog(job)];
+    const samples = job.producers > 0 ? await this.#watch(job.durationMs, job.maxRecords, false) : [await this.#readBacklog(job)];
     // A round that is shorter than one request would have no throughput.
     const hasRecords = (sample: Sample): boolean => recordsBetween(job, first, sample) > 0;
     if (job.producers > 0 && !hasRecords(samples.at(-1)!)) samples.push(await this.#until('no record arrives', hasRecords));
@@ -152,15 +186,24 @@ export class NodeApplication implements Application {
     return this.#until('records of the backlog are missing', ({ read }) => read >= backlog);
   }
 
-  async #watch(durationMs: number, maxRecords: number): Promise<Sample[]> {
-    const endMs = performance.now() + durationMs;
+  /** Ctrl-C ends it early, with the samples so far. */
+  async #watch(durationMs: number, maxRecords: number, isWarmup: boolean): Promise<Sample[]> {
+    const startMs = performance.now();
     const stepMs = Math.max(Math.min(SAMPLE_MS, durationMs / 2), durationMs / MAX_SAMPLES);
+    const progressMs = Math.max(PROGRESS_MS, durationMs / MAX_PROGRESS_LINES);
     const samples: Sample[] = [];
-    do {
-      await sleep(stepMs, undefined, { signal: interruption });
-      samples.push(await this.#send({ kind: 'status' }));
-    } while (performance.now() + stepMs / 2 < endMs && samples.at(-1)!.acknowledged < maxRecords);
-    return samples;
+    let shown = await this.#send({ kind: 'status' });
+    for (;;) {
+      await sleep(stepMs, undefined, { signal: interruption }).catch(() => {});
+      if (interruption.aborted && samples.length > 0) return samples;
+      const sample = await this.#request({ kind: 'status' });
+      samples.push(sample);
+      const elapsedMs = performance.now() - startMs;
+      if (elapsedMs + stepMs / 2 >= durationMs || sample.acknowledged >= maxRecords) return samples;
+      if (sample.atMs - shown.atMs + stepMs / 2 < progressMs || durationMs - elapsedMs < progressMs / 2) continue;
+      this.#onProgress({ isWarmup, elapsedMs, durationMs, rates: ratesBetween(shown, sample), throttleMs: sample.throttleMs });
+      shown = sample;
+    }
   }
 
   /** Waits for as long as the clients make progress. */
@@ -177,11 +220,17 @@ export class NodeApplication implements Application {
     }
   }
 
-  async #send(command: Command): Promise<Sample> {
-    const processes = (await unlessInterrupted(Promise.all(this.#children.map((child) => child.request(command))))) as Status[];
+  #send(command: Command): Promise<Sample> {
+    return unlessInterrupted(this.#request(command));
+  }
+
+  async #request(command: Command): Promise<Sample> {
+    const processes = (await Promise.all(this.#children.map((child) => child.request(command)))) as Status[];
     for (const { failure } of processes)
       if (failure !== null) throw new Error(`the application with ${this.name} has failed with ${failure}`);
-    const sum = (name: 'atMs' | 'acknowledged' | 'read'): number => processes.reduce((total, status) => total + status[name], 0);
+    const sum = (name: 'atMs' | 'acknowledged' | 'read' | 'fetchedBytes'): number =>
+      processes.reduce((total, status) => total + status[name], 0);
+    const longest = (side: keyof Throttling): number => Math.max(...processes.map(({ throttleMs }) => throttleMs[side]));
     return {
       processes,
       atMs: sum('atMs') / processes.length,
@@ -190,11 +239,13 @@ export class NodeApplication implements Application {
       read: sum('read'),
       sent: totalOf(processes.map(({ sent }) => sent)),
       arrived: totalOf(processes.map(({ arrived }) => arrived)),
+      fetchedBytes: sum('fetchedBytes'),
+      throttleMs: { producers: longest('producers'), consumers: longest('consumers') },
     };
   }
 }
 
-function resultOf(job: Job, samples: readonly Sample[], drained: Sample): NodeResult {
+function resultOf(job: Share['job'], samples: readonly Sample[], drained: Sample, endedBy: NodeResult['endedBy']): NodeResult {
   const first = samples[0]!;
   const last = samples.at(-1)!;
   const elapsedMs = last.atMs - first.atMs;
@@ -212,6 +263,9 @@ function resultOf(job: Job, samples: readonly Sample[], drained: Sample): NodeRe
       .map((sample, index) => ({ seconds: (sample.atMs - first.atMs) / 1000, ...ratesBetween(samples[index]!, sample) })),
     latency: { produce, endToEnd },
     clientCores: last.processes.map(({ cpuMs }, index) => (cpuMs - first.processes[index]!.cpuMs) / elapsedMs),
+    throttleMs: drained.throttleMs,
+    storedRatio: drained.read === 0 ? 1 : drained.fetchedBytes / (drained.read * job.recordBytes),
+    endedBy,
   };
 }
 

@@ -1,13 +1,16 @@
 /** The topic of one round. Its name is random, so that the benchmark never writes to or deletes anything that it has not created. */
 import { randomUUID } from 'node:crypto';
-import { Admin, type NewTopic } from '@millrace/admin';
+import { Admin, type CreatedTopic, type NewTopic } from '@millrace/admin';
 import { KafkaError } from '@millrace/protocol';
 import { untilServed } from '../cluster/cluster-topic.js';
 import { interruption, unlessInterrupted } from '../interruption.js';
+import { RETENTION_MS } from './application.js';
 import { connectionOptions, type Properties } from './connection.js';
 
 export const PREFIX = 'millrace-bench-';
 const MAX_DELETE_MS = 30_000;
+const limitedRetention = { 'cleanup.policy': 'delete', 'retention.ms': String(RETENTION_MS) };
+const refusedConfig: readonly string[] = ['POLICY_VIOLATION', 'INVALID_CONFIG'];
 const absent: readonly string[] = ['UNKNOWN_TOPIC_OR_PARTITION', 'GROUP_ID_NOT_FOUND'];
 
 export interface Destination {
@@ -34,10 +37,14 @@ export async function onOwnTopic<T>(
   let mayExist = true;
   try {
     // On the user's cluster, Ctrl-C waits for this call. Otherwise the deletion could overtake it.
-    const [created] = await admin.createTopics([{ topic, ...plan }], isTemporary ? { signal: interruption } : {});
+    const [created] = await (isTemporary
+      ? admin.createTopics([{ topic, ...plan }], { signal: interruption })
+      : createWithLimitedRetention(admin, { topic, ...plan }));
     if (created?.error) {
       mayExist = created.error.retriable || created.error.name === 'TOPIC_ALREADY_EXISTS';
-      throw new Error(`cannot create the topic ${topic}: ${created.error.message}`);
+      const mayBeTooMany = ['POLICY_VIOLATION', 'INVALID_PARTITIONS'].includes(created.error.name);
+      const advice = mayBeTooMany ? `\nIf the cluster allows fewer than ${plan.partitions} partitions, pass --partitions.` : '';
+      throw new Error(`cannot create the topic ${topic}: ${created.error.message}${advice}`);
     }
     await unlessInterrupted(untilServed(admin, topic, plan.partitions));
     return await work(topic, admin);
@@ -49,6 +56,17 @@ export async function onOwnTopic<T>(
     }
     await admin.close();
   }
+}
+
+/** Some managed services have a minimum retention, or let no client set one. The benchmark must still run there. */
+async function createWithLimitedRetention(admin: Admin, topic: NewTopic): Promise<CreatedTopic[]> {
+  const limited = await admin.createTopics([{ ...topic, configs: { ...limitedRetention, ...topic.configs } }]);
+  const refusal = limited[0]!.error;
+  if (refusal === null || !refusedConfig.includes(refusal.name)) return limited;
+  const plain = await admin.createTopics([topic]);
+  if (plain[0]!.error === null)
+    console.error(`Warning: the cluster refused a retention of one hour, so ${topic.topic} has the cluster's default: ${refusal.message}`);
+  return plain;
 }
 
 /** An exception would hide the result or the error of the round. */

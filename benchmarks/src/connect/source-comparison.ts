@@ -4,13 +4,13 @@
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Admin } from '@millrace/admin';
 import { addressText } from '@millrace/text/internal/address';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
+import { workDirectory } from '../work-directory.js';
 
 export interface Transaction {
   readonly changes: number;
@@ -43,7 +43,7 @@ export async function compareSources(
   classPath: string,
   prepare: (changes: number, bootstrapServers: string) => Promise<Transaction>,
 ): Promise<void> {
-  const directory = mkdtempSync(join(tmpdir(), 'millrace-bench-'));
+  const directory = workDirectory(null);
   const broker = await startMillrace(brokerCommand(false), join(directory, 'broker'), []);
   const bootstrapServers = addressText(broker.address);
   const bench = { admin: new Admin({ bootstrapServers }), bootstrapServers, directory, classPath };

@@ -7,6 +7,7 @@ import { deleteTopicsApi } from '@millrace/protocol/messages/delete-topics';
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { metadataApi } from '@millrace/protocol/messages/metadata';
 import { addressText } from '@millrace/text/internal/address';
+import { RETENTION_MS } from '../applications/application.js';
 import type { Address } from '../arguments.js';
 
 const RESPONSE_LIMIT_MS = 30_000;
@@ -64,7 +65,11 @@ export async function respondsToApiVersions(address: Address): Promise<boolean> 
 
 /** Creates a topic with replication factor 1 and waits until each partition has a leader. */
 export async function createTopic(address: Address, name: string, numPartitions: number): Promise<void> {
-  const configs = [{ name: 'file.delete.delay.ms', value: '1000' }];
+  // An interrupted run leaves its topic on the broker of --broker or --compare.
+  const configs = [
+    { name: 'file.delete.delay.ms', value: '1000' },
+    { name: 'retention.ms', value: String(RETENTION_MS) },
+  ];
   const topic = { name, numPartitions, replicationFactor: 1, assignments: [], configs };
   const message = { topics: [topic], timeoutMs: RESPONSE_LIMIT_MS, validateOnly: false };
   const created = await call(address, { ...createTopicsApi, version: 7, message });

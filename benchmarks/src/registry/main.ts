@@ -1,18 +1,17 @@
 /** `npm run bench:registry`: compares a registry on our broker with servers that do nothing, each in its own process. */
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { ArgumentError } from '../arguments.js';
 import { describeMachine, machineLine } from '../machine.js';
 import { measureRegistry } from './measure.js';
 import { parseRegistryOptions, REGISTRY_USAGE, type RegistryBenchOptions } from './options.js';
 import { costsTable, ratesTable, NOTE } from './report.js';
+import { workDirectory } from '../work-directory.js';
 
 async function run(options: RegistryBenchOptions): Promise<void> {
   const machine = describeMachine();
   console.log(`Machine: ${machineLine(machine)}`);
   if (options.directory !== null) mkdirSync(options.directory, { recursive: true });
-  const directory = mkdtempSync(join(options.directory ?? tmpdir(), 'millrace-bench-'));
+  const directory = workDirectory(options.directory ?? null);
   try {
     const results = await measureRegistry(options, directory, (text) => console.error(text));
     console.log(`Registry: ${results.registry}; ${options.schemas} schemas; ${options.connections} connections\n`);

@@ -2,8 +2,7 @@
  * Compares Kafka Streams with Apache's: the same programs on the same broker in turns, with state in memory. The rates are records in a
  * second of processor time, garbage collection and compilers included. It needs Java and the jars that `.ci/install` fetches.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { addressText } from '@millrace/text/internal/address';
@@ -11,6 +10,7 @@ import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 import { ratioWithRange } from '../percentiles.js';
 import { writeInput } from './input.js';
 import { isBuilt, javaCommand, median, nodeCommand, run, shown, wholeNumber } from './runs.js';
+import { workDirectory } from '../work-directory.js';
 
 const programs = ['stateless', 'aggregate', 'windowed', 'joined'];
 const allRows = ['lookup', 'cache', 'skipping', 'disk', ...programs];
@@ -24,7 +24,7 @@ const rows = values.only?.split(',') ?? allRows;
 if (rows.some((row) => !allRows.includes(row))) throw new RangeError(`--only ${values.only}: expected some of ${allRows.join()}`);
 const compared = programs.filter((program) => rows.includes(program));
 
-const directory = mkdtempSync(join(tmpdir(), 'millrace-bench-'));
+const directory = workDirectory(null);
 const oneNode = ['transaction.state.log.replication.factor=1', 'transaction.state.log.min.isr=1'];
 const broker = await startMillrace(brokerCommand(false), join(directory, 'broker'), oneNode);
 const bootstrapServers = addressText(broker.address);

@@ -3,8 +3,7 @@
  * records, keys and rounds. `--only` selects rows. `--baseline <checkout>` adds another built version, which is stopped when it has used
  * `--baseline-limit` times the CPU time of the row `disk`.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
+import { rmSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
@@ -15,6 +14,7 @@ import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 import { keyOf } from './input.js';
 import type { RestoreResult } from './restore-subject.js';
 import { directoryBytes, javaCommand, median, nodeCommand, run, shown, wholeNumber } from './runs.js';
+import { workDirectory } from '../work-directory.js';
 
 const CHANGELOG = 'restore-state-changelog';
 const allRows = ['memory', 'disk', 'java-memory', 'java-disk'];
@@ -30,7 +30,7 @@ const rows = values.only?.split(',') ?? allRows;
 if (rows.some((row) => !allRows.includes(row))) throw new RangeError(`--only ${values.only}: expected some of ${allRows.join()}`);
 if (limit !== Infinity && !rows.includes('disk')) throw new RangeError(`--baseline-limit ${limit}: needs the row disk`);
 
-const directory = mkdtempSync(join(tmpdir(), 'millrace-bench-'));
+const directory = workDirectory(null);
 const broker = await startMillrace(brokerCommand(false), join(directory, 'broker'), ['group.initial.rebalance.delay.ms=0']);
 const bootstrapServers = addressText(broker.address);
 try {

@@ -1,8 +1,8 @@
 /** What the figures of a run mean: which resource was the limit, and whether they count. */
-import { RECORD_BYTES } from '../applications/application.js';
-import { formatCount, formatPercent } from '../table.js';
+import type { Throttling } from '../applications/node-processes.js';
+import { formatCount, formatNumber, formatPercent } from '../table.js';
 import type { Hardware } from './hardware.js';
-import { bytesPerSecond, type Measurement, medianRound, sum } from './measure-workload.js';
+import { type Measurement, medianRound, recordsPerSecond, sum } from './measure-workload.js';
 import type { RunReport } from './run-report.js';
 
 /** The kernel's own threads, which write the page cache to the disk, stay below this share of the cores. */
@@ -12,17 +12,20 @@ const RATE_REACHED = 0.95;
 
 /** Of each resource, the share that was in use. Disk and network are unknown for the user's cluster. */
 export function sharesOf(
-  { rates, replicas, cores }: Measurement,
+  { workload, rates, replicas, cores, storedRatio }: Measurement,
   hardware: Hardware | null,
 ): { CPU: number; disk?: number; network?: number } {
   const CPU = Math.min(1, cores.used / cores.total);
   if (hardware === null) return { CPU };
-  const written = rates.produced * replicas * RECORD_BYTES;
-  return { CPU, disk: written / hardware.disk, network: (written + rates.consumed * RECORD_BYTES) / hardware.loopback };
+  const storedBytes = workload.recordBytes * storedRatio;
+  const written = rates.produced * replicas * storedBytes;
+  return { CPU, disk: written / hardware.disk, network: (written + rates.consumed * storedBytes) / hardware.loopback };
 }
 
 export function limitOf(measurement: Measurement, hardware: Hardware | null): string {
   if (measurement.workload.rate > 0 && !isBehind(measurement)) return 'none: it kept the rate';
+  const throttled = throttledSides(measurement.throttleMs);
+  if (throttled !== null) return `a quota: the cluster throttled the ${throttled}`;
   const { CPU, disk = 0, network = 0 } = sharesOf(measurement, hardware);
   const { brokers, clients } = measurement.cores;
   if (disk > 1) return 'disk, once the page cache is full';
@@ -41,6 +44,12 @@ export function limitOf(measurement: Measurement, hardware: Hardware | null): st
   return hardware === null ? 'the cluster, or the network to it' : `unclear; closest: ${name}`;
 }
 
+/** Null if no broker has throttled a client. */
+export function throttledSides(throttleMs: Throttling): string | null {
+  const sides = (['producers', 'consumers'] as const).filter((side) => throttleMs[side] > 0);
+  return sides.length === 0 ? null : sides.join(' and ');
+}
+
 /** Null if other programs left the machine to the benchmark, before the run and in each round. */
 export function busyWarning(idleShare: number, rounds: readonly Measurement[]): string | null {
   const inRounds = rounds.map(({ cores }) => (cores.used - sum(cores.brokers) - sum(cores.clients)) / cores.total);
@@ -51,10 +60,8 @@ export function busyWarning(idleShare: number, rounds: readonly Measurement[]): 
 
 export function warningsOf({ idleShare, workloads, hardware, failure }: RunReport): string[] {
   const warnings: string[] = [];
-  for (const { workload } of workloads.map(medianRound).filter(isBehind))
-    warnings.push(
-      `${workload.name}: fell behind ${formatCount(workload.rate)} records/s, so its latency grows with the length of the run.`,
-    );
+  for (const round of workloads.map(medianRound))
+    warnings.push(...roundWarnings(round, hardware).map((warning) => `${round.workload.name}: ${warning}`));
   if (hardware?.isInMemory)
     warnings.push(`${hardware.directory} is in memory, so no disk was measured. Pass --directory with a path on your data disk.`);
   const busy = busyWarning(idleShare, workloads.flat());
@@ -63,6 +70,22 @@ export function warningsOf({ idleShare, workloads, hardware, failure }: RunRepor
   return warnings;
 }
 
+function roundWarnings(round: Measurement, hardware: Hardware | null): string[] {
+  const { workload, throttleMs, endedBy, elapsedMs } = round;
+  const warnings: string[] = [];
+  if (isBehind(round))
+    warnings.push(`fell behind ${formatCount(workload.rate)} records/s, so its latency grows with the length of the run.`);
+  const throttled = throttledSides(throttleMs);
+  if (throttled !== null) {
+    const longestMs = formatCount(Math.max(throttleMs.producers, throttleMs.consumers));
+    warnings.push(`the cluster throttled the ${throttled} for up to ${longestMs} ms at a time. Raise its quota, or lower --rate.`);
+  }
+  const measured = `measured for only ${formatNumber(elapsedMs / 1000)} s`;
+  if (endedBy === 'interruption') warnings.push(`${measured}. Records that were in flight at the end are not counted.`);
+  if (endedBy === 'size' && hardware === null) warnings.push(`${measured}, because the round reached --max-gigabytes.`);
+  return warnings;
+}
+
 function isBehind(measurement: Measurement): boolean {
-  return bytesPerSecond(measurement) < RATE_REACHED * measurement.workload.rate * RECORD_BYTES;
+  return recordsPerSecond(measurement) < RATE_REACHED * measurement.workload.rate;
 }

@@ -2,7 +2,6 @@
 import { statfsSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { addressText } from '@millrace/text/internal/address';
-import { RECORD_BYTES } from '../applications/application.js';
 import { groupOf, type NodeApplication, type NodeResult } from '../applications/node-processes.js';
 import { type Destination, onOwnTopic } from '../applications/own-topic.js';
 import type { RunningBroker } from '../macro/millrace-process.js';
@@ -16,10 +15,14 @@ export interface Cluster extends Destination {
   readonly replicas: number;
   /** The processes of the brokers. Empty for the user's cluster. */
   readonly pids: readonly number[];
-  readonly maxRecords: number;
+  /** A round ends early when it has written about this much, replicas included and before compression. */
+  readonly maxBytes: number;
 }
 
-export interface Measurement extends Pick<NodeResult, 'rates' | 'timeline' | 'latency' | 'acknowledged' | 'elapsedMs'> {
+export interface Measurement extends Pick<
+  NodeResult,
+  'rates' | 'timeline' | 'latency' | 'acknowledged' | 'elapsedMs' | 'throttleMs' | 'storedRatio' | 'endedBy'
+> {
   readonly workload: Workload;
   readonly replicas: number;
   /** The cores of the machine, those in use by all programs, and those in use by each process. */
@@ -39,7 +42,7 @@ export function localCluster(nodes: readonly RunningBroker[], directory: string)
     properties: null,
     replicas: nodes.length,
     pids: nodes.map(({ pid }) => pid),
-    maxRecords: (bavail * bsize) / 4 / nodes.length / RECORD_BYTES,
+    maxBytes: (bavail * bsize) / 4,
   };
 }
 
@@ -48,24 +51,26 @@ export function warmupMsOf(durationMs: number): number {
 }
 
 export function measureRound(application: NodeApplication, cluster: Cluster, workload: Workload, durationMs: number): Promise<Measurement> {
-  const { bootstrapServers, properties, replicas, pids, maxRecords } = cluster;
-  const { partitions, rate } = workload;
+  const { bootstrapServers, properties, replicas, pids, maxBytes } = cluster;
+  const { partitions, rate, recordBytes } = workload;
+  const maxRecords = maxBytes / replicas / recordBytes;
   const plan = { partitions, replicationFactor: replicas, groupOf: (topic: string) => groupOf({ topic, rate }) };
   return onOwnTopic(cluster, plan, async (topic) => {
-    const plain = { codec: 'none', truststore: '', backlog: 0, maxUnread: Number.MAX_SAFE_INTEGER } as const;
+    const plain = { truststore: '', backlog: 0, maxUnread: Number.MAX_SAFE_INTEGER } as const;
     const timing = { warmupMs: warmupMsOf(durationMs), durationMs };
     const job = { ...workload, ...plain, ...timing, broker: bootstrapServers, properties, topic, maxRecords };
     const edges: { atMs: number; cpuMs: number[] }[] = [];
-    const { rates, timeline, latency, acknowledged, elapsedMs, clientCores } = await application.run(job, () => {
+    const result = await application.run(job, () => {
       edges.push({ atMs: performance.now(), cpuMs: [machineCpuMs(), ...pids.map((pid) => processorMs(pid) ?? NaN)] });
     });
+    const { rates, timeline, latency, acknowledged, elapsedMs, throttleMs, storedRatio, endedBy, clientCores } = result;
     const from = edges[0]!;
     const to = edges[1]!;
     const [used = 0, ...measured] = to.cpuMs.map((ms, index) => (ms - from.cpuMs[index]!) / (to.atMs - from.atMs));
     // Without /proc, the brokers are charged with all that the clients did not use, which errs towards more machines.
     const brokers = measured.map((cores) => (Number.isNaN(cores) ? Math.max(0, used - sum(clientCores)) / pids.length : cores));
     const cores = { total: cpus().length, used, brokers, clients: clientCores };
-    return { workload, replicas, rates, timeline, latency, acknowledged, elapsedMs, cores };
+    return { workload, replicas, rates, timeline, latency, acknowledged, elapsedMs, throttleMs, storedRatio, endedBy, cores };
   });
 }
 
@@ -76,8 +81,13 @@ export function medianRound(rounds: readonly Measurement[]): Measurement {
 }
 
 /** Counts what was both produced and consumed. */
-export function bytesPerSecond({ rates }: Measurement): number {
-  return Math.min(rates.produced, rates.consumed) * RECORD_BYTES;
+export function recordsPerSecond({ rates }: Measurement): number {
+  return Math.min(rates.produced, rates.consumed);
+}
+
+/** The bytes of the values, before compression. */
+export function bytesPerSecond(measurement: Measurement): number {
+  return recordsPerSecond(measurement) * measurement.workload.recordBytes;
 }
 
 export function sum(values: readonly number[]): number {

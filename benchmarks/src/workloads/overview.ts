@@ -12,7 +12,7 @@ import type { Profile } from '../profile.js';
 import { measureHardware } from './hardware.js';
 import { localCluster } from './measure-workload.js';
 import { reportedRun } from './reported-run.js';
-import { forSizing, onOneNode } from './workloads.js';
+import { fittedTo, forSizing, onOneNode } from './workloads.js';
 
 const MAX_LIMIT_MS = 2000;
 
@@ -38,7 +38,7 @@ export function runOverview(options: BenchOptions, { rounds, overviewMs }: Pick<
       interruption.throwIfAborted();
       const node = await startMillrace(command, join(directory, 'one'), brokerSettings);
       try {
-        for (const workload of onOneNode) await measure(localCluster([node], directory), workload, processes);
+        for (const workload of onOneNode) await measure(localCluster([node], directory), fittedTo(options, workload), processes);
       } finally {
         await node.kill();
       }
@@ -47,7 +47,7 @@ export function runOverview(options: BenchOptions, { rounds, overviewMs }: Pick<
       try {
         await untilRegistered(three, 3);
         const nodes = [1, 2, 3].map((id) => three.node(id));
-        for (const workload of forSizing) await measure(localCluster(nodes, directory), workload, processes);
+        for (const workload of forSizing) await measure(localCluster(nodes, directory), fittedTo(options, workload), processes);
       } finally {
         await three.stop();
       }

@@ -1,18 +1,22 @@
 /** One HTML page that needs no other file, with a column for each run. */
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { RECORD_BYTES } from '../applications/application.js';
 import type { Percentiles } from '../applications/latencies.js';
 import { formatCount, formatMegabytes, formatNumber, formatPercent } from '../table.js';
+import { type Ratios, ratiosOf } from './ratios.js';
 import { limitOf, sharesOf, warningsOf } from './findings.js';
 import type { Hardware } from './hardware.js';
 import { bytesPerSecond, type Measurement, medianRound } from './measure-workload.js';
-import { counted, factsOf, LATENCY_NOTE, type RunReport, sizingOfReport, workloadText } from './run-report.js';
-
-export interface NamedReport {
-  readonly name: string;
-  readonly report: RunReport;
-}
+import {
+  arrivalText,
+  counted,
+  factsOf,
+  LATENCY_NOTE,
+  type NamedReport,
+  type RunReport,
+  sizingOfReport,
+  workloadText,
+} from './run-report.js';
 
 /** What report-charts.js draws. The charts of one kind in a section share their scales. */
 interface Chart {
@@ -47,7 +51,8 @@ export function reportPage(runs: readonly NamedReport[]): string {
 ${tag('title', `Millrace benchmark: ${runs.map(({ name }) => name).join(' and ')}`)}
 <style>${fileText('uplot/dist/uPlot.min.css')}${fileText('./report-page.css')}</style>
 <h1>Millrace benchmark</h1>
-${tag('p', `Records of 1 KiB, idempotent producers with acks=all, and one consumer group. ${LATENCY_NOTE}`)}
+${tag('p', `Idempotent producers with acks=all, and one consumer group. ${LATENCY_NOTE}`)}
+${ratiosHtml(ratiosOf(runs))}
 ${section('Hardware', hardwareHtml)}
 ${section('Sizing estimate', sizingHtml)}
 ${workloads.join('\n')}
@@ -55,6 +60,10 @@ ${workloads.join('\n')}
 <script>${fileText('./report-charts.js')}</script>
 </html>
 `;
+}
+
+function ratiosHtml(ratios: Ratios | null): string {
+  return ratios === null ? '' : `<section>${tag('h2', ratios.title)}${table(ratios.header, ratios.lines)}</section>`;
 }
 
 function hardwareHtml(report: RunReport): string {
@@ -77,17 +86,14 @@ function workloadHtml(rounds: readonly Measurement[], hardware: Hardware | null)
   const line = (side: string, records: number, times: Percentiles | null): string[] => [
     side,
     formatCount(records),
-    formatMegabytes(records * RECORD_BYTES),
+    formatMegabytes(records * workload.recordBytes),
     ...shown.map((name) => `${formatNumber(times?.[name] ?? NaN)} ms`),
   ];
   const meters = Object.entries(sharesOf(median, hardware)).map(
     ([name, share]) => `<label>${name} <meter value="${share}"></meter> ${formatPercent(share)}</label>`,
   );
   return [
-    tag(
-      'p',
-      `${counted(replicas, 'replica')}, ${workloadText(workload, cores.clients.length)}. All ${formatCount(median.acknowledged)} records arrived.`,
-    ),
+    tag('p', `${counted(replicas, 'replica')}, ${workloadText(workload, cores.clients.length)}. ${arrivalText([median])}.`),
     rounds.length > 1 ? tag('p', range) : '',
     table(
       ['', 'records/s', 'throughput', ...shown],

@@ -1,11 +1,13 @@
 /** What the overview and a run on the user's cluster share: rounds with progress, Ctrl-C, and the report. */
 import { rmSync } from 'node:fs';
 import { compiled } from '../applications/compiled.js';
-import { NodeApplication } from '../applications/node-processes.js';
+import { NodeApplication, type Progress } from '../applications/node-processes.js';
 import type { BenchOptions } from '../arguments.js';
 import { interruptibly, interruption } from '../interruption.js';
 import { describeMachine } from '../machine.js';
+import { formatCount } from '../table.js';
 import { workDirectory } from '../work-directory.js';
+import { throttledSides } from './findings.js';
 import { measureIdleShare } from './hardware.js';
 import { type Cluster, type Measurement, measureRound, warmupMsOf } from './measure-workload.js';
 import { reportDirectory, writeReport } from './report-files.js';
@@ -24,7 +26,7 @@ export interface RunPlan {
   run(measure: (cluster: Cluster, workload: Workload, processes: number) => Promise<void>, directory: string): Promise<void>;
 }
 
-/** Returns the exit code. A run that fails or is interrupted still reports its finished rounds. */
+/** Returns the exit code. A run that fails or is interrupted still reports what it has measured. */
 export function reportedRun(options: BenchOptions, plan: RunPlan): Promise<number> {
   const output = reportDirectory(options.report);
   const directory = workDirectory(options.directory);
@@ -32,7 +34,7 @@ export function reportedRun(options: BenchOptions, plan: RunPlan): Promise<numbe
     try {
       const report = await measureAll(plan, directory);
       if (report.workloads.length > 0) console.log(`\n${reportText(report)}\n\nReport: ${writeReport(output, report)}`);
-      else if (!interruption.aborted) console.error(`bench: ${report.failure}`);
+      else console.error(interruption.aborted ? 'Nothing was measured yet.' : `bench: ${report.failure}`);
       return report.failure === null ? 0 : 1;
     } finally {
       rmSync(directory, { recursive: true, force: true });
@@ -49,7 +51,7 @@ async function measureAll(plan: RunPlan, directory: string): Promise<RunReport> 
   const workloads: Measurement[][] = [];
   const steps = plan.workloads * rounds;
   const measure = async (cluster: Cluster, workload: Workload, processes: number): Promise<void> => {
-    const application = new NodeApplication(script, processes);
+    const application = new NodeApplication(script, processes, (progress) => console.error(progressText(progress)));
     // Ctrl-C stops the benchmark's own brokers too, so their clients could not close in order.
     if (cluster.properties === null) interruption.addEventListener('abort', () => application.stop());
     const measured: Measurement[] = [];
@@ -58,7 +60,10 @@ async function measureAll(plan: RunPlan, directory: string): Promise<RunReport> 
         const done = workloads.length * rounds + measured.length;
         const leftMs = (steps - done) * (warmupMsOf(durationMs) + durationMs + PER_ROUND_MS);
         console.error(`[${done + 1}/${steps}, about ${Math.round(leftMs / 1000)} s left] ${workload.name}`);
-        measured.push(await measureRound(application, cluster, spreadOver(workload, processes), durationMs));
+        const round = await measureRound(application, cluster, spreadOver(workload, processes), durationMs);
+        // A part of a round would distort the median of whole ones.
+        if (round.endedBy !== 'interruption' || measured.length === 0) measured.push(round);
+        interruption.throwIfAborted();
       }
     } finally {
       application.stop();
@@ -70,4 +75,11 @@ async function measureAll(plan: RunPlan, directory: string): Promise<RunReport> 
     (error: Error) => (interruption.aborted ? 'it was interrupted' : error.message),
   );
   return { format: FORMAT, takenAt, ...description, machine: describeMachine(), idleShare, workloads, failure };
+}
+
+function progressText({ isWarmup, elapsedMs, durationMs, rates, throttleMs }: Progress): string {
+  const time = `${isWarmup ? 'warm-up, ' : ''}${Math.round(elapsedMs / 1000)} of ${Math.round(durationMs / 1000)} s`;
+  const throttled = throttledSides(throttleMs);
+  const note = throttled === null ? '' : `; the cluster has throttled the ${throttled}`;
+  return `  ${time}: ${formatCount(rates.produced)} records/s produced, ${formatCount(rates.consumed)} consumed${note}`;
 }

@@ -1,5 +1,4 @@
 /** The result of a run, as report.json has it, and as text for one screen. */
-import { RECORD_BYTES } from '../applications/application.js';
 import type { Percentiles } from '../applications/latencies.js';
 import { type Machine, machineLine } from '../machine.js';
 import { sizeName } from '../profile.js';
@@ -7,7 +6,7 @@ import { type Sizing, sizingOf } from '../sizing.js';
 import { formatCount, formatMegabytes, formatNumber, formatPercent, formatTable } from '../table.js';
 import { limitOf, sharesOf, warningsOf } from './findings.js';
 import type { Hardware } from './hardware.js';
-import { type Measurement, medianRound, sum } from './measure-workload.js';
+import { bytesPerSecond, type Measurement, medianRound, recordsPerSecond, sum } from './measure-workload.js';
 import type { Workload } from './workloads.js';
 
 export const FORMAT = 'millrace-bench-1';
@@ -29,14 +28,18 @@ export interface RunReport {
   readonly failure: string | null;
 }
 
+export interface NamedReport {
+  readonly name: string;
+  readonly report: RunReport;
+}
+
 export function reportText(report: RunReport): string {
   const { hardware, workloads } = report;
   const medians = workloads.map(medianRound);
   const rounds = workloads[0]!.length;
-  const records = formatCount(sum(workloads.flat().map(({ acknowledged }) => acknowledged)));
   const rates = medians.flatMap((one) => [
-    [`${one.workload.name}: produce`, ...rateCells(one.rates.produced, one.latency.produce)],
-    [`${one.workload.name}: consume`, ...rateCells(one.rates.consumed, one.latency.endToEnd)],
+    [`${one.workload.name}: produce`, ...rateCells(one.workload, one.rates.produced, one.latency.produce)],
+    [`${one.workload.name}: consume`, ...rateCells(one.workload, one.rates.consumed, one.latency.endToEnd)],
   ]);
   const shares = medians.map((one) => [
     one.workload.name,
@@ -48,7 +51,7 @@ export function reportText(report: RunReport): string {
     Object.entries(factsOf(report)).map(([name, text]) => `${name}: ${text}`),
     [
       formatTable([rounds > 1 ? `median of ${rounds} rounds` : '', 'records/s', 'MB/s', 'p50', 'p99', 'p99.9'], rates),
-      `All ${records} records arrived (1 KiB each, acks=all). Latency is measured only at a steady rate.`,
+      `${arrivalText(workloads.flat())} (${recordText(medians[0]!.workload)}, acks=all). Latency is measured only at a steady rate.`,
       LATENCY_NOTE,
     ],
     [formatTable(['share of this machine', ...Object.keys(sharesOf(medians[0]!, hardware)), 'the limit was'], shares)],
@@ -62,9 +65,19 @@ export function reportText(report: RunReport): string {
 }
 
 /** In a small terminal, the first table has scrolled away by the end. */
-function summaryOf({ workload, rates }: Measurement): string {
-  const records = Math.min(rates.produced, rates.consumed);
-  return `Summary (${workload.name}): ${formatCount(records)} records/s, or ${formatMegabytes(records * RECORD_BYTES)}, produced and consumed.`;
+function summaryOf(round: Measurement): string {
+  const throughput = `${formatCount(recordsPerSecond(round))} records/s, or ${formatMegabytes(bytesPerSecond(round))}`;
+  return `Summary (${round.workload.name}): ${throughput}, produced and consumed.`;
+}
+
+export function arrivalText(rounds: readonly Measurement[]): string {
+  const records = formatCount(sum(rounds.map(({ acknowledged }) => acknowledged)));
+  const isChecked = rounds.every(({ endedBy }) => endedBy !== 'interruption');
+  return isChecked ? `All ${records} records arrived` : `${records} records were acknowledged, but not checked for arrival`;
+}
+
+function recordText({ recordBytes, codec }: Workload): string {
+  return `${sizeName(recordBytes)} each${codec === 'none' ? '' : ` before ${codec}`}`;
 }
 
 export function factsOf({ machine, cluster, hardware }: RunReport): Record<string, string> {
@@ -80,10 +93,12 @@ export function sizingOfReport({ workloads, hardware }: RunReport): Sizing | nul
   return hardware === null ? null : sizingOf(workloads.map(medianRound), hardware.disk);
 }
 
-export function workloadText({ rate, hasKeys, partitions, producers, consumers, batchBytes }: Workload, processes: number): string {
+export function workloadText(workload: Workload, processes: number): string {
+  const { rate, hasKeys, partitions, producers, consumers, batchBytes } = workload;
   return [
     `${rate === 0 ? 'peak throughput' : `${formatCount(rate)} records/s`} ${hasKeys ? 'with' : 'without'} keys`,
-    `${partitions} partitions`,
+    recordText(workload),
+    counted(partitions, 'partition'),
     `batches up to ${sizeName(batchBytes)}`,
     `${counted(producers, 'producer')} and ${counted(consumers, 'consumer')} in ${counted(processes, 'process', 'processes')}`,
   ].join(', ');
@@ -93,7 +108,7 @@ export function counted(count: number, one: string, many: string = `${one}s`): s
   return `${count} ${count === 1 ? one : many}`;
 }
 
-function rateCells(records: number, latency: Percentiles | null): string[] {
+function rateCells({ recordBytes }: Workload, records: number, latency: Percentiles | null): string[] {
   const times = latency === null ? [] : [latency.p50, latency.p99, latency['p99.9']];
-  return [formatCount(records), formatNumber((records * RECORD_BYTES) / 1e6), ...times.map((ms) => `${formatNumber(ms)} ms`)];
+  return [formatCount(records), formatNumber((records * recordBytes) / 1e6), ...times.map((ms) => `${formatNumber(ms)} ms`)];
 }

@@ -6,7 +6,6 @@ import { Admin } from '@millrace/admin';
 import { adminTable, backslashWarnings, propertiesRecord } from '@millrace/config';
 import { configProviders } from '@millrace/config/config-providers';
 import { decodeText, type TextKind } from '@millrace/text/decode-text';
-import { RECORD_BYTES } from '../applications/application.js';
 import { connectionOptions, type Properties } from '../applications/connection.js';
 import { PREFIX } from '../applications/own-topic.js';
 import { ArgumentError, type BenchOptions } from '../arguments.js';
@@ -15,9 +14,11 @@ import { warmupMsOf } from './measure-workload.js';
 import { userDirectory } from './report-files.js';
 import { reportedRun } from './reported-run.js';
 import { counted, workloadText } from './run-report.js';
-import { namedWorkloads, spreadOver } from './workloads.js';
+import { fittedTo, namedWorkloads, spreadOver } from './workloads.js';
 
 const CONNECT_LIMIT_MS = 15_000;
+/** At a fixed rate, the user knows beforehand how much a round writes. At peak throughput, only this limits it. */
+const PEAK_GIGABYTES = 50;
 
 /** Returns the exit code. */
 export async function runOnUsersCluster(options: BenchOptions, bootstrapServers: string): Promise<number> {
@@ -26,7 +27,9 @@ export async function runOnUsersCluster(options: BenchOptions, bootstrapServers:
   const properties = options.commandConfig === null ? {} : readCommandConfig(options.commandConfig, bootstrapServers);
   const brokers = await countBrokers(bootstrapServers, properties);
   const replicas = options.replicationFactor ?? Math.min(3, brokers);
-  const cluster = { bootstrapServers, properties, replicas, pids: [], maxRecords: Number.MAX_SAFE_INTEGER };
+  const maxGigabytes = options.maxGigabytes ?? (options.rate === 0 ? PEAK_GIGABYTES : null);
+  const maxBytes = maxGigabytes === null ? Number.MAX_SAFE_INTEGER : maxGigabytes * 1e9;
+  const cluster = { bootstrapServers, properties, replicas, pids: [], maxBytes };
   const description = `${bootstrapServers}, ${counted(brokers, 'broker')}, ${counted(replicas, 'replica')}, ${properties['security.protocol'] ?? 'PLAINTEXT'}`;
   const durationMs = options.durationMs ?? (options.quick ? 10_000 : 60_000);
   const names = options.workloads ?? ['omb-16'];
@@ -41,12 +44,13 @@ export async function runOnUsersCluster(options: BenchOptions, bootstrapServers:
       describe: () => Promise.resolve({ cluster: description, hardware: null }),
       async run(measure) {
         for (const name of names) {
-          const workload = { ...namedWorkloads[name], rate: options.rate ?? namedWorkloads[name].rate };
+          const workload = fittedTo(options, namedWorkloads[name]);
           const processes = options.clientProcesses ?? Math.min(availableParallelism(), workload.producers + workload.consumers);
-          const bytes = (workload.rate * RECORD_BYTES * replicas * (warmupMsOf(durationMs) + durationMs)) / 1000;
-          const amount = bytes === 0 ? 'as much as the cluster accepts' : `${formatNumber(bytes / 1e6)} MB, replicas included,`;
+          const bytes = (workload.rate * workload.recordBytes * replicas * (warmupMsOf(durationMs) + durationMs)) / 1000;
+          const amount = bytes === 0 || bytes > maxBytes ? `up to about ${maxGigabytes} GB` : `${formatNumber(bytes / 1e6)} MB`;
+          const counting = workload.codec === 'none' ? 'replicas included' : 'replicas included and before compression';
           console.error(`${name}: ${workloadText(spreadOver(workload, processes), processes)}`);
-          console.error(`A round writes ${amount} to a new topic ${PREFIX}…, and then deletes it.`);
+          console.error(`A round writes ${amount}, ${counting}, to a new topic ${PREFIX}…, and then deletes it.`);
           await measure(cluster, workload, processes);
         }
       },
