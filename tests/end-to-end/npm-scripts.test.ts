@@ -35,6 +35,18 @@ test('the scripts run Turborepo without its telemetry', () => {
 });
 
 test.each([
+  ['quick', 2],
+  ['bootstrap-server', 2],
+  ['record-size', 2],
+  // This one may come from an .npmrc, so the script goes on, to its error about the name.
+  ['json', 1],
+])('bench names --%s if npm has kept it', (flag, status) => {
+  const env = { ...process.env, npm_lifecycle_event: 'bench', [`npm_config_${flag.replace('-', '_')}`]: 'true' };
+  const ended = spawnSync(process.execPath, ['scripts/run.cjs', 'bench', 'serd'], { cwd: root, encoding: 'utf8', env });
+  expect(ended).toMatchObject({ status, stderr: expect.stringContaining(`npm has kept --${flag} for itself. Put -- before the flags`) });
+});
+
+test.each([
   [['bench', 'serd'], /^unknown benchmark serd: expected one of broker, .*serde/],
   [['pack', 'vendor', 'clients'], /^unknown package clients: expected one of .* client,/],
   [['pack'], /^usage: npm run pack/],
