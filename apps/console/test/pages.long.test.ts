@@ -192,6 +192,16 @@ test('records are searched and followed', async () => {
   await expect.poll(newest).not.toBe(before);
 });
 
+test('Search reads again although the filter is the same', async () => {
+  await using producer = new Producer({ bootstrapServers: demo.cluster.bootstrapServers });
+  await producer.send({ topic: 'other-8', value: 'first' });
+  await page.goto('/topics/other-8');
+  await page.getByRole('status').getByText('1 record.').waitFor();
+  await producer.send({ topic: 'other-8', value: 'second' });
+  await page.getByRole('button', { name: 'Search', exact: true }).click();
+  await page.getByRole('status').getByText('2 records.').waitFor();
+});
+
 test('a page says that its topic was deleted', async () => {
   await page.goto('/topics/other-7');
   await page.getByText('This topic has no records.').waitFor();

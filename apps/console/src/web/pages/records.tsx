@@ -105,8 +105,9 @@ export function Records({ topic }: { topic: TopicDetails }) {
   // A topic that was deleted and created again has other records. So has one whose leaders fail or come back.
   const version = `topicId=${topic.topicId}&missing=${cutOff + topic.withoutLeader}`;
   const changes = useChangeCount();
-  // A live list gets new records by itself. Another one is read again after this user has written some, and for a topic's first ones.
-  const written = isLive ? '' : `&changes=${changes}&empty=${topic.records === 0}`;
+  const [searches, setSearches] = useState(0);
+  // A live list gets new records by itself. Another one is read again at each Search, after this user has written some, and for a topic's first ones.
+  const written = isLive ? '' : `&searches=${searches}&changes=${changes}&empty=${topic.records === 0}`;
   const stream = useRecordStream(`/api${path('topics', topic.name, 'records')}?${query}&${version}${written}`, isNewestFirst);
   const apply = (nextKind: FilterKind, text: string): void =>
     setAddress({ text: null, key: null, header: null, expression: null, [nextKind]: text.trim() });
@@ -120,6 +121,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
         onSubmit={(event) => {
           event.preventDefault();
           apply(chosenKind, draft);
+          setSearches(searches + 1);
         }}
       >
         <select
