@@ -3,9 +3,10 @@
  * do for a reader, so that no sample may disturb a later one. The fragments of other READMEs run in their contexts, each with its own broker.
  */
 import { execFileSync, spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
-import { format } from 'node:util';
+import { createInterface } from 'node:readline';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { startBroker, type RunningBroker } from '@millrace/broker';
 import { startRegistry, type RunningRegistry } from '@millrace/schema-registry';
@@ -39,15 +40,7 @@ afterAll(async () => {
   millrace.remove();
 });
 
-// @platformatic/kafka needs it, and Node.js 20 lacks it.
-if (!('withResolvers' in Promise)) {
-  const withResolvers = (): object => {
-    const deferred = {};
-    const promise = new Promise((resolve, reject) => Object.assign(deferred, { resolve, reject }));
-    return Object.assign(deferred, { promise });
-  };
-  Object.assign(Promise, { withResolvers });
-}
+const withResolvers = new URL('./samples/with-resolvers.ts', import.meta.url).href;
 
 /** Only a program that hangs runs for so long. */
 const LIMIT_MS = 550_000;
@@ -108,30 +101,39 @@ async function runShell(page: string, samples: readonly Sample[], directory: str
   for (const line of samples.flatMap(({ prints }) => prints)) expect(output.split('\n')).toContain(line);
 }
 
+/** A program has this long to exit after its last expected line. */
+const EXIT_LIMIT_MS = 60_000;
+const onSources = ['--conditions=@millrace/source', '--import', 'tsx'];
+
 /**
- * Imports the programs into this process, which has loaded the packages already. A program that handles SIGTERM, as a service
- * does, gets it when it has printed all expected lines.
+ * Runs each program in a process of its own, which must exit by itself. A program that handles SIGTERM, as a service does, gets it when
+ * it has printed all expected lines.
  */
 async function runPrograms(page: string, samples: readonly Sample[], directory: string): Promise<void> {
   for (const { code, line, prints } of samples) {
     const path = join(directory, `line-${line}.ts`);
     writeFileSync(path, code);
-    const printed: string[] = [];
-    const before = process.listeners('SIGTERM');
-    let isSignalled = false;
-    const log = vi.spyOn(console, 'log').mockImplementation((...values: unknown[]) => {
-      printed.push(...format(...values).split('\n'));
-      if (isSignalled || !prints.every((text) => printed.includes(text))) return;
-      isSignalled = true;
-      for (const listener of process.listeners('SIGTERM')) if (!before.includes(listener)) listener('SIGTERM');
+    const env = { ...process.env, NO_COLOR: '1' };
+    const child = spawn(process.execPath, [...onSources, '--import', withResolvers, path], {
+      cwd: directory,
+      env,
+      timeout: LIMIT_MS,
+      killSignal: 'SIGKILL',
     });
-    try {
-      await import(/* @vite-ignore */ path);
-    } catch (error) {
-      throw new Error(`${page}:${line} failed after it printed:\n${printed.join('\n')}`, { cause: error });
-    } finally {
-      log.mockRestore();
-    }
+    const printed: string[] = [];
+    let errors = '';
+    let late: NodeJS.Timeout | undefined;
+    child.stderr.setEncoding('utf8').on('data', (text: string) => (errors += text));
+    createInterface({ input: child.stdout }).on('line', (text) => {
+      printed.push(text);
+      if (late !== undefined || !prints.every((expected) => printed.includes(expected))) return;
+      if (code.includes("'SIGTERM'")) child.kill('SIGTERM');
+      late = setTimeout(() => child.kill('SIGKILL'), EXIT_LIMIT_MS);
+    });
+    const [exitCode, signal] = await once(child, 'close');
+    clearTimeout(late);
+    const ending = signal === 'SIGKILL' ? 'did not exit by itself' : 'failed';
+    expect(signal ?? exitCode, `${page}:${line} ${ending} after it printed:\n${printed.join('\n')}\n${errors}`).toBe(0);
     expect(printed, `${page}:${line}`).toEqual(expect.arrayContaining([...prints]));
   }
 }
@@ -140,7 +142,7 @@ async function runNodeTests(samples: readonly Sample[], directory: string): Prom
   for (const { line, code } of samples) {
     const path = join(directory, `line-${line}.ts`);
     writeFileSync(path, code);
-    expect(await run(process.execPath, ['--conditions=@millrace/source', '--import', 'tsx', path], directory)).toMatchObject({ code: 0 });
+    expect(await run(process.execPath, [...onSources, path], directory)).toMatchObject({ code: 0 });
   }
 }
 
@@ -220,12 +222,22 @@ const placeOf = ({ page, line }: Block): string => `${page}:${line}`;
 const isProgram = ({ language, code }: Block): boolean =>
   language === '' ? /^ *(?:import|const|await) /m.test(code) : /^(?:[cm]?[jt]sx?|javascript|typescript)$/.test(language);
 
-test('the programs have no type errors', async () => {
+/** A library must be able to name the types that it passes on, because `tsc --init` turns on declarations. */
+const PASSES_TYPES_ON = `
+import type { ConsumerRecord } from '@millrace/client';
+export const partsOf = (record: ConsumerRecord) => ({ key: record.key, headers: record.headers, all: record.toJSON() });
+export function headersOf(record: ConsumerRecord) {
+  return record.headers;
+}
+`;
+
+test('the programs have no type errors in a project from tsc --init', async () => {
   for (const { page, line, code } of sessions()) writeFileSync(join(scratch, `${page.replaceAll('/', '-')}-${line}.ts`), code);
-  const tsconfig = join(scratch, 'tsconfig.json');
-  const compilerOptions = { noUnusedLocals: false, noUnusedParameters: false };
-  const base = relative(scratch, join(root, 'tsconfig.tests.json'));
-  writeFileSync(tsconfig, JSON.stringify({ extends: base, compilerOptions, include: ['**/*.ts'] }));
-  const { output } = await run(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', tsconfig], root);
+  writeFileSync(join(scratch, 'passes-types-on.ts'), PASSES_TYPES_ON);
+  const tsc = join(root, 'node_modules/typescript/bin/tsc');
+  expect(await run(process.execPath, [tsc, '--init'], scratch)).toMatchObject({ code: 0 });
+  // The generated file tells users of Node.js to add its types.
+  const flags = ['--types', 'node', '--customConditions', '@millrace/source', '--noEmit'];
+  const { output } = await run(process.execPath, [tsc, '-p', '.', ...flags], scratch);
   expect(output).toBe('');
 });
