@@ -236,8 +236,8 @@ test('the programs have no type errors in a project from tsc --init', async () =
   writeFileSync(join(scratch, 'passes-types-on.ts'), PASSES_TYPES_ON);
   const tsc = join(root, 'node_modules/typescript/bin/tsc');
   expect(await run(process.execPath, [tsc, '--init'], scratch)).toMatchObject({ code: 0 });
-  // The generated file tells users of Node.js to add its types.
-  const flags = ['--types', 'node', '--customConditions', '@millrace/source', '--noEmit'];
+  // The generated file tells users of Node.js to set the first two.
+  const flags = ['--lib', 'esnext', '--types', 'node', '--customConditions', '@millrace/source', '--noEmit'];
   const { output } = await run(process.execPath, [tsc, '-p', '.', ...flags], scratch);
   expect(output).toBe('');
 });
