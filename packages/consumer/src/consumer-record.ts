@@ -4,11 +4,12 @@ import type { RecordHeader, RecordRun, RecordView, TimestampType } from '@millra
 type Encoding = 'ascii' | 'base64' | 'base64url' | 'binary' | 'hex' | 'latin1' | 'utf-8' | 'utf8' | 'utf16le';
 
 /** With the types of Node.js it has the `toString` of a Buffer. Any Uint8Array fits it, so that tests can make records of their own. */
-type RecordBytes = typeof globalThis extends { Buffer: unknown }
+export type RecordBytes = typeof globalThis extends { Buffer: unknown }
   ? Uint8Array & { toString(encoding?: Encoding, start?: number, end?: number): string }
   : Uint8Array;
 
-interface ReceivedHeader extends RecordHeader {
+/** A header of a record that a consumer has read. */
+export interface ReceivedHeader extends RecordHeader {
   readonly value: RecordBytes | null;
 }
 

@@ -10,7 +10,7 @@ export {
   type IsolationLevel,
   type RebalanceListener,
 } from './consumer-options.js';
-export { ConsumerRecord, ConsumerRecords } from './consumer-record.js';
+export { ConsumerRecord, ConsumerRecords, type ReceivedHeader, type RecordBytes } from './consumer-record.js';
 export { decodeAssignment, decodeMember, PROTOCOL_TYPE as consumerProtocolType } from './group/consumer-protocol.js';
 export type { StreamsGroupMember, StreamsGroupTasks } from './group/streams-group-membership.js';
 export { ShareConsumer } from './share/share-consumer.js';
