@@ -1,19 +1,12 @@
 /** The records that `send` and `sendBatch` take, and the checks that they pass first. */
 import { checkedNumber, valueText } from '@millrace/config/internal/options';
-import type { RecordHeader } from '@millrace/protocol';
+import type { RecordHeaders } from '@millrace/serialization';
+import { headerEntries, isHeaderMap } from '@millrace/serialization/internal';
+
+export { headerEntries, isHeaderMap, type RecordHeaders };
 
 /** What is written without a serializer: bytes, a string as UTF-8, or null. */
 export type Data = Uint8Array | string | null;
-
-/**
- * `{ name: value }` with one value or a list of them, a Map, a list of `[name, value]`, or the headers of a record that a consumer read.
- * Lists keep their order and may repeat a name.
- */
-export type RecordHeaders =
-  | readonly (readonly [string, Data])[]
-  | readonly RecordHeader[]
-  | ReadonlyMap<string, Data | readonly Data[]>
-  | Readonly<Record<string, Data | readonly Data[]>>;
 
 /** A record of a topic that is given separately. */
 export interface TopicRecord<K = Data, V = Data> {
@@ -123,25 +116,4 @@ export function ensureData(name: string, data: unknown): void {
 
 function isData(data: unknown): data is Data {
   return typeof data === 'string' || data === null || data instanceof Uint8Array;
-}
-
-/** `instanceof Map` would miss a Map from Jest's sandbox. */
-export function isHeaderMap(headers: object): headers is ReadonlyMap<string, Data | readonly Data[]> {
-  return Symbol.iterator in headers && 'get' in headers;
-}
-
-/** Returns headers of any form as pairs of name and value. */
-export function headerEntries(headers: RecordHeaders): (readonly [string, Data])[] {
-  if (!Array.isArray(headers)) {
-    const entries = isHeaderMap(headers) ? [...headers] : Object.entries(headers as Readonly<Record<string, Data | readonly Data[]>>);
-    // `flatMap` takes several times as long as the rest of `send`.
-    if (!entries.some((entry) => Array.isArray(entry[1]))) return entries as [string, Data][];
-    return entries.flatMap(([name, value]) =>
-      // A list is not bytes: Uint8Array is no Array.
-      Array.isArray(value) ? value.map((one: Data): [string, Data] => [name, one]) : [[name, value as Data] as const],
-    );
-  }
-  return (headers as readonly (readonly [string, Data] | RecordHeader)[]).map((header) =>
-    typeof header === 'object' && header !== null && 'key' in header ? [header.key, header.value] : header,
-  );
 }

@@ -33,6 +33,7 @@ export {
   type HeadersToWrite,
   type JsonOptions,
   type Part,
+  type RecordHeaders,
   type Serde,
   type SerdeErrorReason,
   type Serializer,

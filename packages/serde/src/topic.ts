@@ -10,9 +10,11 @@ import {
   type Deserializer,
   type HeadersToRead,
   type Part,
+  type RecordHeaders,
   type Serde,
   type Serializer,
 } from '@millrace/serialization';
+import { headerEntries } from '@millrace/serialization/internal';
 import {
   isStandardSchema,
   standardDeserializer,
@@ -34,6 +36,9 @@ export interface RecordToEncode<K, V> {
   /** Milliseconds since the epoch. */
   readonly timestamp?: number;
 }
+
+/** `encode` takes headers in every form. `RecordToEncode` has only pairs, because programs read its members too. */
+type WithAnyHeaders<K, V> = Omit<RecordToEncode<K, V>, 'headers'> & { readonly headers?: RecordHeaders | undefined };
 
 /** The same record in bytes, as `producer.send` takes it. */
 export interface EncodedTopicRecord {
@@ -106,9 +111,9 @@ export class Topic<K, V, ReadKey = K, ReadValue = V> {
   }
 
   /** @throws SerdeError for a key or value that cannot be written */
-  async encode({ key = null, value, headers = [], ...rest }: RecordToEncode<K, V>): Promise<EncodedTopicRecord> {
+  async encode({ key = null, value, headers = [], ...rest }: WithAnyHeaders<K, V>): Promise<EncodedTopicRecord> {
     // A copy, because serializers may add the schema ID to the headers.
-    const written = headers.map(([name, content]): [string, Uint8Array | string | null] => [name, content]);
+    const written = pairsOf(this.name, headers);
     const [keyBytes, valueBytes] = await both(
       () => this.#key.serializer.serialize(this.name, key, written),
       () => this.#value.serializer.serialize(this.name, value, written),
@@ -166,6 +171,16 @@ export function defineTopic(
   if (writes !== undefined && !isStandardSchema(key) && !isStandardSchema(value))
     throw new TypeError(`${caller}: writes needs a Standard Schema as key or value; with a registry, pass it to jsonSerializer()`);
   return new Topic(name, { key: serdeOf(caller, 'key', key, writes), value: serdeOf(caller, 'value', value, writes) });
+}
+
+function pairsOf(topic: string, headers: RecordHeaders): EncodedTopicRecord['headers'] {
+  const wrong = (given: unknown): TypeError =>
+    new TypeError(`topic ${topic}: headers: expected { name: value } or a list of [name, value], got ${valueText(given)}`);
+  if (typeof headers !== 'object' || headers === null) throw wrong(headers);
+  return headerEntries(headers).map((header) => {
+    if (!Array.isArray(header)) throw wrong(header);
+    return [header[0], header[1]];
+  });
 }
 
 /** Whether it is an array, or the argument of `eachMessage` or `eachBatch`. These have no value, so they would be read as tombstones. */

@@ -77,6 +77,23 @@ describe('a topic', () => {
     expect(await orders.decode(encoded)).toMatchObject({ key: null, value: null });
   });
 
+  test('takes headers in every form that send takes', async () => {
+    const notes = defineTopic('notes', { value: text() });
+    const web = Buffer.from('web');
+    for (const headers of [
+      { source: web },
+      { source: [web] },
+      new Map([['source', web]]),
+      [{ key: 'source', value: web }],
+      [['source', web]] as const,
+    ])
+      expect((await notes.encode({ value: 'a', headers })).headers).toEqual([['source', web]]);
+    for (const headers of ['source', ['source', 'web'], null])
+      await expect(notes.encode({ value: 'a', headers: headers as never })).rejects.toThrow(
+        'topic notes: headers: expected { name: value }',
+      );
+  });
+
   test('adds schema IDs to a copy of the headers', async () => {
     const orders = ordersOf(new FakeRegistry(), 'header');
     const headers: [string, string][] = [['trace', 't1']];

@@ -1,4 +1,5 @@
-/** What `@millrace/serde` shares with the ready-made serdes. It may change in any release. */
+/** What the producer and `@millrace/serde` share with this package. It may change in any release. */
 export { inexactNumber, mayHaveInexactNumber } from './inexact-numbers.js';
 export { jsonProblem } from './json-problem.js';
+export { headerEntries, isHeaderMap } from './record-headers.js';
 export { className, hasMembers, isWellFormed, pathText, type ValueProblem } from './values.js';
