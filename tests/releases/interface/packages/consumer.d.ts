@@ -489,6 +489,8 @@ export type { OffsetResponse };
 export type { OffsetToCommit };
 export type { PollOptions };
 export type { RebalanceListener };
+export type { ReceivedHeader };
+export type { RecordBytes };
 export type { RecordOrigin };
 export type { RetryTopic };
 export type { RunOptions };

@@ -12,6 +12,7 @@ import { NetworkClient } from '@millrace/network-client';
 import { NetworkError } from '@millrace/platform';
 import { OffsetToCommit } from '@millrace/network-client';
 import { RecordHeader } from '@millrace/protocol';
+import { RecordHeaders } from '@millrace/serialization';
 import { Serde } from '@millrace/serialization';
 import { SerdeError } from '@millrace/serialization';
 import { Serializer } from '@millrace/serialization';
@@ -213,10 +214,6 @@ interface ProducerStreamOptions<Chunk> {
   readonly highWaterMark?: number;
   readonly signal?: AbortSignal | undefined;
 }
-type RecordHeaders = readonly (readonly [
-  string,
-  Data
-])[] | readonly RecordHeader[] | ReadonlyMap<string, Data | readonly Data[]> | Readonly<Record<string, Data | readonly Data[]>>;
 interface RecordMetadata {
   readonly topic: string;
   readonly partition: number;

@@ -12,6 +12,7 @@ import { MessageShape } from '@bufbuild/protobuf';
 import { Metadata } from '@millrace/schema';
 import { Part } from '@millrace/serialization';
 import { Random } from '@millrace/platform';
+import { RecordHeaders } from '@millrace/serialization';
 import { ResolveReference } from '@millrace/schema';
 import { Rule } from '@millrace/schema';
 import { RuleSet } from '@millrace/schema';
@@ -626,7 +627,7 @@ declare class Topic<K, V, ReadKey = K, ReadValue = V> {
     readonly key: Serde<K>;
     readonly value: Serde<V>;
   });
-  encode({ key, value, headers, ...rest }: RecordToEncode<K, V>): Promise<EncodedTopicRecord>;
+  encode({ key, value, headers, ...rest }: WithAnyHeaders<K, V>): Promise<EncodedTopicRecord>;
   decode<R extends RecordToDecode>(record: R): Promise<DecodedRecord<AsRead<ReadKey>, AsRead<ReadValue>, R>>;
 }
 type TopicPart<T> = Serde<T>;
@@ -667,6 +668,9 @@ type Value_2<S, Root> = S extends {
 } ? Value_2<Part, Root> : Plain<S, Root>;
 type Versions = Pick<SchemaRegistry, 'version' | 'latestVersion'>;
 type WarningCode = (typeof warningCodes)[number];
+type WithAnyHeaders<K, V> = Omit<RecordToEncode<K, V>, 'headers'> & {
+  readonly headers?: RecordHeaders | undefined;
+};
 type Writable<T> = T extends readonly unknown[] | object ? {
   -readonly [K in keyof T]: Writable<T[K]>;
 } : T;
@@ -860,6 +864,7 @@ export type { Part };
 export type { Patterns };
 export type { ProtobufDeserializerOptions };
 export type { ProtobufSerializerOptions };
+export type { RecordHeaders };
 export type { RecordOf };
 export type { RecordToDecode };
 export type { RecordToEncode };

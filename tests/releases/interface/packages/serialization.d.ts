@@ -1,3 +1,4 @@
+type Data = Uint8Array | string | null;
 interface Deserializer<T> {
   deserialize(topic: string, bytes: Uint8Array, headers?: HeadersToRead): T | Promise<T>;
   deserialize(topic: string, bytes: Uint8Array | null | undefined, headers?: HeadersToRead): T | null | Promise<T | null>;
@@ -18,6 +19,14 @@ interface JsonOptions {
   inexactNumbers?: 'refuse' | 'string' | 'round';
 }
 type Part = 'key' | 'value';
+type RecordHeader = {
+  readonly key: string;
+  readonly value: Uint8Array | null;
+};
+type RecordHeaders = readonly (readonly [
+  string,
+  Data
+])[] | readonly RecordHeader[] | ReadonlyMap<string, Data | readonly Data[]> | Readonly<Record<string, Data | readonly Data[]>>;
 interface Serde<T> {
   readonly serializer: Serializer<T>;
   readonly deserializer: Deserializer<NoInfer<T>>;
@@ -53,6 +62,7 @@ export type { HeadersToRead };
 export type { HeadersToWrite };
 export type { JsonOptions };
 export type { Part };
+export type { RecordHeaders };
 export type { Serde };
 export { SerdeError };
 export type { SerdeErrorPlace };
