@@ -26,7 +26,9 @@ export function bytesPerCore(saturated: Measurement): number {
 export function sizingOf(measurements: readonly Measurement[], disk: number): Sizing | null {
   const saturated = measurements.filter((one) => one.replicas > 1 && one.workload.rate === 0 && bytesPerCore(one) > 0);
   if (saturated.length === 0) return null;
-  const { replicas, workload, storedRatio } = saturated[0]!;
+  const { replicas, workload } = saturated[0]!;
+  // Small batches compress less, and the totals must hold for each row.
+  const storedRatio = Math.max(...saturated.map((one) => one.storedRatio));
   // With one consumer group, a cluster receives, writes and sends each produced byte once for each replica.
   const replicated = loadsMegabytes.map((load) => load * 1e6 * replicas * storedRatio);
   const sizeFlag = workload.recordBytes === RECORD_BYTES ? '' : ` --record-size ${workload.recordBytes}`;
