@@ -115,3 +115,29 @@ test('decompressBatch refuses a batch that is cut, or shorter than its header', 
   expect(() => decompressBatch(withInt32(batchOf(valid), 8, 20), 0)).toThrow('record batch is incomplete');
   expect([...decompressBatch(batchOf(valid), 0)]).toEqual(valid);
 });
+
+test.each([
+  ['CreateTime', [5, 7, 2 ** 40]],
+  ['LogAppendTime', [99, 99, 99]],
+] as const)('runs of a batch with %s have the parts of each record', (timestampType, timestamps) => {
+  const builder = new RecordBatchBuilder({ baseOffset: 10, timestampType, maxTimestamp: 99 });
+  builder.append(5, null, utf8('v'));
+  builder.append(7, utf8('k'), null, [
+    { key: 'empty', value: null },
+    { key: 'h', value: utf8('x') },
+  ]);
+  builder.append(2 ** 40, utf8('k'.repeat(200)), utf8('v'.repeat(20_000)));
+  const reader = new RecordReader(builder.build());
+  reader.nextBatch();
+  const records: unknown[] = [];
+  for (let run = reader.nextRun(2); run !== undefined; run = reader.nextRun(2))
+    for (let at = run.start, left = run.count; left > 0; left--, at = run.after(at)) {
+      const headers = run.headersAt(at).map(({ key, value }) => `${key}=${textOf(value)}`);
+      records.push([run.count, run.offsetAt(at), run.timestampAt(at), textOf(run.keyAt(at)), textOf(run.valueAt(at)), headers]);
+    }
+  expect(records).toEqual([
+    [2, 10, timestamps[0], '-', 'v', []],
+    [2, 11, timestamps[1], 'k', '-', ['empty=-', 'h=x']],
+    [1, 12, timestamps[2], 'k'.repeat(200), 'v'.repeat(20_000), []],
+  ]);
+});
