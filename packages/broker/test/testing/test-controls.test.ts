@@ -56,7 +56,12 @@ function produce(name: string, records: Uint8Array, transactionalId: string | nu
 }
 
 function commit(groupId: string, name: string, committedOffset: number): Promise<unknown> {
-  const request = { groupId, topics: [{ name, partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] }] };
+  const request = {
+    groupId,
+    memberId: '',
+    generationIdOrMemberEpoch: -1,
+    topics: [{ name, partitions: [{ partitionIndex: 0, committedOffset, committedMetadata: '' }] }],
+  };
   return accepted(async () => (await connection.sendVersion(offsetCommitApi, request, 8)).topics[0]!.partitions[0]!);
 }
 
