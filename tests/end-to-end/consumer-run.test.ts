@@ -36,7 +36,8 @@ test('two members process every record, and the one that fails reaches the dead-
   const letters = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest' });
   letters.assign([{ topic: 'orders.dead', partition: 0 }]);
   let letter: ConsumerRecord | undefined;
-  while (letter === undefined || processed.size < 199) letter ??= (await letters.poll({ timeoutMs: 100 })).records[0];
+  while (letter === undefined) letter = (await letters.poll({ timeoutMs: 100 })).records[0];
+  await expect.poll(() => processed.size).toBe(199);
   for (const { consumer, ended } of members) {
     await consumer.close();
     await ended;
