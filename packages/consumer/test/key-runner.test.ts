@@ -275,14 +275,18 @@ test('reads 20,000 offsets beyond a blocked key, and a stop there repeats no rec
     if (isBlocked && offset === 0) throw new Error('down');
     done.push(offset);
   };
-  await world.running({ eachMessage, retries: 1_000 }, async (consumer) => {
-    while (done.length < 18_000) await world.wait(1_000);
-    await world.wait(5_000);
-    expect(await consumer.position(first)).toBe(20_010);
-    await consumer.stop();
-    isBlocked = false;
-    void consumer.run({ eachMessage, recordsConcurrentlyProcessed: 4 });
-    await world.until(() => world.committed() === world.end);
-  });
+  await world.running(
+    { eachMessage, retries: 1_000 },
+    async (consumer) => {
+      while (done.length < 18_000) await world.wait(1_000);
+      await world.wait(5_000);
+      expect(await consumer.position(first)).toBe(20_010);
+      await consumer.stop();
+      isBlocked = false;
+      void consumer.run({ eachMessage, recordsConcurrentlyProcessed: 4 });
+      await world.until(() => world.committed() === world.end);
+    },
+    { autoCommitIntervalMs: 5_000 },
+  );
   expect(sorted(done)).toEqual(numbers(0, world.end));
 });

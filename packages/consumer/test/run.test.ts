@@ -447,8 +447,8 @@ test.each(numbers(1, 13))('seed %i: nothing is lost or out of order through reba
     let ended = consumer.run(run);
     for (let round = 0; round < 15; round++) {
       await world.wait(200 * random.float());
-      for (const { partition, offset } of world.commits)
-        for (const processed of numbers(0, offset)) expect(done[partition]!.has(processed)).toBe(true);
+      const tooFar = world.commits.filter(({ partition, offset }) => !numbers(0, offset).every((one) => done[partition]!.has(one)));
+      expect(tooFar).toEqual([]);
       if (random.below(3) === 0) {
         await consumer.stop();
         await ended;
