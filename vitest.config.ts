@@ -4,12 +4,15 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config';
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
+import { compiledLibraries, compiledModule } from './scripts/test-compile.js';
 import { needSources } from './tests/settings/need-sources.js';
 
 // `*.long.test.ts` (many seeds, crash rounds, third-party programs) run alone, and only under MILLRACE_LONG=1: `npm run test:long`.
 const long = process.env['MILLRACE_LONG'] === '1';
 // Tests run on the sources, unless `npm run test:long` has just built the packages.
 const isBuilt = process.env['MILLRACE_BUILT'] === '1';
+// A whole run of `npm test` compiles the libraries first.
+const isCompiled = process.env['MILLRACE_COMPILED'] === '1';
 
 /** The directory with the tests of each name that `--project` accepts. */
 const directories = new Map([
@@ -20,9 +23,12 @@ const directories = new Map([
   ['tests', 'tests'],
 ]);
 
-/** These files change or measure the state of their process, so each gets a new one. */
+const { values } = parseArgs({ options: { project: { type: 'string', multiple: true } }, strict: false });
+const named = [...directories].filter(([name]) => values.project?.includes(name));
+
+/** These files change or measure the state of their process, so each gets a new one. They always run on the sources. */
 const isolated = [
-  'packages/platform/test/{node-locks,node-only,thread-pool,descriptors,sendfile}.test.ts',
+  'packages/platform/test/{node-compute,node-locks,node-only,thread-pool,descriptors,sendfile}.test.ts',
   'packages/protocol/test/compression.test.ts',
   'tests/end-to-end/zstd-on-demand.test.ts',
 ];
@@ -63,21 +69,30 @@ function builtProject(include: string[]): TestProjectInlineConfiguration {
   };
 }
 
+function sharedProject(include: string[]): TestProjectInlineConfiguration {
+  const onSources = project('shared', include, false, isolated);
+  if (!isCompiled) return onSources;
+  const globalSetup = join(import.meta.dirname, 'scripts/test-compile.ts');
+  return {
+    ...onSources,
+    plugins: [compiledLibraries()],
+    test: { ...onSources.test, globalSetup, server: { deps: { external: [compiledModule] } } },
+  };
+}
+
 /**
  * Each project costs a Vite server and its own workers, and loading the modules takes longer than most test files. So a package is a
  * project only if `--project` names it, and otherwise the short tests share their processes.
  */
 function projects(): TestProjectInlineConfiguration[] {
-  const { values } = parseArgs({ options: { project: { type: 'string', multiple: true } }, strict: false });
-  const named = [...directories].filter(([name]) => values.project?.includes(name));
   if (named.length > 0) return named.map(([name, directory]) => project(name, [filesIn(directory)], long || name === 'tests'));
   const all = [...directories.values()].map(filesIn);
-  if (!long) return [project('shared', all, false, isolated), project('isolated', isolated, true)];
+  if (!long) return [sharedProject(all), project('isolated', isolated, true)];
   return isBuilt ? [builtProject(all), project('sources', needSources, true)] : [project('long', all, true)];
 }
 
 /** These take longest. The seeds run in the background of all other long tests, with a low priority, so that no core is idle. */
-const startFirst = /simulation\/seeds\.long|fresh-clone\.long|four-jobs/;
+const startFirst = /simulation\/seeds\.long|fresh-clone\.long/;
 
 /** Files run in the order of their paths, so that a run does not depend on the durations of the last one. */
 class ByPath extends BaseSequencer {
@@ -97,5 +112,12 @@ export default defineConfig({
     // Halves the CPU time of a run with few tests.
     experimental: { fsModuleCache: true },
     projects: projects(),
+    // `npm run coverage` shows what the short tests of one package leave out of its own sources.
+    coverage: {
+      include: named.map(([, directory]) => directory.replace(/test$/, 'src/**/*.ts')),
+      exclude: ['**/generated/**'],
+      reporter: [['text', { skipFull: true }], 'html', 'json'],
+      reportOnFailure: true,
+    },
   },
 });

@@ -45,6 +45,8 @@ export function readArguments(args) {
   const byDefault = selectsTests ? [] : defaultFiles(values);
   // Short tests run on the sources. Long ones load the built packages and start the built programs.
   const builds = values.long && !values.watch;
+  // Compiling pays only for many files.
+  const compiles = !values.long && !values.watch && !selectsTests;
   return {
     help: values.help,
     watch: values.watch,
@@ -55,6 +57,7 @@ export function readArguments(args) {
     environment: {
       ...(values.long && { MILLRACE_LONG: '1' }),
       ...(builds && { MILLRACE_BUILT: '1' }),
+      ...(compiles && { MILLRACE_COMPILED: '1' }),
       ...(values.ci && { MILLRACE_CI_LIST: '1' }),
       ...(values.full && { MILLRACE_FULL: '1' }),
       ...('seed' in values && { MILLRACE_SEED: values.seed }),

@@ -4,6 +4,7 @@ import fc from 'fast-check';
 import { afterAll, beforeEach, type RunnerTask, vi } from 'vitest';
 import { checkExpectedErrors, checkLoggedErrors, forgetExpectedErrors } from '../tests/settings/logged-errors.js';
 import { firstSeed } from '../tests/settings/seeds.js';
+import { disableContexts } from './test-contexts.js';
 import { holdOutput } from './test-output.js';
 
 holdOutput();
@@ -36,6 +37,7 @@ Object.assign(process.env, {
 // oxlint-disable-next-line no-empty-pattern -- Vitest reads the names of fixtures from this parameter.
 afterAll(({}, file) => {
   vi.restoreAllMocks().unstubAllGlobals().unstubAllEnvs().useRealTimers();
+  disableContexts();
   // After `shareMetrics`, all later brokers and clients would write to one registry.
   Reflect.deleteProperty(globalThis, Symbol.for('millrace.metrics'));
   checkLoggedErrors();
