@@ -13,9 +13,10 @@ const METADATA_TOPIC = '__cluster_metadata';
 
 /**
  * Builds the response. `wallClockOffset` plus `now` are milliseconds since 1970. Versions before 2 have no directory IDs.
+ * @param raft null while the node loads its log
  */
 export function describeQuorum(
-  raft: Raft,
+  raft: Raft | null,
   request: DescribeQuorumRequest,
   version: number,
   now: number,
@@ -27,15 +28,15 @@ export function describeQuorum(
     partitions: partitions.map(({ partitionIndex }) => {
       if (refusal !== null)
         return { partitionIndex, ...refusal, leaderId: 0, leaderEpoch: 0, highWatermark: 0, currentVoters: [], observers: [] };
-      return describePartition(raft, raft.role as Leader, version, now, wallClockOffset);
+      return describePartition(raft!, raft!.role as Leader, version, now, wallClockOffset);
     }),
   }));
-  const nodes = version < 2 || refusal !== null ? [] : raft.voters.map(({ id, endpoints }) => ({ nodeId: id, listeners: [...endpoints] }));
+  const nodes = version < 2 || refusal !== null ? [] : raft!.voters.map(({ id, endpoints }) => ({ nodeId: id, listeners: [...endpoints] }));
   return { errorCode: ErrorCode.NONE, errorMessage: '', topics, nodes };
 }
 
 /** The request must name exactly the metadata partition, and this node must lead it. */
-function refusalOf(raft: Raft, { topics }: DescribeQuorumRequest): { errorCode: number; errorMessage: string } | null {
+function refusalOf(raft: Raft | null, { topics }: DescribeQuorumRequest): { errorCode: number; errorMessage: string } | null {
   const [topic] = topics;
   const isMetadata =
     topics.length === 1 &&
@@ -44,7 +45,7 @@ function refusalOf(raft: Raft, { topics }: DescribeQuorumRequest): { errorCode: 
     topic.partitions[0]?.partitionIndex === 0;
   if (!isMetadata)
     return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: 'This server does not host this topic-partition.' };
-  if (raft.role.name !== 'leader')
+  if (raft?.role.name !== 'leader')
     return { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, errorMessage: 'This node is not the leader of the quorum.' };
   return null;
 }

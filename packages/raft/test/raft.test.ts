@@ -247,6 +247,11 @@ describe('a leader of three', () => {
     expect(nodes?.map((one) => one.nodeId)).toEqual([1, 2, 3]);
   });
 
+  test('responds with NOT_LEADER_OR_FOLLOWER to DescribeQuorum while the node loads its log', () => {
+    const request = { topics: [{ topicName: '__cluster_metadata', partitions: [{ partitionIndex: 0 }] }] };
+    expect(describeQuorum(null, request, 2, 0, 0)).toMatchObject({ topics: [{ partitions: [{ errorCode: 6 }] }], nodes: [] });
+  });
+
   test('refuses to describe other partitions', () => {
     const node = new Node(3);
     node.elect();
