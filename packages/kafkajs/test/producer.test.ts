@@ -68,7 +68,12 @@ test('fails with the same errors', async () => {
       number: () => send('orders', 7).catch(({ name }) => name),
       after: () => send('orders', ''),
       disconnected: () => producer.disconnect().then(() => send('orders', '')),
-      again: () => producer.connect().then(() => send('orders', '')),
+      again: async () => {
+        // kafkajs ends its new socket if the end of the old one arrives after the connect. The broker handles that end ahead of this request.
+        await world.topic('other');
+        await producer.connect();
+        return send('orders', '');
+      },
     });
   });
   expect(results).toMatchObject({ tooLarge: { rejects: { type: 'MESSAGE_TOO_LARGE' } }, again: [{ baseOffset: '1' }] });
