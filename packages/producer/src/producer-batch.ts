@@ -199,7 +199,7 @@ export class ProducerBatch {
     return part === undefined ? (this.#recordFailures?.get(index) ?? this.#failure) : part.batch.failureOf(index - part.firstIndex);
   }
 
-  /** Whether the broker has named this record as a cause of the failure. */
+  /** @internal Whether the broker has named this record as a cause of the failure. */
   isNamed(index: number): boolean {
     const part = this.#partOf(index);
     return part === undefined ? this.#recordFailures?.has(index) === true : part.batch.isNamed(index - part.firstIndex);

@@ -59,8 +59,10 @@ test.each<[Filter, boolean, string[]]>([
   ],
 ])('DescribeClientQuotas with %j, strict: %s, finds %j', async (filter, strict, expected) => {
   const { entries } = await quotas(filter, strict);
+  const byText = (left: string, right: string) => (left < right ? -1 : 1);
   const names: string[][] = entries!.map(({ entity }) => entity.map(({ entityName }) => entityName ?? ''));
-  expect(names.map((parts) => parts.toSorted().join('+')).toSorted()).toEqual(expected);
+  const joined: string[] = names.map((parts) => parts.toSorted(byText).join('+'));
+  expect(joined.toSorted(byText)).toEqual(expected);
 });
 
 test.each<[Filter, string]>([

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { OAuthBearerClient, OAuthBearerServer, PlainServer, ScramClient, scramCredentialKeys, ScramServer } from '../../src/sasl/index.js';
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
-const mechanism = 'SCRAM-SHA-256';
+const MECHANISM = 'SCRAM-SHA-256';
 
 async function outcome(step: () => unknown): Promise<string> {
   try {
@@ -15,11 +15,11 @@ async function outcome(step: () => unknown): Promise<string> {
 }
 
 function scramServer(iterations = 4096): ScramServer {
-  const keys = scramCredentialKeys(mechanism, new Uint8Array(32), bytes('salt'), iterations);
-  return new ScramServer({ mechanism, accountOf: () => ({ keys, user: 'alice', expiresAtMs: null }), nonce: 'server' });
+  const keys = scramCredentialKeys(MECHANISM, new Uint8Array(32), bytes('salt'), iterations);
+  return new ScramServer({ mechanism: MECHANISM, accountOf: () => ({ keys, user: 'alice', expiresAtMs: null }), nonce: 'server' });
 }
 
-const scramClient = (): ScramClient => new ScramClient({ mechanism, username: 'alice', password: 'secret', nonce: 'client' });
+const scramClient = (): ScramClient => new ScramClient({ mechanism: MECHANISM, username: 'alice', password: 'secret', nonce: 'client' });
 
 test('PLAIN accepts the user as its own authorization ID', () => {
   expect(new PlainServer(() => 'secret').respond(bytes('alice\0alice\0secret')).identity?.user).toBe('alice');

@@ -381,7 +381,7 @@ declare const assignors: Record<AssignorName, Assignor>;
 declare const consumerOptionTable: OptionTable<ConsumerOptions>;
 declare function consumerStream(consumer: Consumer, options?: ConsumerStreamOptions): ConsumerStream;
 declare function decodeAssignment(bytes: Uint8Array): TopicPartition[];
-declare function decodeMember(memberId: string, groupInstanceId: string | null, metadata: Uint8Array, assignor: Assignor): GroupMember;
+declare function decodeMember(memberId: string, groupInstanceId: string | null, metadata: Uint8Array, assignor: Pick<Assignor, 'ownedFromUserData'>): GroupMember;
 declare const runOptionTable: OptionTable<RunOptions>;
 declare const shareConsumerOptionTable: OptionTable<ShareConsumerOptions>;
 declare const shareRunOptionTable: OptionTable<ShareRunOptions>;

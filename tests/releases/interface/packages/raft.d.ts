@@ -489,7 +489,7 @@ declare function controlBatch(records: readonly ReadControlRecord[], { baseOffse
 declare function controlRecordBytes(record: ReadControlRecord): ControlRecordBytes;
 declare function controlRecordFrom(key: Uint8Array | null, value: Uint8Array | null): ReadControlRecord | null;
 declare const defaultTimeouts: RaftTimeouts;
-declare function describeQuorum(raft: Raft, request: DescribeQuorumRequest, version: number, now: number, wallClockOffset: number): DescribeQuorumResponse;
+declare function describeQuorum(raft: Raft | null, request: DescribeQuorumRequest, version: number, now: number, wallClockOffset: number): DescribeQuorumResponse;
 declare function findVoter(voters: VoterSet, replica: ReplicaKey): Voter | undefined;
 declare function hasEndpoint({ endpoints }: Pick<Voter, 'endpoints'>, listenerName: string): boolean;
 declare const initialQuorumState: QuorumState;
