@@ -7,7 +7,7 @@ import { propertiesFile, type CommonOptions } from './command.js';
 import type { ToolIo } from './io.js';
 import { ToolError } from './tool.js';
 
-export const DEFAULT_BOOTSTRAP_SERVERS = '127.0.0.1:9092';
+const DEFAULT_BOOTSTRAP_SERVERS = '127.0.0.1:9092';
 
 /** How long a tool tries to reach a broker. */
 export const CONNECT_LIMIT_MS = 5_000;

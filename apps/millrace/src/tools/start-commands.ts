@@ -4,6 +4,14 @@ import { ownCommand } from '../cli/own-command.js';
 
 const body = JSON.stringify({ schema: JSON.stringify({ type: 'string' }) });
 
+/**
+ * A command for the broker that was just started. It names even the default address, because the terminal into which it is pasted may
+ * choose another cluster: the flag wins over `MILLRACE_BOOTSTRAP_SERVERS`, and is refused together with `MILLRACE_PROFILE`.
+ */
+export function commandFor(address: string, command: string): string {
+  return `${ownCommand()} ${command} --bootstrap-server ${shellWord(address)}`;
+}
+
 /** PowerShell and cmd.exe have no common way to quote JSON, and PowerShell 5 gives the name `curl` to another command. */
 export function registerCommands(registryUrl: string, platform: string = process.platform): string[] {
   const url = `${registryUrl}/subjects/greetings-value/versions`;

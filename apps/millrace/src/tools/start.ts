@@ -4,14 +4,11 @@ import type { MetricsServer } from '@millrace/metrics';
 import type { LogLevel } from '@millrace/platform';
 import type { RunningRegistry } from '@millrace/schema-registry';
 import { addressText } from '@millrace/text/internal/address';
-import { shellWord } from '@millrace/text';
 import { Command, Option } from 'commander';
-import { DEFAULT_BOOTSTRAP_SERVERS } from '../cli/cluster.js';
 import { keyValues, parseFlags, repeated, toolCommand, wholeNumber } from '../cli/command.js';
 import { LOCAL_NODE, NODE_SERVES, type ToolIo } from '../cli/io.js';
-import { ownCommand } from '../cli/own-command.js';
 import { refuseShadowedPort } from './shadowed-port.js';
-import { registerCommands, startWith } from './start-commands.js';
+import { commandFor, registerCommands, startWith } from './start-commands.js';
 import { overridesOfEnvironment } from './start-variables.js';
 import { type Tool, ToolError } from '../cli/tool.js';
 import { startConsoleOf, streamsOption } from './web-console.js';
@@ -254,28 +251,26 @@ function registryAddress({ host, schemaRegistryPort }: StartFlags): string {
   return `http://${addressText({ host, port: schemaRegistryPort })}`;
 }
 
-function clusterGreeting(bootstrapServers: string, directories: readonly string[]): string[] {
+export function clusterGreeting(bootstrapServers: string, directories: readonly string[]): string[] {
   const [first = ''] = bootstrapServers.split(',');
-  const where = first === DEFAULT_BOOTSTRAP_SERVERS ? '' : ` --bootstrap-server ${shellWord(first)}`;
   return [
     `Millrace is a Kafka cluster of ${directories.length} nodes, with its data in ${directories.join(', ')}. Ctrl-C stops it.`,
     `bootstrap.servers=${bootstrapServers}`,
     'Try next:',
-    `  ${ownCommand()} topics${where} --create --topic greetings --partitions 3`,
-    `  ${ownCommand()} topics${where} --describe --topic greetings`,
+    `  ${commandFor(first, 'topics create greetings --partitions 3')}`,
+    `  ${commandFor(first, 'topics describe greetings')}`,
   ];
 }
 
 /** Where the broker listens, and what to try next. */
 export function greeting(bootstrapServers: string, directories: readonly string[]): string[] {
   const data = directories.length === 0 ? 'memory' : directories.join(', ');
-  const where = bootstrapServers === DEFAULT_BOOTSTRAP_SERVERS ? '' : ` --bootstrap-server ${shellWord(bootstrapServers)}`;
   return [
     `Millrace is a Kafka broker on ${bootstrapServers}, with its data in ${data}. Ctrl-C stops it. Try next:`,
-    `  ${ownCommand()} topics${where} --create --topic greetings`,
+    `  ${commandFor(bootstrapServers, 'topics create greetings')}`,
     // cmd.exe would send a space before the bar as part of the record.
-    `  echo hello${process.platform === 'win32' ? '' : ' '}| ${ownCommand()} console-producer${where} --topic greetings`,
-    `  ${ownCommand()} console-consumer${where} --topic greetings --from-beginning`,
+    `  echo hello${process.platform === 'win32' ? '' : ' '}| ${commandFor(bootstrapServers, 'produce greetings')}`,
+    `  ${commandFor(bootstrapServers, 'consume greetings --from-beginning')}`,
   ];
 }
 
