@@ -14,6 +14,7 @@ const sections = [
         'getting-started',
         'how-it-works',
         'features',
+        'before-production',
         'guarantees',
         'limitations',
         'differences',

@@ -16,7 +16,7 @@ import { blocksOf, blockWith, edited, samplesOf, type Block, type Sample } from 
 
 const root = join(import.meta.dirname, '../..');
 const guides = readdirSync(join(root, 'docs/guides')).map((name) => `docs/guides/${name}`);
-const pages = ['README.md', 'docs/getting-started.md', 'docs/containers.md', ...guides];
+const pages = ['README.md', 'docs/getting-started.md', 'docs/containers.md', 'docs/before-production.md', ...guides];
 pages.push('docs/security.md', 'docs/reference/warnings.md', 'docs/migrating-from-platformatic.md', 'docs/migrating-from-confluent.md');
 
 // Inside the repository, so that the programs can import the packages.
@@ -92,6 +92,34 @@ test.each(pages)('%s', async (page) => {
   );
   const tests = samples.filter(({ kind }) => kind === 'vitest');
   if (tests.length > 0) await runVitest(tests, directory);
+});
+
+test('each setting of docs/before-production.md changes a default of the programs that the page names', async () => {
+  // Only this test needs all connectors.
+  const { changedDefaults } = await import('./samples/changed-defaults.js');
+  const sources = ["Debezium's PostgreSQL", 'MySQL'];
+  const aliases = ["Confluent's sink", "Debezium's sink"];
+  expect(changedDefaults('docs/before-production.md')).toEqual({
+    'default.replication.factor': ['broker'],
+    'min.insync.replicas': ['broker'],
+    'log.flush.interval.messages': ['broker'],
+    'auto.create.topics.enable': ['broker'],
+    'offsets.retention.minutes': ['broker'],
+    'millrace.auto.create.cluster.enable': ['broker'],
+    'exactly.once.source.support': ['worker'],
+    'consumer.isolation.level': ['consumer of a worker'],
+    'timestamp.delay.interval.ms': ['SQL source'],
+    'keep.copies.equal': sources,
+    'truncate.rewritten.tables': sources,
+    'cascade.snapshot.max.rows': ['MySQL'],
+    'publication.autocreate.mode': ["Debezium's PostgreSQL"],
+    'merge.enabled': ['SQL sink', ...aliases],
+    'truncate.cascade.enabled': ['SQL sink', ...aliases],
+    'insert.mode': aliases,
+    'delete.enabled': aliases,
+    'pk.mode': ["Confluent's sink"],
+    'primary.key.mode': ["Debezium's sink"],
+  });
 });
 
 async function runShell(page: string, samples: readonly Sample[], directory: string, environment: Record<string, string>): Promise<void> {

@@ -1,0 +1,49 @@
+/** Checks the `properties` blocks of docs/before-production.md against the tables from which brokers, workers and connectors read them. */
+import { brokerTable, consumerTable, parseValue, propertiesRecord, type SettingsTable } from '@millrace/config';
+import { builtInConnectors } from '../../../apps/millrace-connect/src/built-in.js';
+import { checkOption } from '../../../packages/connect/src/options/option.js';
+import { distributedTable } from '../../../packages/connect/src/settings/worker-settings.js';
+import { blocksOf } from './page-samples.js';
+
+/** Whether a program knows the setting, accepts the value, and has another default. */
+type Reader = (name: string, text: string) => boolean;
+
+function readerOf(table: SettingsTable, prefix = ''): Reader {
+  return (name, text) => {
+    const setting = name.startsWith(prefix) ? table.get(name.slice(prefix.length)) : undefined;
+    if (setting === undefined) return false;
+    const given = parseValue(setting, text);
+    const usual = parseValue(setting, setting.default);
+    return given.ok && usual.ok && given.parsed.value !== usual.parsed.value;
+  };
+}
+
+function connector(className: string): Reader {
+  const { options } = builtInConnectors.find(({ name }) => name.endsWith(`.${className}`))!;
+  return (name, text) => {
+    const row = options[name];
+    if (row === undefined) return false;
+    const given = checkOption(name, row, text);
+    return given.errors.length === 0 && given.value !== checkOption(name, row, undefined).value;
+  };
+}
+
+const readers: Readonly<Record<string, Reader>> = {
+  broker: readerOf(brokerTable),
+  worker: readerOf(distributedTable),
+  'consumer of a worker': readerOf(consumerTable, 'consumer.'),
+  'SQL source': connector('SqliteSourceConnector'),
+  'SQL sink': connector('SqliteSinkConnector'),
+  "Confluent's sink": connector('connect.jdbc.JdbcSinkConnector'),
+  "Debezium's sink": connector('connector.jdbc.JdbcSinkConnector'),
+  "Debezium's PostgreSQL": connector('PostgresConnector'),
+  MySQL: connector('MySqlConnector'),
+};
+
+/** For each setting of the page, the programs whose default it changes. */
+export function changedDefaults(page: string): Record<string, string[]> {
+  const settings = blocksOf(page).flatMap(({ language, code }) =>
+    language === 'properties' ? Object.entries(propertiesRecord(code)) : [],
+  );
+  return Object.fromEntries(settings.map(([name, text]) => [name, Object.keys(readers).filter((key) => readers[key]!(name, text))]));
+}
