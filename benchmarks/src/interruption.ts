@@ -20,7 +20,7 @@ export function ignoreOutputErrors(): void {
   for (const stream of [process.stdout, process.stderr]) stream.on('error', () => {});
 }
 
-/** Outside of `interruptibly`, a signal ends the process at once and skips `finally` blocks. `cleanup` runs before that. */
+/** Outside of `interruptibly`, a signal ends the process at once and skips `finally` blocks. `cleanup` runs before that, the newest first. */
 export function beforeExitBySignal(cleanup: () => void): void {
   if (cleanups.length === 0) for (const signal of signals) process.on(signal, exitUnlessInterruptible);
   cleanups.push(cleanup);
@@ -38,7 +38,7 @@ export function unlessInterrupted<T>(promise: Promise<T>): Promise<T> {
 
 function exitUnlessInterruptible(): void {
   if (process.listeners('SIGINT').includes(interrupt)) return;
-  for (const cleanup of cleanups) cleanup();
+  for (const cleanup of cleanups.toReversed()) cleanup();
   process.exit(130);
 }
 

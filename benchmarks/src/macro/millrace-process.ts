@@ -5,7 +5,7 @@ import net from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Address } from '../arguments.js';
-import { interruption } from '../interruption.js';
+import { beforeExitBySignal, interruption } from '../interruption.js';
 import { respondsToApiVersions } from './broker-calls.js';
 
 const START_LIMIT_MS = 300_000;
@@ -81,6 +81,8 @@ export async function startBroker(
 ): Promise<RunningBroker> {
   const startedAt = performance.now();
   const child = spawn(program, programArguments, { stdio: ['ignore', 'pipe', 'pipe'], env: { ...process.env, ...environment } });
+  // Synchronous work delays the handler of a signal, and a process that starts meanwhile does not get that signal.
+  beforeExitBySignal(() => child.kill('SIGKILL'));
   let output = '';
   const keep = (text: Buffer): void => {
     output = (output + text.toString()).slice(-KEPT_OUTPUT);
