@@ -3,9 +3,10 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { afterEach, expect, test, vi } from 'vitest';
 import { apiTable, startBroker } from '@millrace/broker';
-import { Producer } from '@millrace/client';
+import { Consumer, Producer } from '@millrace/client';
 import { publishingErrors } from '@millrace/platform/internal';
 import { Simulation } from '@millrace/platform/simulated';
+import { offsetCommitApi } from '@millrace/protocol/messages/offset-commit';
 import {
   allowLoggedErrors,
   checkExpectedErrors,
@@ -26,6 +27,21 @@ test('finds a handler that throws once in a silent broker, although the client r
   await using producer = new Producer({ bootstrapServers: broker.bootstrapServers });
   expect(await producer.send({ topic: 'orders', value: 'lamp' })).toMatchObject({ offset: 0 });
   expect(() => checkLoggedErrors()).toThrow(/ProduceRequest failed .*TypeError: planted/);
+});
+
+test('finds a bug that a silent client catches and retries', async () => {
+  vi.spyOn(offsetCommitApi.request, 'encode').mockImplementationOnce(() => {
+    throw new TypeError('planted');
+  });
+  await using broker = await startBroker({ logLevel: 'silent' });
+  const { bootstrapServers } = broker;
+  await using producer = new Producer({ bootstrapServers });
+  await producer.send({ topic: 'orders', value: 'lamp' });
+  const consumer = new Consumer({ bootstrapServers, groupId: 'billing', autoOffsetReset: 'earliest', logLevel: 'silent' });
+  consumer.assign([{ topic: 'orders', partition: 0 }]);
+  await consumer.poll({ timeoutMs: 30_000 });
+  await consumer.close();
+  expect(() => checkLoggedErrors()).toThrow(/offsets could not be committed .*TypeError: planted/);
 });
 
 test('an expected message excuses neither another message nor a TypeError', () => {

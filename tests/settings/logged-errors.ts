@@ -23,6 +23,8 @@ const unmet = new Set<readonly Pattern[]>();
 const unexpected = new Set<string>();
 
 subscribe('millrace:internal:logged-error', (line) => note(line as string));
+// Clients and connectors publish no errors, so `logFailure` reports the bugs that their loops catch.
+Reflect.set(globalThis, Symbol.for('millrace.internal.bugListener'), note);
 
 /**
  * Declares the lines of one fault, of which at least one must be logged before the test file ends. Each pattern is a part of a line, and

@@ -57,7 +57,7 @@ function model(brokerCount: number, assignments: readonly (readonly number[])[])
     electPreferredLeaders: async () => [],
   };
   const log = (line: string) => void lines.push(line);
-  const platform = { timers, clock: { monotonic: () => nowMs }, logger: { info: log, warn: log } } as never;
+  const platform = { timers, clock: { monotonic: () => nowMs }, logger: { info: log, warn: log, error: log } } as never;
   let balancer = new AutoBalancer(platform, port);
   const world = {
     partitions: assignments.map((replicas, index) => settled(index, replicas)),

@@ -1,8 +1,13 @@
 /** A loop that catches every error and retries would hide a bug behind a warning, or behind no line at all. */
+import { logLine } from './line-logger.js';
 import type { LogFields, Logger, LogLevel } from './logger.js';
 import { isError } from './value-kinds.js';
 
 const programmingErrors: ReadonlySet<string> = new Set(['TypeError', 'ReferenceError', 'RangeError', 'AssertionError']);
+
+/** Lets our tests see each bug, whatever the logger is. It is no diagnostics channel, because clients run in browsers too. */
+const bugListener = Symbol.for('millrace.internal.bugListener');
+const listeners = globalThis as { [bugListener]?: (line: string) => void };
 
 /**
  * Logs a failure after which the caller goes on. A programming error is logged as an error with its stack, whatever `level` is.
@@ -15,8 +20,12 @@ export function logFailure(
   error: unknown,
   fields: LogFields = {},
 ): void {
-  if (isProgrammingError(error)) logger.error(message, { ...fields, error });
-  else if (level !== 'silent') logger[level](message, { ...fields, error: isError(error) ? error.message : String(error) });
+  if (isProgrammingError(error)) {
+    listeners[bugListener]?.(logLine(0, 'error', message, { ...fields, error }));
+    logger.error(message, { ...fields, error });
+  } else if (level !== 'silent') {
+    logger[level](message, { ...fields, error: isError(error) ? error.message : String(error) });
+  }
 }
 
 function isProgrammingError(error: unknown): boolean {

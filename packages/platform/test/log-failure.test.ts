@@ -1,6 +1,7 @@
 import { AssertionError } from 'node:assert';
 import { runInNewContext } from 'node:vm';
 import { expect, test } from 'vitest';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { logFailure } from '../src/log-failure.js';
 import { memoryLogger } from '../src/memory/memory-logger.js';
 import { NetworkError } from '../src/network.js';
@@ -20,6 +21,7 @@ test.each([
   ['a failed assertion', new AssertionError({ message: 'the high watermark went back' })],
   ['a TypeError of another realm', runInNewContext("new TypeError('x is not iterable')")],
 ])('logs %s as an error with its stack, at any level', (_, error) => {
+  expectLoggedErrors(`cannot fetch (topic=orders error=${error.name}`);
   for (const level of ['silent', 'debug', 'warn'])
     expect(linesOf(level, error)).toEqual([`ERROR cannot fetch (topic=orders error=${error.stack})`]);
 });
