@@ -49,7 +49,7 @@ export interface ForeignKeyOptions<K, V, KForeign, VForeign, VOut> {
   readonly store: string;
   /** The name that serdes get as the topic is the ID of the application, this one and a suffix. */
   readonly topic: string;
-  readonly tasks: WeakMap<object, Subscriber<K, V>>;
+  readonly tasks: WeakMap<WeakKey, Subscriber<K, V>>;
 }
 
 export interface Subscriber<K, V> {
