@@ -59,9 +59,13 @@ function listConnectors({ query }: Call, context: ApiContext): Reply {
   const expand = query['expand'];
   if (expand === undefined) return { body: connectors.map(({ name }) => name) };
   const expansions = new Set([expand].flat());
+  // A connector has no status until a worker has started it. Apache's workers leave it out too.
+  const listed = expansions.has('status')
+    ? connectors.filter(({ name }) => context.herder.statuses.of({ connector: name, task: null }) !== null)
+    : connectors;
   return {
     body: Object.fromEntries(
-      connectors.map((entry) => [
+      listed.map((entry) => [
         entry.name,
         {
           ...(expansions.has('status') && { status: statusOf(entry.name, context) }),
