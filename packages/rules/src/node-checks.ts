@@ -43,7 +43,9 @@ export function missingController(facts: ClusterFacts): Finding[] {
   const down = [...new Set(facts.brokers.filter((broker) => !isUp(broker)).map(({ nodeId }) => machineOf(facts, nodeId)))];
   const hint = down.length === 0 ? '' : ` Nodes that cannot be reached: ${named(down)}.`;
   const isRefused = loginsOf(facts).some(({ problems }) => problems.length > 0);
-  const caveat = isRefused ? ' If they run, they may only be refusing the brokers: fix that finding first.' : '';
+  const caveat = isRefused
+    ? ' If they run, they may only be refusing the brokers: fix that finding first.'
+    : ' If they run, look in their logs for a slow disk or a lack of CPU.';
   const nodeIds = stoppedControllerIds(facts);
   const cause = nodeIds.length === 0 ? '' : `controller${nodeIds.length === 1 ? '' : 's'} ${named(nodeIds)} cannot be reached, so `;
   return [
@@ -53,7 +55,7 @@ export function missingController(facts: ClusterFacts): Finding[] {
       title: 'No active controller',
       detail: `${cause}no partition gets a new leader, and topics and settings cannot change`,
       error: facts.quorum.message,
-      advice: `Start a majority of the controllers, and check that they reach each other.${caveat}${hint} No command can help until then.`,
+      advice: `Check that a majority of the controllers run and reach each other, and start those that are down.${caveat}${hint} No command can help until a controller is active.`,
       ...(nodeIds.length > 0 && { nodeIds }),
     },
   ];

@@ -1,3 +1,4 @@
+import { SLOWNESS_ENTRY } from '@millrace/config/internal';
 import { expect, test } from 'vitest';
 import { findingsOf, partitionReasons, riskOfFactor, stopsWritesWhileCopied } from '../src/internal.js';
 
@@ -101,4 +102,14 @@ test('says that apply would lower a raised replication factor again, and which t
     `${raise} For three, add a broker first. Or lower min.insync.replicas, so that fewer disks have each acknowledged record: \`configs --alter --topic=three --add-config min.insync.replicas=2\`. To raise it for the others:`,
     command,
   ]);
+});
+
+test('without an active controller, the advice also serves controllers that run on slow disks', () => {
+  const slow = setting(SLOWNESS_ENTRY, JSON.stringify(['its disk is slow']));
+  const [first] = findings({ brokers: [1, 2, 3].map((id) => broker(id, [slow])), quorum: new Error('no response') });
+  expect(first).toMatchObject({
+    title: 'No active controller',
+    advice:
+      'Check that a majority of the controllers run and reach each other, and start those that are down. If they run, look in their logs for a slow disk or a lack of CPU. No command can help until a controller is active.',
+  });
 });
