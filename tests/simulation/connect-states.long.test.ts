@@ -69,7 +69,7 @@ function slowSource(delay, writing) {
       const task = { label: `${config['name']}-${config['part']} of revision ${config['revision']}` };
       try {
         while (!signal.aborted) {
-          yield [{ topic: 'rows', value: task.label }];
+          yield [{ topic: 'rows', value: task.label, sourcePartition: null, sourceOffset: null }];
           writing.add(task);
           await sleep(4_000);
         }
