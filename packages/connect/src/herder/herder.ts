@@ -4,6 +4,7 @@
  */
 import type { Platform } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/internal/log-failure';
+import { withTimeout } from '@millrace/platform/internal/waiting';
 import { ConfigError } from '../errors.js';
 import { connectorOptions } from '../options/connector-options.js';
 import type { ConfigProviders } from '../options/config-providers.js';
@@ -88,6 +89,8 @@ export class Herder {
   #reconciling: Promise<void> | null = null;
   /** Something has changed since `#reconcile` looked. */
   #isOutdated = false;
+  /** Limits the wait for the last write of `#reconcile`, which makes one at a time. */
+  #onStop: () => void = () => {};
 
   constructor(options: HerderOptions) {
     this.#options = options;
@@ -125,10 +128,13 @@ export class Herder {
 
   async stop(): Promise<void> {
     this.#isStopping = true;
+    this.#onStop();
     await this.#changed();
     this.#worker.metrics.close();
-    await this.#options.membership.stop();
-    await Promise.all([this.#options.configs.stop(), this.#options.statuses.stop(), this.#options.leaderWriter?.close()]);
+    const { membership, configs, statuses, leaderWriter } = this.#options;
+    // A join may be reading the configs. If Kafka is away, only the stop of that log ends it.
+    await Promise.all([membership.stop(), configs.stop(), statuses.stop()]);
+    await leaderWriter?.close();
   }
 
   /** Only for the leader. Resolves when the records are replayed. */
@@ -276,9 +282,10 @@ export class Herder {
       this.#report(runnable, exists ? 'UNASSIGNED' : 'DESTROYED');
       if (exists || !this.#options.membership.isLeader) continue;
       // Nobody awaits most reconciliations, so a rejection would end the worker.
-      await this.resetTopics(name).catch((failure: Error) => {
+      const forgotten = this.resetTopics(name).catch((failure: Error) => {
         this.#options.platform.logger.warn('cannot forget the topics of a deleted connector', { connector: name, error: failure.message });
       });
+      await this.#waitForWrite(forgotten);
     }
     await Promise.all(
       this.#worker.tasks.map(async ({ connector, task }) => {
@@ -329,7 +336,7 @@ export class Herder {
     const configs = parts.map((part): Config => ({ ...config, ...part, 'task.class': taskClassOf(connector) }));
     if (tasks?.connectorVersion === version && JSON.stringify(tasks.configs) === JSON.stringify(configs)) return;
     const written = membership.isLeader ? this.append(taskRecords(name, configs)) : publishTasks(membership.leaderUrl ?? '', name, configs);
-    await written.catch((error: Error) => {
+    const settled = written.catch((error: Error) => {
       // The leader may be changing.
       logFailure(platform.logger, 'warn', 'cannot send the configs of tasks to the leader, trying again', error, { connector: name });
       const retry = (): void => {
@@ -337,6 +344,17 @@ export class Herder {
         void this.#changed();
       };
       platform.timers.schedule(PUBLISH_RETRY_MS, retry, { keepAlive: false });
+    });
+    await this.#waitForWrite(settled);
+  }
+
+  /** If Kafka or the leader is away, a write takes minutes to fail. A worker that stops gives it as long as a task. It must not reject. */
+  #waitForWrite(write: Promise<void>): Promise<void> {
+    const { platform, services } = this.#options;
+    return new Promise((resolve) => {
+      this.#onStop = () => resolve(withTimeout(platform.timers, services.stopTimeoutMs, write, () => {}));
+      if (this.#isStopping) this.#onStop();
+      void write.then(resolve);
     });
   }
 
