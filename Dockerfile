@@ -3,7 +3,9 @@
 FROM docker.io/library/node:22-bookworm-slim AS build
 WORKDIR /src
 COPY . .
-RUN npm run pack -- /packages --thin && npm install --omit=dev --no-audit --no-fund --prefix /opt/millrace /packages/*.tgz
+# The NestJS transport would bring NestJS into the image.
+RUN npm run pack -- /packages --thin && rm /packages/millrace-nestjs-*.tgz \
+  && npm install --omit=dev --no-audit --no-fund --prefix /opt/millrace /packages/*.tgz
 
 FROM docker.io/library/node:22-bookworm-slim
 COPY --from=build /opt/millrace /opt/millrace

@@ -2,7 +2,7 @@
 version: 2
 updates:
   - package-ecosystem: npm
-    directories: [/, /docs/site, /examples/nestjs]
+    directories: [/, /docs/site, /examples/nestjs, /examples/nestjs-events]
     schedule:
       interval: weekly
     # A compromised release is usually withdrawn within days. Security updates do not wait.

@@ -43,7 +43,8 @@ async function writePackages(packages) {
 
 /** npm has installed them in the clone already, in the versions that the tests use. */
 function copyLibraries(packages) {
-  const workspaces = packages.map(({ path }) => path);
+  // The NestJS transport must find the application's own NestJS, not a copy.
+  const workspaces = packages.map(({ path }) => path).filter((path) => path !== 'packages/nestjs');
   for (const path of librariesOf(packagesOf(join(root, 'package-lock.json')), workspaces)) {
     const source = join(root, path);
     // An optional library may be missing.

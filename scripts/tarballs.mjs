@@ -80,7 +80,9 @@ async function stage({ path, manifest }, directory, repository) {
   const published = publishedManifest(manifest, path, repository);
   if (manifest.name === '@millrace/kafkajs')
     return { manifest: await (await import('./kafkajs-package.mjs')).layOutAsKafkajs(published, source, directory) };
-  return { isBundle, manifest: { ...published, ...addCommonJs(manifest, directory) } };
+  const commonJs = addCommonJs(manifest, directory);
+  if (manifest.name === '@millrace/nestjs') await keepInSandbox(join(directory, 'dist'));
+  return { isBundle, manifest: { ...published, ...commonJs } };
 }
 
 function publishedReadme(path, repository) {
@@ -125,6 +127,31 @@ function addCommonJs({ name, exports = {} }, target) {
       return [subpath, { ...conditions, node: { require: required, types, default: file }, types, default: file }];
     });
   return { typesVersions, exports: { ...exports, ...Object.fromEntries(changed) } };
+}
+
+/**
+ * Outside of Jest's sandbox, the transport would get another copy of NestJS than the application, and none of its metadata. So Jest gets a
+ * CommonJS bundle of it, and only `millrace.js`, which imports our other packages, loads outside.
+ */
+async function keepInSandbox(dist) {
+  // It may be installed only now.
+  const { build } = await import('esbuild');
+  const outside = { path: './millrace.cjs', external: true };
+  await build({
+    entryPoints: [join(dist, 'index.js')],
+    absWorkingDir: dist,
+    outfile: join(dist, 'sandbox.cjs'),
+    bundle: true,
+    packages: 'external',
+    format: 'cjs',
+    platform: 'node',
+    plugins: [{ name: 'outside', setup: ({ onResolve }) => onResolve({ filter: /^\.\/millrace\.js$/ }, () => outside) }],
+  });
+  writeFileSync(join(dist, 'millrace.cjs'), commonJsEntry('./millrace.js'));
+  writeFileSync(
+    join(dist, 'index.cjs'),
+    "'use strict';\ntry {\n  module.exports = require('./index.js');\n} catch {\n  module.exports = require('./sandbox.cjs');\n}\n",
+  );
 }
 
 function commonJsEntry(file) {

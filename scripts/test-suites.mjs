@@ -29,7 +29,7 @@ const patternsOfSuites = {
   releases: /^tests\/releases\//,
   connectors: /^connectors\/|^tests\/connect\//,
   crash: /^tests\/(crash|processes|soak)\/|crashes\./,
-  compatibility: /^tests\/(compatibility|monitoring|runtimes|serializers)\/|-apache\.|^packages\/kafkajs\/|random-programs/,
+  compatibility: /^tests\/(compatibility|monitoring|runtimes|serializers)\/|-apache\.|^packages\/(kafkajs|nestjs)\/|random-programs/,
   simulation: /^tests\/simulation\/|^packages\//,
   tools: /^apps\//,
   'end-to-end': /./,

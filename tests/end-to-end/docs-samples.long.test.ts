@@ -230,6 +230,7 @@ test('a test runs each block of TypeScript or JavaScript', () => {
     ),
     // In kafkajs-alias/suite.ts.
     blockWith('docs/migrating-from-kafkajs.md', 'OTLPTraceExporter'),
+    // In tarballs/nestjs.long.test.ts.
     ...blocksOf('docs/guides/nestjs.md').filter(isProgram),
     // In workers.test.ts, browser.long.test.ts and fresh-clone.long.test.ts.
     blockWith('packages/connect/README.md', 'defineSource({'),

@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 import { startBroker } from '@millrace/broker';
 import { startRegistry } from '@millrace/schema-registry';
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { blocksOf, blockWith } from '../samples/page-samples.js';
+import { blockWith } from '../samples/page-samples.js';
 import { install } from '../tarballs/installation.js';
 
 const root = join(import.meta.dirname, '../../..');
@@ -64,10 +64,6 @@ export function testAlias(packed: string, home: string, env: NodeJS.ProcessEnv):
   });
 
   test('serve the events, requests and replies of NestJS', async () => {
-    const shown = blocksOf('docs/guides/nestjs.md').filter(({ language }) => language === 'typescript');
-    expect(shown.map(({ code }) => code)).toEqual(
-      ['orders.ts', 'orders.test.ts'].map((name) => readFileSync(join(project, 'src', name), 'utf8')),
-    );
     expect(await run('npm', 'test')).toMatch(/^\S+ pass 1$/m);
   });
 

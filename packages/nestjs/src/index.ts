@@ -1,0 +1,8 @@
+/** A Kafka transport for NestJS; see README.md. */
+export { MillraceClient } from './client.js';
+export { MillraceContext, type MillraceMessage } from './context.js';
+export { MILLRACE_TRANSPORT } from './handlers.js';
+export { Producer } from './millrace.js';
+export { MillraceModule, type MillraceModuleAsyncOptions } from './module.js';
+export type { MillraceClientOptions, MillraceModuleOptions, MillraceRunOptions, TypedTopic } from './options.js';
+export { MillraceServer } from './server.js';

@@ -1,0 +1,75 @@
+/** Converts between payloads and records. The classes of the installed NestJS do the work, so the results are those of its Kafka transport. */
+import type { MessageProcessing, ProducerRecord } from '@millrace/client';
+import { KafkaParser } from '@nestjs/microservices';
+import { KafkaRequestDeserializer } from '@nestjs/microservices/deserializers/kafka-request.deserializer.js';
+import { KafkaRequestSerializer } from '@nestjs/microservices/serializers/kafka-request.serializer.js';
+import type { MillraceMessage } from './context.js';
+import type { TypedTopic } from './options.js';
+
+type HeaderValue = Uint8Array | string | null | undefined;
+
+/** What NestJS passes to kafkajs. */
+interface OutgoingMessage {
+  readonly key?: string | Uint8Array | null;
+  readonly value: string | Uint8Array | null;
+  readonly headers: Record<string, HeaderValue | HeaderValue[]>;
+  readonly partition?: number | null;
+  readonly timestamp?: string | number | null;
+}
+
+/** Tells a value from `{ key, value, headers }` by NestJS's rule, and leaves key and value to a typed topic. */
+class TypedSerializer extends KafkaRequestSerializer {
+  override encode(value: unknown): never {
+    return (value ?? null) as never; // the base class declares the types of encoded values
+  }
+}
+
+const parser = new KafkaParser();
+const deserializer = new KafkaRequestDeserializer();
+const plainSerializer = new KafkaRequestSerializer();
+const typedSerializer = new TypedSerializer();
+
+export async function readPayload(
+  { message: record, origin }: MessageProcessing,
+  typed: TypedTopic | undefined,
+): Promise<{ payload: unknown; message: MillraceMessage }> {
+  const { topic, partition } = origin;
+  const { key, value } = record;
+  const place = { topic, partition, offset: String(origin.offset), timestamp: String(origin.timestamp) };
+  const headers = headersOf(record);
+  if (typed !== undefined) {
+    const decoded = await typed.decode({ key, value, headers: record.headers });
+    const message = { ...parser.parse<MillraceMessage>({ ...place, headers }), key: decoded.key, value: decoded.value };
+    return { payload: decoded.value, message };
+  }
+  const message = parser.parse<MillraceMessage>({ ...place, key, value, headers });
+  const packet = deserializer.mapToSchema(message as never, { channel: topic }); // its type expects a key that is not decoded
+  return { payload: packet.data, message };
+}
+
+/** As in kafkajs, a repeated header becomes an array. */
+function headersOf(record: MessageProcessing['message']): Record<string, unknown> {
+  const lists = new Map<string, unknown[]>();
+  for (const { key, value } of record.headers) {
+    if (!lists.has(key)) lists.set(key, []);
+    lists.get(key)!.push(value);
+  }
+  return Object.fromEntries([...lists].map(([name, values]) => [name, values.length === 1 ? values[0] : values]));
+}
+
+/** `metadata` has the headers that the dispatch hook of NestJS 12 adds. */
+export function recordOf(topic: string, data: unknown, metadata: object | undefined, typed: TypedTopic | undefined): ProducerRecord {
+  const message = (typed === undefined ? plainSerializer : typedSerializer).serialize(data) as OutgoingMessage;
+  const { key = null, value, partition = null, timestamp = null } = message;
+  const headers = Object.entries({ ...metadata, ...message.headers }).flatMap(([name, values]) =>
+    [values].flat().map((one) => [name, one ?? null] as const),
+  );
+  return {
+    topic,
+    key,
+    value,
+    headers,
+    ...(partition !== null && { partition }),
+    ...(timestamp !== null && { timestamp: Number(timestamp) }),
+  };
+}

@@ -1,0 +1,67 @@
+/** Runs examples/nestjs-events from tarballs, outside of the checkout. */
+import { execFile } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { afterAll, beforeAll, expect, test, vi } from 'vitest';
+import { blocksOf, blockWith } from '../samples/page-samples.js';
+import { INSTALLATION_MS } from './installation.js';
+import { Project, tarballOf } from './project.js';
+
+vi.setConfig({ hookTimeout: INSTALLATION_MS, testTimeout: INSTALLATION_MS });
+
+const root = join(import.meta.dirname, '../../..');
+const home = mkdtempSync(join(tmpdir(), 'millrace-nestjs-'));
+const read = (path: string): string => readFileSync(join(root, 'examples', path), 'utf8');
+
+beforeAll(() => promisify(execFile)('npm', ['run', 'pack', '--', home, 'nestjs', 'broker'], { cwd: root }));
+afterAll(() => rm(home, { recursive: true, force: true }));
+
+async function installed(name: string, libraries: object): Promise<Project> {
+  const project = new Project(home, name);
+  cpSync(join(root, 'examples/nestjs-events'), project.directory, { recursive: true });
+  const manifest = JSON.parse(read('nestjs-events/package.json'));
+  for (const ours of ['nestjs', 'broker']) manifest.dependencies[`@millrace/${ours}`] = project.vendor(tarballOf(home, `millrace-${ours}`));
+  await project.install({ ...manifest, dependencies: { ...manifest.dependencies, ...libraries } });
+  // The guide's lines for a service without HTTP must compile too.
+  const imports = `import { MillraceServer } from '@millrace/nestjs';
+    import { NestFactory } from '@nestjs/core';
+    import type { AsyncMicroserviceOptions } from '@nestjs/microservices';
+    class ShopModule {}`;
+  project.write(
+    'src/without-http.ts',
+    `${imports}\nasync function main() { ${blockWith('docs/guides/nestjs.md', 'AsyncMicroserviceOptions').code} }`,
+  );
+  return project;
+}
+
+test('the guide shows the files of the examples', () => {
+  const shown = blocksOf('docs/guides/nestjs.md').filter(({ language, code }) => language === 'typescript' && code.startsWith('import'));
+  const files = ['orders', 'shop', 'health', 'shop.test'].map((name) => `nestjs-events/src/${name}.ts`);
+  expect(shown.map(({ code }) => code)).toEqual([...files, 'nestjs/src/orders.ts'].map(read));
+});
+
+test('the example passes with NestJS 11, also in the sandbox of Jest', async () => {
+  const project = await installed('eleven', { jest: '29.7.0' });
+  expect(await project.run('npm', 'test')).toMatch(/^\S+ pass 1$/m);
+  const compiled = readFileSync(join(project.directory, 'dist/shop.test.js'), 'utf8');
+  project.write('dist/shop.spec.js', compiled.replace('require("node:test")', '{ test }'));
+  const report = await project.node(
+    'node_modules/jest/bin/jest.js',
+    '--no-cache',
+    '--json',
+    '--useStderr',
+    '--outputFile=report.json',
+    '--testTimeout=400000',
+    'shop.spec',
+  );
+  expect(JSON.parse(readFileSync(join(project.directory, 'report.json'), 'utf8')), report).toMatchObject({ numPassedTests: 1 });
+});
+
+test('the example passes with NestJS 12, which is made of ES modules', async () => {
+  const nest = ['common', 'core', 'microservices', 'platform-express'].map((name) => [`@nestjs/${name}`, '12.6.3']);
+  const project = await installed('twelve', { ...Object.fromEntries(nest), '@nestjs/terminus': '12.2.0' });
+  expect(await project.run('npm', 'test')).toMatch(/^\S+ pass 1$/m);
+});
