@@ -14,7 +14,7 @@ test('the manual explains exactly the codes of the table', () => {
 });
 
 test('the source has each code, and the text that the manual quotes', () => {
-  const source = ['admin', 'consumer', 'kafkajs', 'producer', 'serde', 'streams']
+  const source = ['admin', 'consumer', 'kafkajs', 'nestjs', 'producer', 'serde', 'streams']
     .map((name) => join(root, 'packages', name, 'src'))
     .flatMap((folder) => readdirSync(folder, { recursive: true }).map((file) => join(folder, file)))
     .filter((file) => file.endsWith('.ts'))
