@@ -1,8 +1,10 @@
 /** Checks the `properties` blocks of docs/before-production.md against the tables from which brokers, workers and connectors read them. */
 import { brokerTable, consumerTable, parseValue, propertiesRecord, type SettingsTable } from '@millrace/config';
+import { distributedTable } from '@millrace/connect/internal';
+// @boundaries-ignore The program exports nothing.
 import { builtInConnectors } from '../../../apps/millrace-connect/src/built-in.js';
+// @boundaries-ignore The check of one option is not a part of Connect's interface.
 import { checkOption } from '../../../packages/connect/src/options/option.js';
-import { distributedTable } from '../../../packages/connect/src/settings/worker-settings.js';
 import { blocksOf } from './page-samples.js';
 
 /** Whether a program knows the setting, accepts the value, and has another default. */
