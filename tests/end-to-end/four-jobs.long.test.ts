@@ -30,7 +30,7 @@ beforeAll(async () => {
     server.stderr!.setEncoding('utf8').on('data', (text) => (output += text));
     server.stdout!.setEncoding('utf8').on('data', (text) => {
       output += text;
-      if (output.includes('Register a schema') && output.includes('console-consumer')) resolve();
+      if (output.includes('Register a schema') && output.includes('consume greetings')) resolve();
     });
     server.on('close', () => reject(new Error(`npm start ended:\n${output}`)));
   });
