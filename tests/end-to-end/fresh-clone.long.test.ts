@@ -69,7 +69,7 @@ interface Started {
 }
 
 /** Starts a server in its own process group, like a terminal does. `saying` finds its address in the output. */
-function start(command: string, args: readonly string[], cwd: string, saying = /console-consumer --bootstrap-server (\S+)/): Started {
+function start(command: string, args: readonly string[], cwd: string, saying = /consume greetings .*--bootstrap-server (\S+)/): Started {
   const child = spawn(command, args, { cwd, env: environment, stdio: ['ignore', 'pipe', 'pipe'], detached: true });
   running.add(child);
   let output = '';
