@@ -126,7 +126,8 @@ test.skipIf(process.platform !== 'linux').each([
   ['missingPostgres', 'postgresql'],
   ['missingMongodb', 'conda:mongodb'],
   ['missingForWine(', 'conda:windows-node'],
-  ['missing: Deno', 'npm:deno'],
+  ['deno/deno', 'npm:deno'],
+  ['bun/bin/bun', 'npm:bun'],
 ])('each job whose tests contain %s installs %s (needs Linux)', (text, program) => {
   const search = ['grep', '-lF', text, '--', '*.test.ts', ':!tests/settings'];
   const files = execFileSync('git', search, { cwd: root, encoding: 'utf8' }).trim().split('\n');
