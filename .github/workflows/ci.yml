@@ -77,6 +77,9 @@ jobs:
           seed=$(.ci/nightly-seed)
           echo "To repeat this run: npm test -- --first-seed $seed" | tee -a "$GITHUB_STEP_SUMMARY"
           npm test -- --first-seed "$seed"
+      - name: Run the short tests with all their seeds
+        if: github.event_name == 'schedule' || inputs.full
+        run: npm test -- --full
       - if: github.event_name == 'schedule' || inputs.full
         run: npm test -- --days-ahead 40 && npm test -- --days-ahead 1826
 
