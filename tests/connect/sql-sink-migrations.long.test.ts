@@ -1,5 +1,6 @@
 /** The SQL sink through migrations of its source, on real databases. MILLRACE_MYSQLD runs MariaDB's part on MySQL. */
 import { decimalSchema, schemaOf } from '@millrace/connect';
+import { cutoffHeader } from '@millrace/connect/internal';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
 import { knownBug } from '../settings/known-bug.js';
@@ -321,6 +322,37 @@ function testMigrations(start: () => Promise<Database>): void {
 
 describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres), () => {
   testMigrations(startPostgres);
+
+  test.each([
+    ['no_select', 'USAGE ON SCHEMA no_select'],
+    ['no_usage', 'SELECT ON no_usage.remarks'],
+  ])('truncates a table to which an unreadable one refers, and takes that one for filled: %s', async (name, grant) => {
+    await sql(
+      database,
+      `CREATE ROLE ${name} LOGIN PASSWORD 'made-up'`,
+      `CREATE TABLE ${name} (id int PRIMARY KEY)`,
+      `ALTER TABLE ${name} OWNER TO ${name}`,
+      `INSERT INTO ${name} VALUES (1)`,
+      `CREATE SCHEMA ${name}`,
+      `CREATE TABLE ${name}.remarks (id int REFERENCES ${name} ON DELETE CASCADE)`,
+      `GRANT ${grant} TO ${name}`,
+    );
+    const login = { 'connection.url': database.url, 'connection.user': name, 'connection.password': 'made-up' };
+    const config = { ...login, 'table.name.format': name, 'truncate.enabled': 'true' };
+    const context = { layoutOf: async () => ({ topicId: 'a', partitionCount: 1 }) };
+    const truncation = {
+      ...record(0, { op: 't', before: null, after: null, source: { snapshot: 'incremental' } }),
+      key: null,
+      offset: 0,
+      headers: [cutoffHeader({ topicId: 'a', offsets: [0] })],
+    };
+    const guarded = await openSink(database.sink, { ...config, 'truncate.cascade.enabled': 'false' }, Infinity, new Map(), context);
+    await guarded.task.put([truncation]);
+    expect(guarded.skipped).toEqual([expect.stringMatching(/drop the foreign key of \S*remarks/)]);
+    const sink = await openSink(database.sink, config, Infinity, new Map(), context);
+    await sink.task.put([truncation]);
+    expect([sink.skipped, await sql(database, `TABLE ${name}`)]).toEqual([[], []]);
+  });
 
   test('names the column that refuses U+0000 or a long text', async () => {
     await sql(database, 'CREATE TABLE named (id int PRIMARY KEY, a text, b varchar(2))');

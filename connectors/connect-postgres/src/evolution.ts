@@ -51,7 +51,9 @@ export const evolution: Evolution = {
     abort: 'ROLLBACK',
   }),
   waitForWriters: (table) => `LOCK TABLE ${table} IN SHARE ROW EXCLUSIVE MODE`,
-  cascadingTables: `SELECT conrelid::regclass::text FROM pg_constraint
+  cascadingTables: `SELECT conrelid::regclass::text,
+      CASE WHEN NOT (has_schema_privilege(connamespace, 'USAGE') AND has_any_column_privilege(conrelid, 'SELECT')) THEN 'denied' END
+    FROM pg_constraint
     WHERE confrelid = to_regclass($1) AND conrelid <> confrelid AND conparentid = 0 AND confdeltype IN ('c', 'n', 'd')`,
   requiredColumnOf(error) {
     const { code, column } = error as { readonly code?: unknown; readonly column?: string };

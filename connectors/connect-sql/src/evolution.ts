@@ -21,7 +21,10 @@ export interface Evolution {
   lock(table: string): { readonly take: readonly string[]; readonly release: string; readonly abort: string };
   /** A statement that waits for the open transactions that have written to a table, if a DELETE passes over their rows. */
   waitForWriters?(table: string): string;
-  /** A query for the quoted names of the other tables in which a foreign key follows the deletes of the table in its parameter. */
+  /**
+   * A query for the quoted names of the other tables in which a foreign key follows the deletes of the table in its parameter.
+   * If a failed statement aborts a transaction, a second column must be `denied` for a table that the user may not read.
+   */
   readonly cascadingTables?: string;
   /** The column whose NOT NULL has caused the error, if any. */
   requiredColumnOf(error: unknown): string | null;

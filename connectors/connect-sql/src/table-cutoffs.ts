@@ -86,8 +86,9 @@ export class TableCutoffs {
     const source = eventOf(truncation)?.['source'];
     const query = dialect.evolution?.cascadingTables;
     if (query === undefined || !isDataObject(source) || source['snapshot'] !== 'incremental') return;
-    for (const child of (await connection.query(query, [this.#table.name])).rows.map(String)) {
-      if ((await connection.query(`SELECT 1 FROM ${child} LIMIT 1`)).rows.length === 0) continue;
+    for (const [name, access] of (await connection.query(query, [this.#table.name])).rows) {
+      const child = String(name);
+      if (access !== 'denied' && (await this.#isKnownEmpty(child))) continue;
       if (!settings['truncate.cascade.enabled']) {
         const problem = `emptying it for a snapshot would also delete or change the rows of ${child}`;
         const remedy = `drop the foreign key of ${child} to this table, and restart the task. Add it again when the copy has caught up`;
@@ -99,6 +100,17 @@ export class TableCutoffs {
         `cascades in ${child}`,
         `${problem}. ${remedy}. Restart this task to clear the message, and set truncate.cascade.enabled=false to stop before the next cascade.`,
       );
+    }
+  }
+
+  /** A cascade needs no permission on the other table, so the check for it must not need one either. */
+  async #isKnownEmpty(table: string): Promise<boolean> {
+    const { connection, dialect } = this.#target;
+    try {
+      return (await connection.query(`SELECT 1 FROM ${table} LIMIT 1`)).rows.length === 0;
+    } catch (error) {
+      if (dialect.isSystemFailure?.(error) === true) return false;
+      throw error;
     }
   }
 
