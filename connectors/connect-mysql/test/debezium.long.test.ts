@@ -108,6 +108,25 @@ withEachServer(
       expect(await compare(definitions, options, steps)).toEqual([]);
     });
 
+    test.each(variants.slice(0, 2))('write the same records for each kind of default of a time, with %j', async (options) => {
+      const columns = ['timestamp', 'datetime'].flatMap((type) =>
+        ['', '(3)'].flatMap((digits) =>
+          ['', `DEFAULT CURRENT_TIMESTAMP${digits}`, "DEFAULT '2020-01-02 03:04:05'"].flatMap((fallback) =>
+            ['NULL', 'NOT NULL'].map((nullness) => `${type}${digits} ${nullness} ${fallback}`),
+          ),
+        ),
+      );
+      const values = columns.map((column) => (column.includes('NOT NULL') ? "'2021-01-01 00:00:00.125'" : 'NULL'));
+      const insert = (id: number): string => `INSERT INTO times VALUES (${id}, ${values.join()})`;
+      const table = `CREATE TABLE times (id int PRIMARY KEY, ${columns.map((column, at) => `c${at} ${column}`).join()})`;
+      // Both are the same instant. A required column can be in a key, which another schema would move to another partition.
+      const required = columns.indexOf('timestamp(3) NOT NULL DEFAULT CURRENT_TIMESTAMP(3)');
+      const spelling = `c${required}/default: ours "1970-01-01T00:00:00.000Z", Debezium "1970-01-01T00:00:00Z"`;
+      expect(await compare(`${table}; ${insert(1)}`, options, [2, 3, 4, 5, 6].map(insert))).toEqual(
+        ['before', 'after'].map((row) => `/value/schema/fields/${row}/fields/${spelling}`),
+      );
+    });
+
     test('write the same records with filters, masks, other keys, truncations, statements and transactions', async () => {
       const insert = (
         id: number,

@@ -4,6 +4,7 @@ import { enforceRules } from '@millrace/connect/internal';
 import { describe, expect, test } from 'vitest';
 import { GtidSet } from '../src/binlog/gtids.js';
 import { Setup } from '../src/cdc/setup.js';
+import { capturedColumn } from '../src/cdc/types.js';
 import { Catalog } from '../src/ddl/catalog.js';
 import { effectOf } from '../src/ddl/statements.js';
 import { debeziumMysqlSource } from '../src/index.js';
@@ -178,4 +179,18 @@ describe('options', () => {
   ])('refuses %s=%s', (name, value, advice) => {
     expect(() => enforceRules(debeziumMysqlSource, { ...config, [name]: value })).toThrow(advice);
   });
+});
+
+test.each([
+  ['timestamp NULL DEFAULT CURRENT_TIMESTAMP', null],
+  ['timestamp(3) NULL DEFAULT NOW(3)', null],
+  ['timestamp NOT NULL DEFAULT CURRENT_TIMESTAMP', '1970-01-01T00:00:00Z'],
+  ["timestamp NULL DEFAULT '2020-01-02 03:04:05'", '2020-01-02T03:04:05Z'],
+  ['datetime NULL DEFAULT CURRENT_TIMESTAMP', 0],
+])('the schema of %s has the default %j', (definition, expected) => {
+  const catalog = new Catalog(false);
+  const sql = `CREATE TABLE t (a ${definition})`;
+  catalog.apply(effectOf({ sql, database: 'shop', sqlMode: 0, serverCharset: 'latin1', isMariadb: false }, catalog));
+  const [column] = catalog.tableOf({ schema: 'shop', table: 't' })!.columns;
+  expect(capturedColumn(column, { 'time.precision.mode': 'adaptive_time_microseconds' }).schema.defaultValue).toBe(expected);
 });

@@ -178,6 +178,8 @@ function addressOf(bytes: Buffer): string {
 
 /** Null for a default that only the server can convert. It shows in schemas alone, because the log has every value. */
 function defaultOf(column: Column, kind: Kind, type: ValueType): Data {
+  // The epoch stands for CURRENT_TIMESTAMP, and converters would write it in place of NULL. Debezium drops it for this type only.
+  if (kind === 'timestamp' && column.optional && column.defaultValueExpression === EPOCH) return null;
   try {
     const text = column.defaultValueExpression === undefined ? undefined : storedForm(column, kind, column.defaultValueExpression);
     if (text === undefined) return null;
