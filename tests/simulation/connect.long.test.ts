@@ -1,6 +1,7 @@
 /** Whole workers of Connect and their broker in virtual time. `MILLRACE_SEEDS=n` runs more seeds, `MILLRACE_SEED=n` one. */
 import { defineSink, defineSource, RetriableError, type Config, type Connector } from '@millrace/connect';
 import { startWorkerWithoutApi } from '@millrace/connect/testing';
+import { httpSink } from '@millrace/connect-http';
 import { Producer } from '@millrace/producer';
 import { expect, test } from 'vitest';
 import { workerProperties } from '../connect/worker-properties.js';
@@ -166,6 +167,33 @@ test('a sink whose database is away for an hour then writes each record once, in
   await simulation.run({ until: () => written.length >= values.length, maxTimeMs: HOUR_MS + 60_000 });
   expect(simulation.timeMs).toBeGreaterThanOrEqual(HOUR_MS);
   expect(written).toEqual(values);
+});
+
+test.each([
+  [{}, 1],
+  [{ 'consumer.override.max.poll.records': '100' }, 1],
+  [{ 'batching.enabled': 'true', 'batch.max.size': '4' }, 4],
+  [{ 'batching.enabled': 'true', 'consumer.override.max.poll.records': '7' }, 7],
+])('two tasks of an HTTP sink with %j send a backlog once to a slow endpoint', async (config, batchSize) => {
+  const simulation = await simulatedBroker(1);
+  const { platform } = simulation.node('worker');
+  const batches: unknown[][] = [];
+  const open = ({ sleep }) => ({
+    async put(records) {
+      batches.push(records.map(({ value }) => value));
+      await sleep(10_000 * records.length);
+    },
+  });
+  const records = Array.from({ length: 60 }, (_, index) => ({ value: String(index) }));
+  await simulation.complete(new Producer({ bootstrapServers, platform }).sendBatch('rows', records));
+  const start = [
+    { name: 'rows', 'connector.class': 'HttpSink', 'tasks.max': '2', topics: 'rows', 'http.url': 'http://127.0.0.1', ...config },
+  ];
+  const properties = { ...workerProperties(bootstrapServers), 'offset.flush.interval.ms': 60_000 };
+  await simulation.complete(startWorkerWithoutApi({ platform, properties, connectors: [{ ...httpSink, open }], start }));
+  await simulation.run({ until: () => batches.at(-1)?.at(-1) === '59', maxTimeMs: HOUR_MS });
+  expect(batches.flat()).toEqual(records.map(({ value }) => value));
+  expect(batches[0]).toHaveLength(batchSize);
 });
 
 test('a worker stops within seconds if Kafka is away and a source has offsets to store', async () => {

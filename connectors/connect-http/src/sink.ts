@@ -60,6 +60,7 @@ export const httpSink: SinkConnector = defineSink({
     if (given['batching.enabled'] && given['http.url'].includes('${key}'))
       throw new ConfigError('http.url has ${key}, so batching.enabled must be false');
   },
+  maxPollRecords: (given) => (given['batching.enabled'] ? given['batch.max.size'] : 1),
   open: (context) => new HttpSink(context),
 });
 

@@ -142,6 +142,12 @@ export interface SourceConnector<Table extends OptionTable = OptionTable> extend
 export interface SinkConnector<Table extends OptionTable = OptionTable> extends ConnectorBase<Table> {
   readonly kind: 'sink';
   open(context: SinkContext<Table>): SinkTask | Promise<SinkTask>;
+  /**
+   * Lowers `max.poll.records` for a sink that gains nothing from more. Progress counts only for a whole `put`, so one that outlasts
+   * `max.poll.interval.ms` would be repeated by the next task, without end.
+   * @internal
+   */
+  maxPollRecords?(options: OptionsOf<Table>): number;
 }
 
 export interface SinkTask {

@@ -78,11 +78,14 @@ export class SinkTask implements Task {
       originOf: ({ topic, partition, offset }) => ({ topic, partition, offset }),
       deadLetter: this.#deadLetters === null ? undefined : (record, error, progress) => this.#deadLetters!.write(record, error, progress),
     });
+    const client = connectorClientOptions<ConsumerOptions>('consumer', consumerOptionTable, config, services);
+    const usefulRecords = connector.maxPollRecords?.(readOptions(connector.options, config)) ?? Infinity;
     this.#consumer = new Consumer({
       clientId: `connector-consumer-${id.connector}-${id.task}`,
       groupId: groupOf(id.connector),
       autoOffsetReset: 'earliest',
-      ...connectorClientOptions<ConsumerOptions>('consumer', consumerOptionTable, config, services),
+      ...client,
+      maxPollRecords: Math.min(usefulRecords, client.maxPollRecords ?? Number(consumerOptionTable['maxPollRecords']!.default)),
       enableAutoCommit: false,
       rebalanceListener: {
         onRevoked: (partitions) => this.#onRevoked(partitions),
