@@ -5,6 +5,7 @@ import type { Admin } from '@millrace/admin';
 import type { Logger, Platform } from '@millrace/platform';
 import { addShutdown } from '@millrace/platform/internal';
 import { jsonText, parseJsonKeepingDigits } from '@millrace/text';
+import { decodeText, TextFileError } from '@millrace/text/decode-text';
 import { hasMoreJsonValues } from '@millrace/text/internal';
 import { replaceLongFractions } from '../data/long-fractions.js';
 import { RequestError } from '../errors.js';
@@ -114,9 +115,9 @@ export function createServer(context: ApiContext, routes: readonly Route[], tls:
     reply.header('www-authenticate', 'Basic realm="Kafka Connect", charset="UTF-8"');
     throw new RequestError(401, 'User cannot access the resource.');
   });
-  // Bodies stay text until they are used: signatures need them as they came.
+  // Bodies are parsed only when they are used: signatures need their text as it came.
   server.removeAllContentTypeParsers();
-  server.addContentTypeParser('*', { parseAs: 'string' }, (_request, body, done) => done(null, body));
+  server.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
   server.setErrorHandler((error, _request, reply) => sendError(reply, error as Error, logger));
   server.setNotFoundHandler((_request, reply) => sendError(reply, new RequestError(404, 'HTTP 404 Not Found'), logger));
   for (const route of routes)
@@ -134,7 +135,7 @@ async function answer(route: Route, request: FastifyRequest, reply: FastifyReply
     !/^application\/json/i.test(request.headers['content-type'] ?? '')
   )
     throw new RequestError(415, 'HTTP 415 Unsupported Media Type');
-  const bodyText = typeof request.body === 'string' ? request.body : '';
+  const bodyText = request.body instanceof Uint8Array ? decodedBody(request.body) : '';
   if (route.isInternal === true) {
     if (context.sessionKeys === null) throw new RequestError(400, 'A standalone worker takes no requests from other workers.');
     context.sessionKeys.verify(bodyText, request.headers, context.herder.configs.sessionKey);
@@ -152,6 +153,15 @@ async function answer(route: Route, request: FastifyRequest, reply: FastifyReply
     reply.header('location', location.startsWith('/') ? `${request.protocol}://${request.host}${location}` : location);
   if (body === undefined) return reply.send();
   return reply.header('content-type', 'application/json').send(jsonText(body));
+}
+
+/** Workers sign and forward UTF-8 without a byte order mark, which this leaves unchanged. @throws RequestError */
+function decodedBody(bytes: Uint8Array): string {
+  try {
+    return decodeText(bytes, 'The request body', 'verbatim');
+  } catch (error) {
+    throw error instanceof TextFileError ? new RequestError(400, error.message) : error;
+  }
 }
 
 /** @throws RequestError */

@@ -17,18 +17,20 @@ export class ConfigProviders {
 
   /** Variables of other providers stay as they are. @throws ConfigError if a file is missing */
   resolve(config: Config): Config {
-    return withConfigError(() => Object.fromEntries(Object.entries(config).map(([name, value]) => [name, this.#replace(value)])));
+    const resolved = withConfigError(() => textEntries(config).map(([name, value]) => [name, this.#replace(value)] as const));
+    return { ...config, ...Object.fromEntries(resolved) };
   }
 
   /** Removes from a text what the providers put into these settings, and their passwords. Drivers and plugins quote both in errors. */
   hide(config: Config, text: string): string {
-    const variables = Object.values(config).flatMap((value) => value.match(/\$\{[^}]*\}/g) ?? []);
+    const texts = Object.fromEntries(textEntries(config));
+    const variables = Object.values(texts).flatMap((value) => value.match(/\$\{[^}]*\}/g) ?? []);
     const provided = variables.flatMap((variable) => {
       const value = this.#valueOf(variable);
       // An error about a list quotes one of its items.
       return value === variable ? [] : [value, ...value.split(/[,\n]/).map((item) => item.trim()), ...passwordsOf({ variable: value })];
     });
-    const passwords = passwordsOf(config).filter((password) => !password.includes('${'));
+    const passwords = passwordsOf(texts).filter((password) => !password.includes('${'));
     return textWithout([...provided, ...passwords], text);
   }
 
@@ -59,6 +61,11 @@ export class ConfigProviders {
       return variable;
     }
   }
+}
+
+/** The config of a request can have nulls, which validation reports after the variables are resolved. */
+function textEntries(config: Config): [string, string][] {
+  return Object.entries(config).filter(([, value]) => value !== null);
 }
 
 function withConfigError<T>(run: () => T): T {
