@@ -1,0 +1,117 @@
+/** A full disk refuses the records of clients, stays online, and frees what it can at once. */
+import { FileError } from '@millrace/platform';
+import { errorName } from '@millrace/protocol';
+import { isDiskFull, StorageError } from '@millrace/storage';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
+import { expect, test, vi } from 'vitest';
+import { contentOf, fill, lasting, type Logs, parseBatch, segmentPath, segmentsOnDisk, TOPIC_ID, withLogs } from './simulated-logs.js';
+import { asClient } from './world.js';
+
+expectLoggedErrors('the disk of /a is full');
+
+/** The disk reports a size of 16,000 bytes, of which 1,000 are the reserve. */
+async function leaveFree({ files, wait }: Logs, usable: number): Promise<void> {
+  vi.spyOn(files, 'freeBytes').mockReturnValue({ total: 16_000, usable });
+  await wait(600);
+}
+
+test.each([
+  ['ENOSPC', 'write', undefined, true],
+  ['EDQUOT', 'open', undefined, true],
+  ['ENOSPC', 'sync', undefined, false],
+  ['EIO', 'write', undefined, false],
+  ['ENOSPC', 'replace', 'write', true],
+  ['ENOSPC', 'replace', 'fsync', false],
+])('%s in %s (%s) may be retried when there is room: %s', (code, operation, syscall, expected) => {
+  const error = new FileError(code, operation, '/a', { syscall });
+  expect([isDiskFull(error), isDiskFull(new StorageError('io', '/a', 'failed', error))]).toEqual([expected, expected]);
+});
+
+test.each([
+  [1_000, 't', 'client', 'NONE', false, false],
+  [999, 't', 'client', 'KAFKA_STORAGE_ERROR', true, false],
+  [499, 't', 'client', 'KAFKA_STORAGE_ERROR', true, false],
+  [999, 't', 'follower', 'KAFKA_STORAGE_ERROR', true, false],
+  [500, 't', 'coordinator', 'NONE', true, false],
+  [499, 't', 'coordinator', 'KAFKA_STORAGE_ERROR', true, true],
+  [500, '__consumer_offsets', 'follower', 'NONE', true, false],
+  [0, '__cluster_metadata', 'coordinator', 'NONE', false, false],
+] as const)('an append that would leave %i bytes, to %s by a %s, returns %s', (left, topic, origin, error, isFull, isReserveFull) =>
+  withLogs(async (logs) => {
+    const log = await logs.create('', {}, topic);
+    const batch = parseBatch('0:a');
+    await leaveFree(logs, left + batch.length);
+    const { errorCode } = origin === 'follower' ? log.appendAsFollower(batch, 0) : log.append(batch, { ...asClient, origin });
+    expect(errorName(errorCode)).toBe(error);
+    expect(log.space).toMatchObject({ isFull, isReserveFull });
+  }),
+);
+
+test('reports a full disk once, and accepts records again when twice the reserve is free', () =>
+  withLogs(async (logs) => {
+    const log = await logs.create('');
+    const onRoom = vi.fn();
+    logs.manager.onRoom = onRoom;
+    const errors: (string | null)[] = [];
+    for (const usable of [900, 1_999, 2_000]) {
+      await leaveFree(logs, usable);
+      errors.push(log.append(parseBatch('0:a'), asClient).errorMessage);
+      log.append(parseBatch('0:a'), { ...asClient, origin: 'coordinator' });
+    }
+    expect(errors).toEqual(['The disk of /a is full.', 'The disk of /a is full.', null]);
+    expect(onRoom).toHaveBeenCalledOnce();
+    expect(logs.node.logger.lines.filter((line) => line.includes('is full'))).toEqual([expect.stringContaining('900 bytes are free')]);
+  }));
+
+test('applies retention and removes deleted files without their delays, for as long as the disk is full', () =>
+  withLogs(async (logs) => {
+    const { create, manager, files, wait } = logs;
+    const log = await create('0:a | 1:b | 2:c');
+    await manager.delete(await create('0:a', {}, 'deleted'));
+    await leaveFree(logs, 900);
+    log.append(parseBatch('0:a'), asClient);
+    for (const start of [1, 2]) {
+      log.deleteRecordsBefore(start);
+      await wait(1_500);
+      expect(segmentsOnDisk(log)[0]).toBe(start);
+      expect(files.exists(segmentPath(log, start - 1, '.log.deleted'))).toBe(false);
+    }
+    expect(files.list('/a').filter((name) => name.endsWith('-delete'))).toEqual([]);
+  }));
+
+test('places a new partition on a disk with room, even if that has more logs', () =>
+  withLogs(async ({ manager }) => {
+    manager.directories[0].space.noteFull('no room');
+    const logs = [0, 1].map((partition) => manager.create({ topic: 't', partition, topicId: TOPIC_ID, config: lasting }));
+    expect(logs.map((log) => log.directory)).toEqual(['/b/t-0', '/b/t-1']);
+  }));
+
+test('keeps a batch that was written in part in memory, and writes it whole when there is room', () =>
+  withLogs(async ({ create, node: { disk }, files, wait }) => {
+    const log = await create('0:a');
+    const size = log.sizeInBytes;
+    log.append(parseBatch('0:b'), asClient);
+    disk.faults.capacityBytes = disk.tree.usedBytes + 10;
+    await expect(log.whenWritten(2)).rejects.toThrow('ENOSPC');
+    const flushed = log.flush();
+    await wait(1_200);
+    expect(log).toMatchObject({ failure: null, isWaitingForRoom: true, writtenOffset: 1, logEndOffset: 2 });
+    expect(files.stat(segmentPath(log, 0)).size).toBe(size);
+    disk.faults.capacityBytes = Infinity;
+    await flushed;
+    await wait(1_200);
+    expect(log).toMatchObject({ isWaitingForRoom: false, flushedOffset: 2 });
+    expect(await contentOf(await fill(log, '2:c'))).toBe('0:a 1:b 2:c');
+  }));
+
+test.each(['leader-epoch-checkpoint', '.snapshot', '.timeindex', '02.log'])('a flush completes after %s has found no room', (name) =>
+  withLogs(async ({ create, node }) => {
+    const log = await create('0:a');
+    node.disk.failNext('write', 'ENOSPC', name);
+    await fill(log, '1:b | 2:c', 1);
+    // The flush writes a snapshot a second time before it waits for room.
+    expect(node.logger.lines.some((line) => line.includes('is full'))).toBe(name !== '.snapshot');
+    expect(log).toMatchObject({ failure: null, flushedOffset: 3 });
+    expect(await contentOf(log)).toBe('0:a 1:b 2:c');
+  }),
+);
