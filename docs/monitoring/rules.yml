@@ -173,3 +173,12 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.instance }} waits for work in only {{ $value | humanizePercentage }} of its time'
+
+  - name: kafka-connect
+    rules:
+      - alert: KafkaConnectMissingData
+        expr: max by (cluster, namespace, job, connector) (kafka_connect_note_count) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.connector }} has {{ $value }} notes about missing or stale data: see GET /connectors/{{ $labels.connector }}/notes'

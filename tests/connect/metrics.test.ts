@@ -5,6 +5,7 @@ import { defineSink, defineSource, startWorker, type RunningWorker } from '@mill
 import { serveMetrics } from '@millrace/metrics';
 import { nodePlatform } from '@millrace/platform';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { monitoringFile } from '../monitoring/queries.js';
 import { request } from './requests.js';
 import { workerProperties } from './worker-properties.js';
 import { expectLoggedErrors } from '../settings/logged-errors.js';
@@ -81,7 +82,7 @@ test('counts records before and after the transformations, and errors', async ()
   expect(bean('connect-worker-rebalance-metrics')()).toMatchObject({ 'connect-protocol': 'sessioned', 'leader-name': `${worker.url}/` });
 });
 
-test("has exactly the MBeans and attributes that Apache's worker declares", () => {
+test("has exactly the MBeans and attributes that Apache's worker declares, and the count of notes", () => {
   const ours = samples().map(({ name, attribute }) => {
     const [type, ...tags] = name.replace('kafka.connect:type=', '').split(',');
     return `${type}(${tags.map((tag) => tag.split('=')[0]).join()}) ${attribute}`;
@@ -89,15 +90,18 @@ test("has exactly the MBeans and attributes that Apache's worker declares", () =
   expect([...new Set(ours)].toSorted()).toEqual(
     readFileSync(new URL('apache-mbeans.txt', import.meta.url), 'utf8')
       .trim()
-      .split('\n'),
+      .split('\n')
+      .concat('connect-note-metrics(connector) count')
+      .toSorted(),
   );
 });
 
-test('serves the metrics that the README names', async () => {
+test('serves the metrics that the README and the alert rules name', async () => {
   const server = await serveMetrics(platform, { setting: 'metrics.port', host: '127.0.0.1', port: 0 });
   const text = await request({ url: `http://127.0.0.1:${server.port}` }, 'GET', '/metrics');
   await server.close();
   const names = readFileSync(new URL('../../packages/connect/README.md', import.meta.url), 'utf8').match(/(?<=`)kafka_\w+/g)!;
+  names.push(...monitoringFile('rules.yml').match(/kafka_connect_\w+/g)!);
   expect(names.filter((name) => !text.includes(`\n${name}{connector=`))).toEqual([]);
 });
 

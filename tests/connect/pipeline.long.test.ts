@@ -1,6 +1,7 @@
 /**
  * An application migrates its database between writes and restarts, while a source, Avro and the SQL sink copy it into another one. The copy
  * becomes equal value by value, or a task fails with table, column and a remedy that works. No statement of the application ever fails.
+ * Where options let a copy become wrong while all tasks run, a note names the table through any restart, and its remedy works too.
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +13,7 @@ import { missingServer } from './binlog-server.js';
 import { startMysql, startPostgres } from './pipeline/databases.js';
 import { missRename } from './pipeline/missed-rename.js';
 import { readers, Shop } from './pipeline/other-readers.js';
-import { Pipeline, startServices } from './pipeline/pipeline.js';
+import { notingSetups, Pipeline, startServices } from './pipeline/pipeline.js';
 import { followRecipe } from './pipeline/recipe.js';
 import { missingPostgres } from './postgres-server.js';
 
@@ -63,5 +64,14 @@ describe.skipIf(missing !== null)(titled('a copy stays equal through migrations'
     for (const seed of seeds({ ci: 1, short: 5, full: 100, failedOnce: [97] })) {
       const target = choices[Math.floor(seed / 2) % 2];
       test(`from ${source} to ${target}, seed ${seed}`, () => new Pipeline(services, source, seed).run(servers[source], servers[target]));
+    }
+
+  for (const [source, choices] of Object.entries(targets))
+    for (const seed of seeds({ ci: source === 'postgres' ? 3 : 1, short: 3, full: 100, failedOnce: source === 'mariadb' ? [12] : [] })) {
+      const target = choices[Math.floor(seed / 2) % 2];
+      // The seed modulo 3 chooses the class of the source, and each class must meet each setup.
+      const setup = notingSetups[(seed + Math.floor(seed / 9)) % notingSetups.length];
+      test(`marks each wrong table from ${source} to ${target}: ${setup}, seed ${seed}`, () =>
+        new Pipeline(services, `noted_${source}`, seed, setup).run(servers[source], servers[target]));
     }
 });

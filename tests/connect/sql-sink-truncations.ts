@@ -12,7 +12,7 @@ export function testTruncations(databaseOf: () => Database): void {
     const layout = { topicId: 'a', partitionCount: 2 };
     const notes = new Map();
     const reports = [];
-    const context = { layoutOf: async () => layout, reportUndelivered: (_subject, reason) => reports.push(reason) };
+    const context = { layoutOf: async () => layout, reportDamage: async (_subject, reason) => reports.push(reason) };
     const open = (more = {}) => openSink(database.sink, config, Infinity, notes, { ...context, ...more });
     const ids = async () => (await sql(database, `SELECT id FROM ${table} ORDER BY id`)).map(Number);
     return { database, config, layout, notes, reports, open, ids };

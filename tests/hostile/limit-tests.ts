@@ -77,6 +77,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Schema registry: encryption keys (KEKs and DEKs, each)', 'packages/schema-registry/test/limits.test.ts > refuses new keys while it has 20,000'],
   ['Connect: request body size', `${SERVERS} > Connect limits the body of a request`],
   ['Connect: unacknowledged records of a source task', `${CONNECT} > a worker pauses a source when 10,000 records wait for Kafka`, 'tests/connect/worker-protection.long.test.ts > pauses a source when 64 MiB wait for Kafka'],
+  ['Connect: notes of a connector', 'packages/connect/test/damage-reports.test.ts > limits the number and the size of notes'],
   ['Connect: queued rows or changes in change data capture', `${CONNECT} > passes on more rows and changes than fit into the heap`],
   ['Connect: a batch of the polling SQL source', `${CONNECT} > the polling SQL source ends a batch at 16 MiB`],
   ['Connect: a MySQL packet or event, also after decompression', `${MYSQL}/sizes.test.ts > fails at a packet above 1 GiB`, `${MYSQL}/sizes.test.ts > fails at data of MariaDB that inflates to more than 1 GiB, or to more than it announces`, `${MYSQL}/sizes.test.ts > fails at an event above 1 GiB in a compressed transaction of MySQL`],

@@ -7,7 +7,7 @@ const text = monitoringFile('rules.yml');
 test('each rule of doctor that a metric shows has an alert, and each alert about health has a rule', () => {
   const shipped = new Set(Array.from(text.matchAll(/- alert: (\w+)/g), ([, name]) => name));
   // These are about a trend or a past event, and doctor sees one moment.
-  const overTime = ['KafkaUncleanLeaderElection', 'KafkaConsumerLagGrows'];
+  const overTime = ['KafkaUncleanLeaderElection', 'KafkaConsumerLagGrows', 'KafkaConnectMissingData'];
   expect(new Set([...rules.flatMap(({ alerts }) => alerts), ...overTime])).toEqual(shipped);
   const withoutMetric = [
     'leftoverThrottles',

@@ -108,6 +108,8 @@ test.skipIf(missing !== null)('the rules keep two clusters apart, and stay quiet
         series('server_replicamanager_atminisrpartitioncount', cluster, node, isActive),
       ]),
     ),
+    series('connect_note_count', 'laptop', 0, 2, ',connector="shop"'),
+    series('connect_note_count', 'production', 0, 0, ',connector="shop"'),
     series('server_nodesecurity_loginproblems', 'lost', 0, 1),
     series('server_nodesecurity_certificateexpiring', 'laptop', 0, 1),
     series('log_log_logendoffset', 'production', 0, 50_000, partition),
@@ -123,6 +125,7 @@ test.skipIf(missing !== null)('the rules keep two clusters apart, and stay quiet
       firing('KafkaNoSpareController', 'lost'),
       firing('KafkaNodeCannotRejoin', 'lost'),
       firing('KafkaNoSpareReplica', 'production'),
+      firing('KafkaConnectMissingData', 'laptop'),
       firing('KafkaCertificateExpiring', 'laptop'),
     ]),
   ];

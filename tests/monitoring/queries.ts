@@ -32,9 +32,9 @@ export function dashboardQueries(): Map<string, string> {
   return queries;
 }
 
-/** The names of metrics in a text, without those that rules.yml records, and those that only a node with TLS or SASL has. */
+/** The names of metrics in a text, without those that rules.yml records, and those that only Connect or a node with TLS or SASL has. */
 export function metricNames(text: string): Set<string> {
   const recorded = new Set(Array.from(monitoringFile('rules.yml').matchAll(/record: (\w+)/g), ([, name]) => name!));
   const names = text.replaceAll(/^ *#.*/gm, '').match(/\b(?:kafka|nodejs|process)_\w+/g) ?? [];
-  return new Set(names.filter((name) => !recorded.has(name) && !name.startsWith('kafka_server_nodesecurity_')));
+  return new Set(names.filter((name) => !recorded.has(name) && !/^kafka_(?:server_nodesecurity|connect)_/.test(name)));
 }

@@ -354,6 +354,8 @@ export interface ConnectorRow {
 
 export interface ConnectorDetails extends ConnectorRow {
   readonly config: Readonly<Record<string, string>>;
+  /** The data that it has left missing or stale. */
+  readonly notes: readonly { readonly id: string; readonly subject: string; readonly reason: string }[];
   /** Those that it has used since its creation. */
   readonly topics: readonly string[];
 }

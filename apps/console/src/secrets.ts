@@ -20,8 +20,9 @@ const secretRecords: readonly { readonly key: RegExp; readonly value: RegExp }[]
   // The settings of connectors and tasks, and the key that signs requests between workers.
   { key: /^(?:connector|task)-/, value: /^\s*\{\s*"properties"\s*:/ },
   { key: /^session-key$/, value: /"algorithm"\s*:/ },
-  // The trace of a failure can quote the settings.
+  // The trace of a failure and the note of a connector can quote the settings.
   { key: /^status-(?:connector|task)-/, value: /"trace"\s*:\s*"/ },
+  { key: /^\["millrace\.notes\//, value: /"reason"\s*:/ },
   // Exporters with their logins, and encryption keys.
   { key: /^millrace:\{"keytype":/, value: /^/ },
   // Sensitive metadata, and the parameters of rules.

@@ -203,12 +203,15 @@ describe('connectors', () => {
     await Promise.all([viewer.stop(), call('DELETE', 'connectors/secret')]);
   });
 
-  test('show viewers no passwords in the trace of a failure', async () => {
+  test('show viewers no passwords in the trace of a failure, or in a note', async () => {
     const trace = 'SQLException: No suitable driver found for jdbc:mysql://db/shop?password=hush\n\tat connect';
     const failed = { state: 'FAILED', worker_id: 'w', trace };
     const status = { type: 'source', connector: failed, tasks: [{ id: 0, ...failed }] };
+    const notes = [{ id: 'a1', subject: 'rows of orders', reason: trace }];
     const other = createServer(({ url = '' }, response) => {
-      const body = url.includes('expand') ? { shop: { status, info: { config: {} } } } : url.endsWith('status') ? status : {};
+      const body = url.includes('expand')
+        ? { shop: { status, info: { config: {} } } }
+        : ({ status, notes: { notes } }[url.split('/').at(-1)] ?? {});
       response.setHeader('content-type', 'application/json').end(JSON.stringify(body));
     });
     await once(other.listen(0, '127.0.0.1'), 'listening');
@@ -221,6 +224,7 @@ describe('connectors', () => {
     for (const path of ['connectors', 'connectors/shop', 'overview']) {
       const shown = await (await fetch(`${viewer.url}/api/${path}`)).text();
       expect(shown).toContain('jdbc:mysql://db/shop');
+      expect(shown.includes('rows of orders')).toBe(path === 'connectors/shop');
       expect(shown).not.toContain('hush');
     }
   });

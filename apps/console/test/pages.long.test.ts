@@ -526,6 +526,20 @@ test('a quota and a user are added, and the user is deleted', async () => {
   await page.getByRole('row').getByText('carol').waitFor({ state: 'detached' });
 });
 
+test('the note of a connector is shown once, and dismissed', async () => {
+  await using writer = new Producer({ bootstrapServers: demo.cluster.bootstrapServers });
+  const key = JSON.stringify(['millrace.notes/parcels', { subject: 'values in parcels' }]);
+  await writer.send({ topic: 'connect-offsets', key, value: JSON.stringify({ version: 1, reason: 'Signal a snapshot.', timestamp: 1 }) });
+  const notes = async () => (await (await fetch(`${demo.connectUrl}/connectors/parcels/notes`)).json()).notes;
+  await expect.poll(notes).toHaveLength(1);
+  await page.goto('/connectors/parcels');
+  await page.getByRole('button', { name: 'Dismiss the note on values in parcels' }).click();
+  expect(await page.getByText('Signal a snapshot.').count()).toBe(1);
+  await page.getByRole('button', { name: 'Dismiss', exact: true }).click();
+  await page.getByText('Signal a snapshot.').waitFor({ state: 'detached' });
+  expect(await notes()).toEqual([]);
+});
+
 test('a connector is restarted, paused, resumed, stopped, changed and deleted', async () => {
   await page.goto('/connectors/parcels');
   for (const action of ['Restart task 0', 'Restart', 'Pause', 'Resume', 'Stop']) {

@@ -22,6 +22,7 @@ const plugins = new Plugins(builtInConnectors, builtInConverters);
 const sharedPages = new Map([
   ['SqlSinkConnector', /^millrace\.(?:postgres\.Postgres|mysql\.MySql|sqlite\.Sqlite)SinkConnector$/],
   ['SqlSourceConnector', /^millrace\.(?:postgres\.Postgres|mysql\.MySql|sqlite\.Sqlite)SourceConnector$/],
+  ['PostgresConnector', /\.Postgres(?:CdcSource)?Connector$/],
   ['MySqlConnector', /^io\.debezium\.connector\.(?:mysql|mariadb)\./],
   ['ElasticsearchSinkConnector', /\.(?:Elasticsearch|Opensearch)SinkConnector$/],
 ]);
@@ -143,7 +144,9 @@ function tables({ options, unsupported = [] }: OptionRules): string[] {
 
 function optionCells(name: string, row: OptionRow): string[] {
   const fallback = row.default === undefined ? 'required' : row.default === null ? '' : codes([String(row.default)]);
-  return [codes([name]), row.type.toLowerCase() + (row.check === undefined ? '' : ` ${codes([row.check])}`), fallback, row.doc];
+  const values = row.type.toLowerCase() + (row.check === undefined ? '' : ` ${codes([row.check])}`);
+  if (row.hasAuto === true) return [codes([name]), `${values}, or \`auto\``, '`auto`', row.doc];
+  return [codes([name]), values, fallback, row.doc];
 }
 
 function codes(texts: readonly string[]): string {

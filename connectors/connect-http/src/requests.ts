@@ -1,5 +1,6 @@
 /** Requests as both connectors send them: the URL, the login, the headers, and which failures are worth another attempt. */
 import { ConfigError, RetriableError, type OptionsOf, type TaskContext } from '@millrace/connect';
+import { isAuto } from '@millrace/connect/internal';
 import { KeyStoreError } from '@millrace/key-stores';
 import { readHttpSettings } from '@millrace/key-stores/internal/http-settings';
 import { httpClient, type HttpClient } from '@millrace/platform';
@@ -38,7 +39,14 @@ export const requestOptions = {
   'oauth2.client.secret': { type: 'PASSWORD', default: null, doc: 'The OAuth client secret.' },
   'oauth2.client.scope': { type: 'STRING', default: null, importance: 'LOW', doc: 'The scope of the token.' },
   'oauth2.client.audience': { type: 'STRING', default: null, importance: 'LOW', doc: 'The audience of the token, which Auth0 needs.' },
-  'http.timeout': { type: 'INT', default: 30, check: '[1,...]', importance: 'LOW', doc: 'The limit for a whole request, in seconds.' },
+  'http.timeout': {
+    type: 'INT',
+    default: 30,
+    hasAuto: true,
+    check: '[1,...]',
+    importance: 'LOW',
+    doc: 'The limit for a whole request, in seconds. `auto` is 30, plus the timeouts that you set for connecting and reading.',
+  },
   'http.max.response.bytes': {
     type: 'INT',
     default: 67_108_864,
@@ -195,7 +203,7 @@ function clientOf({ config, options, platform }: Context): HttpClient {
     const timeoutMs = options['http.timeout'] * 1_000;
     return httpClient({
       ...http,
-      timeoutMs: config['http.timeout'] === undefined ? requestLimitMs(timeoutMs, http) : timeoutMs,
+      timeoutMs: isAuto(config['http.timeout']) ? requestLimitMs(timeoutMs, http) : timeoutMs,
       maxResponseBytes: options['http.max.response.bytes'],
       cutsLongResponses: true,
       timers: platform.timers,

@@ -38,6 +38,17 @@ withEachServer('the actions of foreign keys in', (stack) => {
     });
 
     test.each([
+      ['ON DELETE CASCADE', 'DELETE FROM users WHERE id = 1'],
+      ['ON UPDATE CASCADE', 'UPDATE users SET id = 4 WHERE id = 1'],
+    ])('stores a note when %s runs, and keeps it when the key is dropped', async (actions, statement) => {
+      const capture = await start(actions, {});
+      expect([...capture.notes]).toEqual([]);
+      await stack.settle(capture, statement);
+      await stack.settle(capture, 'ALTER TABLE posts DROP FOREIGN KEY written');
+      expect([...capture.notes]).toEqual(['cascaded rows in shop.posts']);
+    });
+
+    test.each([
       ['ON DELETE CASCADE', 'DELETE FROM users WHERE id = 1', ['posts t', 'posts r2']],
       ['ON DELETE CASCADE', "REPLACE INTO users VALUES (1, 'd')", ['posts t', 'posts r2']],
       ['ON DELETE SET NULL', 'DELETE FROM users WHERE id = 1', ['posts r1', 'posts r2']],

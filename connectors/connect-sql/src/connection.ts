@@ -27,7 +27,10 @@ export function withDefaults<Table extends OptionTable>(
   table: Table,
   defaults: { readonly [Name in keyof Table]?: string | boolean },
 ): Table {
-  return { ...table, ...Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, { ...table[name], default: value }])) };
+  return {
+    ...table,
+    ...Object.fromEntries(Object.entries(defaults).map(([name, value]) => [name, { ...table[name], default: value, hasAuto: false }])),
+  };
 }
 
 /** Returns an option whose value, or each value of whose list, is invalid if `parse` throws. */

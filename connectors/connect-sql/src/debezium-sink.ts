@@ -30,7 +30,7 @@ const options = {
     doc: 'The primary key: none, topic with partition and offset, fields of the key, fields of the value, or headers.',
   },
   'primary.key.fields': sinkOptions['pk.fields'],
-  'delete.enabled': { ...sinkOptions['delete.enabled'], default: false },
+  'delete.enabled': { ...sinkOptions['delete.enabled'], default: false, hasAuto: false },
   'truncate.enabled': { type: 'BOOLEAN', default: false, doc: 'Whether the event of a TRUNCATE deletes all rows.' },
   'schema.evolution': {
     type: 'STRING',

@@ -45,7 +45,8 @@ export const sinkOptions = {
   'delete.enabled': {
     type: 'BOOLEAN',
     default: true,
-    doc: 'Whether a tombstone or a delete event deletes its row. It needs the key mode `record_key`, or any `record_*` mode in the Debezium class. If you set it yourself, the classes of Millrace also delete with `record_value`, for a table that has or had no key. Without deletes, such a record is skipped, or is an error in the Confluent class.',
+    hasAuto: true,
+    doc: 'Whether a tombstone or a delete event deletes its row. It needs the key mode `record_key`, or any `record_*` mode in the Debezium class. In the classes of Millrace, `auto` deletes only with `record_key`, and `true` also with `record_value`, for a table that has or had no key. Without deletes, such a record is skipped, or is an error in the Confluent class.',
   },
   'auto.create': { type: 'BOOLEAN', default: true, doc: 'Whether missing tables are created.' },
   'auto.evolve': {
@@ -72,7 +73,8 @@ export const sinkOptions = {
   'truncate.enabled': {
     type: 'BOOLEAN',
     default: null,
-    doc: 'Whether the event of a TRUNCATE deletes all rows. If unset, the event is an error with `delete.enabled=true` and `pk.mode=record_key`, and is skipped otherwise.',
+    hasAuto: true,
+    doc: 'Whether the event of a TRUNCATE deletes all rows. With `auto`, the event is an error with `delete.enabled=true` and `pk.mode=record_key`, and is skipped otherwise.',
   },
   'truncate.cascade.enabled': {
     type: 'BOOLEAN',
@@ -82,7 +84,8 @@ export const sinkOptions = {
   'merge.enabled': {
     type: 'BOOLEAN',
     default: null,
-    doc: 'Whether several topics may write to one table. If unset, they may, with a warning unless the name of the table is fixed.',
+    hasAuto: true,
+    doc: 'Whether several topics may write to one table. With `auto`, they may, with a warning unless the name of the table is fixed.',
   },
   'offsets.table': {
     type: 'STRING',

@@ -9,7 +9,8 @@ import { checkTopic } from './table-topics.js';
 import { isInterruption, tableOf, TargetTable, type Target } from './target-table.js';
 
 const MAX_KNOWN_TABLES = 1_000;
-const KEPT_REASON = 'pk.mode=record_value skips them. Set delete.enabled=true to apply later ones, or false to keep the rows.';
+const KEPT_REASON =
+  'pk.mode=record_value skips them. Set delete.enabled=true to apply later ones, and delete the earlier rows yourself. Or set it to false to keep the rows.';
 export const SKIPPED_REASON = 'keyless.skip.topics leaves out its records until the source table has a primary key. Remove the entry then.';
 
 export type Outcome =
@@ -154,8 +155,8 @@ export class SinkSession {
       const remedy = "read the topic that the source writes, or set truncate.enabled=false and delete the table's old rows yourself";
       throw table.errorOf({ problem: `${problem}, because it was copied from another topic`, remedy }, true);
     }
-    const remedy = 'Set ordered.partitions=true in the source, or use one partition. Then copy the table again, and restart this task';
-    this.#target.report(`truncation of ${table.name}`, `${problem}, so the table may have lost or kept wrong rows. ${remedy}.`);
+    const remedy = 'Set ordered.partitions=true in the source, or use one partition. Then copy the table again';
+    await this.#target.reportDamage(`truncation of ${table.name}`, `${problem}, so the table may have lost or kept wrong rows. ${remedy}.`);
     return false;
   }
 
@@ -214,7 +215,7 @@ export class SinkSession {
     const change = changeOf(record, settings, wasKeyless);
     if (change?.row === null && wasKeyless && !settings.deletesByValue) notes.warnOfAppliedDelete(record.topic);
     if (change !== null || event['op'] !== 'd' || !settings['delete.enabled']) return change;
-    if (record.key === null) this.#target.report(`deletes in ${record.topic}`, KEPT_REASON);
+    if (record.key === null) void this.#target.reportDamage(`deletes in ${record.topic}`, KEPT_REASON, { option: 'delete.enabled' });
     else notes.warnOfSkippedDelete(record.topic);
     return null;
   }

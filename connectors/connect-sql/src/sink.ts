@@ -1,6 +1,6 @@
 /** The sinks with the options of Confluent's JDBC connector. */
 import { ConfigError, defineSink, type OptionProblem, type SinkConnector } from '@millrace/connect';
-import { MILLRACE_VERSION } from '@millrace/connect/internal';
+import { isAuto, MILLRACE_VERSION } from '@millrace/connect/internal';
 import { Calendar } from './calendar.js';
 import { checkedBy, connectionOptions, dialectOf, withDefaults } from './connection.js';
 import type { Dialect } from './dialect.js';
@@ -45,7 +45,7 @@ function sinkOf(name: string, dialects: readonly Dialect[], flavor: 'millrace' |
     unsupported: otherSinkOptions,
     check: (options) => keyProblems(settingsOf(options, flavor)),
     open(context) {
-      const deletesByValue = context.options['delete.enabled'] && context.config['delete.enabled'] !== undefined;
+      const deletesByValue = context.options['delete.enabled'] && !isAuto(context.config['delete.enabled']);
       const settings = { ...settingsOf(context.options, flavor), deletesByValue };
       const [problem] = keyProblems(settings);
       if (problem !== undefined) throw new ConfigError(problem.message);

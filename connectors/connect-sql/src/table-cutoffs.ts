@@ -96,9 +96,10 @@ export class TableCutoffs {
       }
       const problem = `Emptying ${this.#table.name} for a snapshot also deletes or changes the rows of ${child}, through a foreign key`;
       const remedy = `When that snapshot has ended, signal one of ${child} and of the tables that refer to it, unless the source has sent them too`;
-      this.#target.report(
+      // After the cutoff is noted, a restart does not come here again.
+      await this.#target.reportDamage(
         `cascades in ${child}`,
-        `${problem}. ${remedy}. Restart this task to clear the message, and set truncate.cascade.enabled=false to stop before the next cascade.`,
+        `${problem}. ${remedy}. Set truncate.cascade.enabled=false to stop before the next cascade.`,
       );
     }
   }

@@ -4,6 +4,7 @@ import {
   memberOf,
   RetriableError,
   TableError,
+  type DamageOptions,
   textOf,
   type SinkRecord,
   type TableProblem,
@@ -30,6 +31,7 @@ export interface Target {
   readonly isShared: boolean;
   layoutOf(topic: string): Promise<TopicLayout>;
   report(subject: string, reason: string | null): void;
+  reportDamage(subject: string, reason: string, options?: DamageOptions): Promise<void>;
   onDefined(statement: string): void;
 }
 

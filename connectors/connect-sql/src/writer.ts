@@ -8,6 +8,7 @@ import {
   type SinkTask,
   type TopicLayout,
 } from '@millrace/connect';
+import { reportDamageTo } from '@millrace/connect/internal';
 import { ColumnNotes } from './column-notes.js';
 import { connect, reasonOf } from './connection.js';
 import type { Connection, Dialect } from './dialect.js';
@@ -18,6 +19,7 @@ import { SinkSession, SKIPPED_REASON } from './sink-session.js';
 import { isInterruption, tableOf, type Target } from './target-table.js';
 
 type Context = Omit<SinkContext<OptionTable>, 'options'>;
+type Place = Pick<SinkRecord, 'topic' | 'originalTopic' | 'partition' | 'offset'>;
 
 /** How long the deletion of a changed key waits for its insert, which may be in the partition of another task. */
 const KEY_CHANGE_WAIT_MS = 5_000;
@@ -37,7 +39,6 @@ export class Writer implements SinkTask {
   #held = new Map<SinkRecord, number>();
   /** Shrinks after each interruption, because a statement that is too large would time out every time. */
   #maxSteps = Infinity;
-  #lastSkippedTable = '';
   #session: SinkSession | null = null;
 
   constructor(dialect: Dialect, settings: SinkSettings, context: Context) {
@@ -78,6 +79,10 @@ export class Writer implements SinkTask {
   discard(topic: string, partition: number): void {
     for (const record of this.#heldIn(topic, partition)) this.#held.delete(record);
     this.#offsets?.forget(placeOf({ topic, partition }));
+  }
+
+  onUnreadable(place: Place, error: Error): void {
+    void this.#noteSkip('unreadable records', place, error);
   }
 
   async stop(): Promise<void> {
@@ -124,6 +129,7 @@ export class Writer implements SinkTask {
       isShared: this.#settings['truncate.enabled'] === true && Number(context.config['tasks.max'] ?? 1) > 1,
       layoutOf: (topic) => this.#layoutOf(topic),
       report: (subject, reason) => context.reportUndelivered?.(subject, reason),
+      reportDamage: (subject, reason, options) => reportDamageTo(context, subject, reason, options),
       onDefined: (statement) => context.logger.info('changed the definition of a table', { statement }),
     };
   }
@@ -189,11 +195,21 @@ export class Writer implements SinkTask {
     const skipsTable = failure instanceof TableError && this.#settings['table.errors.tolerance'] === 'all';
     // The worker tolerates no error that a TableError has caused.
     await this.#context.skip(record, new Error(message, skipsTable ? {} : { cause: failure }));
-    if (!skipsTable || config['errors.deadletterqueue.topic.name']) return;
-    const reason = 'They are skipped until you remove the cause and rewind the sink (table.errors.tolerance=none fails the task instead)';
-    // Some messages have the offset of the record, and each new text is written to the status topic.
-    if (table !== this.#lastSkippedTable) this.#context.reportUndelivered?.(`records for ${table}`, `${reason}: ${failure.message}`);
-    this.#lastSkippedTable = table;
+    // A tombstone that names no table would have written nothing.
+    if (record.value === null && table.includes('${')) return;
+    // The next write can move `offsets.table` past this record.
+    await this.#noteSkip(`records for ${table}`, record, failure);
+  }
+
+  /** Each partition has its own note, because each needs its own offset for the remedy. */
+  #noteSkip(subject: string, place: Place, failure: Error): Promise<void> {
+    const { config } = this.#context;
+    if (config['errors.deadletterqueue.topic.name']) return Promise.resolve();
+    const problem = `The sink has skipped records, the first at offset ${place.offset} of ${placeOf(place)}`;
+    const request = `PATCH /connectors/${encodeURIComponent(config['name'] ?? '')}/offsets`;
+    const stored = this.#offsets === null ? '' : ", delete the partition's row in offsets.table";
+    const remedy = `To write them, stop the sink, remove the cause${stored}, rewind the partition to the lowest offset in its notes with ${request}, dismiss this note, and resume`;
+    return reportDamageTo(this.#context, `${subject} from ${placeOf(place)}`, `${problem}. ${remedy}. The cause: ${failure.message}`);
   }
 
   #tableOf(record: SinkRecord): string {

@@ -75,6 +75,19 @@ export interface TaskContext<Table extends OptionTable> {
   sleep(ms: number): Promise<void>;
   /** Shows in the log and in the status of the task that it runs without this table. A reason of null ends that. Only a worker has it. */
   reportUndelivered?(table: string, reason: string | null): void;
+  /**
+   * Stores a note about missing or stale data that a restart would not find again. Call it before you yield the cause, or before its `put`
+   * ends: the worker then stores no offset past the cause without the note. A subject keeps its first note until a user dismisses it, or
+   * until you report null. Only a worker has it.
+   * @param reason what is wrong, and what to do
+   * @returns a promise that you need to await only if you store progress elsewhere too. It rejects with a RetriableError.
+   */
+  reportDamage?(subject: string, reason: string | null, options?: DamageOptions): Promise<void>;
+}
+
+export interface DamageOptions {
+  /** The name of an option. Setting it to `false` removes the note, and prevents new ones. */
+  readonly option?: string;
 }
 
 export interface SourceContext<Table extends OptionTable> extends TaskContext<Table> {
@@ -162,6 +175,8 @@ export interface SinkTask {
   preCommit?(originalTopic: string, partition: number, offset: number): number;
   /** The task has lost this partition. The sink drops the records that it has not stored, because the next owner reads them again. */
   discard?(originalTopic: string, partition: number): void;
+  /** @internal The worker has skipped a record that a converter or a transformation refused. */
+  onUnreadable?(place: Pick<SinkRecord, 'topic' | 'partition' | 'offset'>, error: Error): void;
   stop?(): void | Promise<void>;
 }
 

@@ -5,6 +5,7 @@ export {
   type ConnectHeader,
   type Connector,
   type ConnectRecord,
+  type DamageOptions,
   type SinkConnector,
   type SinkContext,
   type SinkNotes,

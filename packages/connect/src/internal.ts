@@ -13,4 +13,5 @@ export { enforceRules } from './options/option-rules.js';
 export { otherWorkerSettings } from './settings/other-settings.js';
 export { distributedTable, standaloneTable, unknownWorkerSettings } from './settings/worker-settings.js';
 export { startWorkerWithInternalApi } from './start-worker.js';
-export { configWithPrefix } from './options/option.js';
+export { configWithPrefix, isAuto } from './options/option.js';
+export { reportDamageTo } from './worker/damage-reports.js';

@@ -7,6 +7,8 @@ import { onTestFinished } from 'vitest';
 export class RunningCapture {
   readonly records: SourceRecord[] = [];
   readonly warnings: string[] = [];
+  /** The subjects of the notes. */
+  readonly notes = new Set<string>();
   readonly config: Record<string, string>;
   offset: SourcePosition | null = null;
   /** The last offset that the source had stored at once. A crash can lose all later ones. */
@@ -38,6 +40,7 @@ export class RunningCapture {
       sleep: (ms) => wait(Math.min(ms, 20)),
       offsetOf: () => this.offset,
       onWritten() {},
+      reportDamage: async (subject, reason) => void (reason === null ? this.notes.delete(subject) : this.notes.add(subject)),
     });
     const run = async () => {
       for await (const batch of batches) {

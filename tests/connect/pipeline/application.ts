@@ -4,7 +4,7 @@ import { useForeignKeys } from './foreign-keys.js';
 import { useGeneratedFields } from './generated-fields.js';
 import { createJoinTable, keyMigrations } from './key-migrations.js';
 import { useLogTable } from './log-table.js';
-import { tableMigrations } from './table-migrations.js';
+import { createAgain, tableMigrations } from './table-migrations.js';
 
 export type Dialect = 'postgres' | 'mysql';
 
@@ -75,8 +75,9 @@ const types = {
 const successors = { int: ['bigint', 'rate', 'name'], price: ['rate'], rate: ['price'], real: ['double'], date: ['time'], name: ['text'] };
 const avroPromotions = ['int bigint', 'real double', 'name text'];
 
-export function storyOf(seed: number, dialect: Dialect): Story {
-  return new Application(seed, dialect).story();
+export function storyOf(seed: number, dialect: Dialect, isPlain = false): Story {
+  const application = new Application(seed, dialect);
+  return isPlain ? application.plainStory() : application.story();
 }
 
 export class Application {
@@ -117,6 +118,10 @@ export class Application {
     this.#backfill(model);
     if (this.#random.below(2) === 0) useGeneratedFields(this);
     if (this.#random.below(3) === 0) useLogTable(this);
+    return this.#storyAfter(setup);
+  }
+
+  #storyAfter(setup: readonly string[]): Story {
     const tableNames = [...this.#tableNames.keys()];
     const rekeyedNames = tableNames.filter((name) => this.rekeyed.has(this.#tableNames.get(name)));
     return {
@@ -128,6 +133,22 @@ export class Application {
       breaksAvro: this.#breaksAvro,
       hidesDeletes: this.hidesDeletes,
     };
+  }
+
+  /** The migrations that a source without the copy mode can follow with its notes: those of columns, and a table that is created again. */
+  plainStory(): Story {
+    this.#createModel();
+    const setup = this.#steps.splice(0).flatMap(({ sql }) => sql ?? []);
+    this.#compare();
+    for (let round = 0; round < 7; round++) {
+      this.disturb();
+      this.pick(this.#migrations)(this.pick(this.tables));
+      if (this.#random.below(5) === 0) createAgain(this, this.pick(this.tables));
+      for (let writes = this.#random.below(4); writes > 0; writes--) this.write(this.pick(this.tables));
+    }
+    this.#compare();
+    this.#backfill(this.tables[0]);
+    return this.#storyAfter(setup);
   }
 
   readonly #migrations = [

@@ -9,7 +9,9 @@ import { httpSink } from '@millrace/connect-http';
 import { debeziumMariadbSource, debeziumMysqlSource, mysqlSink } from '@millrace/connect-mysql';
 import { debeziumPostgresSource, postgresCdcSource, postgresSink } from '@millrace/connect-postgres';
 import { avroConverter } from '@millrace/connect-schema-registry';
+import { nodePlatform } from '@millrace/platform';
 import { seededRandom } from '@millrace/platform/simulated';
+import { Producer } from '@millrace/producer';
 import { startRegistry } from '@millrace/schema-registry';
 import { expect, onTestFinished } from 'vitest';
 import { allowLoggedErrors } from '../../settings/logged-errors.js';
@@ -21,6 +23,13 @@ import { unsteady, UNSTEADY_SEED } from './unsteady-sink.js';
 const POLL_MS = 60;
 /** Only a failing seed waits this long. */
 const PATIENCE_MS = 90_000;
+
+/** A row in this table shows how far the source has read its log. */
+const MARKS = 'table_marks';
+
+/** The setups in which a copy can be wrong while all tasks run. With `declared`, it never may be. */
+export const notingSetups = ['no copy mode', 'tolerant sink', 'undeclared truncates'] as const;
+type Setup = (typeof notingSetups)[number] | 'declared';
 
 /** The settings of the guide for the worker, the source and the sink. */
 export const [guideWorker, guideSource, guideSink] = Array.from(
@@ -46,7 +55,10 @@ export async function startServices(offsetsFile: string) {
       listeners: 'http://127.0.0.1:0',
     },
   });
+  const platform = nodePlatform();
+  const warnings: string[] = [];
   const worker = await startWorker({
+    platform: { ...platform, logger: recording(platform.logger, warnings) },
     properties: {
       'bootstrap.servers': bootstrapServers,
       'offset.storage.file.filename': offsetsFile,
@@ -66,12 +78,27 @@ export async function startServices(offsetsFile: string) {
     converters: [avroConverter],
   });
   const admin = new Admin({ bootstrapServers });
+  const producer = new Producer({ bootstrapServers });
   const stop = async () => {
-    await Promise.all([admin.close(), worker.stop()]);
+    await Promise.all([admin.close(), producer.close(), worker.stop()]);
     await registry.stop();
     await broker.stop();
   };
-  return { bootstrapServers, registry, worker, admin, stop };
+  return { bootstrapServers, registry, worker, admin, producer, warnings, stop };
+}
+
+function recording(logger, warnings: string[]) {
+  return {
+    level: logger.level,
+    debug: (...line) => logger.debug(...line),
+    info: (...line) => logger.info(...line),
+    error: (...line) => logger.error(...line),
+    child: (fields) => recording(logger.child(fields), warnings),
+    warn(message, fields) {
+      warnings.push(`${message} ${JSON.stringify(fields)}`);
+      logger.warn(message, fields);
+    },
+  };
 }
 
 export class Pipeline {
@@ -81,11 +108,14 @@ export class Pipeline {
   readonly #configs = new Map<string, Record<string, string>>();
   /** The errors whose remedies were applied. */
   readonly #repaired = new Set<string>();
+  readonly #setup: Setup;
+  #marks = 0;
   #story: Story;
   #source: Database;
   #target: Database;
 
-  constructor(services, name: string, seed: number) {
+  constructor(services, name: string, seed: number, setup: Setup = 'declared') {
+    this.#setup = setup;
     this.#services = services;
     this.#name = `${name}_${seed}`;
     this.#seed = seed;
@@ -96,13 +126,19 @@ export class Pipeline {
     allowLoggedErrors(/^a (?:record|task has) failed .*Remedy: /s);
     this.#source = await from.open();
     this.#target = await to.open();
-    this.#story = storyOf(this.#seed, this.#source.dialect);
+    this.#story = storyOf(this.#seed, this.#source.dialect, this.#setup === 'no copy mode');
     await this.#source.use(name);
     await this.#target.use(`${name}_copy`);
     onTestFinished(() => this.#remove());
     for (const sql of this.#story.setup) await this.#source.query(sql);
+    await this.#source.query(`CREATE TABLE ${MARKS} (id int PRIMARY KEY)`);
     await this.#createConnectors(from, to);
+    const restarts = seededRandom(this.#seed + 2_000_000);
     for (const step of this.#story.steps) {
+      if (restarts.below(25) === 0) {
+        await wait(restarts.below(200));
+        await this.#restart(`${name}-${restarts.below(2) === 0 ? 'source' : 'sink'}`);
+      }
       if ('sql' in step) await this.#source.query(step.sql);
       else if ('tables' in step) await this.#untilEqual(step.tables);
       else if ('published' in step) await this.#untilPublished(step.published);
@@ -112,13 +148,23 @@ export class Pipeline {
     }
   }
 
+  get #topics(): string[] {
+    return [...this.#story.tableNames, MARKS].map((table) => `db.${this.#name}.${table}`);
+  }
+
   async #createConnectors(from: Server, to: Server): Promise<void> {
     const { admin, registry, bootstrapServers } = this.#services;
     const name = this.#name;
-    const topics = this.#story.tableNames.map((table) => `db.${name}.${table}`);
+    const topics = this.#topics;
     const random = seededRandom(this.#seed + 1_000_000);
     const partitions = random.below(4) === 0 ? 1 : 3;
     await admin.createTopics(topics.map((topic) => ({ topic, partitions })));
+    await admin.createTopics([{ topic: `${name}-signal`, partitions: 1 }]);
+    const signals = {
+      'signal.enabled.channels': guideSource['signal.enabled.channels'],
+      'signal.kafka.bootstrap.servers': bootstrapServers,
+      'signal.kafka.topic': `${name}-signal`,
+    };
     const avro = (side: string) => ({
       [`${side}.converter`]: guideWorker[`${side}.converter`],
       [`${side}.converter.schema.registry.url`]: registry.url,
@@ -130,9 +176,11 @@ export class Pipeline {
       ...converters,
       'topic.prefix': 'db',
       'keep.copies.equal': guideSource['keep.copies.equal'],
-      // The guide asks for this option if migrations remove keys.
+      // A copy must need this option only if migrations remove keys.
       ...(this.#story.hidesDeletes && { 'truncate.rewritten.tables': 'true' }),
       ...(this.#seed % 2 === 0 && { 'column.optional': guideSource['column.optional'] }),
+      ...(this.#setup === 'undeclared truncates' && { ...signals, 'truncate.rewritten.tables': 'auto' }),
+      ...(this.#setup === 'no copy mode' && { ...signals, 'keep.copies.equal': 'false', 'ordered.partitions': 'true' }),
     });
     const byPattern = { ...to.sink(`${name}_copy`, guideSink['table.name.format']), 'topics.regex': `db\\.${name}\\.table_.*` };
     const byList = {
@@ -149,7 +197,9 @@ export class Pipeline {
       'merge.enabled': guideSink['merge.enabled'],
       'tasks.max': String(1 + random.below(3)),
       'consumer.override.heartbeat.interval.ms': '100',
-      ...(random.below(4) > 0 && { [UNSTEADY_SEED]: String(this.#seed) }),
+      ...(this.#setup === 'tolerant sink' && { 'errors.tolerance': 'all' }),
+      // The remedies of notes need a sink that catches up, and an unsteady one may never commit.
+      ...(random.below(4) > 0 && this.#setup === 'declared' && { [UNSTEADY_SEED]: String(this.#seed) }),
       ...(this.#seed % 5 < 3 ? byPattern : byList),
     });
   }
@@ -170,12 +220,98 @@ export class Pipeline {
     for (let pauseMs = POLL_MS; ; pauseMs *= 1.2) {
       await wait(pauseMs);
       const found = await rowsOf(this.#target, tables);
-      if (isDeepStrictEqual(found, expected)) return;
+      const differing = tables.filter(({ name }) => !isDeepStrictEqual(found[name], expected[name]));
+      if (differing.length === 0) return this.#tolerateAgain();
+      if (this.#setup !== 'declared' && (await this.#followNotes(differing))) pauseMs = POLL_MS;
       for (const connector of this.#configs.keys()) await this.#repair(connector);
       if (performance.now() < deadline) continue;
       expect(shortened(found)).toEqual(shortened(expected));
       expect(found).toEqual(expected);
     }
+  }
+
+  /**
+   * No remedy begins until a note names each table that differs, and still does so after all tasks have restarted. So a table that differs
+   * without a failed task or a lasting note stays different, and fails the seed.
+   */
+  async #followNotes(differing: readonly Table[]): Promise<boolean> {
+    const connector = `${this.#name}-${this.#setup === 'tolerant sink' ? 'sink' : 'source'}`;
+    const notesOf = async () => {
+      const { notes } = JSON.parse(await this.#call('GET', `/${connector}/notes`));
+      const about = differing.map(({ name }) => notes.filter(({ subject }) => subject.match(/\w+/g).includes(name)));
+      return about.some((own) => own.length === 0) ? [] : about.flat();
+    };
+    if ((await notesOf()).length === 0) return false;
+    await this.#catchUp();
+    const notes = await notesOf();
+    if (notes.length === 0) return false;
+    if (this.#setup === 'tolerant sink') await this.#rewind();
+    else for (const note of notes) await this.#refill(note, differing);
+    return true;
+  }
+
+  /** Restarts all tasks, and returns when the sink has committed each change so far. */
+  async #catchUp(): Promise<void> {
+    const { admin } = this.#services;
+    const marks = [{ name: MARKS, columns: [{ name: 'id', type: 'int' }] }];
+    await this.#source.query(`INSERT INTO ${MARKS} VALUES (${++this.#marks})`);
+    await this.#repairUntil(async () => (await rowsOf(this.#target, marks))[MARKS].length === this.#marks);
+    await this.#restart(`${this.#name}-source`);
+    const described = await admin.describeTopics(this.#topics);
+    const places = described.flatMap(({ topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition, at: 'latest' })));
+    const ends = await admin.listOffsets(places);
+    await this.#repairUntil(async () => {
+      await this.#restart(`${this.#name}-sink`);
+      const committed = await admin.listConsumerGroupOffsets(`connect-${this.#name}-sink`);
+      const offsetOf = ({ topic, partition }) => committed.find((one) => one.topic === topic && one.partition === partition)?.offset ?? 0;
+      return ends.every((end) => offsetOf(end) >= end.offset);
+    });
+  }
+
+  async #repairUntil(isDone: () => Promise<boolean>): Promise<void> {
+    const deadline = performance.now() + PATIENCE_MS;
+    for (let pauseMs = 3 * POLL_MS; !(await isDone()); pauseMs = Math.min(pauseMs * 1.4, 8_000)) {
+      expect(performance.now(), 'the pipeline does not catch up').toBeLessThan(deadline);
+      await wait(pauseMs);
+      for (const connector of this.#configs.keys()) await this.#repair(connector);
+    }
+  }
+
+  async #refill({ id, subject, reason }, tables: readonly Table[]): Promise<void> {
+    const { name, key } = tables.find((table) => subject.endsWith(`.${table.name}`));
+    expect(reason).toMatch(/signal a (?:blocking )?snapshot/);
+    if (reason.includes('empty them')) await this.#target.query(`DELETE FROM ${name}`).catch(ignoreMissingTable);
+    await this.#call('DELETE', `/${this.#name}-source/notes/${id}`);
+    const data = {
+      'data-collections': [`${this.#name}.${name}`],
+      type: key.length === 0 || this.#seed % 4 === 0 ? 'blocking' : 'incremental',
+    };
+    await this.#services.producer.send({
+      topic: `${this.#name}-signal`,
+      key: 'db',
+      value: JSON.stringify({ type: 'execute-snapshot', data }),
+    });
+  }
+
+  /** Without its tolerance, the sink then fails at each cause in turn, and the operator removes it. */
+  async #rewind(): Promise<void> {
+    const sink = `${this.#name}-sink`;
+    await this.#stop(sink);
+    const { notes } = JSON.parse(await this.#call('GET', `/${sink}/notes`));
+    const offsets = notes.map(({ reason }) => {
+      const [, offset, topic, partition] = /the first at offset (\d+) of (\S+)-(\d+)\./.exec(reason);
+      return { partition: { kafka_topic: topic, kafka_partition: partition }, offset: { kafka_offset: offset } };
+    });
+    expect(await this.#call('PATCH', `/${sink}/offsets`, { offsets })).toContain('altered');
+    await this.#call('DELETE', `/${sink}/notes`);
+    await this.#configure(sink, { ...this.#configs.get(sink), 'errors.tolerance': 'none' });
+    await this.#call('PUT', `/${sink}/resume`);
+  }
+
+  async #tolerateAgain(): Promise<void> {
+    const sink = `${this.#name}-sink`;
+    const config = this.#configs.get(sink);
+    if (config['errors.tolerance'] === 'none') await this.#configure(sink, { ...config, 'errors.tolerance': 'all' });
   }
 
   async #repair(connector: string): Promise<void> {
@@ -272,14 +408,16 @@ export class Pipeline {
 async function rowsOf(database: Database, tables: readonly Table[]) {
   const found = {};
   for (const { name, columns } of tables) {
-    const rows = await database.query(`SELECT * FROM ${name}`).catch((error) => {
-      if (error.code !== '42P01' && error.code !== 'ER_NO_SUCH_TABLE') throw error;
-      return [];
-    });
+    const rows = await database.query(`SELECT * FROM ${name}`).catch(ignoreMissingTable);
     const values = rows.map((row) => Object.fromEntries(columns.map((column) => [column.name, comparable(row[column.name], column)])));
     found[name] = values.toSorted((left, right) => left[columns[0].name] - right[columns[0].name]);
   }
   return found;
+}
+
+function ignoreMissingTable(error): [] {
+  if (error.code !== '42P01' && error.code !== 'ER_NO_SUCH_TABLE') throw error;
+  return [];
 }
 
 /** A large value is replaced by its start and its length, so that the difference stays readable. */

@@ -10,7 +10,7 @@ export const tableMigrations: ((app: Application, table: Table) => void)[] = [
 ];
 
 /** A rollback drops a model, and the next deployment creates it. */
-function createAgain(app: Application, table: Table): void {
+export function createAgain(app: Application, table: Table): void {
   app.hidesDeletes = true;
   app.run(`DROP TABLE ${table.name}`);
   app.tables.splice(app.tables.indexOf(table), 1);

@@ -48,13 +48,14 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
 
   server.get<OfConnector>('/api/connectors/:connector', async ({ params: { connector }, user }): Promise<ConnectorDetails> => {
     const at = `/connectors/${encodeURIComponent(connector)}`;
-    const [config, status, topics] = await Promise.all([
+    const [config, status, topics, notes] = await Promise.all([
       worker().call<Config>('GET', `${at}/config`),
       worker().call<Status>('GET', `${at}/status`),
       // Workers do not remember the topics with topic.tracking.enable=false.
       worker()
         .call<Record<string, { topics: string[] }>>('GET', `${at}/topics`)
         .catch(() => ({}) as Record<string, { topics: string[] }>),
+      notesOf(worker(), at),
     ]);
     const shown = Object.entries(config).map(([name, value]) => [
       name,
@@ -63,6 +64,11 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
     return {
       ...rowOf(connector, config, status, user.role === 'viewer'),
       config: Object.fromEntries(shown) as Config,
+      notes: notes.map(({ id, subject, reason }) => ({
+        id,
+        subject,
+        reason: user.role === 'viewer' ? traceWithoutSecrets(reason, config) : reason,
+      })),
       topics: (topics[connector]?.topics ?? []).toSorted(),
     };
   });
@@ -75,6 +81,13 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
 
   server.delete<OfConnector>('/api/connectors/:connector', async ({ params }) => {
     await worker().call('DELETE', `/connectors/${encodeURIComponent(params.connector)}`);
+    return {};
+  });
+
+  server.delete<{ Params: { connector: string; id: string } }>('/api/connectors/:connector/notes/:id', async ({ params }) => {
+    // A URL resolves `..`, which would delete the connector.
+    if (!/^\w+$/.test(params.id)) throw new ConsoleError(400, 'WRONG_REQUEST', `id=${params.id}: expected the ID of a note`);
+    await worker().call('DELETE', `/connectors/${encodeURIComponent(params.connector)}/notes/${params.id}`);
     return {};
   });
 
@@ -130,6 +143,12 @@ export async function connectorRows(worker: ConnectWorker, hidesSecrets: boolean
   return Object.entries(all)
     .map(([name, { status, info }]) => rowOf(name, info.config, status, hidesSecrets))
     .toSorted((left, right) => (left.name < right.name ? -1 : 1));
+}
+
+/** Apache's workers keep no notes, and a proxy may not know the route. The trace of a running task shows them all the same. */
+async function notesOf(worker: ConnectWorker, connectorPath: string): Promise<ConnectorDetails['notes']> {
+  const response = await worker.call<Partial<ConnectorDetails>>('GET', `${connectorPath}/notes`).catch(() => null);
+  return response?.notes ?? [];
 }
 
 function rowOf(name: string, config: Config, { connector, tasks, type }: Status, hidesSecrets: boolean): ConnectorRow {

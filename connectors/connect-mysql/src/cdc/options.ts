@@ -120,9 +120,15 @@ const mysqlOptions = {
   'cascade.snapshot.max.rows': {
     type: 'INT',
     default: null,
+    hasAuto: true,
     fallback: (config: Config): string | undefined => (hasOlderCopyMode(config) ? '100000' : undefined),
     validate: (value: unknown): string | null => (Number(value) < 0 ? 'expected at least 0' : null),
-    doc: 'If it is set, the copy mode reads a table of up to this many rows again whenever a foreign key may have changed it. The status names a larger one. `unlogged.changes.handling.mode=fail` sets it to 100,000.',
+    doc: 'The copy mode reads a table of up to this many rows again whenever a foreign key may have changed it. The status names a larger one. `auto` reads no table, or means 100,000 with `unlogged.changes.handling.mode=fail`.',
+  },
+  'cascade.notes.enabled': {
+    type: 'BOOLEAN',
+    default: true,
+    doc: 'Whether a note names each table that a foreign key may have changed, and that is not read again. Turn it off if the copies have the same foreign keys.',
   },
   'bigint.unsigned.handling.mode': {
     type: 'STRING',
@@ -163,7 +169,7 @@ const table: OptionTable = {
   },
   'event.converting.failure.handling.mode': {
     ...common['event.converting.failure.handling.mode'],
-    doc: 'For a value that its schema cannot hold, such as the date 0000-00-00: fail, or write a substitute with or without a warning.',
+    doc: 'For a value that its schema cannot hold, such as the date 0000-00-00: fail, or write a substitute with or without a warning. `auto` is `warn`, or `fail` in the copy mode.',
   },
 };
 

@@ -3,7 +3,7 @@
  * they are read again. Otherwise the status only names them.
  */
 import type { TableName } from '@millrace/connect-sql';
-import { fullName, refreshTable, reportUndelivered } from '@millrace/connect-sql/internal';
+import { fullName, OLD_ROWS_REMEDY, refreshTable, reportUndelivered } from '@millrace/connect-sql/internal';
 import { quoted } from '../wire/client.js';
 import { ServerError } from '../wire/packets.js';
 import type { ForeignKey } from './foreign-keys.js';
@@ -15,6 +15,7 @@ import type { Session } from './session.js';
 const PAUSE_MS = 5_000;
 const PAUSE_PER_ROW_MS = 1;
 const LIMIT = 'cascade.snapshot.max.rows';
+const NOTES = 'cascade.notes.enabled';
 /** For a database and for a table. */
 const missing = [1049, 1146];
 
@@ -38,17 +39,30 @@ export class StaleTables {
       this.#warned.delete(table);
       this.#report(table, null);
     }
-    for (const key of keys) if (key.actions.DELETE !== undefined) this.onAction(key, key.actions.DELETE);
+    for (const key of keys) if (key.actions.DELETE !== undefined) this.#warn(key, key.actions.DELETE);
   }
 
-  onAction({ child, columns }: ForeignKey, action: string): void {
+  onAction(key: ForeignKey, action: string): void {
+    const { child, columns } = key;
     if (!isFollowed(this.#session, child)) return;
-    const cause = `a foreign key with ${action} on (${columns.join(', ')})`;
+    const cause = causeOf(columns, action);
     if (this.#session.setup.repairsCascades)
       return this.#add({ name: child, cause, truncates: action === 'ON DELETE CASCADE' || this.#mayIdentify(child, columns) });
-    if (this.#warned.has(fullName(child))) return;
+    this.#warn(key, action);
+    this.#noteDamage(fullName(child), cause);
+  }
+
+  /** The rows stay wrong when the foreign key is dropped, and when a later task repairs only what it sees itself. */
+  #noteDamage(table: string, cause: string): void {
+    const problem = `${table}: ${cause} may have changed rows, which the server does not log`;
+    const reason = `${problem}. ${OLD_ROWS_REMEDY}. If they have the same foreign key, or there are none, set ${NOTES}=false.`;
+    void this.#session.context.reportDamage?.(`cascaded rows in ${table}`, reason, { option: NOTES });
+  }
+
+  #warn({ child, columns }: ForeignKey, action: string): void {
+    if (!isFollowed(this.#session, child) || this.#warned.has(fullName(child))) return;
     this.#warned.add(fullName(child));
-    const problem = `${fullName(child)} has ${cause}. The server does not log the rows that this changes, so no record shows them`;
+    const problem = `${fullName(child)} has ${causeOf(columns, action)}. The server does not log the rows that this changes, so no record shows them`;
     const remedy = `Give the copy the same foreign key. Or set keep.copies.equal=true and ${LIMIT}, to read the table again after each such change`;
     this.#report(fullName(child), `${problem}. ${remedy}.`);
   }
@@ -68,6 +82,7 @@ export class StaleTables {
       if (this.#pausedUntilMs.get(table) === Infinity) continue;
       const reason = `${table}: ${stale.cause} may have changed rows. Its copies are out of date or incomplete until a snapshot has read it.`;
       this.#report(table, reason);
+      if (!this.#session.setup.repairsCascades) this.#noteDamage(table, stale.cause);
       // A snapshot that started again for each delete would never end.
       if (!this.#session.setup.repairsCascades || this.#isBeingRead(table)) continue;
       if (stale.isPlanned) {
@@ -146,4 +161,8 @@ export class StaleTables {
   #report(table: string, reason: string | null): void {
     reportUndelivered(this.#session, `cascades in ${table}`, reason);
   }
+}
+
+function causeOf(columns: readonly string[], action: string): string {
+  return `a foreign key with ${action} on (${columns.join(', ')})`;
 }

@@ -86,8 +86,9 @@ const postgresOptions = {
   'money.fraction.digits': {
     type: 'SHORT',
     default: null,
+    hasAuto: true,
     validate: (value: unknown): string | null => (Number(value) < 0 ? 'expected at least 0' : null),
-    doc: 'The scale of `money`. Without a value, that of the locale of the server.',
+    doc: 'The scale of `money`. With `auto`, that of the locale of the server.',
   },
   'time.precision.mode': {
     type: 'STRING',
@@ -145,8 +146,9 @@ export const ownOptions: OptionTable = {
   'record.format.version': {
     type: 'INT',
     default: null,
+    hasAuto: true,
     validate: (value) => (value === null || value === 1 || value === 2 ? null : 'expected 1 or 2'),
-    doc: 'With 1, `money` and arrays of uncommon types are the text of PostgreSQL, and the key is the replica identity. Default: the version of the stored offset, or 2.',
+    doc: 'With 1, `money` and arrays of uncommon types are the text of PostgreSQL, and the key is the replica identity. `auto` is the version of the stored offset, or 2.',
   },
 };
 
@@ -158,7 +160,7 @@ const differences: Readonly<Record<string, Partial<OptionRow>>> = {
   'publication.autocreate.mode': { default: 'all_tables' },
   'publish.via.partition.root': { default: false },
   'status.update.interval.ms': { default: 10_000 },
-  'money.fraction.digits': { default: 2, doc: 'The scale of `money`.' },
+  'money.fraction.digits': { default: 2, hasAuto: false, doc: 'The scale of `money`.' },
   'interval.handling.mode': { default: 'numeric', check: '[numeric, string]' },
   'hstore.handling.mode': { default: 'json', check: '[json, map]' },
   'include.unknown.datatypes': { default: false },

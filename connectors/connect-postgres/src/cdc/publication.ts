@@ -1,6 +1,6 @@
 /** Keeps the publication and the states of tables in step with the catalog. */
 import { quoted, type TableName } from '@millrace/connect-sql';
-import { fullName, reportUndelivered } from '@millrace/connect-sql/internal';
+import { fullName, ofCopies, OLD_ROWS_REMEDY, reportDamage, reportStaleValues, reportUndelivered } from '@millrace/connect-sql/internal';
 import type { Table } from './catalog.js';
 import { trackProtectedColumns } from './former-names.js';
 import { noteCreation } from './migrations.js';
@@ -39,11 +39,11 @@ export function trackTables(session: Session): void {
     const state = tables.of(table.oid);
     if (!selection.captured.has(table)) tables.set(table.oid, 'ignored');
     else if (!selection.isPublished(table)) {
-      if (state === 'followed') tables.set(table.oid, 'ignored');
+      if (state === 'followed') leaveOut(session, table);
     } else if (state === undefined || state === 'ignored') {
       const wasBornPublished = selection.publication?.hasAllTables === true || tables.of(table.parent ?? 0) === 'followed';
       if (state === undefined && wasBornPublished) noteCreation(session, table);
-      const lacksRows = state === undefined ? !wasBornPublished : setup.takesSnapshots;
+      const lacksRows = state === undefined ? !wasBornPublished : setup.takesSnapshots && !isDeclinedSwap(session, table);
       tables.set(
         table.oid,
         lacksRows && setup.options['snapshot.added.tables'] && setup.isInSnapshots(fullName(table)) ? 'pending' : 'followed',
@@ -54,8 +54,25 @@ export function trackTables(session: Session): void {
   forgetShapes(session);
 }
 
+/** The status names an unpublished table only until it returns, but its snapshot then removes no rows. The copy mode acts at that return. */
+function leaveOut(session: Session, table: Table): void {
+  const { progress, setup } = session;
+  progress.tables.set(table.oid, 'ignored');
+  if (setup.keepsCopiesEqual || progress.shapes.of(table.oid) === undefined) return;
+  const problem = `No record shows the rows of ${fullName(table)} that were deleted while the publication lacked it`;
+  reportDamage(session, `deletes in ${fullName(table)}`, `${problem}. ${OLD_ROWS_REMEDY}.`, ofCopies);
+}
+
+/** Only a publication of all tables is sure to have each change since the swap. With another one, leaving the snapshot out would lose rows. */
+function isDeclinedSwap({ selection, progress: { shapes }, setup }: Session, table: Table): boolean {
+  if (!setup.declinesRepeats || selection.publication?.hasAllTables !== true) return false;
+  const name = fullName(table);
+  return shapes.isVacated(name) || shapes.oids.some((oid) => oid !== table.oid && shapes.of(oid)!.name === name);
+}
+
 /** A renamed table has a new topic, which lacks its rows. */
-export function trackName({ selection, progress, setup }: Session, table: TableName & { readonly oid: number }): void {
+export function trackName(session: Session, table: TableName & { readonly oid: number }): void {
+  const { selection, progress, setup } = session;
   const today = selection.tables.get(table.oid);
   if (today === undefined || !selection.captured.has(today) || !progress.tables.noteName(table.oid, fullName(table))) return;
   // With a shape, the warning has the old name too.
@@ -63,8 +80,12 @@ export function trackName({ selection, progress, setup }: Session, table: TableN
     setup.warn(
       `A captured table was renamed to ${fullName(table)}, so its changes go to the topic for that name. Each sink and consumer must subscribe to it, best by a pattern.`,
     );
-  if (setup.takesSnapshots && setup.options['snapshot.added.tables'] && setup.isInSnapshots(fullName(today)))
-    progress.tables.set(table.oid, 'pending');
+  const name = fullName(today);
+  if (!setup.takesSnapshots || !setup.options['snapshot.added.tables'] || !setup.isInSnapshots(name)) return;
+  if (!setup.declinesRepeats) return progress.tables.set(table.oid, 'pending');
+  if (setup.options['snapshot.altered.tables'] === false) return;
+  const problem = `${name} had another name, and its rows are not sent again without snapshot.altered.tables=true`;
+  reportStaleValues(session, name, `${problem}. If a copy needs them, signal a snapshot.`);
 }
 
 /**
@@ -74,6 +95,7 @@ export function trackName({ selection, progress, setup }: Session, table: TableN
 export async function publishTables(session: Session, isStart: boolean, hasSlot: boolean): Promise<void> {
   const { client, setup } = session;
   const name = setup.publication;
+  const known = session.selection.tables;
   await setIdentities(session, isStart);
   await unpublishBlockedTables(session);
   if (statementOf(session, isStart) !== null) {
@@ -91,7 +113,7 @@ export async function publishTables(session: Session, isStart: boolean, hasSlot:
   }
   if (!hasSlot) await publishInserts(session);
   const { selection } = session;
-  reportMissing(session);
+  reportMissing(session, known);
   for (const table of selection.captured)
     if (selection.isFullyPublished(table) && (!selection.hasIdentity(table) || selection.unloggedIdentityOf(table).length > 0))
       setup.warn(
@@ -129,10 +151,10 @@ async function unpublishBlockedTables(session: Session): Promise<void> {
   trackTables(session);
 }
 
-/** Shows the tables that the publication lacks in the status of the task. */
-function reportMissing(session: Session): void {
+/** Shows the tables that the publication lacks in the status of the task. One that is newer than `known` has not had its turn to be added. */
+function reportMissing(session: Session, known: Selection['tables']): void {
   const { selection, setup } = session;
-  const { missing } = selection;
+  const missing = selection.missing.filter(({ oid }) => known.has(oid));
   const names = new Set(missing.map(fullName));
   for (const name of setup.undelivered) if (!names.has(name)) reportUndelivered(session, name, null);
   setup.undelivered = [...names];
@@ -213,9 +235,11 @@ async function setIdentities(session: Session, isStart: boolean): Promise<void> 
   const { client, setup, selection } = session;
   // The copy mode must not wait for a restart to publish a new table.
   const tables = isStart ? selection.captured : selection.missing.filter((table) => setup.keepsCopiesEqual && table.isOwned);
+  let hasMatch = false;
   for (const captured of tables) {
     const wanted = setup.identities.find(({ matches }) => matches(fullName(captured)));
     if (wanted === undefined) continue;
+    hasMatch = true;
     const { kind, index } = wanted;
     for (const { schema, table, identity, identityIndex } of new Set([captured, ...(index === null ? selection.leavesOf(captured) : [])]))
       if (!kind.startsWith(identity) || (index !== null && index !== identityIndex))
@@ -226,5 +250,10 @@ async function setIdentities(session: Session, isStart: boolean): Promise<void> 
             setup.warn(`Cannot set the replica identity of ${schema}.${table}: ${error.message}`);
           });
   }
-  if (isStart && setup.identities.length > 0) session.selection = await Selection.read(client, setup);
+  if (!hasMatch) return;
+  session.selection = await Selection.read(client, setup);
+  if (isStart) return;
+  await trackProtectedColumns(session, false);
+  // A table that had only its inserts published must be seen to leave before it joins with all its changes.
+  trackTables(session);
 }

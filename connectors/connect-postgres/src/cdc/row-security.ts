@@ -1,6 +1,6 @@
 /** Row-level security filters queries without an error, but not the log. */
 import { quoted, type TableName } from '@millrace/connect-sql';
-import { fullName, reportUndelivered } from '@millrace/connect-sql/internal';
+import { fullName, reportDamage } from '@millrace/connect-sql/internal';
 import { select } from './catalog.js';
 import type { Session } from './session.js';
 
@@ -28,5 +28,7 @@ export async function checkReadable(
     throw new Error(`permission denied for table ${name}. Remedy: grant SELECT on it to ${user}.`);
   const problem = `Row-level security may hide rows of ${name} from the connector. Remedy: run \`ALTER ROLE ${user} BYPASSRLS\``;
   if (access!.isFiltered && mayDestroy) throw new Error(`${problem}, and restart the task.`);
-  reportUndelivered(session, `snapshot of ${name}`, access!.isFiltered ? `${problem}, and take a new snapshot.` : null);
+  if (!access!.isFiltered) return;
+  setup.wholeSnapshots.delete(name);
+  reportDamage(session, `snapshot of ${name}`, `${problem}, and take a new snapshot.`);
 }

@@ -7,6 +7,7 @@ import {
   NameFilter,
   patternsOf,
   reselectionsOf,
+  routesOutbox,
   type Matcher,
   type Reselection,
 } from '@millrace/connect-sql/internal';
@@ -25,6 +26,8 @@ const MAX_NAME_LENGTH = 63;
 
 export class Setup extends CaptureSetup<CdcOptions> {
   readonly isDebezium: boolean;
+  /** Whether the user has declined to get rows again because their table has a new name. */
+  readonly declinesRepeats: boolean;
   readonly reselections: readonly Reselection[];
   readonly identities: readonly WantedIdentity[];
   /** The prefixes of logical messages. Null if none is captured. */
@@ -50,6 +53,8 @@ export class Setup extends CaptureSetup<CdcOptions> {
     if (!/^(?:true|false)$/i.test(config['flush.lsn.source']?.trim() ?? 'true'))
       throw new ConfigError(`flush.lsn.source=${config['flush.lsn.source']}: expected true or false`);
     this.isDebezium = isDebezium;
+    const repeats = options['snapshot.altered.tables'];
+    this.declinesRepeats = routesOutbox(config) ? repeats !== true : repeats === false && !this.keepsCopiesEqual;
     this.reselections = reselectionsOf(options['post.processors'], config);
     this.identities = options['replica.identity.autoset.values']
       .split(',')

@@ -45,6 +45,62 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect(await migrate('ALTER TABLE t ADD vip bool DEFAULT false')).toEqual([expect.stringMatching(warning)]);
   });
 
+  const declined = { 'snapshot.altered.tables': 'false' };
+  const listed = { 'table.include.list': 'public.t,public.marks' };
+  const twin = 'CREATE TABLE twin (id bigint PRIMARY KEY); INSERT INTO twin SELECT id FROM t';
+  const takeOver = 'DROP TABLE t; ALTER TABLE twin RENAME TO t; INSERT INTO t VALUES (2)';
+  const newNames = {
+    rename: ['ALTER TABLE t RENAME TO u; INSERT INTO u VALUES (2)'],
+    'quick swap': [`${twin}; ${takeOver}`],
+    'slow swap': [twin, takeOver],
+  };
+
+  test.each([
+    ['rename', {}, true],
+    ['rename', declined, false],
+    ['rename', outbox, false],
+    ['rename', { ...outbox, 'snapshot.altered.tables': 'true' }, true],
+    ['rename', { ...declined, 'keep.copies.equal': 'true' }, true],
+    ['quick swap', { ...listed, ...declined }, false],
+    ['slow swap', listed, true],
+    ['slow swap', { ...listed, ...declined }, false],
+    ['slow swap', { ...listed, ...outbox }, false],
+    ['slow swap', { ...listed, ...declined, 'publication.autocreate.mode': 'filtered' }, true],
+  ])('a %s with %o loses no row, and sends old rows again: %s', async (migration, options, repeats) => {
+    const { capture, migrate } = await started(TABLE, options);
+    for (const statement of newNames[migration]) await migrate(statement);
+    await capture.until(() => capture.offset['tables_pending'] === '');
+    expect(capture.events.filter((event) => /^[tu] r1/.test(event)).length > 1).toBe(repeats);
+    expect(capture.events).toContainEqual(expect.stringMatching(/^[tu] [cr]2/));
+  });
+
+  test('removes a note only after a snapshot that has begun after its cause', async () => {
+    const tables = `${TABLE}; INSERT INTO t VALUES (2), (3), (4); CREATE TABLE signals (id serial PRIMARY KEY, type text, data text)`;
+    const { sql, capture } = await started(tables, { 'signal.data.collection': 'public.signals', 'incremental.snapshot.chunk.size': '1' });
+    const snapshot = async () => {
+      capture.records.length = 0;
+      await sql(`INSERT INTO signals (type, data) VALUES ('execute-snapshot', '{"data-collections": ["public.t"]}')`);
+      await capture.untilEvent('t r4');
+      await capture.until(() => !JSON.stringify(capture.offset).includes('jobs'));
+    };
+    capture.onBatch = async () => {
+      if (!capture.events.includes('t r1')) return;
+      capture.onBatch = () => {};
+      await sql('ALTER TABLE t RENAME n TO m; UPDATE t SET m = 2 WHERE id = 2');
+    };
+    await snapshot();
+    expect([...capture.notes]).toEqual(['values in public.t']);
+    await snapshot();
+    expect([...capture.notes]).toEqual([]);
+  });
+
+  test('notes the deletes that a table had before it got a key', async () => {
+    const { capture, migrate } = await started('CREATE TABLE t (id int); INSERT INTO t VALUES (1), (2)', {}, postgresCdcSource);
+    expect([...capture.notes]).toEqual([]);
+    await migrate('DELETE FROM t WHERE id = 1', 'ALTER TABLE t ADD PRIMARY KEY (id)');
+    expect([...capture.notes]).toEqual(['deletes in public.t']);
+  });
+
   test('reads an outbox again on request', async () => {
     const { capture, migrate } = await started(TABLE, { ...outbox, 'snapshot.altered.tables': 'true' });
     expect(await migrate('ALTER TABLE t ADD vip bool DEFAULT false')).toEqual([]);

@@ -28,7 +28,7 @@ function keepsCopiesEqual(config: Config): boolean {
 }
 
 /** Each row of an outbox is an event, which must not be sent again. */
-function routesOutbox(config: Config): boolean {
+export function routesOutbox(config: Config): boolean {
   const aliases = (config['transforms'] ?? '').split(',');
   return aliases.some((alias) => config[`transforms.${alias.trim()}.type`]?.trim().endsWith('EventRouter'));
 }
@@ -73,8 +73,9 @@ export const captureOptions = {
   'skipped.operations': {
     type: 'LIST',
     default: 't',
+    hasAuto: true,
     fallback: (config: Config): Text => (wantsTruncates(config) ? 'none' : undefined),
-    doc: 'Operations to leave out: `c` (insert), `u` (update), `d` (delete), `t` (truncate), or `none`.',
+    doc: 'Operations to leave out: `c` (insert), `u` (update), `d` (delete), `t` (truncate), or `none`. `auto` is `t`, or `none` in the copy mode.',
   },
   'keep.copies.equal': {
     type: 'BOOLEAN',
@@ -91,13 +92,15 @@ export const captureOptions = {
   'truncate.rewritten.tables': {
     type: 'BOOLEAN',
     default: null,
-    doc: 'Whether the copy mode sends a truncate event when keys may be gone: after a swap of tables, the loss of a partition, a conversion of the key, or a gap in the log. If unset, the status names the table instead. On by default if the offsets come from the copy mode of release 0.5. `unlogged.changes.handling.mode=fail` also turns it on, except for a wider key or a rewrite of all partitions.',
+    hasAuto: true,
+    doc: 'Whether the copy mode sends a truncate event when keys may be gone: after a swap of tables, the loss of a partition, a conversion of the key, or a gap in the log. With `auto`, a note names the table instead. `auto` means `true` if the offsets come from the copy mode of release 0.5. `unlogged.changes.handling.mode=fail` also turns it on, except for a wider key or a rewrite of all partitions.',
   },
   'ordered.partitions': {
     type: 'BOOLEAN',
     default: false,
+    hasAuto: true,
     fallback: (config: Config): Text => (keepsCopiesEqual(config) ? 'true' : undefined),
-    doc: 'Keeps the order that a copy needs in topics with several partitions: keys are partitioned by their values, records without a key go to partition 0, and truncate events to every partition. On with `keep.copies.equal`. Unless it is set, a connector with a stored offset keeps the partitions of its keys.',
+    doc: 'Keeps the order that a copy needs in topics with several partitions: keys are partitioned by their values, records without a key go to partition 0, and truncate events to every partition. `auto` follows `keep.copies.equal`, but a connector with a stored offset keeps the partitions of its keys.',
   },
   'skip.messages.without.change': {
     type: 'BOOLEAN',
@@ -128,9 +131,10 @@ export const captureOptions = {
   'event.converting.failure.handling.mode': {
     type: 'STRING',
     default: 'warn',
+    hasAuto: true,
     fallback: (config: Config): Text => (keepsCopiesEqual(config) ? 'fail' : undefined),
     check: '[fail, warn, skip]',
-    doc: 'For a value that its schema cannot hold, such as NaN in a decimal: fail, or write a substitute with or without a warning.',
+    doc: 'For a value that its schema cannot hold, such as NaN in a decimal: fail, or write a substitute with or without a warning. `auto` is `warn`, or `fail` in the copy mode.',
   },
   'provide.transaction.metadata': {
     type: 'BOOLEAN',
@@ -171,9 +175,10 @@ export const captureOptions = {
   'snapshot.altered.tables': {
     type: 'BOOLEAN',
     default: null,
+    hasAuto: true,
     fallback: (config: Config): Text =>
       keepsCopiesEqual(config) && !routesOutbox(config) ? (config['snapshot.added.tables'] ?? 'true') : undefined,
-    doc: 'Whether all rows of a table are sent again after DDL has changed its values. If unset, the status names the table instead. On with `keep.copies.equal`, unless the connector has `EventRouter`.',
+    doc: 'Whether all rows of a table are sent again after DDL has changed its values. With `auto`, a note names the table instead, which `false` removes. In the copy mode, `auto` means `true` unless the connector has `EventRouter`.',
   },
   'snapshot.include.collection.list': {
     type: 'LIST',

@@ -3,10 +3,16 @@
  * key, because the next statement of the migration would wait for a long lock, and the application behind it. A snapshot removes no rows, so
  * a truncate event comes first if the key has other columns. No other loss of keys can be known, so `wantsTruncate` leaves it to the user.
  */
-import type { OptionTable, SourceContext } from '@millrace/connect';
+import type { DamageOptions, OptionTable, SourceContext } from '@millrace/connect';
+import { reportDamageTo } from '@millrace/connect/internal';
 import type { IncrementalSnapshot } from './incremental-snapshot.js';
 import { hasOlderCopyMode, type CaptureOptions } from './options.js';
 import type { CaptureSetup } from './setup.js';
+
+/** For damage that matters only to users who keep a copy. */
+export const ofCopies: DamageOptions = { option: 'snapshot.altered.tables' };
+/** A copy that lags would get the old rows again. */
+export const OLD_ROWS_REMEDY = 'When the copies have caught up, empty them and signal a snapshot';
 
 export interface Refresh {
   /** `schema.table` */
@@ -27,7 +33,7 @@ export function refreshTable(reporter: Reporter, refresh: Refresh): void {
   const truncates = setup.keepsCopiesEqual && refresh.truncates === true;
   let obstacle = obstacleOf(setup, refresh);
   if (obstacle === null && !progress.incremental.restart(table, truncates)) obstacle = 'too many snapshots wait';
-  if (truncates) reportUndelivered(reporter, `old keys in ${table}`, null);
+  if (truncates && obstacle === null) reportDamage(reporter, `old keys in ${table}`, null);
   const snapshot = refresh.hasKey ? 'a snapshot' : 'a blocking snapshot';
   if (obstacle === null)
     return setup.logger?.info(`${problem}. A snapshot reads the table again${truncates ? ', after a truncate event' : ''}.`);
@@ -35,9 +41,14 @@ export function refreshTable(reporter: Reporter, refresh: Refresh): void {
     throw new Error(
       `${problem}. No snapshot can start, because ${obstacle}. Remedy: change that, or set keep.copies.equal=false to go on with copies that are out of date.`,
     );
-  const message = `${problem}. Copies are out of date until you signal ${snapshot}. None starts by itself, because ${obstacle}.`;
-  setup.warn(message);
-  if (setup.options['snapshot.altered.tables'] === null) reportUndelivered(reporter, `values in ${table}`, message);
+  const message = `${problem}. Copies are out of date until you signal ${snapshot}. None starts by itself, because ${obstacle}. If keys have changed, empty the copies before the snapshot.`;
+  reportStaleValues(reporter, table, message);
+}
+
+/** A snapshot that begins later removes this note. One that is under way has sent some rows with their old values. */
+export function reportStaleValues(reporter: Reporter, table: string, reason: string): void {
+  reporter.setup.wholeSnapshots.delete(table);
+  reportDamage(reporter, `values in ${table}`, reason, ofCopies);
 }
 
 /**
@@ -56,10 +67,9 @@ export function wantsTruncate(
   if (declared !== null) return declared;
   if (isImplied || setup.isOlderCopy || progress.incremental.awaitsTruncate(table)) return true;
   const problem = `${table} may have lost keys, and gets no truncate event: ${causes.join(', ')}`;
-  const remedy = 'If copies have rows that the table lacks, delete those, or empty the copies and signal a snapshot';
+  const remedy = `${OLD_ROWS_REMEDY}, or delete their rows that the table lacks`;
   const message = `${problem}. ${remedy}. Set truncate.rewritten.tables=true to empty and refill copies in later cases, or false to clear this message.`;
-  setup.warn(message);
-  reportUndelivered(reporter, `old keys in ${table}`, message);
+  reportDamage(reporter, `old keys in ${table}`, message, { option: 'truncate.rewritten.tables' });
   return false;
 }
 
@@ -75,6 +85,17 @@ export function reportUndelivered({ context, setup }: Omit<Reporter, 'progress'>
   else if (reason !== null) setup.warn(reason);
 }
 
+/** Stores a note, or removes it if the reason is null. The log also gets the reasons that an option or an earlier note keeps out. */
+export function reportDamage(
+  { context, setup }: Omit<Reporter, 'progress'>,
+  subject: string,
+  reason: string | null,
+  options?: DamageOptions,
+): void {
+  if (reason !== null) setup.warn(reason);
+  void reportDamageTo(context, subject, reason, options);
+}
+
 /** No record removes the rows of a table that is dropped or renamed, so a later table of that name shares its topic with them. */
 export function handleReusedName(reporter: Reporter, table: string): void {
   if (reporter.setup.keepsCopiesEqual) {
@@ -83,9 +104,8 @@ export function handleReusedName(reporter: Reporter, table: string): void {
     return;
   }
   const problem = `${table} has the name of an earlier table, whose rows no record removes from the topic`;
-  const remedy = 'In each copy, delete the rows that the table lacks, and restart this task to clear the message';
   const prevention = 'With keep.copies.equal=true and truncate.rewritten.tables=true, the task repairs the next such case itself';
-  reportUndelivered(reporter, `deletes in ${table}`, `${problem}. ${remedy}. ${prevention}.`);
+  reportDamage(reporter, `deletes in ${table}`, `${problem}. ${OLD_ROWS_REMEDY}. ${prevention}.`, ofCopies);
 }
 
 /** What to do if changes are lost for good. A connector without offsets cannot know that copies have rows, so it sends no truncate event. */
@@ -97,6 +117,11 @@ export function gapRemedyOf(setup: CaptureSetup<CaptureOptions>): string {
 
 /** The snapshot after a gap does not remove the rows that were deleted meanwhile. */
 export function truncateAfterGap(reporter: Reporter, tables: readonly string[]): void {
+  if (!reporter.setup.keepsCopiesEqual) {
+    const reason = `No record shows the rows that were deleted during a gap in the log. ${OLD_ROWS_REMEDY}.`;
+    void reportDamageTo(reporter.context, 'deletes in all tables', reason, ofCopies);
+    return;
+  }
   const causes = ['it may have changed in a gap'];
   for (const table of tables)
     if (wantsTruncate(reporter, table, causes)) refreshTable(reporter, { table, causes, hasKey: true, truncates: true });

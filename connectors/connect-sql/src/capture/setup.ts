@@ -31,6 +31,8 @@ export class CaptureSetup<Options extends CaptureOptions> {
   isOlderCopy = false;
   /** The former names of the renamed tables that the status shows. */
   readonly missedRenames: Set<string> = new Set();
+  /** The tables whose incremental snapshot this task has begun, and has found no damage in since. */
+  readonly wholeSnapshots: Set<string> = new Set();
   /** The queries of `snapshot.select.statement.overrides`, by table. */
   readonly queries: ReadonlyMap<string, string>;
   /** Whether any column may be excluded or masked. */

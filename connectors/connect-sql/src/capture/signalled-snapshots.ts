@@ -3,7 +3,7 @@ import type { SourceRecord } from '@millrace/connect';
 import type { CapturedTable } from './captured-table.js';
 import { ChunkReader, emptyChunk, type ChunkSource } from './chunks.js';
 import type { SnapshotJob } from './incremental-snapshot.js';
-import { reportUndelivered } from './refresh.js';
+import { reportDamage } from './refresh.js';
 import { StartAgain, type CaptureSession } from './sessions.js';
 import { parseSignal, type Signal } from './signals.js';
 
@@ -58,7 +58,7 @@ export abstract class SignalledSnapshots<Session extends CaptureSession, Moment>
     if (!signal.isBlocking) return progress.incremental.add(jobs);
     for (const { table, filter } of jobs) {
       this.planBlocking(table, filter);
-      if (filter === null) reportUndelivered(this.session, `values in ${table}`, null);
+      if (filter === null) this.#clearNotes(table);
     }
   }
 
@@ -90,7 +90,8 @@ export abstract class SignalledSnapshots<Session extends CaptureSession, Moment>
   }
 
   async #read(job: SnapshotJob): Promise<void> {
-    const { progress, context } = this.session;
+    const { progress, context, setup } = this.session;
+    if (job.after === null) setup.wholeSnapshots.add(job.table);
     const source = await this.lock(job);
     if (progress.incremental.due !== job) return;
     if (source === null && job.mayBlock !== true) throw new Error('the table is not captured');
@@ -108,6 +109,12 @@ export abstract class SignalledSnapshots<Session extends CaptureSession, Moment>
     progress.incremental.open(chunk);
     if (chunk.rest !== null) return;
     context.logger.info('an incremental snapshot has read its last chunk', { table: job.table });
-    if (job.filter === null) reportUndelivered(this.session, `values in ${job.table}`, null);
+    const isWhole = setup.wholeSnapshots.delete(job.table);
+    if (isWhole && job.filter === null && source !== null) this.#clearNotes(job.table);
+  }
+
+  #clearNotes(table: string): void {
+    reportDamage(this.session, `values in ${table}`, null);
+    reportDamage(this.session, `snapshot of ${table}`, null);
   }
 }

@@ -1,6 +1,7 @@
 /** Some options are a part of the format of a topic, so offsets keep them. */
+import { isAuto } from '@millrace/connect/internal';
 import { hasOlderCopyMode } from './options.js';
-import { reportUndelivered } from './refresh.js';
+import { ofCopies, reportDamage, reportUndelivered } from './refresh.js';
 import type { CaptureTask } from './sessions.js';
 
 /** Call it at the start of a task. @param wasCopyMode what an offset without `ordered_partitions` shows, if anything */
@@ -13,7 +14,7 @@ export function resumeOptions(task: CaptureTask, wasCopyMode: boolean | null): v
   const filter = offset?.['column_filter'];
   if (filter === undefined || filter === setup.columnFilter?.['column_filter']) return;
   const reason = 'The lists of columns have changed. Copies lack the values of newly captured ones until you signal a snapshot.';
-  reportUndelivered(task, 'older rows', `${reason} Restart this task to clear the message.`);
+  reportDamage(task, 'older rows', reason, ofCopies);
 }
 
 /** Only `ordered.partitions` itself changes how the keys of a running connector are partitioned. */
@@ -21,10 +22,9 @@ function ordersKeys(task: CaptureTask, wasCopyMode: boolean | null): boolean {
   const { context, setup } = task;
   const offset = context.offsetOf(task.partition);
   const wanted = setup.options['ordered.partitions'];
-  const isSet = context.config['ordered.partitions'] !== undefined;
+  const isSet = !isAuto(context.config['ordered.partitions']);
   const earlier = offset === null ? wanted : (offset['ordered_partitions'] ?? (isSet ? null : wasCopyMode));
   const risk = 'In a topic with several partitions, a consumer that lags or starts over can then apply an older change last.';
-  const report = (problem: string, remedy: string): void => reportUndelivered(task, 'order of changes', `${problem}. ${risk} ${remedy}.`);
   if (earlier === null) {
     if (wanted && !isSet && !hasOlderCopyMode(context.config))
       throw new Error(
@@ -33,15 +33,14 @@ function ordersKeys(task: CaptureTask, wasCopyMode: boolean | null): boolean {
     if (wanted) setup.warn(`Keys are partitioned by their values. They move if the copy mode or ordered.partitions is new. ${risk}`);
     return wanted;
   }
-  if (isSet && earlier !== wanted)
-    report(
-      `ordered.partitions=${wanted} moves keys to other partitions`,
-      'Compare such copies, and restart this task to clear the message',
-    );
-  else if (wanted && earlier === false)
-    report(
-      "Keys keep the partitions that they had before the copy mode, so a change of a key's schema moves them",
-      'If each topic has one partition, set ordered.partitions=true. Otherwise start a new connector with another topic.prefix',
-    );
+  if (isSet && earlier !== wanted) {
+    const problem = `ordered.partitions=${wanted} moves keys to other partitions`;
+    reportDamage(task, 'order of changes', `${problem}. ${risk} Compare such copies when they have caught up.`);
+  } else if (wanted && earlier === false) {
+    const problem = "Keys keep the partitions that they had before the copy mode, so a change of a key's schema moves them";
+    const remedy =
+      'If each topic has one partition, set ordered.partitions=true. Otherwise start a new connector with another topic.prefix';
+    reportUndelivered(task, 'order of changes', `${problem}. ${risk} ${remedy}.`);
+  }
   return isSet ? wanted : earlier === true;
 }

@@ -15,8 +15,11 @@ import type { Status } from '../herder/status-state.js';
 import type { Config } from '../options/option.js';
 import { acceptConnector } from '../options/validate-connector.js';
 import type { Plugins } from '../plugins.js';
+import { DamageNotes } from '../store/damage-notes.js';
+import type { SourceOffsets } from '../store/source-offsets.js';
 import type { ApiContext, Call, Reply, Route } from './server.js';
 
+const MAX_NOTES_IN_TRACE = 20;
 const initialStates: Readonly<Record<string, TargetState>> = { RUNNING: 'STARTED', PAUSED: 'PAUSED', STOPPED: 'STOPPED' };
 
 export const connectorRoutes: readonly Route[] = [
@@ -183,12 +186,13 @@ async function fenceTasks(call: Call, { herder }: ApiContext): Promise<Reply> {
   return {};
 }
 
-function taskStatus({ params }: Call, { herder, plugins }: ApiContext): Reply {
+function taskStatus({ params }: Call, { herder, plugins, offsets }: ApiContext): Reply {
   const connector = params['name'] ?? '';
   const task = taskNumber(params);
   const status = herder.statuses.of({ connector, task });
   if (status === null) throw new RequestError(404, `No status found for task ${connector}-${task}`);
-  return { body: { id: task, ...stateOf(status), ...versionOf(herder.configs.find(connector)?.config ?? {}, plugins) } };
+  const shown = task === 0 ? withNotes(status, connector, offsets) : status;
+  return { body: { id: task, ...stateOf(shown), ...versionOf(herder.configs.find(connector)?.config ?? {}, plugins) } };
 }
 
 function listTopics({ params }: Call, { herder, tracksTopics }: ApiContext): Reply {
@@ -225,7 +229,7 @@ interface ConnectorStatus {
 }
 
 /** @throws RequestError 404 */
-function statusOf(name: string, { herder, plugins }: ApiContext): ConnectorStatus {
+function statusOf(name: string, { herder, plugins, offsets }: ApiContext): ConnectorStatus {
   const status = herder.statuses.of({ connector: name, task: null });
   if (status === null) throw new RequestError(404, `No status found for connector ${name}`);
   const config = herder.configs.find(name)?.config ?? {};
@@ -233,9 +237,23 @@ function statusOf(name: string, { herder, plugins }: ApiContext): ConnectorStatu
   return {
     name,
     connector: { ...stateOf(status), ...version },
-    tasks: herder.statuses.tasksOf(name).map(([id, task]) => ({ id, ...stateOf(task), ...version })),
+    tasks: herder.statuses
+      .tasksOf(name)
+      .map(([id, task]) => ({ id, ...stateOf(id === 0 ? withNotes(task, name, offsets) : task), ...version })),
     type: typeOf(config, plugins),
   };
+}
+
+/** Notes belong to a connector. Its first task shows them in its trace, because that is where tools for Kafka Connect look. */
+function withNotes(status: Status, connector: string, offsets: SourceOffsets): Status {
+  const notes = new DamageNotes(offsets, connector).all();
+  if (notes.length === 0 || status.state === 'FAILED') return status;
+  const path = `/connectors/${encodeURIComponent(connector)}/notes`;
+  const shown = notes.slice(0, MAX_NOTES_IN_TRACE);
+  const lines = shown.map(({ id, subject, reason }) => `Not delivered: ${subject}: ${reason} (To dismiss this note: DELETE ${path}/${id})`);
+  if (notes.length > shown.length) lines.push(`GET ${path} lists ${notes.length - shown.length} more.`);
+  if (status.trace !== null) lines.push(status.trace);
+  return { ...status, trace: lines.join('\n') };
 }
 
 function stateOf({ state, workerId, trace }: Status): { readonly state: string } {

@@ -21,6 +21,7 @@ import type { SharedServices } from '../worker/task.js';
 import type { CallWorker } from './call-worker.js';
 import { connectorRoutes } from './connector-routes.js';
 import { forward, ownerUrl, requireLeader } from './forward.js';
+import { noteRoutes } from './note-routes.js';
 import { offsetRoutes } from './offset-routes.js';
 import { pluginRoutes } from './plugin-routes.js';
 import type { Login } from './login.js';
@@ -92,7 +93,7 @@ const workerRoutes: readonly Route[] = [
 ];
 
 /** All but those of `/admin`, which can have listeners of their own. */
-export const apiRoutes: readonly Route[] = [...workerRoutes, ...connectorRoutes, ...offsetRoutes, ...pluginRoutes];
+export const apiRoutes: readonly Route[] = [...workerRoutes, ...connectorRoutes, ...offsetRoutes, ...noteRoutes, ...pluginRoutes];
 
 export function createServer(context: ApiContext, routes: readonly Route[], tls: TlsOptions | null): FastifyInstance {
   const { logger } = context.platform;

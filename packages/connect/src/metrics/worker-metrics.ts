@@ -13,10 +13,12 @@ export class WorkerMetrics {
   readonly taskStarts: Measurement;
   readonly #metrics: Metrics;
   readonly #beans: Beans;
+  readonly #noteCountOf: (connector: string) => number;
   readonly #connectors = new Map<string, Beans>();
   readonly #tasks = new Map<string, { readonly beans: Beans; readonly all: Set<TaskMetrics> }>();
 
-  constructor({ metrics, clock }: Platform) {
+  constructor({ metrics, clock }: Platform, noteCountOf: (connector: string) => number) {
+    this.#noteCountOf = noteCountOf;
     this.connectorStarts = new Measurement(clock);
     this.taskStarts = new Measurement(clock);
     this.#metrics = metrics;
@@ -36,6 +38,7 @@ export class WorkerMetrics {
     if (state === 'UNASSIGNED' || state === 'DESTROYED') return;
     const beans = new Beans(this.#metrics, { connector });
     this.#connectors.set(connector, beans);
+    beans.add('connect-note-metrics', { count: () => this.#noteCountOf(connector) });
     beans.add('connector-metrics', {
       status: () => state.toLowerCase(),
       'connector-type': () => plugin?.kind ?? 'unknown',

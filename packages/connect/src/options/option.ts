@@ -14,6 +14,8 @@ export interface OptionRow {
   readonly default?: string | number | boolean | null;
   /** Derives the value from other settings if the option is not set, for example from a name that it had earlier. */
   readonly fallback?: (config: Config) => string | undefined;
+  /** @internal Leaving the option out is a mode of its own. Users can write that mode as `auto`, and see this as the default. */
+  readonly hasAuto?: boolean;
   /** The allowed values in Kafka's notation: `[1,...]`, `[a, b]`, `non-empty string`. */
   readonly check?: string;
   /** Another check. Returns what is wrong, or null. */
@@ -65,6 +67,17 @@ export interface OptionResult {
 
 export type Config = Readonly<Record<string, string>>;
 
+/** Whether an option with `hasAuto` is in that mode. */
+export function isAuto(text: string | null | undefined): boolean {
+  return (text ?? 'auto').trim().toLowerCase() === 'auto';
+}
+
+/** The text that decides an option. Undefined if its default applies. */
+export function givenText(name: string, row: OptionRow, config: Config): string | undefined {
+  const written = row.hasAuto === true && isAuto(config[name]) ? undefined : config[name];
+  return written ?? row.fallback?.(config);
+}
+
 /** Checks one option and returns everything that is wrong with it. */
 export function checkOption(name: string, row: OptionRow, given: string | null | undefined): OptionResult {
   if (given === undefined && row.default === undefined)
@@ -94,7 +107,7 @@ export function checkOption(name: string, row: OptionRow, given: string | null |
 
 /** @throws ConfigError that names each wrong option */
 export function readOptions<const Table extends OptionTable>(table: Table, config: Config): OptionsOf<Table> {
-  const results = Object.entries(table).map(([name, row]) => checkOption(name, row, config[name] ?? row.fallback?.(config)));
+  const results = Object.entries(table).map(([name, row]) => checkOption(name, row, givenText(name, row, config)));
   const errors = results.flatMap((result) => result.errors);
   if (errors.length > 0) throw new ConfigError(errors.join('\n'));
   return Object.fromEntries(results.map(({ name, value }) => [name, value])) as OptionsOf<Table>;

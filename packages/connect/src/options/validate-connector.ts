@@ -14,6 +14,8 @@ import { connectorOptions, sinkOptions, sourceOptions } from './connector-option
 import {
   checkOption,
   configWithPrefix,
+  givenText,
+  isAuto,
   listOf,
   readOptions,
   type Config,
@@ -58,7 +60,20 @@ export interface ValidationResult {
   readonly configs: readonly ValidatedOption[];
 }
 
-export function definitionOf(name: string, row: OptionRow): OptionDefinition {
+/** A form must take `auto` as text. One that read it as a boolean would send `false` back. */
+function shownRow(row: OptionRow): OptionRow {
+  if (row.hasAuto !== true) return row;
+  const choices = row.type === 'BOOLEAN' ? ['true', 'false'] : row.recommended;
+  return {
+    ...row,
+    type: row.type === 'LIST' ? 'LIST' : 'STRING',
+    default: 'auto',
+    recommended: choices === undefined ? [] : ['auto', ...choices],
+  };
+}
+
+export function definitionOf(name: string, declared: OptionRow): OptionDefinition {
+  const row = shownRow(declared);
   const isRequired = row.default === undefined;
   return {
     name,
@@ -225,16 +240,18 @@ class Rows {
   }
 
   add(table: OptionTable, prefix: string = ''): void {
+    const own = prefix === '' ? this.#given : configWithPrefix(this.#given, prefix);
     for (const [ownName, row] of Object.entries(table)) {
       const name = prefix + ownName;
-      const result = checkOption(name, row, this.#given[name] ?? row.fallback?.(configWithPrefix(this.#given, prefix)));
+      const result = checkOption(name, row, givenText(ownName, row, own));
+      const text = row.hasAuto === true && isAuto(own[ownName]) ? 'auto' : result.text;
       const earlier = this.#rows.get(name);
       if (row.group !== undefined) this.#groups.add(row.group);
       // A connector may define an option again: both must hold.
       this.#rows.set(name, {
-        row,
+        row: shownRow(row),
         definition: definitionOf(name, { displayName: ownName, ...row }),
-        result: { ...result, errors: [...(earlier?.result.errors ?? []), ...result.errors] },
+        result: { ...result, text, errors: [...(earlier?.result.errors ?? []), ...result.errors] },
       });
     }
   }

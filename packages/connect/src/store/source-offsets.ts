@@ -36,6 +36,11 @@ export class SourceOffsets {
     return Array.from(this.#entries.get(connector)?.values() ?? [], ({ partition, offset }) => ({ partition, offset }));
   }
 
+  /** @internal */
+  countOf(connector: string): number {
+    return this.#entries.get(connector)?.size ?? 0;
+  }
+
   /** Resolves when the offsets are stored. */
   async store(connector: string, offsets: readonly SourceOffset[]): Promise<void> {
     await this.#log.append(this.recordsOf(connector, offsets));

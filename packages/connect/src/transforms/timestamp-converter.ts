@@ -3,6 +3,7 @@ import { JsonNumber } from '@millrace/text';
 import { withScale } from '@millrace/text/internal/decimal';
 import { DAY_MS } from '@millrace/text/internal/time-units';
 import { ConfigError, DataError } from '../errors.js';
+import { isAuto } from '../options/option.js';
 import { integerOf, requireDecimal } from '../data/decimal.js';
 import { logicalOf, typeName } from '../data/logical.js';
 import { textOf } from '../data/text.js';
@@ -53,9 +54,10 @@ export const timestampConverter: readonly TransformationPlugin[] = keyAndValue(
     'unix.precision': {
       type: 'STRING',
       default: 'milliseconds',
+      hasAuto: true,
       check: '[nanoseconds, microseconds, milliseconds, seconds]',
       importance: 'LOW',
-      doc: 'The unit of Unix time.',
+      doc: "The unit of Unix time. `auto` is milliseconds, but reads Debezium's types in their own units.",
     },
     ...replaceNullWithDefault,
   },
@@ -67,7 +69,8 @@ export const timestampConverter: readonly TransformationPlugin[] = keyAndValue(
       throw new ConfigError('TimestampConverter requires format option to be specified when using string timestamps');
     const format = pattern.trim() === '' ? null : simpleDateFormat(pattern, clock?.now());
     const unit = precisions[precision] ?? NS_OF_A_MS;
-    const unitOf = (schema: Schema | null): bigint => ('unix.precision' in config ? unit : (namedPrecisions.get(schema?.name) ?? unit));
+    const isDeclared = !isAuto(config['unix.precision']);
+    const unitOf = (schema: Schema | null): bigint => (isDeclared ? unit : (namedPrecisions.get(schema?.name) ?? unit));
 
     const read = (value: Data, schema: Schema | null): Date => {
       const type = schema === null ? typeOfValue(value) : typeOfSchema(schema);

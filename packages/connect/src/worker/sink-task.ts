@@ -115,6 +115,7 @@ export class SinkTask implements Task {
     const { platform, flushIntervalMs } = this.#services;
     const { signal } = this.#stopping;
     try {
+      this.#services.damage.clearAccepted();
       this.#sink = await this.#connector.open({
         options: readOptions(this.#connector.options, this.#config),
         config: this.#config,
@@ -123,6 +124,7 @@ export class SinkTask implements Task {
         logger: this.#services.levels.logger(this.#connector.name).child({ connector: this.#id.connector, task: this.#id.task }),
         sleep: (ms) => sleep(platform.timers, ms, { signal }),
         reportUndelivered: (table, reason) => this.#services.undelivered.report(table, reason),
+        reportDamage: this.#services.damage.report,
         notes: sinkNotes(this.#services.offsets, this.#id.connector),
         skip: (record, error) => this.#skip(record, error),
         endOffsetOf: async (topic, partition) => (await this.#consumer.endOffsets([{ topic, partition }]))[0]!.offset,
@@ -191,6 +193,7 @@ export class SinkTask implements Task {
     );
     const converted = outcome instanceof Promise ? await outcome : outcome;
     if (converted !== null) this.#originals.set(converted, record);
+    else if (this.#skipped.has(record)) this.#sink?.onUnreadable?.(record, this.#skipped.get(record)!);
     return converted;
   }
 
@@ -255,6 +258,7 @@ export class SinkTask implements Task {
       await this.#services.metrics.commit(async () => {
         await this.#sink?.flush?.();
         await this.#deadLetters?.flush();
+        await this.#services.damage.flush();
         await this.#consumer.commit(offsets);
       });
       for (const { topic, partition, offset } of offsets) {

@@ -155,6 +155,7 @@ export class SourceTask implements Task {
     let batches: AsyncIterator<readonly SourceRecord[]> | null = null;
     try {
       await this.#takeOver(exactlyOnce);
+      this.#services.damage.clearAccepted();
       if (exactlyOnce === null) this.#scheduleFlush();
       // Only now, because the source may ask for its offsets at once.
       batches = this.#read();
@@ -165,6 +166,7 @@ export class SourceTask implements Task {
         const startMs = platform.clock.monotonic();
         const batch = await this.#nextBatch(batches);
         if (batch.length === 0) continue;
+        if (this.#services.damage.isPending && !(await this.#storeNotes())) break;
         metrics.batchMs.record(platform.clock.monotonic() - startMs);
         const count = batch.reduce((sum, record) => sum + Number(record.isOffsetOnly !== true), 0);
         metrics.received.record(count);
@@ -181,6 +183,24 @@ export class SourceTask implements Task {
     } finally {
       await this.#close(batches);
     }
+  }
+
+  /** False if the task has to stop first. The next task then reads the batch again, and finds the same damage. */
+  async #storeNotes(): Promise<boolean> {
+    const { damage, platform } = this.#services;
+    const { signal } = this.#stopping;
+    while (damage.isPending && !signal.aborted) {
+      try {
+        await new Promise<void>((resolve, reject) => {
+          this.#onStop = resolve;
+          damage.flush().then(resolve, reject);
+        });
+      } catch (error) {
+        logFailure(platform.logger, 'warn', 'a source waits for its notes, trying again', error, { ...this.#id });
+        await sleep(platform.timers, RETRY_AFTER_MS, { signal });
+      }
+    }
+    return !signal.aborted;
   }
 
   /** Returns early if the task has to stop: Kafka or the leader may be away. */
@@ -260,6 +280,7 @@ export class SourceTask implements Task {
       logger: this.#services.levels.logger(this.#connector.name).child({ connector: this.#id.connector, task: this.#id.task }),
       sleep: (ms: number) => sleep(platform.timers, ms, { signal }),
       reportUndelivered: (table: string, reason: string | null) => this.#services.undelivered.report(table, reason),
+      reportDamage: this.#services.damage.report,
       sinksOf: this.#services.sinksOf,
       offsetOf: (partition: SourcePosition) => this.#offsets.of(partition),
       onWritten: (listener: (record: SourceRecord, offset: number) => void, onEnd?: () => Promise<void>) => {

@@ -6,6 +6,7 @@ import type { TaskMetrics } from '../metrics/task-metrics.js';
 import type { Config } from '../options/option.js';
 import type { Plugins } from '../plugins.js';
 import type { SourceOffsets } from '../store/source-offsets.js';
+import type { DamageReports } from './damage-reports.js';
 import type { RecordErrorSettings } from './record-errors.js';
 import type { Undelivered } from './undelivered.js';
 
@@ -33,6 +34,7 @@ export interface TaskServices {
   readonly stopTimeoutMs: number;
   readonly metrics: TaskMetrics;
   readonly undelivered: Undelivered;
+  readonly damage: DamageReports;
   /** Called once for each topic that a task reads or writes. */
   onTopic(topic: string): void;
   readonly sinksOf: (topic: string) => readonly string[];
@@ -51,7 +53,7 @@ export interface ExactlyOnce {
 }
 
 /** The services that all tasks of a worker share. */
-export type SharedServices = Omit<TaskServices, 'metrics' | 'undelivered' | 'onTopic' | 'sinksOf' | 'exactlyOnce'>;
+export type SharedServices = Omit<TaskServices, 'metrics' | 'undelivered' | 'damage' | 'onTopic' | 'sinksOf' | 'exactlyOnce'>;
 
 export interface TaskId {
   readonly connector: string;

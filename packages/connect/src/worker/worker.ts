@@ -6,6 +6,8 @@ import { WorkerMetrics } from '../metrics/worker-metrics.js';
 import type { Config } from '../options/option.js';
 import type { ConfigProviders } from '../options/config-providers.js';
 import { findConnector } from '../options/validate-connector.js';
+import { DamageNotes } from '../store/damage-notes.js';
+import { DamageReports } from './damage-reports.js';
 import { SinkTask } from './sink-task.js';
 import { SourceTask } from './source-task.js';
 import type { ExactlyOnce, SharedServices, Task, TaskId, TaskServices } from './task.js';
@@ -54,7 +56,7 @@ export class Worker {
   readonly #tasks = new Map<string, RunningTask>();
 
   constructor(services: SharedServices, providers: ConfigProviders, listener: WorkerListener) {
-    this.metrics = new WorkerMetrics(services.platform);
+    this.metrics = new WorkerMetrics(services.platform, (connector) => new DamageNotes(services.offsets, connector).count);
     this.#services = services;
     this.#providers = providers;
     this.#listener = listener;
@@ -153,6 +155,12 @@ export class Worker {
         undelivered: new Undelivered(this.#services.platform.logger.child({ ...id }), (trace) =>
           this.#setTrace(running, trace === null ? null : this.#providers.hide(given, trace)),
         ),
+        damage: new DamageReports(new DamageNotes(this.#services.offsets, id.connector), {
+          clock: this.#services.platform.clock,
+          logger: this.#services.platform.logger.child({ ...id }),
+          config,
+          hideSecrets: (text) => this.#providers.hide(given, text),
+        }),
         onTopic: (topic) => this.#listener.onTopic(id, topic),
         sinksOf: (topic) => this.#listener.sinksOf(topic),
         exactlyOnce: connector.kind === 'source' ? this.#listener.exactlyOnceOf(id, running.version) : null,

@@ -68,6 +68,9 @@ interface ConverterPlugin extends OptionRules {
   readonly keepsDigits?: boolean;
   create(config: Config): Converter;
 }
+interface DamageOptions {
+  readonly option?: string;
+}
 type Data = null | boolean | number | bigint | string | Uint8Array | Date | readonly Data[] | DataObject | ReadonlyMap<Data, Data>;
 declare class DataError extends Error {
   readonly name = "DataError";
@@ -125,6 +128,7 @@ interface OptionRow {
   readonly doc: string;
   readonly default?: string | number | boolean | null;
   readonly fallback?: (config: Config) => string | undefined;
+  readonly hasAuto?: boolean;
   readonly check?: string;
   readonly validate?: (value: SettingValue) => string | null;
   readonly importance?: Importance;
@@ -210,6 +214,7 @@ type SchemaType = 'int8' | 'int16' | 'int32' | 'int64' | 'float32' | 'float64' |
 interface SinkConnector<Table extends OptionTable = OptionTable> extends ConnectorBase<Table> {
   readonly kind: 'sink';
   open(context: SinkContext<Table>): SinkTask | Promise<SinkTask>;
+  maxPollRecords?(options: OptionsOf<Table>): number;
 }
 interface SinkContext<Table extends OptionTable> extends TaskContext<Table> {
   skip(record: SinkRecord, error: Error): Promise<void>;
@@ -233,6 +238,7 @@ interface SinkTask {
   flush?(): void | Promise<void>;
   preCommit?(originalTopic: string, partition: number, offset: number): number;
   discard?(originalTopic: string, partition: number): void;
+  onUnreadable?(place: Pick<SinkRecord, 'topic' | 'partition' | 'offset'>, error: Error): void;
   stop?(): void | Promise<void>;
 }
 interface SinkUnderTest extends AsyncDisposable {
@@ -265,6 +271,7 @@ declare class SourceOffsets {
   start(): Promise<void>;
   of(connector: string, partition: SourcePosition): SourcePosition | null;
   allOf(connector: string): readonly SourceOffset[];
+  countOf(connector: string): number;
   store(connector: string, offsets: readonly SourceOffset[]): Promise<void>;
   recordsOf(connector: string, offsets: readonly SourceOffset[]): LogRecord[];
   readToEnd(): Promise<void>;
@@ -319,6 +326,7 @@ interface TaskContext<Table extends OptionTable> {
   readonly logger: Logger;
   sleep(ms: number): Promise<void>;
   reportUndelivered?(table: string, reason: string | null): void;
+  reportDamage?(subject: string, reason: string | null, options?: DamageOptions): Promise<void>;
 }
 interface TestOptions {
   readonly task?: number;
@@ -411,6 +419,7 @@ export type { ConnectRecord };
 export type { Connector };
 export type { Converter };
 export type { ConverterPlugin };
+export type { DamageOptions };
 export type { Data };
 export { DataError };
 export type { DataObject };

@@ -106,7 +106,7 @@ export function ConnectorPage({ name, tab }: { name: string; tab: string }) {
   );
 }
 
-function Tasks({ connector: { name, type, trace, tasks, topics } }: { connector: ConnectorDetails }) {
+function Tasks({ connector: { name, type, trace, tasks, topics, notes } }: { connector: ConnectorDetails }) {
   const { isReadOnly } = useSettings();
   const [restarting, setRestarting] = useState<number | null>(null);
   const restart = useChange(
@@ -116,6 +116,7 @@ function Tasks({ connector: { name, type, trace, tasks, topics } }: { connector:
   return (
     <>
       {trace !== null && <Trace title="The connector failed" trace={trace} />}
+      <Notes name={name} notes={notes} />
       {restarting !== null && (
         <Confirm
           title={`Restart task ${restarting} of ${name}?`}
@@ -174,7 +175,8 @@ function Tasks({ connector: { name, type, trace, tasks, topics } }: { connector:
       {tasks.map(({ id, state, trace: ofTask }) => {
         if (ofTask === null) return null;
         if (state === 'FAILED') return <Trace key={id} title={`Task ${id} failed`} trace={ofTask} />;
-        return ofTask.split('\n').map((line) => <Trace key={`${id} ${line}`} title={`Task ${id}`} trace={line} />);
+        const lines = ofTask.split('\n').filter((line) => !notes.some((note) => line.includes(note.id)));
+        return lines.map((line) => <Trace key={`${id} ${line}`} title={`Task ${id}`} trace={line} />);
       })}
       <p className="links">
         {topics.length > 0 && (
@@ -195,6 +197,42 @@ function Tasks({ connector: { name, type, trace, tasks, topics } }: { connector:
           </>
         )}
       </p>
+    </>
+  );
+}
+
+function Notes({ name, notes }: Pick<ConnectorDetails, 'name' | 'notes'>) {
+  const { isReadOnly } = useSettings();
+  const [chosen, setChosen] = useState<string | null>(null);
+  const dismiss = useChange(
+    (id: string) => call('DELETE', `/api${path('connectors', name, 'notes', id)}`),
+    () => 'The note is dismissed.',
+  );
+  return (
+    <>
+      {notes.map(({ id, subject, reason }) => (
+        <div key={id} className="notice error" role="alert">
+          <div>
+            <strong>Not delivered: {subject}:</strong> {reason}{' '}
+            {!isReadOnly && (
+              <button type="button" className="text-button" aria-label={`Dismiss the note on ${subject}`} onClick={() => setChosen(id)}>
+                Dismiss
+              </button>
+            )}
+          </div>
+        </div>
+      ))}
+      {chosen !== null && (
+        <Confirm
+          title="Dismiss this note?"
+          action="Dismiss"
+          change={dismiss}
+          onClose={() => setChosen(null)}
+          onConfirm={() => dismiss.start(chosen, () => setChosen(null))}
+        >
+          This repairs nothing, and the connector does not find the same damage again.
+        </Confirm>
+      )}
     </>
   );
 }
