@@ -1,12 +1,11 @@
 /** `npm run bench:scrubber`: the share of one core that the scrubber takes at its default pace. A broker that is limited by its core loses at most that. */
-import { mkdtemp, rm } from 'node:fs/promises';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rm } from 'node:fs/promises';
 import { setTimeout } from 'node:timers/promises';
 import { nodePlatform } from '@millrace/platform';
 import { RecordBatchBuilder } from '@millrace/protocol';
 import { defaultLogConfig, openLog } from '@millrace/storage';
 import { LogScrubber } from '@millrace/storage/internal';
+import { workDirectory } from './work-directory.js';
 
 const BYTES_PER_SECOND = 4_194_304;
 const MEASURED_MS = 10_000;
@@ -15,7 +14,7 @@ const MAX_BATCHES = 40_000;
 
 const platform = nodePlatform();
 for (const valueBytes of [100, 2000, 16_000, 1_000_000]) {
-  const directory = await mkdtemp(join(tmpdir(), 'millrace-scrubber-'));
+  const directory = workDirectory(null);
   const offsets = { wasClosed: true, recoveryPoint: 0, logStartOffset: 0, highWatermark: 0 };
   const log = await openLog(platform, { directory, topic: 'orders', partition: 0, topicId: '', config: defaultLogConfig, ...offsets });
   const builder = new RecordBatchBuilder({});

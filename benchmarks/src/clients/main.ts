@@ -1,7 +1,5 @@
 /** `npm run bench:clients`: compares our producer and consumer with other client libraries, in turns and on the same broker. */
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { addressText, remoteAddressOf } from '@millrace/text/internal/address';
@@ -13,6 +11,7 @@ import { createTopic } from '../macro/broker-calls.js';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 import { inTurns, type Outcome } from '../macro/target.js';
 import { formatNumber, formatTable } from '../table.js';
+import { workDirectory } from '../work-directory.js';
 import type { ClientJob, Library, Rates } from './client-process.js';
 import { measureServices, serviceTable } from './services.js';
 
@@ -144,7 +143,7 @@ async function compareThroughput(broker: string, address: Address): Promise<Thro
 if (values.help) console.log(USAGE);
 else if (values.broker !== undefined) await run(values.broker);
 else {
-  const directory = mkdtempSync(join(tmpdir(), 'millrace-bench-'));
+  const directory = workDirectory(null);
   const broker = await startMillrace(brokerCommand(false), directory);
   try {
     await run(addressText(broker.address));
