@@ -4,9 +4,9 @@
  * the application's filters would not run. Our filter comes first, notes the error while NestJS tests whether it matches, and never matches.
  */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { Catch, UseFilters, UseInterceptors, type NestInterceptor } from '@nestjs/common';
+import { Catch, HttpException, UseFilters, UseInterceptors, type NestInterceptor } from '@nestjs/common';
 import { RpcException, type MessageHandler } from '@nestjs/microservices';
-import { catchError, EMPTY, isObservable, lastValueFrom, mergeMap, Observable } from 'rxjs';
+import { catchError, EMPTY, isObservable, lastValueFrom, mergeMap, Observable, of, throwError } from 'rxjs';
 import type { MillraceContext } from './context.js';
 
 interface Call {
@@ -54,12 +54,11 @@ export function watchErrors(prototype: object, name: string, method: object): vo
 /** Resolves when the handler has finished, or when a filter has handled its error. @throws the error of the handler, a guard, a pipe or an interceptor */
 export async function callHandler(handler: MessageHandler, payload: unknown, context: MillraceContext): Promise<void> {
   const call: Call = {};
-  // NestJS 11 emits the observable of an async filter as a value. Without a subscription, its error would be lost and the record committed.
-  const ofFilter = (value: unknown): Observable<unknown> => (call.failure !== undefined && isObservable(value) ? value : EMPTY);
   try {
     await calls.run(call, async () => {
       const result: unknown = await handler(payload, context);
-      if (isObservable(result)) await lastValueFrom(result.pipe(mergeMap(ofFilter)), { defaultValue: undefined });
+      const values = isObservable(result) ? result : of(result);
+      await lastValueFrom(values.pipe(mergeMap((value) => filterOutcome(call, value))), { defaultValue: undefined });
     });
   } catch (error) {
     // A filter can decide about retries with an error of its own.
@@ -68,8 +67,26 @@ export async function callHandler(handler: MessageHandler, payload: unknown, con
   }
 }
 
+/** After a failure, the values of a call come from a filter. */
+function filterOutcome({ failure }: Call, value: unknown): Observable<unknown> {
+  if (failure === undefined) return EMPTY;
+  // NestJS 11 emits the observable of an async filter as a value. Without a subscription, its error would be lost and the record committed.
+  if (isObservable(value)) return value;
+  // Filters for HTTP return nothing, and those for GraphQL return the error. Neither has dealt with the record.
+  if (value === undefined || value instanceof Error) return throwError(() => value ?? failure.error);
+  return EMPTY;
+}
+
+/** `ValidationPipe` keeps its findings in the response, and its message is only "Bad Request Exception". */
+function withFindings(error: HttpException): HttpException {
+  const { message } = Object(error.getResponse()) as { message?: unknown };
+  if (Array.isArray(message) && message.every((line) => typeof line === 'string')) error.message = message.join('; ');
+  return error;
+}
+
 /** An `RpcException` holds an error, or an object that can have `retriable`. */
 function unwrapped(error: unknown): unknown {
+  if (error instanceof HttpException) return withFindings(error);
   if (!(error instanceof RpcException) || 'retriable' in error) return error;
   const held: unknown = error.getError();
   if (held instanceof Error) return held;

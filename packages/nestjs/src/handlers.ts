@@ -32,7 +32,8 @@ export function prepareHandlers(discovery: DiscoveryService): HandlerProblem[] {
       if (transport !== undefined && transport !== MILLRACE_TRANSPORT) {
         report(`it names ${typeof transport === 'symbol' ? String(transport) : `Transport.${Transport[transport]}`}`);
       } else if (kind !== PatternHandler.EVENT) {
-        report('it has @MessagePattern, which needs Transport.KAFKA on @millrace/kafkajs', transport === MILLRACE_TRANSPORT);
+        const reason = 'it has @MessagePattern, which needs Transport.KAFKA on @millrace/kafkajs. For events, use @EventPattern';
+        report(reason, transport === MILLRACE_TRANSPORT);
       } else {
         if (!patterns.every((pattern) => typeof pattern === 'string')) report('it has a pattern that is not the name of a topic');
         watchErrors(prototype, name, method);

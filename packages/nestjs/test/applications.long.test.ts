@@ -2,7 +2,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { startBroker } from '@millrace/broker';
-import { assignors, Kafka } from '@millrace/client';
+import { Kafka } from '@millrace/client';
 import { nodePlatform } from '@millrace/platform';
 import { startRegistry } from '@millrace/schema-registry';
 import { avroDeserializer, avroSerializer, defineTopic, SchemaRegistryClient } from '@millrace/serde';
@@ -12,7 +12,7 @@ import { NestFactory } from '@nestjs/core';
 import { ClientKafka, ClientsModule, Ctx, EventPattern, MessagePattern, Payload, Transport } from '@nestjs/microservices';
 import { lastValueFrom, map, timer } from 'rxjs';
 import { afterEach, beforeEach, expect, test } from 'vitest';
-import { MILLRACE_TRANSPORT, MillraceClient, MillraceServer, Producer, type MillraceContext } from '../src/index.js';
+import { assignors, MILLRACE_TRANSPORT, MillraceClient, MillraceServer, Producer, type MillraceContext } from '../src/index.js';
 import { failureOf, hybrid, logged, microservice, rootModule, settings } from './application.js';
 
 let broker;

@@ -1,5 +1,17 @@
 import { startBroker } from '@millrace/broker';
-import { Catch, Controller, Injectable, Inject, ParseIntPipe, Scope, UseFilters, UseGuards, UseInterceptors } from '@nestjs/common';
+import {
+  applyDecorators,
+  BadRequestException,
+  Catch,
+  Controller,
+  Injectable,
+  Inject,
+  ParseIntPipe,
+  Scope,
+  UseFilters,
+  UseGuards,
+  UseInterceptors,
+} from '@nestjs/common';
 import { APP_FILTER, APP_INTERCEPTOR } from '@nestjs/core';
 import { BaseRpcExceptionFilter, EventPattern, MessagePattern, Payload, RpcException, Transport } from '@nestjs/microservices';
 import { EMPTY, map, of, Subject, throwError } from 'rxjs';
@@ -18,6 +30,7 @@ const fail = (error: unknown) => () => {
   throw error;
 };
 const filter = (handle) => UseFilters({ catch: handle });
+const behindGuard = (handle) => applyDecorators(UseGuards({ canActivate: fail(bad('guard')) }), filter(handle));
 
 describe('the error of a handler', () => {
   class Expected extends Error {}
@@ -56,6 +69,13 @@ describe('the error of a handler', () => {
     'handling-filter': [fail(bad('handled')), filter(() => of(null))],
     'global-filter': [fail(new Expected())],
     'logging-filter': [fail(bad('logged')), filter(() => {}), 'RangeError', 'logged', 1],
+    'async-logging-filter': [fail(bad('logged')), filter(async () => {}), 'RangeError', 'logged', 1],
+    'returning-filter': [fail(bad('returned')), filter(async (error) => error), 'RangeError', 'returned', 1],
+    'async-handling-filter': [fail(bad('handled')), filter(async () => EMPTY)],
+    'guard-and-async-filter': [() => 1, behindGuard(async () => {}), 'RangeError', 'guard', 1],
+    'guard-and-returning-filter': [() => 1, behindGuard((error) => error), 'RangeError', 'guard', 1],
+    'guard-and-handling-filter': [() => 1, behindGuard(() => EMPTY)],
+    validation: [fail(new BadRequestException(['no price', 'no item'])), null, 'BadRequestException', 'no price; no item', 2],
     'base-filter': [fail(bad('base')), UseFilters(new BaseRpcExceptionFilter()), 'RangeError', 'base', 1],
     'async-filter': [fail(bad('async')), filter(async (error) => throwError(() => error)), 'RangeError', 'async', 1],
     'http-filter': [fail(bad('http')), filter((_, host) => host.switchToHttp().getResponse().status(500)), 'RangeError', 'http', 1],
