@@ -50,6 +50,7 @@ const otherPrograms: readonly (readonly [RegExp, string])[] = [
 ];
 
 function suggestion(name: string): string {
+  if (name.startsWith('-')) return 'Put flags after the name of the tool. ';
   const program = otherPrograms.find(([pattern]) => pattern.test(name))?.[1];
   if (program !== undefined) return `Did you mean the program ${program}? `;
   const typed = name.toLowerCase();

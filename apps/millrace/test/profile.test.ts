@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { startBroker } from '@millrace/broker';
 import { propertiesRecord } from '@millrace/config/properties';
+import { Producer } from '@millrace/producer';
 import { afterAll, expect, onTestFinished, test } from 'vitest';
 import { nodeIo } from '../src/cli/node-io.js';
 import { profileDirectory } from '../src/cli/profiles.js';
@@ -71,6 +72,7 @@ test.each([
 });
 
 test.each([
+  ['--profile test topics list', 'Put flags after the name of the tool'],
   ['topics list --profile tset', 'There is no profile tset'],
   ['topics list --profile ', "'' is not a valid profile name"],
   ['profile delete tset', 'There is no profile tset'],
@@ -118,7 +120,7 @@ ssl.keystore.password=${'${env:PASSWORD}'}`;
   expect(list(directory)).toEqual(['test.properties']);
 });
 
-test("sends the registry its credentials, and produces plain text without the registry's help", async () => {
+test("sends the registry its credentials, and handles plain bytes without the registry's help", async () => {
   const seen: string[] = [];
   const registry = createServer(({ headers }, response) => {
     seen.push(atob(headers.authorization?.slice('Basic '.length) ?? ''));
@@ -130,6 +132,10 @@ test("sends the registry its credentials, and produces plain text without the re
   await millrace(`profile create schemas --bootstrap-server ${servers} --command-config FILE`, {}, file);
   expect((await millrace('schema list --profile schemas')).out).toBe('orders-value\n');
   expect((await millrace('produce plain --profile schemas')).code).toBe(0);
+  await using producer = new Producer({ bootstrapServers: servers });
+  await producer.send({ topic: 'framed', value: Uint8Array.of(0, 0, 0, 0, 1, 255) });
+  const copied = await millrace('consume framed --exit-at-end --json --key-format string --value-format string --profile schemas');
+  expect(JSON.parse(copied.out).value).toEqual({ base64: 'AAAAAAH/' });
   expect(seen).toEqual(['ann:a/b:%,@']);
 });
 

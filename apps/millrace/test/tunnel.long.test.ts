@@ -112,6 +112,9 @@ test('the tools and the console reach each broker with --map-address, and with a
     expect(io.complaints.join(), line).not.toContain('no connection');
     return io.printed();
   };
+  const unmapped = start('topics list', ['--bootstrap-server', tunnels[1], '--command-config', file]);
+  expect(await unmapped.code).toBe(1);
+  expect(unmapped.io.complaints[0]).toContain(`add --map-address HOST:PORT=${tunnels[1]}`);
   await output('profile create tunnel', flags);
   await output('produce spread --command-property partitioner.class=RoundRobinPartitioner', flags);
   for (const where of [flags, ['--profile', 'tunnel']]) {

@@ -205,7 +205,8 @@ export class ConnectionPool {
     const isOnlyAnnounced = this.#hasConnected && !this.#reached.has(address) && !bootstrap.map(addressText).includes(address);
     if (!hasOption || !isOnlyAnnounced || !(error instanceof NetworkError) || !isRetriableFailure(error)) return error;
     const cause = `The bootstrap server has responded, but ${address}, which node ${node.nodeId} announces, does not`;
-    const advice = 'If it is behind a tunnel, map that address with the option addressMap, or --map-address in the tools';
+    const advice =
+      'If it is behind a tunnel, check that the tunnel is open, and map that address with the option addressMap, or --map-address in the tools';
     return new NetworkError(error.code, `${error.message}. ${cause}. ${advice}`, error);
   }
 

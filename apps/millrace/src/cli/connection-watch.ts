@@ -46,6 +46,7 @@ const CLOSED_WITH_TLS =
 
 /** The platform gives this reason for any expired certificate in the chain of the node, also that of the CA. */
 const PEER_EXPIRED = 'the certificate of the peer has expired';
+const OTHER_HOST = 'the certificate of the peer is not for the host name';
 
 /** A part of the client's warning. The broker responds to ApiVersions without a login, so it counts as reached. */
 const MISSING_LOGIN = 'If its listener requires authentication';
@@ -204,6 +205,10 @@ export class ConnectionWatch {
     const reason = error instanceof NetworkError ? (known[error.code] ?? error.message) : String(error);
     if (error instanceof NetworkError && error.code === TLS_FAILED) this.#isRefusedByTls = true;
     else if (!this.#hasWarned) this.#options.io.err(`Cannot connect to ${address}: ${reason}. Retrying.`);
+    if (!this.#hasWarned && reason.includes(OTHER_HOST))
+      this.#options.io.err(
+        `If ${address} is a tunnel, add --map-address HOST:PORT=${address}, with the address that its broker announces.`,
+      );
     this.#hasWarned = true;
     this.#failures.set(address, reason);
     this.#failedAddresses.add(address);

@@ -78,7 +78,9 @@ async function partOf(
       isPrinted: record.has(`${part}SchemaId`),
     });
   if (record.has(`${part}SchemaId`))
-    throw new ToolError(`the ${part} was written with a schema: give --schema-registry and --${part}-format avro, json or protobuf`);
+    throw new ToolError(
+      `the ${part} was written with a schema: give --schema-registry and --${part}-format avro, json or protobuf. A profile with a registry needs only the format`,
+    );
   if (encoder.kind === 'plain') return encoder.encode(typeof json === 'string' ? json : writeJson(json));
   return bytesOf(json, `the ${part}`, ` For other values, give --${part}-format.`);
 }
