@@ -1,6 +1,7 @@
 /** A stopped consumer whose process lives on hands its partitions to other members, unless it has a reason to stay. */
 import type { Consumer } from '@millrace/client';
 import { describe, expect, test } from 'vitest';
+import { knownBug } from '../settings/known-bug.js';
 import { expectLoggedErrors } from '../settings/logged-errors.js';
 import { protocols } from './recipes/deployment.js';
 import { first, inScene, type Scene } from './run-scene.js';
@@ -18,6 +19,16 @@ async function stayMs(scene: Scene): Promise<number> {
   while ((await admin.listGroups()).find(({ groupId }) => groupId === 'g')!.state !== 'Empty') await scene.wait(1_000);
   return scene.simulation.timeMs - endedMs;
 }
+
+knownBug('two early stops do not prolong the stay after a last run of two seconds', 'to be less than 7000', () =>
+  inScene({}, async (scene) => {
+    const consumer = scene.consumer();
+    await stopEarlyTwice(consumer);
+    void scene.wait(2_000).then(() => consumer.stop());
+    await consumer.run({ eachMessage: () => {} });
+    expect(await stayMs(scene)).toBeLessThan(7_000);
+  }),
+);
 
 describe.each(Object.entries(protocols))('with the %s protocol', (_name, protocol) => {
   test.each([
