@@ -74,6 +74,11 @@ test('sticky: the claim of the later generation wins, and two claims of one gene
   expect(shares('sticky', [member('a', ['t'], ['t-1'], 2), member('b', ['t'], ['t-1'], 2)], { t: 2 })).toEqual({ a: 't-0', b: 't-1' });
 });
 
+test.each([1, 5])('sticky: a third claim of generation %i does not win after two of generation 5 have cancelled out', (generation) => {
+  const claims = [member('a', ['t'], ['t-0'], 5), member('b', ['t'], ['t-0'], 5), member('c', ['t'], ['t-0'], generation)];
+  expect(shares('sticky', claims, { t: 3 })).toEqual({ a: 't-0', b: 't-1', c: 't-2' });
+});
+
 test('sticky is as even as the subscriptions allow, for random subscriptions', () => {
   for (let seed = 1; seed <= 40; seed++) {
     const topics = ['t0', 't1', 't2', 't3'];

@@ -31,21 +31,21 @@ function allPartitions(shares: readonly Share[], partitionCounts: ReadonlyMap<st
 
 /** Lets each member keep its partitions, unless a member of a later generation claims them too. Returns the free partitions. */
 function keepOwned(shares: readonly Share[], all: ReadonlyMap<string, TopicPartition>): TopicPartition[] {
-  const claims = new Map<string, Share | null>();
+  const claims = new Map<string, { readonly owner: Share | null; readonly generation: number }>();
   for (const share of shares) {
     for (const { topic, partition } of share.member.ownedPartitions) {
       const key = partitionKey(topic, partition);
       if (!all.has(key) || !share.topics.has(topic)) continue;
       const other = claims.get(key);
-      const generation = other?.member.generation ?? -Infinity;
-      if (other === undefined || share.member.generation > generation) claims.set(key, share);
+      const { generation } = share.member;
+      if (other === undefined || generation > other.generation) claims.set(key, { owner: share, generation });
       // Two claims of one generation: one must be wrong, so neither counts.
-      else if (share.member.generation === generation) claims.set(key, null);
+      else if (generation === other.generation) claims.set(key, { owner: null, generation });
     }
   }
   const free: TopicPartition[] = [];
   for (const [key, partition] of all) {
-    const owner = claims.get(key);
+    const owner = claims.get(key)?.owner;
     if (owner === undefined || owner === null) free.push(partition);
     else owner.partitions.set(key, partition);
   }
