@@ -209,6 +209,7 @@ async function openTopic(
   const giveUp = (): void => void admin.close();
   signal?.addEventListener('abort', giveUp);
   try {
+    signal?.throwIfAborted();
     await ensureSchemasTopic(
       admin,
       {

@@ -17,3 +17,11 @@ test.each<[Record<string, string>, string]>([
   simulation.after(1_000, () => abort.abort());
   await Promise.all([expect(starting).rejects.toThrow(message), simulation.run({ maxTimeMs: 5_000 })]);
 });
+
+test('a start that was aborted beforehand does not wait for a broker', async () => {
+  const simulation = new Simulation(1);
+  const { platform } = simulation.node('registry');
+  const starting = startRegistry({ bootstrapServers: 'broker:9092', platform, signal: AbortSignal.abort() });
+  await expect(simulation.complete(starting)).rejects.toThrow('the start was cancelled');
+  expect(simulation.timeMs).toBeLessThan(1_000);
+});
