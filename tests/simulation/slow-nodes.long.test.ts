@@ -24,7 +24,7 @@ const oneVoter = {
 };
 
 describe.each(slownesses)('while %s', (slowness) => {
-  test.each(seeds({ ci: 2, short: 12, full: 300, failedOnce: [4, 7] }))(
+  test.each(seeds({ ci: 2, short: 12, full: 300, failedOnce: [4, 7, 30, 65] }))(
     'no record is lost and no leader changes needlessly: seed %i',
     async (seed) => {
       await warmUp();
@@ -32,11 +32,13 @@ describe.each(slownesses)('while %s', (slowness) => {
       const random = seededRandom(simulation.random.uint32());
       const shape = oneOf(random, clusterShapes.three, clusterShapes.three, clusterShapes.separate, oneVoter);
       const timeouts = oneOf(random, defaults, defaults, ofOneMachine);
+      // Each snapshot rolls the metadata log, and the next write then waits for several syncs.
+      const rolls = seed % 5 === 0 ? { 'metadata.log.max.record.bytes.between.snapshots': '300' } : {};
       const hosts = shape.nodes.map(
         ({ id }) =>
           new BrokerHost(simulation, {
             name: hostOf(id),
-            properties: { ...clusterProperties(shape, id, seed % 3), ...timeouts, 'replica.lag.time.max.ms': '30000' },
+            properties: { ...clusterProperties(shape, id, seed % 3), ...timeouts, ...rolls, 'replica.lag.time.max.ms': '30000' },
             observer: { onStarted: () => {} },
             planRestart: () => ({ delayMs: 0, crashAtCall: 0, powerLost: false }),
             wrap: (platform) => platform,

@@ -132,8 +132,8 @@ export class BrokerStanding {
     if (quorum.msWithoutLeader === 0) return null;
     if (quorum.isWaitingForRoom) return 'the disk of the metadata log is full';
     if (this.#isFenced) return 'it is fenced, and cannot follow the metadata log';
-    // A node cannot fetch while it is paused, or from a controller that is not elected yet.
-    const ableSinceMs = Math.max(this.#resumedMs, this.#controllerSinceMs ?? -Infinity);
+    // A node cannot fetch while it is paused, stores an election or rolls its log, or from a controller that is not elected yet.
+    const ableSinceMs = Math.max(this.#resumedMs, quorum.diskProgressMs, this.#controllerSinceMs ?? -Infinity);
     const silentMs = Math.min(quorum.msWithoutLeader, this.#platform.clock.monotonic() - ableSinceMs);
     if (silentMs <= sessionTimeoutMs) return null;
     const { causes } = this.#options.slowness;

@@ -27,6 +27,7 @@ import {
   type VoterSet,
 } from '@millrace/raft';
 import { isDiskFull, type Log } from '@millrace/storage';
+import { directorySyncedMs } from '@millrace/storage/internal';
 import { logEvents } from '../events/log-event.js';
 import { QuorumMetrics } from '../metrics/quorum-metrics.js';
 import { HistoryCheck } from './history-check.js';
@@ -119,6 +120,7 @@ export class MetadataQuorum {
   #formerLeader: FormerLeader | null = null;
   /** When this node last fetched from a leader, or led. */
   #leaderSeenMs = -Infinity;
+  #storedMs = -Infinity;
   #onLeft: (() => void) | null = null;
   readonly #caughtUp: CatchUpWaiter[] = [];
 
@@ -206,6 +208,11 @@ export class MetadataQuorum {
   /** Whether this node has no contact with a leader, and cannot look for one before its disk has finished a write. */
   get isWaitingForDisk(): boolean {
     return (this.#storing !== null || this.#flushing) && this.msWithoutLeader > 0;
+  }
+
+  /** When the disk last finished a step of an election or of a roll. Several such steps can lie between two fetches. */
+  get diskProgressMs(): number {
+    return Math.max(this.#storedMs, directorySyncedMs(this.#log));
   }
 
   /** How long the current or the last write has waited for a disk that has room. */
@@ -469,6 +476,7 @@ export class MetadataQuorum {
       .then(() => {
         endWait();
         this.#storing = null;
+        this.#storedMs = this.#platform.clock.monotonic();
         if (this.#closed) return;
         this.#run(finishEffect);
         while (this.#storing === null && this.#postponed.length > 0) this.#postponed.shift()!();

@@ -226,9 +226,15 @@ export class LogFlusher {
     log.hasNewNames = false;
     await log.files.syncDirectoryAsync(log.directory);
     if (log.failure !== null) throw log.failure;
+    log.directorySyncedMs = clock.monotonic();
     for (const segment of ready) segment.hasNewName = false;
     for (const segment of marked) segment.markedTruncations = truncations[ready.indexOf(segment)]!;
   }
+}
+
+/** The monotonic time at which a flush last synced the directory. It shows that a flush with several steps, as after a roll, makes progress. */
+export function directorySyncedMs(log: Log): number {
+  return log.directorySyncedMs;
 }
 
 /** Calls that run at the same time. A full disk is reported only after all have ended, because it must not hide a failed sync. */

@@ -75,6 +75,8 @@ export class Log {
   readonly removals: LogRemovals;
 
   // The rest is public only for the other files of this package.
+  /** @internal See `directorySyncedMs`. */
+  directorySyncedMs: number = -Infinity;
   /** @internal */
   readonly [ownOffsets]: LogOffsets;
   readonly environment: LogEnvironment;
