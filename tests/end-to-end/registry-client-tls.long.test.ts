@@ -69,7 +69,7 @@ describe.skipIf(!hasOpenssl)('a registry that requires a client certificate', ()
     const subjects = async (options) => new SchemaRegistryClient({ urls: registry.url, maxRetries: 0, ...options }).subjects();
     const tls = { ca: text(authority.certificate), cert: text(client.certificate), key: text(client.key) };
     expect(await subjects({ tls })).toEqual([]);
-    await expect(subjects({ tls: { ca: tls.ca } })).rejects.toThrow('cannot reach the schema registry');
+    await expect(subjects({ tls: { ca: tls.ca } })).rejects.toThrow(/cannot reach the schema registry.*requires a client certificate/);
     await expect(subjects({ tls: { ...tls, ca: undefined } })).rejects.toThrow('certificate');
     await expect(subjects({ tls: { cert: tls.cert } })).rejects.toThrow('needs both cert and key');
     for (const name of ['ca', 'cert', 'key'])

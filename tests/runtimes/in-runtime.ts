@@ -50,6 +50,18 @@ await assert.rejects(httpClient({ tls: {} }).fetch(serviceUrl), /not trusted/);
 service.close();
 console.log('HTTP with a private CA');
 
+const breaking = createServer({ key: pem('server.key'), cert: pem('server.crt') }, (request, response) => {
+  response.writeHead(200, { 'content-length': 100 }).write('part', () => request.url === '/cut' && request.socket.destroy());
+});
+await once(breaking.listen(0, '127.0.0.1'), 'listening');
+for (const [path, limits] of Object.entries({ cut: {}, silent: { readTimeoutMs: 500 }, late: { timeoutMs: 500 } })) {
+  const client = httpClient({ tls: { ca: pem('ca.pem') }, timeoutMs: Infinity, ...limits });
+  await assert.rejects(client.fetch(`https://127.0.0.1:${(breaking.address() as AddressInfo).port}/${path}`), { name: 'NetworkError' });
+}
+breaking.closeAllConnections();
+breaking.close();
+console.log('HTTP responses that break off');
+
 const cluster = await startCluster({ logLevel: 'error' });
 const producer = new Kafka({ bootstrapServers: cluster.bootstrapServers }).producer({ acks: -1 });
 await producer.send({ topic: 'replicated', value: 'one' });

@@ -44,6 +44,12 @@ test('ignores a 100 Continue that it did not ask for', async () => {
   expect([response.status, await response.text()]).toEqual([202, 'POST a']);
 });
 
+test('ends a request whose body ignores the signal', async () => {
+  const abort = new AbortController();
+  const body = new ReadableStream({ pull: () => abort.abort(new Error('given up')) }, { highWaterMark: 0 });
+  await expect(httpClient({ fetch: async () => new Response(body) }).fetch(url, { signal: abort.signal })).rejects.toThrow('given up');
+});
+
 const CONTINUE = 'HTTP/1.1 100 Continue\r\n\r\n';
 
 /** Answers each request with these bytes, in parts of the given size. */

@@ -74,7 +74,8 @@ function connect(url: URL, waits: RequestWaits): Promise<Socket> {
 async function whenReady(socket: Socket, event: string, waits: RequestWaits): Promise<Socket> {
   const { signal } = waits;
   // An error can come before the next owner of the socket listens. That owner then sees it close.
-  socket.on('error', () => {});
+  // A TLS alert leaves the socket open, and undici would report the end that follows it instead.
+  socket.on('error', () => socket.destroy());
   try {
     await once(socket, event, { signal });
   } catch (error) {

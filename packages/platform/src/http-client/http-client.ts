@@ -94,7 +94,7 @@ export function limitedClient(transport: HttpTransport, options: HttpClientOptio
       signal?.addEventListener('abort', end);
       try {
         const response = await transport.send(url, { ...request, signal: ending.signal });
-        return await completeResponse(response, options);
+        return await completeResponse(response, options, ending.signal);
       } catch (error) {
         signal?.throwIfAborted();
         const cause = ending.signal.aborted ? new NetworkError('ETIMEDOUT', `no response within ${timeoutMs} ms`) : (error as Error);
@@ -123,11 +123,14 @@ function runtimeTimer(delayMs: number, run: () => void): Timer {
   return { cancel: () => clearTimeout(timer) };
 }
 
-async function completeResponse(response: Response, options: HttpClientOptions): Promise<Response> {
+async function completeResponse(response: Response, options: HttpClientOptions, signal: AbortSignal): Promise<Response> {
   const { maxResponseBytes: maxBytes = DEFAULT_MAX_RESPONSE_BYTES, cutsLongResponses = false } = options;
   // A replaced `fetch`, such as a mock or node-fetch, may return no web stream.
   if (typeof response.body?.getReader !== 'function') return response;
+  signal.throwIfAborted();
   const reader = (response.body as ReadableStream<Uint8Array<ArrayBuffer>>).getReader();
+  // The deadline must not depend on the transport, whose body may ignore the signal. Cancelling ends a pending read.
+  signal.addEventListener('abort', () => void reader.cancel().catch(() => {}));
   const chunks: Uint8Array<ArrayBuffer>[] = [];
   let bytes = 0;
   for (let next = await reader.read(); !next.done; next = await reader.read()) {
@@ -138,6 +141,7 @@ async function completeResponse(response: Response, options: HttpClientOptions):
     if (cutsLongResponses) break;
     throw new NetworkError('EMSGSIZE', `the response has more than ${maxBytes} bytes`);
   }
+  signal.throwIfAborted();
   const { status, headers } = response;
   // Browsers give an empty body to a status such as 204, for which the constructor takes only null.
   return new Response(bytes === 0 ? null : new Blob(chunks), { status, statusText: statusTextOf(response), headers });

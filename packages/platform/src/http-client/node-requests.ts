@@ -71,12 +71,21 @@ class NodeRequests {
     const wanted = request.method?.toUpperCase() ?? 'GET';
     const method = body !== null && (wanted === 'GET' || wanted === 'HEAD') ? STAND_IN_METHOD : wanted;
     let exchanges = 0;
+    let failure: Promise<Error> | undefined;
     const dispatcher = this.#agent.compose((dispatch) => (options, handler) => {
       const target = new URL(options.origin === url.origin ? origin : options.origin!);
       const path = exchanges === 0 ? (rawPath ?? options.path) : options.path;
       const sent = options.method === method ? wanted : options.method;
       exchanges++;
-      return dispatch(...this.#exchange(target, { ...options, origin: target.origin, path, method: sent }, handler, signal));
+      const [exchange, watched] = this.#exchange(target, { ...options, origin: target.origin, path, method: sent }, handler, signal);
+      const reporting = { ...watched };
+      failure = new Promise((resolve) => {
+        reporting.onResponseError = (controller, error) => {
+          resolve(error);
+          watched.onResponseError?.(controller, error);
+        };
+      });
+      return dispatch(exchange, reporting);
     });
     const headers = new this.#undici.Headers(request.headers);
     if (!headers.has('user-agent')) headers.set('user-agent', 'node');
@@ -84,7 +93,7 @@ class NodeRequests {
     try {
       const response = await this.#undici.fetch(url, { method, headers, body, redirect, signal, dispatcher });
       const head = { status: response.status, statusText: statusTextOf(response), headers: [...response.headers] };
-      return new Response(response.body as ReadableStream | null, head);
+      return new Response(response.body && failingWith(response.body as ReadableStream<Uint8Array>, failure), head);
     } catch (error) {
       if (exchanges > 0 || url.port === STAND_IN_PORT || reasonOfFetch(error as Error).message !== 'bad port') throw error;
       // `fetch` blocks ports such as 6000 and 10080 to protect browsers, but a worker or a registry may listen there.
@@ -116,6 +125,20 @@ class NodeRequests {
       { ...watched, onResponseStart },
     ];
   }
+}
+
+/** In Deno, undici leaves the body open when its exchange fails, because `isReadable` of that runtime does not know web streams. */
+function failingWith(body: ReadableStream<Uint8Array>, failure: Promise<Error> | undefined): ReadableStream<Uint8Array> {
+  const reader = body.getReader();
+  return new ReadableStream({
+    start: (controller) => void failure?.then((error) => controller.error(error)),
+    async pull(controller) {
+      const { done, value } = await reader.read();
+      if (done) controller.close();
+      else controller.enqueue(value);
+    },
+    cancel: (reason) => reader.cancel(reason),
+  });
 }
 
 /** A forwarded request may have no content type, which `fetch` would add for a string. */
