@@ -61,11 +61,27 @@ test.each([
   [{ schema: '{}', schemaType: 'json-schema' }, 42201, '"schemaType": "JSON"'],
   [{ schema: { type: 'string' } }, 400, 'jq -Rs'],
   ['{"schema":"{"type":"string"}"}', 400, 'jq -Rs'],
+  [{ schema: '\uFEFF{"type":"int"}' }, 42201, 'byte order mark'],
+  [{ schema: '\uFEFF{"type":"object"}', schemaType: 'JSON' }, 42201, 'byte order mark'],
+  [{ schema: JSON.stringify('{"type":"int"}') }, 42201, 'encoded twice'],
+  [{ schema: JSON.stringify('{"type":"object"}'), schemaType: 'JSON' }, 42201, 'encoded twice'],
+  [{ schema: '{\\"type\\":\\"int\\"}' }, 42201, 'encoded twice'],
+  [{ schema: 'namespace shop; record A { int id; }' }, 42201, 'Avro IDL'],
+  [{ schema: '@namespace("shop")\nprotocol Shop {\n enum E { A }\n}' }, 42201, 'Avro IDL'],
+  ['{"schema":"{\r\n  \\"type\\": \\"int\\"\r\n}"}', 400, 'raw line breaks'],
   ['body.json', 400, '@body.json'],
   ["'{schema:int}'", 400, '@body.json'],
 ])('gives a hint for the body %j', async (body, code, hint) => {
   for (const path of ['/subjects/hints/versions', '/compatibility/subjects/hints/versions'])
     expect((await registry.request('POST', path, body)).json).toEqual({ error_code: code, message: expect.stringContaining(hint) });
+});
+
+test.each([
+  ['curl/8.5.0', expect.stringMatching(/^Subject 'typo' not found\..*add \/versions/)],
+  ['node', "Subject 'typo' not found."],
+])('explains a lookup that finds nothing only to curl: %s', async (agent, message) => {
+  const request = { method: 'POST', url: '/subjects/typo', headers: { 'user-agent': agent }, payload: { schema: '"int"' } };
+  expect((await registry.server.inject(request)).json()).toEqual({ error_code: 40401, message });
 });
 
 test('takes numbers and booleans as strings', async () => {

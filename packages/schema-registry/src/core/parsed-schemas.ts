@@ -95,7 +95,18 @@ const signsOfTypes = Object.entries({
   JSON: /"(?:\$schema|\$ref|properties|oneOf|anyOf|allOf)"\s*:|"type"\s*:\s*"(?:object|integer|number)"/,
 });
 
+const signsOfMistakes: readonly (readonly [sign: RegExp, hint: string])[] = [
+  [/^\uFEFF\s*["[{]/, 'The schema starts with a byte order mark: save the file without one, or send it with `millrace schema register`'],
+  [/^\s*(?:"(?:[[{]|syntax\b)|\{\\["nr])/, 'The schema looks like JSON that was encoded twice: encode it as a string only once'],
+  [
+    /(?:^|[;)])[ \t]*(?:protocol|record) \w+\s*\{/m,
+    'The schema looks like Avro IDL: `millrace schema register <subject> <file>.avdl` converts it',
+  ],
+];
+
 function typeHint({ schema, schemaType }: SchemaDraft): string {
+  const mistake = signsOfMistakes.find(([sign]) => sign.test(schema.slice(0, 4096)));
+  if (mistake !== undefined) return `. ${mistake[1]}`;
   const type = signsOfTypes.find(([, sign]) => sign.test(schema))?.[0] ?? schemaType;
   return type === schemaType ? '' : `. The schema was read as ${schemaType}, but looks like ${type}: send it with "schemaType": "${type}"`;
 }

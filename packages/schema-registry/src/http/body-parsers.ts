@@ -110,6 +110,8 @@ function decodedBody(bytes: Buffer): string {
 
 function hintFor(start: string): string {
   if (/^[ \t]*(?:syntax|edition|message|protocol|record)\b|"schema"\s*:\s*"\{\s*"/m.test(start)) return `. ${WRAPPING_HINT}`;
+  if (/"schema"\s*:\s*"(?:[^"\\\n\t]|\\.)*[\n\t]/.test(start))
+    return `. A JSON string cannot have raw line breaks or tabs. ${WRAPPING_HINT}`;
   // These are a bare file name, and JSON whose quotes a shell of Windows has changed.
   return /^(?:\S+\.json$|'|\{\s*\w)/.test(start) ? '. Save the body in a file, and send it with curl --data-binary @body.json' : '';
 }

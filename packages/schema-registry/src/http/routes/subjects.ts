@@ -3,6 +3,8 @@ import { deleteSubject } from '../../core/deletes.js';
 import { findByMetadata } from '../../core/find-version.js';
 import { listSubjects } from '../../core/list-schemas.js';
 import { lookupSchema } from '../../core/lookup-schema.js';
+import { RegistryError } from '../../core/registry-error.js';
+import type { Call } from '../call.js';
 import { schemaEntity } from '../entities.js';
 import { formattedSchema } from '../schema-formats.js';
 import { readSchemaRequest, schemaExample } from '../read-schema-request.js';
@@ -29,12 +31,7 @@ export const subjectRoutes: readonly Route[] = [
     query: { normalize: 'boolean', format: 'string', deleted: 'boolean' },
     body: schemaExample,
     handle: (call) => {
-      const request = call.body(readSchemaRequest);
-      const found = lookupSchema(call.registry, call.subject(), request, {
-        normalize: call.flag('normalize'),
-        deleted: call.flag('deleted'),
-        mayRead: (subject) => call.mayRead(subject),
-      });
+      const found = lookedUp(call);
       return schemaEntity(found, call.style, formattedSchema(call.registry, found, call.text('format')));
     },
   },
@@ -66,3 +63,19 @@ export const subjectRoutes: readonly Route[] = [
       ),
   },
 ];
+
+function lookedUp(call: Call): ReturnType<typeof lookupSchema> {
+  const request = call.body(readSchemaRequest);
+  try {
+    return lookupSchema(call.registry, call.subject(), request, {
+      normalize: call.flag('normalize'),
+      deleted: call.flag('deleted'),
+      mayRead: (subject) => call.mayRead(subject),
+    });
+  } catch (error) {
+    // For a library, a lookup that finds nothing is routine, and it may compare the message with Confluent's.
+    const isTyped = call.header('user-agent')?.startsWith('curl/') === true;
+    if (!isTyped || !(error instanceof RegistryError) || error.httpStatus !== 404) throw error;
+    throw new RegistryError(error.code, `${error.message} (This path only looks a schema up. To register it, add /versions.)`);
+  }
+}
