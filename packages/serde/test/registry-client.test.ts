@@ -1,4 +1,5 @@
 import { NetworkError } from '@millrace/platform';
+import { Simulation } from '@millrace/platform/simulated';
 import { describe, expect, test } from 'vitest';
 import { RegistryError, SchemaRegistryClient, type Fetch, type FetchInit, type SchemaRegistryOptions } from '@millrace/serde';
 import { FakeRegistry } from './fake-registry.js';
@@ -206,6 +207,36 @@ describe('with two instances', () => {
     const { client, asked } = scripted([unknown, new Error('refused')], { urls });
     await expect(client.schemaById(7)).rejects.toMatchObject({ errorCode: 40403 });
     expect(asked).toHaveLength(2);
+  });
+
+  test('takes an ID for unknown if the other URL is not a registry', async () => {
+    const { client } = scripted([unknown, { status: 404, body: '<html>' }], { urls });
+    await expect(client.schemaById(7)).rejects.toMatchObject({ errorCode: 40403 });
+  });
+
+  test.each([
+    ['http://two', [5, 0, 0, 5]],
+    ['http://one', [60, 5, 0, 5]],
+  ])('waits only briefly for the frozen %s after a denial, and uses it when it is back', async (frozen, expected) => {
+    const simulation = new Simulation({ seed: 1 });
+    const { timers, clock } = simulation.node('client').platform;
+    let isBack = false;
+    const respond = (status, body) => ({ status, headers: new Map(), text: async () => JSON.stringify(body) });
+    const fetch: Fetch = async (url, { signal }) => {
+      if (!url.startsWith(frozen)) return respond(404, unknown.body);
+      return isBack ? respond(200, schema) : new Promise((_, reject) => signal.addEventListener('abort', reject));
+    };
+    const client = new SchemaRegistryClient({ urls, fetch, timers, clock });
+    const virtualSeconds = [];
+    for (const id of [7, 7, 7, 8]) {
+      const startMs = simulation.timeMs;
+      await expect(simulation.complete(client.schemaById(id))).rejects.toMatchObject({ errorCode: 40403 });
+      virtualSeconds.push(Math.round((simulation.timeMs - startMs) / 1000));
+    }
+    expect(virtualSeconds).toEqual(expected);
+    isBack = true;
+    await simulation.complete(new Promise((resolve) => timers.schedule(60_000, resolve)));
+    expect(await simulation.complete(client.schemaById(7))).toMatchObject(schema);
   });
 
   test('outlasts the session of a dead leader, unless maxRetries is set', async () => {

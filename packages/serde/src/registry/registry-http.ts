@@ -1,6 +1,7 @@
 /** Sends requests to the registry. Tries all URLs in turn, and tries again with increasing pauses. */
 import { NetworkError } from '@millrace/platform';
 import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
+import { BoundedMap } from '../bounded-map.js';
 import { isUnknownId, RegistryError } from './registry-error.js';
 import type { FetchResponse, RegistryAuth, RegistrySettings } from './registry-options.js';
 
@@ -16,14 +17,21 @@ const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json';
 const retried: ReadonlySet<number> = new Set([408, 429, 500, 502, 503, 504]);
 /** The error codes of an instance that cannot reach the leader, or knows none. */
 const lacksLeader: ReadonlySet<number> = new Set([50003, 50004]);
+/** How long another instance may take to contradict the denial of an ID. */
+const SECOND_OPINION_MS = 5_000;
+/** How long an instance that has missed that limit is left out for the same ID. */
+const SILENT_MS = 60_000;
 
 export class RegistryHttp {
   readonly #settings: RegistrySettings;
   /** Index of the URL that last responded; it is tried first. */
   #first = 0;
+  /** By the URL of an ID. Other IDs still go to that instance, because a wrong denial makes a consumer skip valid records. */
+  readonly #silentUntilMs: BoundedMap<string, number>;
 
   constructor(settings: RegistrySettings) {
     this.#settings = settings;
+    this.#silentUntilMs = new BoundedMap(settings.cacheSize);
   }
 
   /** Returns the JSON of the response; undefined if it has no content. */
@@ -39,23 +47,50 @@ export class RegistryHttp {
           this.#first = index;
           return outcome.json;
         }
-        // A follower of Confluent's registry denies an ID that it has not read yet, so the other instances get the request too.
-        if (outcome.status !== 0 && !retried.has(outcome.status) && !isUnknownId(outcome)) throw outcome;
+        if (isUnknownId(outcome)) {
+          this.#first = index;
+          return this.#secondOpinion(request, outcome, index, urls.length - turn - 1);
+        }
+        if (outcome.status !== 0 && !retried.has(outcome.status)) throw outcome;
         failures.push(outcome);
       }
-      const denial = failures.find(isUnknownId);
-      if (denial !== undefined) throw denial;
       const election = failures.find(({ errorCode }) => lacksLeader.has(errorCode));
       if (round >= (election === undefined ? maxRetries : maxElectionRetries)) throw election ?? failures.at(-1)!;
       await this.#pause(round);
     }
   }
 
-  async #attempt(base: string, request: RegistryRequest): Promise<{ json: unknown } | RegistryError> {
+  /** A follower of Confluent's registry denies an ID that it has not read yet, so the `count` instances after it get the request too. */
+  async #secondOpinion(request: RegistryRequest, denial: RegistryError, denier: number, count: number): Promise<unknown> {
+    const { urls, clock, requestTimeoutMs } = this.#settings;
+    const limitMs = Math.min(requestTimeoutMs, SECOND_OPINION_MS);
+    for (let turn = 1; turn <= count; turn++) {
+      const index = (denier + turn) % urls.length;
+      const base = urls[index]!;
+      const key = base + request.path;
+      if (clock.monotonic() < (this.#silentUntilMs.get(key) ?? 0)) continue;
+      const onTimeout = (): void => this.#silentUntilMs.set(key, clock.monotonic() + SILENT_MS, key.length);
+      const outcome = await this.#attempt(base, request, limitMs, onTimeout);
+      if (outcome instanceof RegistryError) continue;
+      this.#first = index;
+      return outcome.json;
+    }
+    throw denial;
+  }
+
+  async #attempt(
+    base: string,
+    request: RegistryRequest,
+    limitMs: number = this.#settings.requestTimeoutMs,
+    onTimeout?: () => void,
+  ): Promise<{ json: unknown } | RegistryError> {
     const url = `${base}${request.path}${queryText(request.query)}`;
-    const { fetch, timers, requestTimeoutMs } = this.#settings;
+    const { fetch, timers } = this.#settings;
     const abort = new AbortController();
-    const timer = timers.schedule(requestTimeoutMs, () => abort.abort(new Error(`no response within ${requestTimeoutMs} ms`)));
+    const timer = timers.schedule(limitMs, () => {
+      onTimeout?.();
+      abort.abort(new Error(`no response within ${limitMs} ms`));
+    });
     try {
       const headers = await this.#headers(url, abort.signal);
       const response = await fetch(url, {
