@@ -105,7 +105,7 @@ export class FakeRegistry {
     if (this.level === 'NONE' || versions.some(({ guid }) => guid === this.#content(sent).guid)) return true;
     const parsed = ({ schemaType = 'AVRO', schema }: SchemaToRegister) => parseSchema(schemaType, { schema });
     const earlier = versions.map((one) => ({ schema: parsed(one), version: one.version }));
-    return checkCompatibility(parsed(sent), earlier.slice(-1), this.level).isCompatible;
+    return checkCompatibility(parsed(sent), this.level.endsWith('_TRANSITIVE') ? earlier : earlier.slice(-1), this.level).isCompatible;
   }
 
   #keys(path: string[], query: URLSearchParams, method: string, sent: Record<string, unknown>): { status: number; body: unknown } {

@@ -32,6 +32,12 @@ const leaves = [
   { value: 2, zod: z.int(), valibot: v.pipe(v.number(), v.integer()), arktype: type('number.integer') },
 ];
 const objects = { zod: z.object, valibot: v.object, arktype: (members) => type({ '+': 'delete', ...members }) };
+const literals = { zod: z.literal, valibot: v.literal, arktype: (tag) => type.unit(tag) };
+const unions = {
+  zod: [z.union, (branches) => z.discriminatedUnion('tag', branches)],
+  valibot: [v.union, (branches) => v.variant('tag', branches)],
+  arktype: [(branches) => branches.reduce((all, one) => all.or(one))],
+};
 const plain = (one) => one;
 const orMissing = (value) => [value, undefined];
 const wrappers = [
@@ -55,12 +61,10 @@ const wrappers = [
 ];
 
 describe.each(['zod', 'valibot', 'arktype'])('%s', (library) => {
-  const schemaOf = (fields) => {
-    const schema = objects[library](
-      Object.fromEntries(fields.map(({ leaf, wrapper }, index) => [`f${index}`, wrapper[library](leaf[library], leaf.value)])),
-    );
-    return library === 'valibot' ? toStandardJsonSchema(schema) : schema;
-  };
+  const membersOf = (fields) =>
+    Object.fromEntries(fields.map(({ leaf, wrapper }, index) => [`f${index}`, wrapper[library](leaf[library], leaf.value)]));
+  const standard = (schema) => (library === 'valibot' ? toStandardJsonSchema(schema) : schema);
+  const schemaOf = (fields) => standard(objects[library](membersOf(fields)));
   const valuesOf = (fields) =>
     [0, -1].map((which) =>
       JSON.parse(
@@ -107,6 +111,55 @@ describe.each(['zod', 'valibot', 'arktype'])('%s', (library) => {
       // Both programs find their versions again after a restart.
       for (const more of [{}, { autoRegister: false }])
         expect([await write(older, more), await write(newer, more)]).toEqual([oldRecords, newRecords]);
+    },
+  );
+
+  test.each(seeds({ ci: 20, short: 60, full: 1500, failedOnce: [19, 34] }))(
+    'each event type of a union takes new fields, seed %i',
+    async (seed) => {
+      const random = seededRandom(seed);
+      const pick = (items) => items[random.below(items.length)];
+      const usable = (items) => items.filter((one) => one[library]);
+      const newField = (among) => ({ leaf: pick(usable(leaves)), wrapper: pick(usable(among)) });
+      const shared = { leaf: pick([leaves[0], leaves[6], leaves[6]]), wrapper: wrappers[0] };
+      const newEvent = (number) => ({ tag: pick(['a', 'm', 'z']) + number, fields: [shared, newField(wrappers)] });
+      const history = [[0, 1].slice(random.below(2)).map(newEvent)];
+      for (let count = 3 + random.below(2); history.length < count;) {
+        const events = history.at(-1);
+        const added = newField(wrappers.filter(({ values }) => values === orMissing));
+        const grown = pick(events);
+        history.push(
+          history.length === 1 || random.below(4) === 0
+            ? events.toSpliced(random.below(events.length + 1), 0, newEvent(history.length + 1))
+            : events.map((one) => (one === grown ? { ...one, fields: [...one.fields, added] } : one)),
+        );
+      }
+      const union = pick(unions[library]);
+      const place = pick([wrappers[0], wrappers[0], ...wrappers.slice(1, 4)]);
+      const unionOf = (events) => {
+        // ArkType merges types that differ only in their tag, which is a known bug with a test of its own.
+        const ownMember = (tag) => library === 'arktype' && { [`${tag}?`]: 'boolean' };
+        const branches = events.map(({ tag, fields }) =>
+          objects[library]({ tag: literals[library](tag), ...ownMember(tag), ...membersOf(fields) }),
+        );
+        return standard(place[library](union(branches)));
+      };
+      const fake = new FakeRegistry();
+      fake.level = pick(['BACKWARD', 'BACKWARD_TRANSITIVE']);
+      const options = { writes: pick([undefined, 'input', 'output']), draft: pick(['7', '2020-12']), onWarning() {} };
+      onTestFailed(() => console.log(fake.level, options, fake.stored.map(({ schema }) => schema).join('\n')));
+      const write = (events, more = {}) => {
+        const serializer = jsonSerializer({ registry: fake.client(), schema: unionOf(events), ...options, ...more });
+        const values = events.flatMap(({ tag, fields }) => valuesOf(fields).map((value) => place.values({ tag, ...value })[0]));
+        return Promise.all(values.map(async (value) => serializer.serialize('t', value)));
+      };
+      const records = [];
+      for (const events of history) records.push(await write(events));
+      const deserializer = jsonDeserializer({ registry: fake.client(), schema: unionOf(history.at(-1)) });
+      for (const bytes of records.flat()) await deserializer.deserialize('t', bytes);
+      for (const more of [{}, { autoRegister: false }])
+        for (const [index, events] of history.entries()) expect(await write(events, more)).toEqual(records[index]);
+      expect(fake.stored).toHaveLength(history.length);
     },
   );
 });

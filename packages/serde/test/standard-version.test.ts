@@ -1,3 +1,4 @@
+import { type } from 'arktype';
 import { expect, test, vi } from 'vitest';
 import { z } from 'zod';
 import { jsonSerializer } from '@millrace/serde';
@@ -49,6 +50,7 @@ test('leaves an existing subject and the schemas of keys open', async () => {
 
 test.each([
   [[dated.transform((one) => ({ ...one, count: 1 }))], 'z.strictObject()'],
+  [[dated, dated.extend({ more: z.object({ note: z.string().optional() }).optional() })], 'make the new object a strict one'],
   [[noted, dated], 'keep a removed property'],
 ])('warns if a subject gets an open object (%#)', async (schemas, advice) => {
   const { deploy, onWarning } = subjectAt('BACKWARD');
@@ -63,6 +65,80 @@ test('refuses a narrower format, unless the subject has that version or no level
   fake.level = 'NONE';
   await deploy(z.object({ id: z.email() }));
   expect(fake.stored).toHaveLength(3);
+});
+
+const event = (tag, base = dated) => base.extend({ tag: z.literal(tag) });
+const events = (...branches) => z.discriminatedUnion('tag', branches);
+const closedTags = ({ schema }) =>
+  JSON.parse(schema).oneOf.flatMap((one) => (one.additionalProperties === false ? one.properties.tag.const : []));
+
+test.each([
+  ['a', 'b', 'c'],
+  ['c', 'a', 'b'],
+])('adds a field to all types of a union that has grown to %s, %s and %s', async (...tags) => {
+  const { fake, deploy, onWarning } = subjectAt('BACKWARD');
+  await deploy(events(event('a'), event('b')));
+  for (const base of [dated, noted]) await deploy(events(...tags.map((tag) => event(tag, base))));
+  expect([fake.stored.map(closedTags), onWarning.mock.calls]).toEqual([[['a', 'b'], tags, tags], []]);
+});
+
+test.each(['BACKWARD', 'BACKWARD_TRANSITIVE'])('finds and extends a union whose branches 0.6 closed by position, at %s', async (level) => {
+  const { fake, deploy } = subjectAt(level);
+  const history = ['ab', 'cab', 'dcab'].map((tags) => events(...tags.split('').map((tag) => event(tag))));
+  for (const schema of history) {
+    const json = z.toJSONSchema(schema, { io: 'input' });
+    for (const branch of json.oneOf.slice(0, 2)) branch.additionalProperties = false;
+    fake.register('t-value', { schemaType: 'JSON', schema: JSON.stringify(json) });
+  }
+  for (const options of [{}, { autoRegister: false }]) for (const schema of history) await deploy(schema, options);
+  await deploy(events(event('e'), event('d'), event('c', noted), event('a'), event('b')));
+  expect(fake.stored.map((one) => closedTags(one).join(''))).toEqual(['ab', 'ca', 'dc', 'edc']);
+});
+
+knownBug(
+  'adds a field to one of two ArkType event types that differ only in their tag',
+  'incompatible with an earlier schema',
+  async () => {
+    const { fake, deploy } = subjectAt('BACKWARD');
+    for (const more of [{}, { 'note?': 'string' }])
+      await deploy(type({ '+': 'delete', tag: '"a"' }).or({ '+': 'delete', tag: '"b"', ...more }));
+    expect(fake.stored).toHaveLength(2);
+  },
+);
+
+test('judges the formats of a change, and not those of the history', async () => {
+  const { fake, deploy } = subjectAt('NONE');
+  for (const id of [z.string(), z.uuid()]) await deploy(z.object({ id }));
+  fake.level = 'BACKWARD_TRANSITIVE';
+  const note = z.string().optional();
+  await deploy(z.object({ id: z.uuid(), note }));
+  await expect(deploy(z.object({ id: z.email(), note }))).rejects.toThrow('compared with version 3');
+});
+
+test.each([
+  [z.number(), z.number().meta({ format: 'double' }), 'registered'],
+  [z.string(), z.string().meta({ format: 'password' }), 'registered'],
+  [z.string().optional(), z.string().optional().meta({ format: 'phone' }), 'registered'],
+  [z.string(), z.email().catch('a@example.com'), 'registered'],
+  [z.string(), z.string().check(z.email()), 'requires a format'],
+  [z.string(), z.string().refine(Boolean).meta({ format: 'phone' }), 'requires a format'],
+])('refuses a new format only if a reader enforces it (%#)', async (before, after, expected) => {
+  const { deploy } = subjectAt('BACKWARD');
+  await deploy(z.object({ field: before, mail: z.email() }));
+  expect(await deploy(z.object({ field: after, mail: z.email() })).then(() => 'registered', String)).toContain(expected);
+});
+
+test.each([
+  [z.string(), z.uuid(), 1],
+  [z.enum(['a', 'b']), z.enum(['a', 'c']), 1],
+  [z.uuid(), z.string(), 0],
+  [z.enum(['a', 'b']), z.string(), 0],
+  [z.enum(['a', 'b']), z.enum(['a', 'b', 'c']), 0],
+])('registers other keys of a map, and warns if they are narrower (%#)', async (before, after, count) => {
+  const { fake, deploy, onWarning } = subjectAt('BACKWARD');
+  for (const keys of [before, after]) await deploy(z.object({ counts: z.partialRecord(keys, z.number()) }));
+  expect(fake.stored).toHaveLength(2);
+  expect(onWarning.mock.calls).toEqual(Array(count).fill([expect.stringContaining('#/properties/counts/propertyNames')]));
 });
 
 knownBug('refuses a narrower format that has no name of its own', 'instead of rejecting', async () => {

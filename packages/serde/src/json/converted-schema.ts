@@ -3,9 +3,9 @@ import { valueText } from '@millrace/config/internal/options';
 import { hasMembers } from '@millrace/serialization/internal';
 import { messageOf } from '../serde-error.js';
 import { closedObjects } from './closed-objects.js';
-import { inputOptions, LibraryHooks, strippingOptions } from './library-hooks.js';
+import { inputOptions, LENIENT, lenientOptions, LibraryHooks, strippingOptions } from './library-hooks.js';
 import { CONVERTERS } from './schema-text.js';
-import { stableSchema, withoutDefaultsAfter, withoutLibraryPatterns, type IsOwnPattern } from './stable-schema.js';
+import { mapped, memberOf, stableSchema, withoutDefaultsAfter, withoutLibraryPatterns, type IsOwnPattern } from './stable-schema.js';
 import type { StandardOptions, StandardSchema } from './standard-schema.js';
 
 export type JsonSchemaDraft = '7' | '2020-12';
@@ -19,6 +19,8 @@ export interface ConvertedSchema {
   readonly textsAfter: (registered: string) => string[];
   /** One of these texts with its stripping objects closed, as far as the subject's `earlier` version allows. */
   readonly closed: (form: string, earlier?: string) => string;
+  /** One of these texts without the formats that the library does not check. It is for comparisons, and is never registered. */
+  readonly enforced: (form: string) => string;
   readonly describesInput: boolean;
   readonly isOwnPattern: IsOwnPattern;
 }
@@ -71,7 +73,18 @@ export function convertedSchema(schema: StandardSchema, draft?: JsonSchemaDraft,
       closedObjects(JSON.parse(form), stripping, earlier === undefined ? undefined : JSON.parse(earlier), describesInput),
     );
   };
-  return { text, libraryText: JSON.stringify(json), textsAfter, closed, describesInput, isOwnPattern };
+  const enforced = (form: string): string => {
+    const marked = sideOf(jsonSchema, describesInput ? 'input' : 'output', tried, lenientOptions(vendor));
+    return JSON.stringify(withoutLenientFormats(JSON.parse(form), marked));
+  };
+  return { text, libraryText: JSON.stringify(json), textsAfter, closed, enforced, describesInput, isOwnPattern };
+}
+
+function withoutLenientFormats(schema: unknown, marked: unknown): unknown {
+  if (Array.isArray(schema) && Array.isArray(marked)) return schema.map((item, index) => withoutLenientFormats(item, marked[index]));
+  if (!hasMembers(schema) || !hasMembers(marked)) return schema;
+  if (marked[LENIENT] === true) return mapped(schema, ({ format: _format, ...node }) => node);
+  return Object.fromEntries(Object.entries(schema).map(([name, member]) => [name, withoutLenientFormats(member, memberOf(marked, name))]));
 }
 
 /** ArkType names defaults only on the input side. They show which of the properties that the output requires are optional. */

@@ -2,15 +2,31 @@
 import { checkCompatibility, parseSchema, type AnySchema, type CompatibilityLevel } from '@millrace/schema';
 import { mapped, type SchemaObject } from './stable-schema.js';
 
+/** The name of a made-up property that stands for the keys of a map. */
+const KEYS = 'keys-of-the-map';
+
 /** The reasons why a reader would reject records for their formats. Empty if the registry's own check finds a difference. */
 export function formatChanges(schema: AnySchema, earlier: AnySchema, level: CompatibilityLevel): string[] {
+  return hiddenChanges(schema, earlier, level, formatAsPattern);
+}
+
+/** The same for the keys of maps, which a registry does not compare at all. */
+export function keyChanges(schema: AnySchema, earlier: AnySchema, level: CompatibilityLevel): string[] {
+  if (![schema, earlier].some(({ canonicalString }) => canonicalString.includes('"propertyNames"'))) return [];
+  return hiddenChanges(schema, earlier, level, keysAsProperty).map((text) => text.replace(`properties/${KEYS}`, 'propertyNames'));
+}
+
+type Rewrite = (node: SchemaObject) => SchemaObject;
+
+/** `rewrite` turns a constraint that the registry's check ignores into one that it compares. */
+function hiddenChanges(schema: AnySchema, earlier: AnySchema, level: CompatibilityLevel, rewrite: Rewrite): string[] {
   const pair = [schema, earlier];
   const texts = pair.flatMap(({ canonicalString, referenced }) => [canonicalString, ...referenced.values()]);
   if (pair.some(({ schemaType }) => schemaType !== 'JSON') || !texts.some((text) => /"(?:format|enum|const)"/.test(text))) return [];
   if (!checkCompatibility(schema, [{ schema: earlier, version: 0 }], level).isCompatible) return [];
   const { differences } = checkCompatibility(
-    withFormatsAsPatterns(schema),
-    [{ schema: withFormatsAsPatterns(earlier), version: 0 }],
+    rewrittenSchema(schema, rewrite),
+    [{ schema: rewrittenSchema(earlier, rewrite), version: 0 }],
     level,
   );
   return differences.map(({ path, direction }) => {
@@ -19,9 +35,8 @@ export function formatChanges(schema: AnySchema, earlier: AnySchema, level: Comp
   });
 }
 
-/** The check compares patterns by their text, through unions and references. So it can compare the names of formats in their place. */
-function withFormatsAsPatterns({ canonicalString, referenced }: AnySchema): AnySchema {
-  const rewritten = (text: string): string => JSON.stringify(mapped(JSON.parse(text), formatAsPattern));
+function rewrittenSchema({ canonicalString, referenced }: AnySchema, rewrite: Rewrite): AnySchema {
+  const rewritten = (text: string): string => JSON.stringify(mapped(JSON.parse(text), rewrite));
   return parseSchema('JSON', {
     schema: rewritten(canonicalString),
     references: [...referenced.keys()].map((name) => ({ name, subject: name, version: 1 })),
@@ -29,8 +44,18 @@ function withFormatsAsPatterns({ canonicalString, referenced }: AnySchema): AnyS
   });
 }
 
+function keysAsProperty(node: SchemaObject): SchemaObject {
+  if (node['type'] !== 'object' || 'properties' in node) return node;
+  const keys = { ...(node['propertyNames'] as SchemaObject | undefined), type: 'string' };
+  return { ...node, properties: { [KEYS]: formatAsPattern(keys) } };
+}
+
+/** The check compares patterns by their text, through unions and references. So it can compare the names of formats in their place. */
 function formatAsPattern({ pattern, ...node }: SchemaObject): SchemaObject {
-  const { format, type } = node;
+  const { type } = node;
+  // OpenAPI's `password`, and a format of another type such as `double`, only describe a value.
+  const isAnnotation = node['format'] === 'password' || (type !== undefined && ![type].flat().includes('string'));
+  const format = isAnnotation ? undefined : node['format'];
   if (format === undefined && ('enum' in node || 'const' in node)) {
     // In a union, a registry takes the type of an enum for a branch that accepts any value. A made-up constraint prevents that.
     if (type === 'string') return { ...node, pattern: 'listed' };

@@ -12,7 +12,7 @@ import { checkWritten, parsedJson, valueToValidate, writtenJson, type InexactNum
 import { JsonFields } from './map-json-fields.js';
 
 export interface JsonValueOptions {
-  /** Check values against the schema when they are written and read. Default: true, but a reader only warns about a `format`. */
+  /** Check values against the schema when they are written and read. If it is not set, they are checked too, but a reader only warns about a `format`. */
   validate?: boolean;
   /**
    * `linear` skips patterns with look-around or back references, and warns. `native` runs them as RegExp, which may take exponential

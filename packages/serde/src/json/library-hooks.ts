@@ -89,6 +89,21 @@ export function strippingOptions(vendor: string): object | undefined {
   };
 }
 
+/** A keyword that is true in a part whose formats reject no value. */
+export const LENIENT = 'x-lenient';
+
+/** The `libraryOptions` that add the keyword `LENIENT`. zod also prints a format that comes from `meta`, or that `catch` overrides. */
+export function lenientOptions(vendor: string): object | undefined {
+  const override = ({ zodSchema, jsonSchema }: ZodContext): void => {
+    const { def } = zodSchema._zod;
+    const checks = [def, ...(def.checks ?? []).map(({ _zod }) => _zod.def)];
+    const mayEnforce = checks.some(({ format, check }) => format !== undefined || check === 'custom');
+    if (mayEnforce || def.type === 'pipe') jsonSchema[LENIENT] = false;
+    else if (def.type === 'string' || def.type === 'catch') jsonSchema[LENIENT] = true;
+  };
+  return vendor === 'zod' ? { override, unrepresentable: 'any' } : undefined;
+}
+
 /** `overwrite` may add members at any depth, which zod's output side does not show. */
 function hideChanged(context: ZodContext): void {
   const { zodSchema, jsonSchema } = context;

@@ -10,6 +10,7 @@ import type { Warn } from '../warnings.js';
 import { DeclaredDefaults } from './record-search/declared-defaults.js';
 import { inputRecords } from './record-search/input-record.js';
 import { orderWatcher, sortedKey } from './key-order.js';
+import { warnOfLocalTime } from './local-times.js';
 import { isSameJson } from './output-differences.js';
 import { outputRecord } from './output-record.js';
 import { resultOf, type RecordRules, type Steps } from './read-back.js';
@@ -70,9 +71,13 @@ export function standardSerializer(
   { writes, warn, misfitOf, throughJson = throughPlainJson, mayWriteKeys = part === 'key' }: StandardWriting,
 ): Serializer<unknown> {
   const standard = schema['~standard'];
-  const rules: RecordRules = { validate: (value) => standard.validate(value), throughJson, misfitOf, warn };
-  const stepsOf = writes === 'input' ? inputRecords(rules, new DeclaredDefaults(standard)) : recordSteps(writes, part, rules, mayWriteKeys);
-  const recordOf = (input: unknown, output: unknown): unknown => (isSameJson(input, output) ? input : resultOf(stepsOf(input, output)));
+  const rules: RecordRules = { validate: (value) => standard.validate(value), throughJson, misfitOf, warn, mayWriteKeys };
+  const stepsOf = writes === 'input' ? inputRecords(rules, new DeclaredDefaults(standard)) : recordSteps(writes, part, rules);
+  const recordOf = (input: unknown, output: unknown): unknown => {
+    if (isSameJson(input, output)) return input;
+    const result = resultOf(stepsOf(input, output));
+    return writes === 'output' ? result : andThen(result, (record) => warnOfLocalTime(record, output, rules));
+  };
   let isAsync = false;
   const convert = (given: unknown): unknown => {
     refusePromise(given);
@@ -96,14 +101,9 @@ export function standardDeserializer(schema: StandardSchema, inner: Deserializer
   return mappedDeserializer(inner, part, (value) => andThen(standard.validate(value), outputOf));
 }
 
-function recordSteps(
-  writes: unknown,
-  part: Part,
-  rules: RecordRules,
-  mayWriteKeys: boolean,
-): (input: unknown, output: unknown) => Steps<unknown> {
+function recordSteps(writes: unknown, part: Part, rules: RecordRules): (input: unknown, output: unknown) => Steps<unknown> {
   if (writes === 'output') return (input, output) => outputRecord(input, output, rules, rejectOutput);
-  if (writes === undefined) return part === 'key' ? undeclaredKeys(rules) : undeclaredRecords(rules, mayWriteKeys);
+  if (writes === undefined) return part === 'key' ? undeclaredKeys(rules) : undeclaredRecords(rules);
   throw new TypeError(`writes: expected 'input' or 'output', got ${valueText(writes)}`);
 }
 

@@ -1,5 +1,8 @@
-/** The rules for a new version of a Standard Schema: its objects are closed, and its formats are compared. Existing versions stay in use. */
-import { compatibilityLevel, type CompatibilityLevel } from '@millrace/schema';
+/**
+ * The rules for a new version of a Standard Schema: its objects are closed, and its formats are compared. Existing versions stay in use.
+ * Add no further spelling to this search, and no further refusal: both decide at the first write in production.
+ */
+import { compatibilityLevel, type AnySchema, type CompatibilityLevel } from '@millrace/schema';
 import { findSchema, INCOMPATIBLE, undefinedIfUnusable } from '../find-schema.js';
 import type { FindOptions, OwnSchema } from '../own-schema.js';
 import { parseRegistered } from '../references.js';
@@ -8,9 +11,9 @@ import type { SchemaRegistryClient } from '../registry/registry-client.js';
 import { RegistryError } from '../registry/registry-error.js';
 import { warnOf, type SerializerOptions } from '../serde-options.js';
 import type { Warn } from '../warnings.js';
-import { hasOpenObject } from './closed-objects.js';
+import { openObjectCount } from './closed-objects.js';
 import type { ConvertedSchema } from './converted-schema.js';
-import { formatChanges } from './format-changes.js';
+import { formatChanges, keyChanges } from './format-changes.js';
 
 /** An application's own implementation of a registry may lack these methods. */
 export type ListingRegistry = SchemaRegistry & Partial<Pick<SchemaRegistryClient, 'config' | 'versions'>>;
@@ -45,7 +48,8 @@ export class StandardVersion {
 
     const config = await this.#registry.config?.(this.#subject, { defaultToGlobal: true }).catch(undefinedIfUnusable);
     const level = compatibilityLevel(config?.compatibilityLevel ?? '');
-    const change = await this.#formatChange(versions, level ?? 'BACKWARD').catch(undefinedIfUnusable);
+    const latest = versions.at(-1);
+    const change = await this.#changeAfter(latest, level, formatChanges).catch(undefinedIfUnusable);
     if (change !== undefined) {
       const lookup = { ...this.#find, isRegistering: false };
       const respelled = await findSchema(this.#registry, this.#subject, this.#own, lookup).catch(undefinedIfUnusable);
@@ -55,10 +59,11 @@ export class StandardVersion {
       if (level === undefined || config?.compatibilityGroup !== undefined) this.#warn('MLR_FORMAT_CHANGED', message);
       else throw new RegistryError(message, { status: INCOMPATIBLE, errorCode: INCOMPATIBLE, url: '' });
     }
+    const ofKeys = await this.#changeAfter(latest, level, keyChanges).catch(undefinedIfUnusable);
+    if (ofKeys !== undefined) this.#warn('MLR_FORMAT_CHANGED', `${ofKeys}. Use a new field, unless the keys of all records fit`);
     // At the forward levels, it is an open object that takes new properties.
     if (level?.startsWith('FORWARD') === true || this.#part === 'key') return this.#registerAsPrinted();
-    const latest = versions.at(-1);
-    return latest === undefined ? this.#registerFirst(level) : this.#registerAfter(latest);
+    return latest === undefined ? this.#registerFirst(level) : this.#registerAfter(latest, level);
   }
 
   async #registerFirst(level: CompatibilityLevel | undefined): Promise<RegisteredSchema> {
@@ -66,23 +71,30 @@ export class StandardVersion {
     if (level?.startsWith('FULL') === true) return this.#registerAsPrinted();
     const schema = this.#closed(this.#converted.text);
     const registered = await this.#send('register', schema);
-    if (this.#converted.describesInput && level !== 'NONE' && hasOpenObject(schema))
+    if (this.#converted.describesInput && level !== 'NONE' && openObjectCount(schema) > 0)
       this.#warnOfOpenObject(
         `${this.#part === undefined ? "set part: 'value', or " : ''}use a strict object such as z.strictObject() from the first version on`,
       );
     return registered;
   }
 
-  async #registerAfter(version: number): Promise<RegisteredSchema> {
+  async #registerAfter(version: number, level: CompatibilityLevel | undefined): Promise<RegisteredSchema> {
     const { text, textsAfter } = this.#converted;
     const latest = await this.#registry.version(this.#subject, version).catch(undefinedIfUnusable);
-    if (latest?.schemaType !== 'JSON' || this.#closed(text, latest.schema) === text) return this.#registerAsPrinted();
+    if (latest?.schemaType !== 'JSON') return this.#registerAsPrinted();
+    const checked = (registered: RegisteredSchema): RegisteredSchema => {
+      if (this.#converted.describesInput && level !== 'NONE' && openObjectCount(registered.schema) > openObjectCount(latest.schema))
+        this.#warnOfOpenObject('delete this version, and make the new object a strict one, such as z.strictObject()');
+      return registered;
+    };
+    if (this.#closed(text, latest.schema) === text) return checked(await this.#registerAsPrinted());
     for (const form of new Set([text, ...textsAfter(latest.schema)])) {
       const registered = await this.#send('register', this.#closed(form, latest.schema)).catch(undefinedIfUnusable);
-      if (registered !== undefined) return registered;
+      if (registered !== undefined) return checked(registered);
     }
     const registered = await this.#registerAsPrinted();
-    if (hasOpenObject(registered.schema)) this.#warnOfOpenObject('delete this version, and keep a removed property as an optional one');
+    if (openObjectCount(registered.schema) > 0)
+      this.#warnOfOpenObject('delete this version, and keep a removed property as an optional one');
     return registered;
   }
 
@@ -90,19 +102,27 @@ export class StandardVersion {
     return findSchema(this.#registry, this.#subject, this.#own, this.#find).catch(explainRequired);
   }
 
-  /** Compares each text that the registry might accept. */
-  async #formatChange(versions: readonly number[], level: CompatibilityLevel): Promise<string | undefined> {
-    const { text, textsAfter } = this.#converted;
+  /**
+   * Compares each text that the registry might accept. Only the latest version counts, even at a transitive level, because the subject's
+   * owner has accepted its differences from older ones.
+   */
+  async #changeAfter(
+    version: number | undefined,
+    level: CompatibilityLevel = 'BACKWARD',
+    compare: typeof formatChanges,
+  ): Promise<string | undefined> {
+    const stored = version === undefined ? undefined : await this.#registry.version(this.#subject, version);
+    if (stored?.schemaType !== 'JSON') return undefined;
+    const { text, textsAfter, enforced } = this.#converted;
     const content = await this.#own.toRegister(this.#subject);
-    for (const version of level.endsWith('_TRANSITIVE') ? versions.toReversed() : versions.slice(-1)) {
-      const stored = await this.#registry.version(this.#subject, version);
-      if (stored.schemaType !== 'JSON') continue;
-      const earlier = await parseRegistered(this.#registry, stored);
-      for (const schema of new Set([text, ...textsAfter(stored.schema)].flatMap((form) => [form, this.#closed(form, stored.schema)]))) {
-        const parsed = await parseRegistered(this.#registry, { ...content, schema, schemaType: 'JSON', subject: this.#subject });
-        const changes = formatChanges(parsed, earlier, level);
-        if (changes.length > 0) return `compared with version ${version} of subject ${this.#subject}, ${changes.join(', and ')}`;
-      }
+    const earlier = await parseRegistered(this.#registry, stored);
+    const parse = (schema: string): Promise<AnySchema> =>
+      parseRegistered(this.#registry, { ...content, schema, schemaType: 'JSON', subject: this.#subject });
+    for (const schema of new Set([text, ...textsAfter(stored.schema)].flatMap((form) => [form, this.#closed(form, stored.schema)]))) {
+      const declared = compare(await parse(schema), earlier, level);
+      if (declared.length === 0) continue;
+      const changes = compare(await parse(enforced(schema)), earlier, level).filter((change) => declared.includes(change));
+      if (changes.length > 0) return `compared with version ${version} of subject ${this.#subject}, ${changes.join(', and ')}`;
     }
     return undefined;
   }

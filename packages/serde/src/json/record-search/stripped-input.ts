@@ -24,7 +24,7 @@ function* startingFrom(kept: unknown, output: unknown, rules: RecordRules, isOpa
 export function* strippedInput(input: unknown, output: unknown, rules: RecordRules): Steps<KeptInput> {
   if (hasSameMembers(input, output)) return yield* startingFrom(input, output, rules);
   const isOpaque = [...partsOf(output)].some(mayHideData);
-  const watched = new WatchedInput(input);
+  const watched = new WatchedInput(input, () => opensPrivate(rules));
   const again = outputOf(yield rules.validate(watched.copy), NOT_AS_JSON);
   const passedOn = partsOf(again, watchedObjects);
   const expected = new Set(differences(again, output).map(pathKey));
@@ -37,4 +37,16 @@ export function* strippedInput(input: unknown, output: unknown, rules: RecordRul
   }
   // An object of which no member was read may still be in use: a transformation can take its keys, or store it in a private field.
   return yield* startingFrom(keptWith(true), output, rules, isOpaque);
+}
+
+/** Fewer members would move a key to another partition. @compat 0.6 */
+function opensPrivate(rules: RecordRules): boolean {
+  if (!rules.mayWriteKeys) return true;
+  rules.warn(
+    'MLR_KEY_NOT_STRIPPED',
+    'a key has an instance with only private fields, and holds all that toJSON returns, even members that the schema strips. ' +
+      "Pass a plain object, which can move the key to another partition. If this serializer writes values, set part: 'value'",
+    { oncePer: rules },
+  );
+  return false;
 }

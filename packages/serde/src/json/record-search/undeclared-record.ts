@@ -11,10 +11,10 @@ import { outputRecord } from '../output-record.js';
 import type { RecordRules, Steps } from '../read-back.js';
 import { strippedInput } from './stripped-input.js';
 
-export function undeclaredRecords(rules: RecordRules, mayWriteKeys: boolean): (input: unknown, output: unknown) => Steps<unknown> {
+export function undeclaredRecords(rules: RecordRules): (input: unknown, output: unknown) => Steps<unknown> {
   const warnOnce = (code: keyof typeof warnings, place: string): void => rules.warn(code, warnings[code](place), { oncePer: rules });
   // Another text would move a key to another partition.
-  const isKeptDate = (one: ReplacedValue): boolean => !mayWriteKeys && isParsedDate(one);
+  const isKeptDate = (one: ReplacedValue): boolean => !rules.mayWriteKeys && isParsedDate(one);
   const warnOfReplaced = (replaced: readonly ReplacedValue[]): void => {
     for (const one of replaced) {
       const code = isKeptDate(one) ? 'MLR_DATE_AS_GIVEN' : 'MLR_WRITES_OUTPUT';

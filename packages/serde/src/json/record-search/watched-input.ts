@@ -12,20 +12,24 @@ export class WatchedInput {
   /** The value to validate. It has what a reader would see, such as the text of a Date. */
   readonly copy: unknown;
   readonly #original: unknown;
+  readonly #members: object | undefined;
   readonly #items: readonly WatchedInput[] | undefined;
   readonly #read: Map<string, WatchedInput> | undefined;
 
-  constructor(original: unknown, depth: number = 0) {
+  /** `opensPrivate` decides about an instance that shows its members only through `toJSON`. */
+  constructor(original: unknown, opensPrivate: () => boolean, depth: number = 0) {
     const json = hasToJson(original) ? original.toJSON() : original;
     this.#original = original;
     this.copy = json;
     if (depth > MAX_DEPTH || typeof json !== 'object') return;
     if (Array.isArray(original)) {
-      this.#items = original.map((item) => new WatchedInput(item, depth + 1));
+      this.#items = original.map((item) => new WatchedInput(item, opensPrivate, depth + 1));
       this.copy = this.#items.map(({ copy }) => copy);
-    } else if (hasMembers(original) && hasMembers(json)) {
+    } else if (hasMembers(json) && (hasMembers(original) || opensPrivate())) {
+      const members = hasMembers(original) ? original : json;
+      this.#members = members;
       this.#read = new Map();
-      this.copy = withGetters(original, this.#read, depth);
+      this.copy = withGetters(members, this.#read, (member) => new WatchedInput(member, opensPrivate, depth + 1));
     }
   }
 
@@ -36,12 +40,16 @@ export class WatchedInput {
     if (this.#items !== undefined) return this.#items.map((item) => item.kept(isKeptWhole));
     const read = this.#read;
     if (read === undefined || isKeptWhole(this.copy, read.size === 0)) return this.#original;
-    const names = namesOf(this.#original as object).filter((name) => read.has(name));
+    const names = namesOf(this.#members!).filter((name) => read.has(name));
     return Object.fromEntries(names.map((name) => [name, read.get(name)!.kept(isKeptWhole)]));
   }
 }
 
-function withGetters(original: Readonly<Record<string, unknown>>, read: Map<string, WatchedInput>, depth: number): object {
+function withGetters(
+  original: Readonly<Record<string, unknown>>,
+  read: Map<string, WatchedInput>,
+  watch: (member: unknown) => WatchedInput,
+): object {
   const copy = {};
   watchedObjects.add(copy);
   for (const name of namesOf(original)) {
@@ -49,7 +57,7 @@ function withGetters(original: Readonly<Record<string, unknown>>, read: Map<stri
       enumerable: Object.hasOwn(original, name),
       configurable: true,
       get() {
-        if (!read.has(name)) read.set(name, new WatchedInput(original[name], depth + 1));
+        if (!read.has(name)) read.set(name, watch(original[name]));
         return read.get(name)!.copy;
       },
       // ArkType clones an object with its getters, and assigns the transformed members.
