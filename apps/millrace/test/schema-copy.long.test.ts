@@ -29,18 +29,21 @@ async function newRegistry(properties = {}, hasOnlyConfluentsApi = false) {
     });
     return JSON.parse(await response.text(), (member, value) => (member === 'ts' ? undefined : value));
   };
-  const connect = () =>
-    new SchemaRegistryClient({
-      urls: server.url,
-      fetch: (url, init) => fetch(hasOnlyConfluentsApi ? url.replace('/millrace/', '/none/') : url, init),
-    });
-  const run = async (args, file = '') => {
-    const io = fakeIo({ files: { file } });
-    expect(await runSchema(args, io, connect)).toBe(0);
+  /** `onWrite` runs between a request that is not a GET and its response. */
+  const run = async (args, file = '', onWrite = (_io): unknown => null, io = fakeIo({ files: { file } })) => {
+    const watched = async (url, init) => {
+      const response = await fetch(hasOnlyConfluentsApi ? url.replace('/millrace/', '/none/') : url, init);
+      if (init.method !== 'GET') await onWrite(io);
+      return response;
+    };
+    expect(await runSchema(args, io, () => new SchemaRegistryClient({ urls: server.url, fetch: watched, maxRetries: 0 }))).toBe(0);
     return io;
   };
   return {
     send,
+    run,
+    plan: async (file, ...flags) => (await run(['import', 'file', '--dry-run', ...flags], file)).printed(),
+    importing: async () => (await send('GET', '/millrace/scopes')).filter(({ mode }) => mode === 'IMPORT').map(({ scope }) => scope),
     exported: async () => (await run(['export'])).printed(),
     load: async (file, ...flags) => (await run(['import', 'file', ...flags], file)).complaints.join('\n'),
   };
@@ -77,6 +80,7 @@ function randomRequest(random, mayRemove) {
 
 test.each(seeds({ ci: 2, short: 8, full: 300, failedOnce: [5, 7] }))('a copy has the same IDs and verdicts, seed %i', async (seed) => {
   const random = seededRandom(seed);
+  const interrupts = seededRandom(seed);
   const source = await newRegistry({
     'schema.compatibility.level': seed % 2 === 0 ? 'NONE' : 'BACKWARD',
     'subject.search.default.limit': 2,
@@ -84,7 +88,15 @@ test.each(seeds({ ci: 2, short: 8, full: 300, failedOnce: [5, 7] }))('a copy has
   const copy = await newRegistry();
   for (const isFirst of [true, false]) {
     for (let step = 0; step < 40; step++) await source.send(...randomRequest(random, isFirst));
-    await copy.load(await source.exported(), '--replace-settings');
+    const file = await source.exported();
+    const before = await copy.exported();
+    const plan = await copy.plan(file, '--replace-settings');
+    expect([await copy.exported(), plan === 'No changes.\n']).toEqual([before, before === file]);
+    let writesLeft = interrupts.below(25);
+    const interrupted = copy.run(['import', 'file', '--replace-settings'], file, (io) => writesLeft-- === 0 && io.interrupt());
+    expect(await interrupted.then(() => 'Complete', String)).toMatch(/Complete|Interrupted after/);
+    expect(await copy.importing()).toEqual([]);
+    await copy.load(file, '--replace-settings');
     expect(await copy.send('GET', EVERYTHING)).toEqual(await source.send('GET', EVERYTHING));
     expect(await copy.exported()).toBe(await source.exported());
   }
@@ -126,7 +138,7 @@ test('imports a file of 0.5, keeps the settings, and overwrites no live version'
   const before = await copy.exported();
   expect(JSON.parse(before).settings).toContainEqual({ scope: 'a', config: { compatibilityLevel: 'FULL' }, mode: 'READWRITE' });
   await expect(copy.load(lineOf05(8, 'long'))).rejects.toThrow('a version 1 has the ID 7 in the registry, and 8 in the file');
-  await expect(copy.load(lineOf05(7, 'long'))).rejects.toThrow('Overwrite new schema with id 7');
+  await expect(copy.load(lineOf05(7, 'long'))).rejects.toThrow('needs the ID 7, which has another schema in a version 1');
   expect(await copy.exported()).toBe(before);
   await copy.send('DELETE', '/subjects/a');
   expect(await copy.load(lineOf05(7, 'long'))).toContain('replaces the soft-deleted versions of a');
@@ -167,4 +179,59 @@ test.each([
   await source.send('PUT', '/config', { compatibility: 'NONE' });
   await copy.load(await source.exported());
   expect(await copy.send('GET', '/config')).toEqual({ compatibilityLevel });
+});
+
+const fileOf = (...lines) =>
+  lines.map(([subject, id, schema, more]) => JSON.stringify({ subject, version: 1, id, schema, ...more })).join('\n');
+
+test('names each ID that another subject has, before it writes', async () => {
+  const copy = await newRegistry();
+  for (const type of ['int', 'long', 'double']) await copy.send('POST', `/subjects/${type}s/versions`, { schema: `"${type}"` });
+  await copy.send('DELETE', '/subjects/longs');
+  const before = await copy.exported();
+  const file = fileOf(['a', 9, '"string"'], ['b', 1, '"bytes"'], ['c', 2, '"float"']);
+  for (const flags of [[], ['--dry-run']]) {
+    const io = fakeIo({ files: { file } });
+    await expect(copy.run(['import', 'file', ...flags], file, undefined, io)).rejects.toThrow(
+      'ID 1, which has another schema in ints version 1',
+    );
+    expect(io.complaints).toEqual(['c version 1 needs the ID 2, which has another schema in longs version 1.']);
+  }
+  expect(await copy.exported()).toBe(before);
+  expect(
+    await copy.load(
+      fileOf(['respelled', 2, '{ "type": "long" }'], ['same', 3, '"double"'], [':.shop:b', 1, '"bytes"'], [':.shop:c', 4, '"int"']),
+    ),
+  ).toBe('');
+  expect(await copy.load(fileOf(['d', 4, '"float"']))).toBe('');
+  await expect(copy.load(fileOf([':.shop:e', 1, '"int"']))).rejects.toThrow('another schema in :.shop:b version 1');
+});
+
+test('warns in its plan of a restored version, and of levels that turn off checks or override the server', async () => {
+  const source = await newRegistry({ 'schema.compatibility.level': 'FULL' });
+  const copy = await newRegistry();
+  await source.send('PUT', '/config', { compatibility: 'NONE' });
+  for (const one of [source, copy]) await one.send('POST', '/subjects/a/versions', { schema: '"int"' });
+  await copy.send('DELETE', '/subjects/a');
+  expect((await copy.plan(await source.exported())).trim().split('\n')).toEqual([
+    expect.stringMatching(/^~ config of the default context: none -> .*NONE.*turns off compatibility checks/),
+    expect.stringMatching(/^~ config of :.__GLOBAL:.*FULL.*overrides the server's schema.compatibility.level/),
+    expect.stringMatching(/^~ a version 1: restored.*warning/),
+    'The plan has 3 changes. Nothing was changed.',
+  ]);
+});
+
+test("has one subject at a time in mode IMPORT, also if a response is lost, and keeps the owner's mode", async () => {
+  const copy = await newRegistry();
+  await copy.send('PUT', '/mode/own', { mode: 'IMPORT' });
+  const settings = [{ scope: '', config: { compatibilityLevel: 'FULL' } }];
+  const file = fileOf(['a', 1, '"int"', { settings }], ['own', 2, '"long"'], ['b', 3, '"float"']);
+  const seen = new Set();
+  const onWrite = async () => {
+    const scopes = await copy.importing();
+    seen.add(scopes.toSorted().join());
+    if (scopes.includes('b')) throw new Error('lost');
+  };
+  await expect(copy.run(['import', 'file'], file, onWrite)).rejects.toThrow(/b version 1.*lost/);
+  expect([[...seen], await copy.importing()]).toEqual([['own', 'a,own', 'b,own'], ['own']]);
 });

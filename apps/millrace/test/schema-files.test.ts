@@ -329,3 +329,87 @@ test('the registry explains a bare schema and a wrong content type', async () =>
   expect(await post('absent', 'syntax = "proto3";')).toEqual({ error_code: 400, message: has('a string in the member "schema"') });
   expect(await post('absent', '{}', 'application/x-www-form-urlencoded')).toEqual({ error_code: 415, message: has("-H 'Content-Type: ") });
 });
+
+describe('schema register with a directory', () => {
+  const proto = (name, fields, ...imports) =>
+    `syntax = "proto3"; ${imports.map((file) => `import "${file}";`).join(' ')} message ${name} { ${fields} }`;
+  const refs = (...paths) => json({ type: 'object', properties: Object.fromEntries(paths.map(($ref, at) => [`p${at}`, { $ref }])) });
+  const register = async (files, flags = '') => {
+    const { code, out, err } = await run(`schema register dir --json${flags}`, below('dir', files));
+    expect([code, err]).toEqual([0, '']);
+    return JSON.parse(out).map(({ subject, version }) => `${subject} ${version}`);
+  };
+  const unit = { type: 'enum', name: 'Unit', symbols: ['KM'] };
+
+  test.each([
+    [
+      ['tour.Length', 'tour.Leg', 'a-tours-value'],
+      (isWide) => ({
+        'a-tours-value.avsc': record('tour.Tour', { leg: 'Leg', unit: 'Unit', total: 'Length' }),
+        'parts/leg.avsc': record('tour.Leg', { unit: 'Unit' }),
+        'parts/length.avsc': record('tour.Length', { unit, amount: isWide ? 'long' : 'int' }),
+      }),
+    ],
+    [
+      ['parts/length.proto', 'parts/leg.proto', 'b-tours-value'],
+      (isWide) => ({
+        'b-tours-value.proto': proto('Tour', 'Leg leg = 1;', 'parts/leg.proto', 'google/protobuf/timestamp.proto'),
+        'parts/leg.proto': proto('Leg', 'Length length = 1;', 'parts/length.proto'),
+        'parts/length.proto': proto('Length', `${isWide ? 'int64' : 'int32'} amount = 1;`),
+      }),
+    ],
+    [
+      ['parts/length.json', 'parts/leg.json', 'c-tours'],
+      (isWide) => ({
+        'c-tours.json': refs('parts/leg.json'),
+        'parts/leg.json': refs('length.json'),
+        'parts/length.json': json({ type: isWide ? 'number' : 'integer' }),
+      }),
+    ],
+    [
+      ['parts/z.json', 'd-tours-value'],
+      (isWide) => ({
+        'd-tours-value.json': refs('https://shop.example/length'),
+        'parts/z.json': json({ $id: 'https://shop.example/length', type: isWide ? 'number' : 'integer' }),
+      }),
+    ],
+    [
+      ['e-tours-value'],
+      (isWide) => ({ 'e-tours-value.avdl': `record Stage { ${isWide ? 'long' : 'int'} km; } record Race { Stage stage; }` }),
+    ],
+  ])('registers %j in this order, and again only after a change', async (subjects, filesOf) => {
+    for (const flags of ['', ' --exclude parts'])
+      expect(await register(filesOf(false), flags)).toEqual(subjects.map((name) => `${name} 1`));
+    expect(await run('schema check dir --strict', below('dir', filesOf(true)))).toMatchObject({ code: 0 });
+    expect(await register(filesOf(true))).toEqual(subjects.map((name) => `${name} 2`));
+  });
+
+  test('uses a subject that exists, unless it belongs to another file', async () => {
+    await client.register('vans-value', { schema: '"int"' });
+    expect(await register({ 'vans.avsc': '"long"' })).toEqual(['vans-value 2']);
+    expect(await register({ 'vans.avsc': '"string"', 'vans-value.avsc': '"long"' })).toEqual(['vans-value 2', 'vans 1']);
+  });
+
+  test.each([
+    [{ 'x.json': refs('y.json'), 'y.json': refs('x.json') }, 'x.json imports y.json imports x.json'],
+    [{ 'x/twin.avsc': '"int"', 'y/twin.avsc': '"long"' }, 'would both be registered in subject twin'],
+    [{ 'r.json': refs('n.json', 'x/m.json'), 'x/m.json': refs('n.json'), 'n.json': refs(), 'x/n.json': refs() }, 'stands for both'],
+    [{ 'z.avsc': '{' }, 'z.avsc'],
+  ])('registers nothing of a directory with a mistake (%#)', async (files, message) => {
+    expect(await run('schema register dir', below('dir', { 'a-first.avsc': '"int"', ...files }))).toEqual({
+      code: 1,
+      out: '',
+      err: has(message),
+    });
+    expect(await client.subjects()).not.toContain('a-first');
+  });
+});
+
+test('--strict-formats compares only with the latest version, also at a transitive level', async () => {
+  await client.updateConfig({ compatibility: 'BACKWARD_TRANSITIVE' }, 'narrowed');
+  for (const format of [undefined, 'uuid'])
+    await client.register('narrowed', { schemaType: 'JSON', schema: json({ type: 'string', format }) });
+  const check = (format) =>
+    run('schema check narrowed a.json --strict-formats --type JSON', { 'a.json': json({ type: 'string', title: 'ID', format }) });
+  expect([await check('uuid'), await check('email')]).toMatchObject([{ code: 0 }, { code: 1 }]);
+});

@@ -164,7 +164,12 @@ describe('millrace schema', () => {
     ]);
     const to = await terminal();
     to.io.writeText('all', from.io.written['all'] ?? '');
-    expect((await to.run('import', 'all')).text).toBe('4 schemas of 3 subjects imported\n');
+    const plan = lines
+      .map((line) => JSON.parse(line))
+      .map(({ subject, version, id }) => `+ ${subject} version ${version}: ID ${id}\n`)
+      .join('');
+    expect((await to.run('import', 'all', '--dry-run')).text).toBe(`${plan}The plan has 4 changes. Nothing was changed.\n`);
+    expect((await to.run('import', 'all')).text).toBe(`${plan}4 schemas of 3 subjects imported\n`);
     expect((await to.run('export')).text).toBe(from.io.written['all']);
     // The subject is no longer in mode IMPORT.
     expect((await to.run('register', 'new', 'one.avsc')).code).toBe(0);

@@ -5,13 +5,14 @@ import { SchemaRegistryClient } from '@millrace/serde/registry';
 import { withAdmin } from '../../cli/cluster.js';
 import { type CommonOptions, propertiesFile } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
-import { printJson, styled } from '../../cli/output.js';
+import { printJson } from '../../cli/output.js';
 import { printable } from '../../cli/printable.js';
 import { oneLine } from '../../cli/one-line.js';
 import { passwordCheck } from '../node-access.js';
 import { registryHttp } from '../schema/registry-http.js';
 import { chosenRegistry } from '../../cli/profiles.js';
 import { ToolError } from '../../cli/tool.js';
+import { changeLine } from './change-line.js';
 import { type ClusterFile, exportCluster, planFile, readClusterFile } from './cluster-file.js';
 import { Races } from './races.js';
 import { type Change, isRace, type Plan, type Step, type Target } from './section.js';
@@ -33,7 +34,6 @@ export interface ApplyFlags extends CommonOptions {
 const MAX_NAMED = 10;
 /** About half a minute in all. */
 const settleDelaysMs = [0, 50, 200, 500, 1000, 2000, 4000, 8000, 15_000];
-const signs = { create: '+', update: '~', delete: '-' } as const;
 
 export async function runApply(flags: ApplyFlags, io: ToolIo): Promise<number> {
   if (flags.export) return runExport(flags, io);
@@ -175,14 +175,6 @@ async function settle(file: ClusterFile, target: Target): Promise<void> {
 
 function changesOf({ steps }: Pick<Plan, 'steps'>): Change[] {
   return steps.flatMap(({ changes }) => changes);
-}
-
-function changeLine({ action, resource, detail, dataLoss, warning }: Change, { hasColours }: ToolIo): string {
-  return [
-    printable(`${signs[action]} ${resource}${detail === undefined ? '' : `: ${detail}`}`),
-    ...(dataLoss === undefined ? [] : [styled(hasColours.out, 'red', `[CAN LOSE DATA: ${dataLoss}]`)]),
-    ...(warning === undefined ? [] : [styled(hasColours.out, 'yellow', `[warning: ${warning}]`)]),
-  ].join('  ');
 }
 
 function named(names: readonly string[]): string {

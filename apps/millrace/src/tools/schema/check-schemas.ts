@@ -5,7 +5,7 @@ import { printJson } from '../../cli/output.js';
 import { ToolError } from '../../cli/tool.js';
 import { checkSubject, compared, uncompared, withFormatChanges, type Verdict } from './check-subject.js';
 import { exportAdvice } from './export-advice.js';
-import { localSchemas, stemOf, type LocalSchema } from './local-schemas.js';
+import { isOfTopic, localSchemas, stemOf, subjectNames, type LocalSchema } from './local-schemas.js';
 import { argument, naming, schemaOfFile, type SchemaCall } from './schema-call.js';
 
 type FileVerdict = Verdict & { readonly file: string; readonly subject?: string };
@@ -65,13 +65,12 @@ export function withImports({ io, flags }: SchemaCall, file: string): AnySchema 
 async function againstRegistry(call: SchemaCall, schemas: readonly LocalSchema[]): Promise<FileVerdict[]> {
   const known = new Set(await call.client.subjects());
   const verdicts: FileVerdict[] = [];
-  for (const { file, label, parsed, isPart, isWholeFile } of schemas) {
-    const stem = stemOf(file);
-    const byFile = isWholeFile ? [stem, ...(/-(?:key|value)$/.test(stem) ? [] : [`${stem}-value`]), file] : [];
-    const names = [...new Set([...byFile, ...(parsed.name === undefined ? [] : [parsed.name])])];
+  for (const local of schemas) {
+    const { label, parsed, isPart } = local;
+    const names = subjectNames(local);
     const subjects = names.filter((name) => known.has(name));
     // The file of a topic needs its subject even if another file imports it.
-    if (subjects.length === 0 && (!isPart || (isWholeFile && /-(?:key|value)$/.test(stem))))
+    if (subjects.length === 0 && (!isPart || isOfTopic(local)))
       verdicts.push({ file: label, ...uncompared(`the registry has no subject ${names.join(' or ')}`) });
     const schema = { schemaType: parsed.schemaType, schema: parsed.canonicalString };
     for (const subject of subjects) verdicts.push({ file: label, subject, ...(await checkSubject(call, subject, schema, parsed)) });

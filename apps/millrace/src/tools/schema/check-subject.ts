@@ -70,7 +70,8 @@ export async function checkSubject(
   if (previous.length === 0) return uncompared(`all versions belong to a compatibility group (${group}), and a file does not`);
   const json =
     given.schemaType === 'JSON' ? (local ?? (await parseRegistered(client, { ...given, schemaType: 'JSON', subject }))) : undefined;
-  const changes = [...new Set(json && previous.flatMap(({ schema }) => formatChanges(json, schema, level ?? 'BACKWARD')))];
+  // The subject's owner has accepted the formats in which the latest version differs from older ones.
+  const changes = [...new Set(json && formatChanges(json, previous.at(-1)!.schema, level ?? 'BACKWARD'))];
   if (!isCheckedHere) return withFormatChanges({ flags, io }, subject, accepted, changes);
   if (level === undefined)
     throw new ToolError(`${subject}: checking a schema with imports needs permission to read the compatibility level`);

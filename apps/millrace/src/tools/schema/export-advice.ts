@@ -1,4 +1,5 @@
 /** Nothing in a file shows that `schema export` wrote it, so the advice is conditional, and the verdict stays. */
+import { isDeepStrictEqual } from 'node:util';
 import { looseKey, withoutLibraryPatterns } from '@millrace/serde/internal';
 import type { SchemaRegistryClient, SchemaToRegister } from '@millrace/serde/registry';
 
@@ -15,11 +16,12 @@ export async function respellingWarning(
   client: SchemaRegistryClient,
   subject: string,
   version: number,
-  { schemaType, schema }: SchemaToRegister,
+  { schemaType, schema, references }: SchemaToRegister,
 ): Promise<string | undefined> {
   if (schemaType !== 'JSON' || version <= 1 || subject.endsWith('-value')) return undefined;
   try {
     const previous = await client.version(subject, version - 1);
+    if (!isDeepStrictEqual(previous.references ?? [], references ?? [])) return undefined;
     if (previous.schemaType !== 'JSON' || keyOf(previous.schema) !== keyOf(schema)) return undefined;
   } catch {
     // The schema is registered, so a previous version that is deleted or unreadable must not fail the command.

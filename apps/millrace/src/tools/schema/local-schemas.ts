@@ -5,7 +5,7 @@ import { readJson, writeJson, type Json } from '@millrace/text';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
 import { chosenType, readIdl } from './avro-idl.js';
-import { inlined, namesIn, type Definition } from './avro-names.js';
+import { inlined, namesIn, simpleName, type Definition } from './avro-names.js';
 import type { SchemaFlags } from './schema-call.js';
 import { evidentSchemaType, readSchemaText, schemaFileName } from './schema-type.js';
 
@@ -15,6 +15,10 @@ export interface LocalSchema {
   /** The file, and the type if the file has several. */
   readonly label: string;
   readonly parsed: AnySchema;
+  /** What a registry gets, together with a reference for each of `imports`. */
+  readonly text: string;
+  /** By the names of their references. */
+  readonly imports: () => ReadonlyMap<string, LocalSchema>;
   /** Another schema uses it, and so its changes are checked with that one. */
   readonly isPart: boolean;
   /** Whether the file stands for this schema, and not for another of its types. */
@@ -76,6 +80,18 @@ export function stemOf(file: string): string {
     .replace(/\.schema$/, '');
 }
 
+export function isOfTopic({ file, isWholeFile }: LocalSchema): boolean {
+  return isWholeFile && /-(?:key|value)$/.test(stemOf(file));
+}
+
+/** The subjects that a schema may belong to. */
+export function subjectNames(schema: LocalSchema): string[] {
+  const { file, parsed, isWholeFile } = schema;
+  const stem = stemOf(file);
+  const byFile = isWholeFile ? [stem, ...(isOfTopic(schema) ? [] : [`${stem}-value`]), file] : [];
+  return [...new Set([...byFile, ...(parsed.name === undefined ? [] : [parsed.name])])];
+}
+
 class SchemaDirectory {
   readonly #io: ToolIo;
   readonly #root: string;
@@ -125,7 +141,11 @@ class SchemaDirectory {
     const file = relative(this.#root, path).replaceAll('\\', '/');
     if (!/\.avdl$/i.test(path)) {
       if (record !== undefined) throw new TypeError('--record works only with Avro IDL (.avdl)');
-      return [{ file, label: file, parsed: this.#parsed(path), isPart: false, isWholeFile: true }];
+      const text = readSchemaText(this.#io, path);
+      const { parsed, files } = this.#parsed(path, text);
+      const imports: LocalSchema['imports'] = () =>
+        new Map(files.filter(([, other]) => other !== path).map(([name, other]) => [name, this.schemasOf(other, undefined)[0]!]));
+      return [{ file, label: file, parsed, text, imports, isPart: false, isWholeFile: true }];
     }
     const { types, imports } = readIdl(this.#io, path);
     for (const imported of imports) this.#imported.add(imported);
@@ -136,6 +156,8 @@ class SchemaDirectory {
         file,
         label: isWholeFile ? file : `${file} (${name})`,
         parsed: this.#parsedIdl(path, schema),
+        text: schema,
+        imports: () => new Map(),
         isPart: !isMain,
         isWholeFile,
       };
@@ -154,16 +176,18 @@ class SchemaDirectory {
     }
   }
 
-  #parsed(path: string): AnySchema {
-    const schema = readSchemaText(this.#io, path);
+  #parsed(path: string, schema: string): { parsed: AnySchema; files: [name: string, file: string][] } {
     const type = this.#type ?? evidentSchemaType(path, schema) ?? 'JSON';
-    if (type === 'AVRO') return parseSchema(type, { schema: this.#withAvroTypes(path, schema), isNew: true });
+    if (type === 'AVRO') {
+      const parsed = parseSchema(type, { schema: this.#withAvroTypes(path, schema), isNew: true });
+      return { parsed, files: this.#avroImports(path, schema) };
+    }
     const texts = new Map<string, string>();
-    const seen = new Set<string>();
+    const seen = new Map<string, string>();
     const follow = (from: string, fromName: string, text: string): void => {
       for (const [name, file] of type === 'JSON' ? this.#jsonImports(from, fromName, text) : this.#protobufImports(from, text)) {
         if (seen.has(name)) continue;
-        seen.add(name);
+        seen.set(name, file);
         if (file !== path) this.#imported.add(file);
         const imported = readSchemaText(this.#io, file);
         if (file !== path) naming(file, () => follow(file, name, imported));
@@ -173,7 +197,21 @@ class SchemaDirectory {
     follow(path, '', schema);
     // Protobuf imports with the same subject and version are taken to be equal, and are not compared.
     const references = Array.from(texts.keys(), (name) => ({ name, subject: `${this.#root}\0${name}`, version: 1 }));
-    return parseSchema(type, { schema, references, resolve: ({ name }) => ({ schema: texts.get(name)! }), isNew: true });
+    const parsed = parseSchema(type, { schema, references, resolve: ({ name }) => ({ schema: texts.get(name)! }), isNew: true });
+    // The name of a nested `$ref` depends on the outermost file, so that file needs references for all of them.
+    return { parsed, files: type === 'JSON' ? [...seen] : this.#protobufImports(path, schema) };
+  }
+
+  /** A reference defines all types of its file, so each file has one name: that of its outermost type. */
+  #avroImports(path: string, text: string): [name: string, file: string][] {
+    const { defined, used } = namesIn(jsonOrNull(text));
+    return [...used].flatMap((given): [string, string][] => {
+      const name = [given, simpleName(given)].find((one) => defined.has(one) || this.#find(one, path) !== undefined);
+      if (name === undefined || defined.has(name)) return [];
+      const { file } = this.#find(name, path)!;
+      const top = this.#tops.get(file)!;
+      return [[([top.get('namespace'), top.get('name')] as string[]).filter(Boolean).join('.'), file]];
+    });
   }
 
   #withAvroTypes(path: string, text: string): string {

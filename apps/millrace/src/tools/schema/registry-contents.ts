@@ -92,7 +92,11 @@ export function scopeName(scope: string): string {
 }
 
 /** A registry cuts a long list without saying so. One that ignores `offset` repeats its items. */
-async function wholeList<T>(client: SchemaRegistryClient, path: string, query: Record<string, string | boolean | undefined>): Promise<T[]> {
+export async function wholeList<T>(
+  client: SchemaRegistryClient,
+  path: string,
+  query: Record<string, string | boolean | undefined>,
+): Promise<T[]> {
   const items = new Set<T>();
   for (;;) {
     const offset = items.size;

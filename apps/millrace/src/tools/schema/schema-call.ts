@@ -32,6 +32,7 @@ export interface SchemaFlags extends HttpFlags, ProfileFlags {
   allowNew?: true;
   strict?: true;
   strictFormats?: true;
+  dryRun?: true;
   replaceSettings?: true;
   exclude?: readonly string[];
   part?: 'key' | 'value';

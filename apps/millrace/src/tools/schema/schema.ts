@@ -32,16 +32,17 @@ const versionOption = (text: string): Option => new Option('--version <version>'
 
 const actions: Readonly<Record<string, Action>> = {
   register: {
-    usage: '<subject> <file>',
-    summary: 'register a schema and print its version and ID',
+    usage: '<subject|dir> [file]',
+    summary: 'register a file or a directory, and print the versions and IDs',
     declare: (command) =>
       command
         .addOption(typeOption())
         .addOption(referenceOption())
         .addOption(recordOption())
+        .addOption(excludeOption())
         .option('--normalize', 'register the normalized form of the schema')
         .option('--json', 'print JSON'),
-    load: async () => (await import('./subject-actions.js')).registerSchema,
+    load: async () => (await import('./register-schemas.js')).registerSchemas,
   },
   get: {
     usage: '[subject]',
@@ -142,7 +143,10 @@ const actions: Readonly<Record<string, Action>> = {
   import: {
     usage: '<file>',
     summary: 'import schemas that `export` wrote, with the same IDs and versions',
-    declare: (command) => command.option('--replace-settings', "replace the registry's own configs and modes with those of the file"),
+    declare: (command) =>
+      command
+        .option('--dry-run', 'print the plan and its conflicts, and change nothing')
+        .option('--replace-settings', "replace the registry's own configs and modes with those of the file"),
     load: async () => (await import('./import-schemas.js')).importSchemas,
   },
 };

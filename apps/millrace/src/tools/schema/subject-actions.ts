@@ -1,46 +1,9 @@
-/** `millrace schema register`, `get`, `list` and `delete`. */
-import { RegistryError, type RegisteredSchema } from '@millrace/serde/registry';
+/** `millrace schema get`, `list` and `delete`. */
+import type { RegisteredSchema } from '@millrace/serde/registry';
 import { formatJson } from '@millrace/text';
 import { cell, columnWidth, printHeading, printJson } from '../../cli/output.js';
 import { ToolError } from '../../cli/tool.js';
-import { exportAdvice, respellingWarning } from './export-advice.js';
-import { argument, naming, schemaOfFile, versionOf, type SchemaCall } from './schema-call.js';
-
-export async function registerSchema(call: SchemaCall): Promise<number> {
-  const subject = argument(call, 0, 'subject');
-  const schema = await schemaOfFile(call, argument(call, 1, 'file'));
-  const normalize = call.flags.normalize === true;
-  const { id, version: returned } = await call.client
-    .register(subject, schema, { normalize })
-    .catch(naming(argument(call, 1, 'file')))
-    .catch((error: unknown) => explainImports(call, error))
-    .catch(advising(subject));
-  // Registries before 8.0 return only the ID.
-  const version = returned ?? (await call.client.lookup(subject, schema, { normalize })).version;
-  if (call.flags.json) printJson(call.io, { subject, version, id });
-  else call.io.out(`${subject}: version ${version}, id ${id}`);
-  const warning = await respellingWarning(call.client, subject, version, schema);
-  if (warning !== undefined) call.io.err(warning);
-  return 0;
-}
-
-/** `schema check` finds imports in the file's directory, which a registry cannot see. */
-async function explainImports(call: SchemaCall, error: unknown): Promise<never> {
-  if (!(error instanceof ToolError)) throw error;
-  const { withImports } = await import('./check-schemas.js');
-  if (withImports(call, argument(call, 1, 'file')) === undefined) throw error;
-  throw new ToolError(
-    `${error.message.replace(/\.$/, '')}. Register each file that it imports, and add --reference <name>=<subject>:<version> for it. The name is the full name of an Avro type, or the path in an import or $ref.`,
-  );
-}
-
-function advising(subject: string): (error: unknown) => never {
-  return (error) => {
-    if (!(error instanceof RegistryError)) throw error;
-    const advice = exportAdvice(subject, [error.message]);
-    throw advice === undefined ? error : new ToolError(`${error.message.replace(/\.$/, '')}. ${advice}`);
-  };
-}
+import { argument, versionOf, type SchemaCall } from './schema-call.js';
 
 export async function getSchema(call: SchemaCall): Promise<number> {
   const schema = await requestedSchema(call);
