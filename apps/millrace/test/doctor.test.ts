@@ -207,6 +207,11 @@ test.skipIf(!hasOpenssl)(expiryTitle, async () => {
   });
 });
 
+// An RSA key takes long to create, so the cases share their CAs.
+const validFromMs = Date.now() - 360 * DAY_MS;
+const root = createCertificate({ commonName: 'root', issuer: null, validFromMs, validForDays: 365 });
+const middle = createCertificate({ commonName: 'middle', issuer: null, validFromMs, validForDays: 1000 });
+
 test.skipIf(!hasOpenssl).each([
   ['the root', 'SSL'],
   ['an intermediate CA', 'SSL'],
@@ -214,9 +219,6 @@ test.skipIf(!hasOpenssl).each([
 ])('reports an expiring root CA once if %s has issued the certificate, over %s', async (signer, securityProtocol) => {
   const files = new Certificates();
   onTestFinished(() => files.remove());
-  const validFromMs = Date.now() - 360 * DAY_MS;
-  const root = createCertificate({ commonName: 'root', issuer: null, validFromMs, validForDays: 365 });
-  const middle = createCertificate({ commonName: 'middle', issuer: null, validFromMs, validForDays: 1000 });
   writeFileSync(files.path('root.pem'), root.key + root.cert);
   writeFileSync(files.path('middle.crt'), middle.cert);
   const signing = ['-CA', files.path('root.pem'), '-set_serial', '1', '-days', '500'];

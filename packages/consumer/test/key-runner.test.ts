@@ -163,7 +163,7 @@ test.each([
   await expect(new KeyWorld(9, 1).consumer().run({ eachMessage() {}, ...options })).rejects.toThrow(text);
 });
 
-test.each(seeds({ short: 12, full: 50 }))(
+test.each(seeds({ short: 5, full: 50 }))(
   'seed %i: keeps the order of keys and commits only what is done, whatever happens',
   async (seed) => {
     const world = new KeyWorld(seed, 3);

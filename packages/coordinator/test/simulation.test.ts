@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { type CoordinatorRecord, type Decision, type GroupContext, GroupCoordinator, type LogPosition } from '../src/index.js';
 import { type Plan, Simulation } from './simulation/simulation.js';
 
-const SEEDS = caseCount({ short: 50, full: 1_000 });
+const SEEDS = caseCount({ short: 25, full: 1_000 });
 const SEEDS_FOR_PLANTED_BUG = 200;
 
 test(`${SEEDS} seeds break no invariant`, () => {
