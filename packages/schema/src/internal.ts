@@ -2,6 +2,6 @@
 export { equivalenceKey } from './equivalence-key.js';
 export { bundledJsonSchema } from './json-schema/bundle-schema.js';
 export { formatlessValueCheck, untranslatedValueCheck } from './json-schema/validate/json-data.js';
-export { jsonDefaults, type FillDefaults } from './json-schema/validate/json-defaults.js';
+export { jsonDefaults, jsonProjection, type FillDefaults } from './json-schema/validate/json-defaults.js';
 export * from './qualified-subject.js';
 export { referencesWithin, resolverWithin } from './schema-reference.js';

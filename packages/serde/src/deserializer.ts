@@ -3,11 +3,13 @@
  * returns the value directly, without a promise, unless the schema has rules.
  */
 import type { Rule } from '@millrace/schema';
-import { SerdeError, type Deserializer, type HeadersToRead, type SerdeErrorReason } from '@millrace/serialization';
+import { SerdeError, type HeadersToRead, type SerdeErrorReason } from '@millrace/serialization';
+import type { InputDeserializer, InputSerializer } from '@millrace/serialization/internal';
 import { BoundedMap } from './bounded-map.js';
 import type { Codec, Decode, SchemaFormat } from './codec.js';
 import { readingRules, type ReadingRules } from './decryption.js';
-import { migrationsBetween, type Migration } from './migrations.js';
+import { undefinedIfUnusable } from './find-schema.js';
+import { migrationsBetween, versionOf, type Migration } from './migrations.js';
 import { PreparedSchemas } from './prepared-schemas.js';
 import { ReaderSchema, type ReaderSchemaOptions } from './reader-schema.js';
 import { parseRegistered, schemaBytes, schemaKey } from './references.js';
@@ -19,11 +21,12 @@ import { selectRules } from './rules/select-rules.js';
 import { messageOf, shown, ValueError } from './serde-error.js';
 import { serdeSettings, type DeserializerOptions, type SerdeSettings } from './serde-options.js';
 import { contextPrefixOf } from './subject-name.js';
+import { noteOrigin, type Origin } from './value-origins.js';
 import { headerOf } from './wire/headers.js';
 import { GUID_LENGTH, PREFIX_LENGTH, readGuid, readId, readIndexes, schemaIdHeader } from './wire/schema-id.js';
 
 /** How data of one schema is read for one topic. */
-interface Reader<T> extends ReadingRules {
+interface Reader<T> extends ReadingRules, Origin<T> {
   readonly read: Decode<T>;
   readonly writer: RegisteredSchema;
   readonly writerCodec: Codec<T>;
@@ -58,7 +61,7 @@ interface Found {
 
 const noIndexes: readonly number[] = [];
 
-export class RegistryDeserializer<T> implements Deserializer<T> {
+export class RegistryDeserializer<T> implements InputDeserializer<T> {
   readonly #options: DeserializerOptions;
   readonly #settings: SerdeSettings;
   readonly #format: SchemaFormat<T>;
@@ -67,6 +70,10 @@ export class RegistryDeserializer<T> implements Deserializer<T> {
   readonly #hasIndexes: boolean;
   readonly #topics: BoundedMap<string, PreparedSchemas<number | string, Reader<T>>>;
   readonly #compiled: BoundedMap<string, Compiled<T>>;
+  /** By input topic of Streams: the version that was the latest at the start. */
+  readonly #startVersions = new Map<string, SubjectVersion>();
+  #notesOrigins = false;
+  #storing: InputSerializer<T> | undefined;
 
   /** `ownSchema` is the schema in which the application wants the values. Default: the one that they were written with. */
   constructor(options: DeserializerOptions, format: SchemaFormat<T>, ownSchema?: ReaderSchemaOptions<T>) {
@@ -93,7 +100,7 @@ export class RegistryDeserializer<T> implements Deserializer<T> {
     try {
       found = this.#find(bytes, headers);
       const reader = this.#topics.get(topic)?.current(found.schema);
-      if (reader?.isPlain === true) return reader.read(found.bytes, found.start, found.indexes);
+      if (reader?.isPlain === true) return this.#noted(reader, reader.read(found.bytes, found.start, found.indexes));
     } catch (error) {
       throw this.#failure(topic, error, found);
     }
@@ -123,9 +130,45 @@ export class RegistryDeserializer<T> implements Deserializer<T> {
     }
   }
 
+  /** @internal */
+  async prepareInput(topic: string, storing: InputSerializer<T> | undefined): Promise<void> {
+    this.#notesOrigins = true;
+    this.#storing ??= storing;
+    if (storing === undefined || !this.#missesNewFields(storing) || this.#startVersions.has(topic)) return;
+    try {
+      const subject = await this.#subjectOf(topic, undefined);
+      const latest = subject === undefined ? undefined : await this.#settings.registry.latestVersion(subject).catch(undefinedIfUnusable);
+      if (latest !== undefined) this.#startVersions.set(topic, latest);
+    } catch (error) {
+      throw this.#failure(topic, error, undefined);
+    }
+  }
+
+  /** Whether the serde stays with the version that is the latest now, and would drop or refuse the fields of a later one. */
+  #missesNewFields(storing: InputSerializer<T>): boolean {
+    const { schemaType } = this.#format;
+    if (this.#settings.registry.latestTtlMs !== undefined || this.#options.useLatestWithMetadata !== undefined) return false;
+    if (schemaType === 'AVRO' && this.#ownSchema !== undefined) return false;
+    // A Protobuf message keeps the bytes of fields that its reader does not know.
+    return this.#options.useLatestVersion === true ? schemaType !== 'PROTOBUF' : storing.usesLatestVersion === true;
+  }
+
+  async #isNewer(topic: string, subject: string, writer: RegisteredSchema): Promise<boolean> {
+    const atStart = this.#startVersions.get(topic);
+    if (atStart === undefined || atStart.id === writer.id) return false;
+    const version = await versionOf(this.#settings.registry, subject, writer).catch(undefinedIfUnusable);
+    return version !== undefined && version > atStart.version;
+  }
+
+  #noted(reader: Reader<T>, value: T): T {
+    if (!this.#notesOrigins || reader.target.id === this.#storing?.ownSchemaId) return value;
+    if (reader.isNewer || reader.targetCodec.project !== undefined) noteOrigin(value, reader);
+    return value;
+  }
+
   #readDirectly(reader: Reader<T>, topic: string, bytes: Uint8Array): T {
     try {
-      return reader.read(bytes, PREFIX_LENGTH, noIndexes);
+      return this.#noted(reader, reader.read(bytes, PREFIX_LENGTH, noIndexes));
     } catch (error) {
       throw this.#failure(topic, error, { schema: readId(bytes), bytes, start: PREFIX_LENGTH, indexes: noIndexes });
     }
@@ -134,7 +177,8 @@ export class RegistryDeserializer<T> implements Deserializer<T> {
   async #deserializeSlowly(topic: string, found: Found): Promise<T> {
     try {
       const reader = await this.#reader(topic, found.schema);
-      return reader.isPlain ? reader.read(found.bytes, found.start, found.indexes) : await this.#ruled(reader, topic, found);
+      const value = reader.isPlain ? reader.read(found.bytes, found.start, found.indexes) : await this.#ruled(reader, topic, found);
+      return this.#noted(reader, value);
     } catch (error) {
       throw this.#failure(topic, error, found);
     }
@@ -228,11 +272,14 @@ export class RegistryDeserializer<T> implements Deserializer<T> {
     const ofWriter = await this.#codec(writer, id);
     const writerCodec = ofWriter.codec;
     const subject = (await this.#subjectOf(topic, writerCodec.recordName)) ?? `${topic}-${part}`;
-    const latest = await this.#latest(subject);
+    const known = await this.#latest(subject);
+    const migrations = known === undefined ? [] : await migrationsBetween(registry, subject, writer, known);
+    // With migration rules, the subject's owner has decided what an older reader gets.
+    const isNewer = migrations.length === 0 && (await this.#isNewer(topic, subject, writer));
+    const latest = isNewer ? undefined : known;
     const target = latest ?? writer;
     const ofTarget = latest === undefined ? ofWriter : await this.#codec(latest, latest.id);
     const targetCodec = ofTarget.codec;
-    const migrations = latest === undefined ? [] : await migrationsBetween(registry, subject, writer, latest);
     const { decryptionRules, domainRules } = readingRules(writer, target);
     const encodingRules = selectRules(writer.ruleSet, 'encoding', 'READ');
     const isPlain = decryptionRules.length + domainRules.length + encodingRules.length + migrations.length === 0;
@@ -258,6 +305,7 @@ export class RegistryDeserializer<T> implements Deserializer<T> {
       decryptionRules,
       domainRules,
       encodingRules,
+      isNewer,
       isPlain,
       isDirect: isPlain && !this.#hasIndexes,
     };

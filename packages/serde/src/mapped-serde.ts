@@ -8,6 +8,7 @@ import {
   type Part,
   type Serializer,
 } from '@millrace/serialization';
+import type { InputDeserializer } from '@millrace/serialization/internal';
 import { messageOf, ValueError } from './serde-error.js';
 
 /** It may return a promise. It throws a ValueError if the value is wrong; any other error is not blamed on the record. */
@@ -30,12 +31,13 @@ export function mappedSerializer(inner: Serializer<unknown>, part: Part, convert
   };
 }
 
-export function mappedDeserializer(inner: Deserializer<unknown>, part: Part, convert: Convert): Deserializer<unknown> {
+export function mappedDeserializer(inner: InputDeserializer<unknown>, part: Part, convert: Convert): Deserializer<unknown> {
   return {
     deserialize: (topic: string, bytes: Uint8Array | null | undefined, headers?: HeadersToRead): unknown =>
       bytes === null || bytes === undefined
         ? null
         : andThen(inner.deserialize(topic, bytes, headers), (value) => guarded(convert, value, 'DATA', topic, part)),
+    ...(inner.prepareInput && { prepareInput: inner.prepareInput.bind(inner) }),
     ...(inner.prepare && { prepare: inner.prepare.bind(inner) }),
   };
 }

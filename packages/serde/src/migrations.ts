@@ -34,7 +34,7 @@ export async function migrationsBetween(
 }
 
 /** The version of the writer's schema in the subject; undefined if the subject does not have it. */
-async function versionOf(registry: SchemaRegistry, subject: string, writer: RegisteredSchema): Promise<number | undefined> {
+export async function versionOf(registry: SchemaRegistry, subject: string, writer: RegisteredSchema): Promise<number | undefined> {
   return (await registry.lookup(subject, contentOf(writer), { deleted: true }).catch(undefinedIfNotFound))?.version;
 }
 

@@ -3,7 +3,8 @@
  * directly, without a promise, unless the schema has rules.
  */
 import type { AnySchema, Rule } from '@millrace/schema';
-import { SerdeError, type HeadersToWrite, type SerdeErrorReason, type Serializer } from '@millrace/serialization';
+import { SerdeError, type HeadersToWrite, type SerdeErrorReason } from '@millrace/serialization';
+import type { InputSerializer } from '@millrace/serialization/internal';
 import { captured, namesIn, type Reads } from './captured.js';
 import type { Codec, SchemaFormat } from './codec.js';
 import type { OwnSchema, OwnSchemas } from './own-schema.js';
@@ -15,9 +16,10 @@ import { earlierFields } from './removed-fields.js';
 import { RuleError } from './rules/rule-context.js';
 import { isRejectedByRule } from './rules/rule-failures.js';
 import { selectRules } from './rules/select-rules.js';
-import { checkChosen, chooseSchema, followsLatest, writesOwnSchema } from './schema-choice.js';
+import { checkChosen, chooseSchema, followsLatest, isAutoRegistering, writesOwnSchema } from './schema-choice.js';
 import { messageOf, refusePromise, ValueError } from './serde-error.js';
 import { serdeSettings, type SchemaContract, type SerdeSettings, type SerializerOptions } from './serde-options.js';
+import { originOf, type Origin } from './value-origins.js';
 import { asBuffer } from './wire/as-buffer.js';
 import { setHeader } from './wire/headers.js';
 import { guidHeader, PREFIX_LENGTH, schemaIdHeader, writePrefix } from './wire/schema-id.js';
@@ -42,7 +44,7 @@ interface Target<T> {
 const noHeaders: HeadersToWrite = Object.freeze({});
 const noIndexes: Uint8Array = new Uint8Array(0);
 
-export class RegistrySerializer<T> implements Serializer<T> {
+export class RegistrySerializer<T> implements InputSerializer<T> {
   readonly part: 'key' | 'value' | undefined;
   readonly #options: SerializerOptions & SchemaContract;
   readonly #settings: SerdeSettings;
@@ -51,6 +53,11 @@ export class RegistrySerializer<T> implements Serializer<T> {
   readonly #isInHeader: boolean;
   readonly #reads: Reads;
   readonly #targets: PreparedSchemas<string, Target<T>>;
+  /** @internal */
+  readonly registersNothing: boolean;
+  /** @internal */
+  readonly usesLatestVersion: boolean;
+  #ownSchemaId: number | undefined;
 
   constructor(options: SerializerOptions & SchemaContract, format: SchemaFormat<T>, own: OwnSchemas<T>) {
     this.#options = options;
@@ -62,6 +69,13 @@ export class RegistrySerializer<T> implements Serializer<T> {
     const known = writesOwnSchema(options) ? { schema: own.text, references: options.references } : {};
     this.#reads = format.schemaType === 'JSON' ? 'json' : namesIn(known);
     this.#targets = new PreparedSchemas(this.#settings, followsLatest(options));
+    this.registersNothing = !isAutoRegistering(options);
+    this.usesLatestVersion = followsLatest(options) && options.useLatestWithMetadata === undefined;
+  }
+
+  /** @internal */
+  get ownSchemaId(): number | undefined {
+    return this.#ownSchemaId;
   }
 
   serialize(topic: string, value: T, headers?: HeadersToWrite): Uint8Array | Promise<Uint8Array>;
@@ -80,7 +94,21 @@ export class RegistrySerializer<T> implements Serializer<T> {
   }
 
   serializeWithoutHeaders(topic: string, value: T | null): Uint8Array | null | Promise<Uint8Array | null> {
-    return this.serialize(topic, value, noHeaders);
+    return this.serializeInput(topic, value, noHeaders);
+  }
+
+  /** @internal */
+  serializeInput(topic: string, value: T | null, headers?: HeadersToWrite): Uint8Array | null | Promise<Uint8Array | null> {
+    // Without one of their fields, different keys would become the same.
+    const origin = value === null || this.#settings.part === 'key' ? undefined : originOf<T>(value);
+    if (value === null || origin?.target.schemaType !== this.#format.schemaType) return this.serialize(topic, value, headers);
+    const target = this.#targets.current(keyOf(topic, this.#kindOf(topic, value)));
+    if (target === undefined || target.hasRules) return this.#serializeSlowly(topic, value, headers, target, origin);
+    try {
+      return this.#writtenInput(target, value, headers, origin);
+    } catch (error) {
+      throw this.#failure(topic, error);
+    }
   }
 
   async prepare(topic: string): Promise<void> {
@@ -95,11 +123,17 @@ export class RegistrySerializer<T> implements Serializer<T> {
     }
   }
 
-  async #serializeSlowly(topic: string, given: T, headers: HeadersToWrite | undefined, known: Target<T> | undefined): Promise<Uint8Array> {
+  async #serializeSlowly(
+    topic: string,
+    given: T,
+    headers: HeadersToWrite | undefined,
+    known: Target<T> | undefined,
+    origin?: Origin<T>,
+  ): Promise<Uint8Array> {
     try {
       const value = captured(given, known?.reads ?? this.#reads);
       const target = await this.#target(topic, value);
-      if (!target.hasRules) return this.#written(target, value, headers);
+      if (!target.hasRules) return this.#writtenInput(target, value, headers, origin);
       return await this.#ruled(target, topic, this.#decoded(value), headers);
     } catch (error) {
       throw this.#failure(topic, error);
@@ -133,6 +167,26 @@ export class RegistrySerializer<T> implements Serializer<T> {
     const value = this.#decoded(given);
     checkLoss(target, value);
     return this.#framed(target, value, headers);
+  }
+
+  #writtenInput(target: Target<T>, value: T, headers: HeadersToWrite | undefined, origin: Origin<T> | undefined): Uint8Array {
+    if (origin === undefined || origin.target.id === target.schema.id) return this.#written(target, value, headers);
+    // The application has declared no fields, so none may be dropped. Protobuf keeps the bytes of unknown ones.
+    const needsAllFields = this.usesLatestVersion && this.#own.text === undefined && this.#format.schemaType !== 'PROTOBUF';
+    if (origin.isNewer && this.usesLatestVersion) {
+      if (origin.subject === target.subject && origin.isPlain)
+        return this.#framed({ ...target, codec: origin.targetCodec, schema: origin.target }, value, headers);
+      if (needsAllFields) throw outdated(target, origin);
+    }
+    try {
+      return this.#written(target, value, headers);
+    } catch (error) {
+      // A rule can have decrypted a new field, which this schema would store as plain text.
+      if (!(error instanceof ValueError) || target.codec.project === undefined || !origin.isPlain) throw error;
+      const projected = this.#written(target, target.codec.project(value, origin.targetCodec), headers);
+      if (needsAllFields && origin.subject !== target.subject) throw outdated(target, origin);
+      return projected;
+    }
   }
 
   #framed(target: Target<T>, value: T, headers: HeadersToWrite | undefined): Uint8Array {
@@ -185,6 +239,7 @@ export class RegistrySerializer<T> implements Serializer<T> {
       throw new TypeError(`subject ${subject} has the type ${schema.schemaType}, but this serializer writes ${this.#format.schemaType}`);
     const parsed = await parseRegistered(registry, schema);
     const isOwn = writesOwnSchema(this.#options);
+    if (isOwn) this.#ownSchemaId = schema.id;
     const isStrict = this.#options.compatibilityStrict ?? true;
     if (!isOwn && own !== undefined && isStrict) checkChosen(own, parsed, schema);
     const lossCheck = isOwn ? undefined : await this.#lossCheck(own, schema, parsed, isStrict);
@@ -239,6 +294,13 @@ function checkLoss<T>({ checkLoss: check, schema, subject }: Target<T>, value: T
       { cause: error },
     );
   }
+}
+
+/** The record is valid, so a caller that skips bad records must not skip it. */
+function outdated<T>({ schema, subject }: Target<T>, origin: Origin<T>): TypeError {
+  return new TypeError(
+    `the record has schema ${origin.target.id} of subject ${origin.subject}, and useLatestVersion would store it with schema ${schema.id}, which can lack fields. Register the record's schema in subject ${subject} if it is missing there, and restart the process`,
+  );
 }
 
 /** A condition that is false keeps its own message. */

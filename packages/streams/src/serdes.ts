@@ -160,6 +160,18 @@ export function innerUses(outer: Serde<unknown>, outerTopic: string): SerdeUse[]
   });
 }
 
+const originals = new WeakMap<object, Serde<unknown>>();
+
+/** Notes that `adapted` passes its values to a serde of the application, and returns it. */
+export function standingFor<T>(adapted: Serde<T>, original: Serde<T>): Serde<T> {
+  originals.set(adapted, original);
+  return adapted;
+}
+
+export function originalOf(serde: Serde<unknown>): Serde<unknown> {
+  return originals.get(serde) ?? serde;
+}
+
 /** All windows of a key go to the same partition. Undefined for keys without a window. */
 export function windowedPartitioner(key: Serde<unknown> | undefined): StreamPartitioner | undefined {
   const inner = key === undefined ? undefined : innerSerdes.get(key);

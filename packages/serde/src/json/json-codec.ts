@@ -1,7 +1,14 @@
 /** JSON with a schema: text in UTF-8, checked when written and when read. */
 import { hasWarned } from '@millrace/platform/internal/warnings';
 import { jsonValueCheck, type JsonCheck, type JsonSchema } from '@millrace/schema';
-import { equivalenceKey, formatlessValueCheck, jsonDefaults, untranslatedValueCheck, type FillDefaults } from '@millrace/schema/internal';
+import {
+  equivalenceKey,
+  formatlessValueCheck,
+  jsonDefaults,
+  jsonProjection,
+  untranslatedValueCheck,
+  type FillDefaults,
+} from '@millrace/schema/internal';
 import type { Codec, Decode, SchemaFormat } from '../codec.js';
 import type { Conversion } from '../reader-schema.js';
 import { plainToCel } from '../rules/cel-values.js';
@@ -46,7 +53,7 @@ export function jsonFormat(
       const check = validate === undefined || validate ? jsonValueCheck(schema, { patterns, onSkippedPattern }) : undefined;
       const strict = check && readingCheck(check, schema, patterns, warn);
       const checks = strict && { write: check, read: validate ? strict : withAnyFormat(strict, schema, patterns, warn) };
-      return new JsonCodec(schema, checks, defaultsOf(schema, { patterns, inexactNumbers }), inexactNumbers);
+      return new JsonCodec(schema, checks, { patterns, inexactNumbers });
     },
   };
 }
@@ -87,18 +94,18 @@ function withAnyFormat(strict: JsonCheck, schema: JsonSchema, patterns: 'linear'
 
 /** Gives values the defaults that the application's schema requires. */
 export function jsonConversion(own: JsonSchema, options: JsonValueOptions): Conversion<unknown> {
-  const fill = defaultsOf(own, options);
+  const fill = jsonDefaults(own, fillOptions(options));
   return {
     from: (registered) => (fill === undefined || (registered instanceof JsonCodec && registered.hasSchema(own)) ? undefined : fill),
   };
 }
 
-function defaultsOf(schema: JsonSchema, { patterns, inexactNumbers = 'refuse' }: JsonValueOptions): FillDefaults | undefined {
-  return jsonDefaults(schema, {
+function fillOptions({ patterns, inexactNumbers = 'refuse' }: JsonValueOptions): Parameters<typeof jsonDefaults>[1] {
+  return {
     patterns,
     parse: (text) => parsedJson(text, inexactNumbers),
     toValidate: (value) => (inexactNumbers === 'keep' ? valueToValidate(writtenJson(value, 'keep')) : value),
-  });
+  };
 }
 
 type Checks = Readonly<Record<'write' | 'read', JsonCheck>>;
@@ -109,14 +116,17 @@ export class JsonCodec implements Codec<unknown> {
   readonly #checks: Checks | undefined;
   readonly #fill: FillDefaults | undefined;
   readonly #inexactNumbers: InexactNumbers;
+  readonly #options: JsonValueOptions;
+  #projection: FillDefaults | undefined;
   #fields: JsonFields | undefined;
 
-  constructor(schema: JsonSchema, checks: Checks | undefined, fill: FillDefaults | undefined, inexactNumbers: InexactNumbers) {
+  constructor(schema: JsonSchema, checks: Checks | undefined, options: JsonValueOptions & { inexactNumbers: InexactNumbers }) {
     this.recordName = schema.name;
     this.#schema = schema;
     this.#checks = checks;
-    this.#fill = fill;
-    this.#inexactNumbers = inexactNumbers;
+    this.#options = options;
+    this.#fill = jsonDefaults(schema, fillOptions(options));
+    this.#inexactNumbers = options.inexactNumbers;
   }
 
   hasSchema(schema: JsonSchema): boolean {
@@ -175,6 +185,14 @@ export class JsonCodec implements Codec<unknown> {
     const validated = read(bytes, 0, indexes);
     const fill = reader !== this && reader instanceof JsonCodec ? reader.#fill : undefined;
     return fill === undefined ? change(validated) : fill(await change(parsedJson(utf8.decode(bytes), this.#inexactNumbers)));
+  }
+
+  project(value: unknown, writer: Codec<unknown>): unknown {
+    if (!(writer instanceof JsonCodec)) return value;
+    this.#projection ??= jsonProjection(this.#schema, fillOptions(this.#options));
+    // The application can have changed the value in place. A property that neither schema allows is its mistake.
+    writer.#validate('read', value, writtenJson(value, writer.#inexactNumbers));
+    return this.#projection(value);
   }
 
   toPlain(value: unknown): unknown {

@@ -131,6 +131,11 @@ export class ProtobufCodec implements Codec<object> {
     return read(this.encode(await change(this.decode(bytes, 0, indexes)), 0), 0, indexes);
   }
 
+  project(value: object, writer: Codec<object>): object {
+    if (!(writer instanceof ProtobufCodec)) return value;
+    return this.#readFrom(writer, writer.#nameOf(value), writer.encode(value, 0));
+  }
+
   toPlain(value: object): unknown {
     const desc = this.#desc(this.#nameOf(value));
     return toJson(desc, messageFrom(desc, value), { registry: this.#registry, useProtoFieldName: false });

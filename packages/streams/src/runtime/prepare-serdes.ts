@@ -3,7 +3,9 @@
  * schemas are loaded before the tasks run. So are those inside of sources, which keeps a prepared test driver synchronous.
  */
 import type { Serde } from '@millrace/serialization';
-import { innerUses, type SerdeUse } from '../serdes.js';
+import type { InputDeserializer, InputSerializer } from '@millrace/serialization/internal';
+import { isPassing } from '../failures/failed-record.js';
+import { innerUses, originalOf, type SerdeUse } from '../serdes.js';
 import { changelogName, topicName } from '../task/stream-task.js';
 import type { Topology } from '../topology/topology.js';
 
@@ -11,6 +13,7 @@ import type { Topology } from '../topology/topology.js';
 export async function prepareSerdes(topology: Topology, applicationId: string): Promise<void> {
   const stored = storeUses(topology, applicationId, [...topology.stores.keys()]);
   const [written, read] = [[...stored], [...stored]];
+  const repartitioned = repartitionUses(topology, applicationId);
   for (const node of topology.nodes.values()) {
     if (node.kind === 'processor') continue;
     const uses = (topic: string): SerdeUse[] =>
@@ -18,6 +21,9 @@ export async function prepareSerdes(topology: Topology, applicationId: string): 
     if (node.kind === 'source') read.push(...node.topics.flatMap(uses));
     else if (typeof node.topic === 'string') written.push(...uses(node.topic));
   }
+  await prepareInputs(topology, [...written, ...repartitioned]);
+  // In `prepare`, a table's serde finds out whether it needs the subject of its input.
+  for (const use of repartitioned) if (isOfTable(use.serde) && serializerOf(use).registersNothing === true) await prepareIfPossible(use);
   for (const { serde, topic, isOnlyRead } of written) if (isOnlyRead !== true) await serde.serializer.prepare?.(topic);
   await prepareReading(read);
 }
@@ -25,6 +31,42 @@ export async function prepareSerdes(topology: Topology, applicationId: string): 
 /** Call it after a restoration: a newer program may have written the changelogs with other schemas. @throws SerdeError */
 export function prepareRestored(topology: Topology, applicationId: string, stores: readonly string[]): Promise<void> {
   return prepareReading(storeUses(topology, applicationId, stores));
+}
+
+/** What a source has read must be writable to stores and internal topics, also after its producer has added a field. */
+async function prepareInputs(topology: Topology, internal: readonly SerdeUse[]): Promise<void> {
+  const storing = new Set(internal.map(serializerOf).filter((serializer) => serializer.prepare !== undefined));
+  if (storing.size === 0) return;
+  for (const { topics, value } of topology.sources()) {
+    const deserializer: InputDeserializer<unknown> = value.deserializer;
+    for (const topic of topics.filter((name) => !topology.internalTopics.has(name)))
+      await deserializer.prepareInput?.(topic, storing.has(value.serializer) ? value.serializer : undefined);
+  }
+}
+
+async function prepareIfPossible({ serde, topic }: SerdeUse): Promise<void> {
+  try {
+    await serde.serializer.prepare?.(topic);
+  } catch (error) {
+    // A subject can depend on the record. Otherwise the first record gets this error again.
+    if (isPassing(error)) throw error;
+  }
+}
+
+function isOfTable(serde: Serde<unknown>): boolean {
+  return originalOf(serde) !== serde;
+}
+
+function serializerOf({ serde }: SerdeUse): InputSerializer<unknown> {
+  return originalOf(serde).serializer;
+}
+
+function repartitionUses(topology: Topology, applicationId: string): SerdeUse[] {
+  return [...topology.nodes.values()].flatMap((node) => {
+    if (node.kind !== 'sink' || typeof node.topic !== 'string' || !topology.internalTopics.has(node.topic)) return [];
+    const topic = topicName(topology, applicationId, node.topic);
+    return [node.key, node.value].map((serde) => ({ serde, topic }));
+  });
 }
 
 async function prepareReading(uses: readonly SerdeUse[]): Promise<void> {

@@ -2,6 +2,7 @@
 import { valueText } from '@millrace/config/internal/options';
 import { isPromise } from '@millrace/platform/internal/value-kinds';
 import type { RecordHeader } from '@millrace/protocol';
+import type { InputSerializer } from '@millrace/serialization/internal';
 import { serdeFailure, type Retry } from '../failures/failed-record.js';
 import type { StreamRecord } from '../processor.js';
 import { immediate } from '../promises.js';
@@ -18,6 +19,8 @@ export type Written = OutputRecord | OutputRecord[];
 
 export interface SinkWriterOptions {
   readonly nameOnBrokers: (topic: string) => string;
+  /** Whether only this application reads the topic. */
+  readonly isInternal: boolean;
   readonly collector: RecordCollector;
   readonly retry: Retry;
   /** Returns a record that can wait. */
@@ -99,11 +102,15 @@ export class SinkWriter {
     };
     const key = sink.key.serializer.serialize(topic, record.key, pairs);
     if (isPromise(key))
-      return this.#after<Bytes>(key, record, async (kept, bytes) =>
-        complete(bytes, await sink.value.serializer.serialize(topic, kept.value, pairs)),
-      );
-    const value = sink.value.serializer.serialize(topic, record.value, pairs);
+      return this.#after<Bytes>(key, record, async (kept, bytes) => complete(bytes, await this.#valueBytes(topic, kept.value, pairs)));
+    const value = this.#valueBytes(topic, record.value, pairs);
     return isPromise(value) ? Promise.resolve(value).then((bytes) => complete(key, bytes)) : complete(key, value);
+  }
+
+  #valueBytes(topic: string, value: unknown, headers: HeaderPairs): Bytes | Promise<Bytes> {
+    const serializer: InputSerializer<unknown> = this.#sink.value.serializer;
+    if (this.#options.isInternal && serializer.serializeInput !== undefined) return serializer.serializeInput(topic, value, headers);
+    return serializer.serialize(topic, value, headers);
   }
 
   /** Bytes that are copied as they are still have their schema. */

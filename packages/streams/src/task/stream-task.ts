@@ -566,6 +566,7 @@ export class StreamTask {
     const { topology, applicationId, collector, failures } = this.#options;
     const writer = new SinkWriter(sink, {
       nameOnBrokers: (topic) => topicName(topology, applicationId, topic),
+      isInternal: typeof sink.topic === 'string' && topology.internalTopics.has(sink.topic),
       collector,
       retry: this.#retry,
       keep: (record) => this.#runner.keep(record),

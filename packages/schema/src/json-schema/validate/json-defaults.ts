@@ -23,7 +23,13 @@ interface DefaultsOptions extends JsonCheckOptions {
 export function jsonDefaults(schema: JsonSchema, options: DefaultsOptions): FillDefaults | undefined {
   if (![schema.canonicalString, ...schema.referenced.values()].some((text) => text.includes('"default"'))) return undefined;
   const compiler = new JsonCompiler(schema, options);
-  return (value) => new Filling(compiler, options).filled(compiler.root, value);
+  return (value) => new Filling(compiler, options, false).filled(compiler.root, value);
+}
+
+/** As `jsonDefaults`, and the copy also lacks the properties that a closed object does not declare. */
+export function jsonProjection(schema: JsonSchema, options: DefaultsOptions): FillDefaults {
+  const compiler = new JsonCompiler(schema, options);
+  return (value) => new Filling(compiler, options, true).filled(compiler.root, value);
 }
 
 type Apply = (schema: JsonValue | undefined, value: unknown) => unknown;
@@ -32,8 +38,10 @@ class Filling {
   readonly #compiler: JsonCompiler;
   readonly #options: DefaultsOptions;
   readonly #run: Run;
+  readonly #dropsUndeclared: boolean;
 
-  constructor(compiler: JsonCompiler, options: DefaultsOptions) {
+  constructor(compiler: JsonCompiler, options: DefaultsOptions, dropsUndeclared: boolean) {
+    this.#dropsUndeclared = dropsUndeclared;
     this.#compiler = compiler;
     this.#options = options;
     this.#run = compiler.newRun();
@@ -72,7 +80,10 @@ class Filling {
       member[1] = apply(properties.get(member[0]) ?? (matching.length === 0 ? others : undefined), member[1]);
       for (const [, schema] of matching) member[1] = apply(schema, member[1]);
     }
-    return Object.fromEntries(members);
+    if (!this.#dropsUndeclared || others !== false) return Object.fromEntries(members);
+    const isDeclared = (name: string): boolean =>
+      properties.has(name) || patterns.some(([pattern]) => this.#compiler.finds(pattern, name) !== false);
+    return Object.fromEntries(members.filter(([name]) => isDeclared(name)));
   }
 
   #combined(json: JsonObject, { document }: Target, given: unknown, apply: Apply): unknown {
@@ -84,6 +95,8 @@ class Filling {
       // A value that matches a branch as it is must not get the defaults of another.
       if (branches.some((branch) => matches(branch, value))) continue;
       const candidates = branches.map((branch) => ({ branch, filled: apply(branch, value) }));
+      // A smaller branch can match too, but only by dropping properties that the right one declares.
+      if (this.#dropsUndeclared) candidates.sort((left, right) => keptParts(given, right.filled) - keptParts(given, left.filled));
       value = candidates.find(({ branch, filled }) => matches(branch, filled))?.filled ?? value;
     }
     for (const [name, schema] of [...mapOf(json.get('dependencies')), ...mapOf(json.get('dependentSchemas'))])
@@ -106,6 +119,12 @@ function filledItems(json: JsonObject, value: readonly unknown[], apply: Apply):
   const items = json.get('items');
   const [tuple, rest] = isJsonArray(items) ? [items, json.get('additionalItems')] : [listOf(json.get('prefixItems')), items];
   return value.map((item, index) => apply(tuple[index] ?? rest, item));
+}
+
+function keptParts(given: unknown, copy: unknown): number {
+  if (copy === undefined) return 0;
+  if (!Array.isArray(given) && !isPlain(given)) return 1;
+  return Object.entries(given as object).reduce((sum, [name, part]) => sum + keptParts(part, Reflect.get(Object(copy), name)), 1);
 }
 
 function isPlain(value: unknown): boolean {
