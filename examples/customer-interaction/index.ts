@@ -30,7 +30,12 @@ builder
   .mapValues(({ product }) => `10% off the ${product}`)
   .to('offers', { value: text() });
 // Without a cache, the table passes on every change at once. A cache could replace the third view with the fourth.
-const processor = new KafkaStreams(builder.build(), { applicationId: 'offers', bootstrapServers, cacheMaxBytes: 0 });
+const processor = new KafkaStreams(builder.build(), {
+  applicationId: 'offers',
+  bootstrapServers,
+  processingGuarantee: 'exactly_once_v2',
+  cacheMaxBytes: 0,
+});
 await processor.start();
 
 // 2. The web server. `POST /ada/lamp` records a view, and `GET /ada` stays open for the offers.
@@ -50,7 +55,7 @@ const server = createServer((request, response) => {
 await once(server, 'listening');
 
 // Each web server reads all offers, without a group, because a customer can be connected to any of them.
-const offers = kafka.consumer({ autoOffsetReset: 'earliest' });
+const offers = kafka.consumer({ autoOffsetReset: 'earliest', isolationLevel: 'read_committed' });
 offers.assign(await offers.partitionsFor('offers'));
 const pushing = offers.run({
   eachMessage: async ({ message }) => void openPages.get(message.keyText ?? '')?.write(`data: ${message.valueText}\n\n`),

@@ -42,7 +42,10 @@ async function deployments() {
 test('warns of a renamed store, drops it from the disk, and restores it for a rollback', async () => {
   const { run, counting, applicationId } = await deployments();
   await run(counting('first'), 'first');
-  const warnings = [{ topic: `${applicationId}-first-changelog`, store: 'first', code: 'MLR_UNUSED_CHANGELOG' }];
+  const warnings = [
+    expect.objectContaining({ code: 'MLR_EMPTY_STORE', store: 'second' }),
+    { topic: `${applicationId}-first-changelog`, store: 'first', code: 'MLR_UNUSED_CHANGELOG' },
+  ];
   expect(await run(counting('second'), 'second')).toEqual({ count: 1, warnings, restoredFrom: [] });
   expect(await run(counting('first'), 'first')).toMatchObject({ count: 2, restoredFrom: [0] });
 });
@@ -68,7 +71,10 @@ test('keeps a store whose changelog was deleted, but not one that a changelog re
   await (await start((builder) => builder.stream(input).foreach(() => {}), { stateDir })).app.close();
   expect((await run(counting('first'), 'first')).restoredFrom).toEqual([0]);
   await admin.deleteTopics([`${applicationId}-first-changelog`]);
-  expect((await run(counting('second'), 'second')).warnings).toEqual([{ store: 'first', directory: taskPath, code: 'MLR_UNUSED_STORE' }]);
+  expect((await run(counting('second'), 'second')).warnings).toEqual([
+    expect.objectContaining({ code: 'MLR_EMPTY_STORE', store: 'second' }),
+    { store: 'first', directory: taskPath, code: 'MLR_UNUSED_STORE' },
+  ]);
 });
 
 test('does not take the changelog of an application with a longer ID for its own', async () => {

@@ -1,3 +1,4 @@
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { describe, expect, test } from 'vitest';
 import { resetApplication, resetOptions } from '../src/tools/streams-application-reset.js';
 import { fakeIo } from './fake-io.js';
@@ -61,6 +62,23 @@ Done.
     expect((await reset(`--internal-topics ${canary}`, content)).calls).toEqual([
       ['deleteTopics', [canary], { retryOnQuotaViolation: false }],
     ]);
+  });
+
+  const ambiguous = 'app-email-counts-changelog';
+  const withConsumer = { topics: { ...cluster.topics, [ambiguous]: 1 }, committed: { 'app-email': offsets(8) } };
+
+  test('prints the command that deletes a topic which it keeps', async () => {
+    const errors: string[] = [];
+    const io = { ...fakeIo(), err: (line: string) => void errors.push(line) };
+    const options = resetOptions(['--application-id', 'app', '--bootstrap-server', 'localhost:1'], io);
+    await resetApplication(options, await brokerWith(withConsumer), io);
+    expect(errors.join().split(': ').at(-1)).toBe(
+      `npx millrace streams-application-reset --application-id app --internal-topics ${ambiguous} --bootstrap-server localhost:1`,
+    );
+  });
+
+  knownBug('a reset deletes a changelog whose name begins like the group of a plain consumer', 'to include', async () => {
+    expect((await reset('', withConsumer)).calls.flat(2)).toContain(ambiguous);
   });
 
   test('only removes members with --force', async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { parseSchema, type JsonSchema } from '../src/index.js';
+import { parseSchema } from '../src/index.js';
 import { jsonProjection } from '../src/internal.js';
 
 const closed = (properties: object) => ({ type: 'object', additionalProperties: false, properties });
@@ -14,6 +14,6 @@ test.each<[string, object, unknown, unknown]>([
   ['the branch with its tag', { oneOf: [closed({ a: { const: 0 }, b: {} }), closed({ a: { const: 1 } })] }, given, { a: 1 }],
   ['the largest branch', { anyOf: [onlyA, closed({ a: {}, b: {} })] }, given, { a: 1, b: 2 }],
 ])('keeps what is declared by %s', (_title, json, value, expected) => {
-  const schema = parseSchema({ schemaType: 'JSON', schema: JSON.stringify(json) }) as JsonSchema;
+  const schema = parseSchema('JSON', { schema: JSON.stringify(json) });
   expect(jsonProjection(schema, { parse: JSON.parse, toValidate: (one) => one })(value)).toEqual(expected);
 });

@@ -37,7 +37,7 @@ export interface Codec<T> {
     read: Decode<T>,
     reader?: Codec<T>,
   ): Promise<T>;
-  /** Converts a value of `writer` that has more fields than this schema. Avro's encoder ignores those by itself. @throws ValueError */
+  /** @internal Converts a value of `writer` that has more fields than this schema. Avro's encoder ignores those by itself. @throws ValueError */
   project?(value: T, writer: Codec<T>): T;
   /** Converts to plain data for migration rules, and back. `fromPlain` checks the result; `like` is the value before the rule. */
   toPlain(value: T): unknown;

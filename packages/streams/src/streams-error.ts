@@ -19,3 +19,6 @@ export class TopologyError extends StreamsError {
 export class TasksLost extends StreamsError {
   override readonly name = 'TasksLost';
 }
+
+/** Its remedy includes a reset of the application. The task adds the command. */
+export class NeedsReset extends ProgramError {}

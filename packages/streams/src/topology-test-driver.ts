@@ -7,7 +7,7 @@ import { nodePlatform } from '@millrace/platform';
 import { SerdeError, type Deserializer, type Serde, type Serializer } from '@millrace/serialization';
 import { prepareSerdes } from './runtime/prepare-serdes.js';
 import { deadLetterOf, decisionOf, wouldLoop } from './runtime/record-failures.js';
-import { streamsOptionTable } from './runtime/streams-options.js';
+import { reportsIncomplete, streamsOptionTable } from './runtime/streams-options.js';
 import type { KeyValueStore, ValueAndTimestamp } from './state/key-value-store.js';
 import { DEFAULT_CACHE_MAX_BYTES, RecordCache } from './state/record-cache.js';
 import type { SessionStore } from './state/session-store.js';
@@ -39,6 +39,8 @@ export interface TestDriverOptions {
   deadLetterTopic?: string | undefined;
   /** As in `StreamsOptions`. */
   requireCompleteRecords?: boolean | undefined;
+  /** As in `StreamsOptions`. */
+  reportIncompleteRecords?: boolean | undefined;
 }
 
 /** A test may pass the options of its application. */
@@ -94,6 +96,7 @@ export class TopologyTestDriver {
       systemTimeMs: () => this.#wallClockTimeMs,
       emitIntervalMs: 0,
       requireCompleteRecords: options.requireCompleteRecords,
+      reportIncompleteRecords: reportsIncomplete(options),
       onLate: options.onLateRecord,
       warn: () => {},
     };

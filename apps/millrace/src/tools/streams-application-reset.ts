@@ -1,11 +1,13 @@
 /** `kafka-streams-application-reset`: lets a Kafka Streams application begin again. Its input offsets are reset, and its own topics deleted. */
 import type { Admin } from '@millrace/admin';
+import { shellWord } from '@millrace/text';
 import { Option, type Command } from 'commander';
 import { describedConsumerGroups, describedTopics, succeeded, topicNames, withoutQuotaRetry } from '../cli/admin-results.js';
 import { withAdmin } from '../cli/cluster.js';
 import { newerOf, olderName, parseFlags, toolCommand, wholeNumber, withBootstrap, type CommonOptions } from '../cli/command.js';
 import { newOffsets, type NewOffset } from './consumer-groups/new-offsets.js';
 import type { ToolIo } from '../cli/io.js';
+import { ownCommand } from '../cli/own-command.js';
 import { isInternalTopic } from './streams-groups/internal-topics.js';
 import { ToolError, type Tool } from '../cli/tool.js';
 import { byTopicAndPartition } from '../cli/topic-filter.js';
@@ -156,8 +158,21 @@ async function internalTopics(options: ResetOptions, topics: readonly string[], 
     if (other === undefined) own.push(topic);
     else
       io.err(
-        `Warning: keeping ${topic}, which is named after the group '${other}'. If it belongs to '${applicationId}', delete it with --internal-topics before you start the application.`,
+        `Warning: keeping ${topic}, which is named after the group '${other}'. If it belongs to '${applicationId}', records will count twice unless you delete it before you start the application: ${deletionOf(topic, options)}`,
       );
   }
   return own;
+}
+
+function deletionOf(topic: string, { applicationId, bootstrapServer, commandConfig, profile, mapAddress = [] }: ResetOptions): string {
+  const connection = [
+    ['--bootstrap-server', bootstrapServer],
+    ['--command-config', commandConfig],
+    ...mapAddress.map((pair) => ['--map-address', pair]),
+  ];
+  // A profile has filled in those flags, and cannot be combined with them.
+  const cluster = profile === undefined ? connection : [['--profile', profile]];
+  const flags = [['--application-id', applicationId], ['--internal-topics', topic], ...cluster];
+  const words = flags.flatMap(([flag, value]) => (value === undefined ? [] : [flag, shellWord(value)]));
+  return `${ownCommand()} streams-application-reset ${words.join(' ')}`;
 }

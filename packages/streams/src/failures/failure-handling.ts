@@ -20,6 +20,8 @@ export interface FailureHandlingOptions {
   readonly taskId: string;
   readonly cursor: Cursor;
   readonly policy: FailurePolicy | null;
+  /** Whether the handler gets the records that are skipped in any case. */
+  readonly notifies: boolean;
   readonly rollback: Rollback | null;
   readonly backOff: (...failure: Parameters<Retry>) => Promise<void>;
 }
@@ -57,7 +59,7 @@ export class FailureHandling {
     const origin = raw === undefined ? this.originOf(cursor.frame) : originOfInput(taskId, raw);
     const failed: FailedRecord = { phase: 'processing', error, processor, ...origin };
     try {
-      policy?.decide({ ...failed, attempts: 1, canRetry: false });
+      if (this.#options.notifies) policy?.decide({ ...failed, attempts: 1, canRetry: false });
     } catch {
       // Correct programs have such records, and a handler that throws every error that it does not know.
     }

@@ -4,7 +4,7 @@
  * never lose the last value that it has added. So the operator remembers that value, and uses it instead.
  */
 import type { ProcessorContext, StreamRecord } from '../processor.js';
-import { ProgramError } from '../streams-error.js';
+import { NeedsReset } from '../streams-error.js';
 import { errorOf, isSkippable } from '../failures/failed-record.js';
 import { textOf } from '../failures/held-bytes.js';
 import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
@@ -13,7 +13,7 @@ import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
 const MAX_REMEMBERED_BYTES = 1024 * 1024;
 
 const BAD_OLD_VALUE =
-  'a good update cannot be applied, because the previous value of its row was skipped, and what it replaced is no longer known. Let the function accept that value, or validate values before toTable() and reset the application';
+  'a good update cannot be applied, because the previous value of its row was skipped, and what it replaced is no longer known. Check the rows in a mapValues() with a store directly after the table, deploy that, and reset the application. Correcting the function without a reset gives wrong results';
 
 interface Values<V> {
   readonly newValue: V | null;
@@ -80,8 +80,7 @@ export function skippingChanges<K, V>(
   };
   /** The value that the operator has used for the row is unknown, so it cannot take that value back. */
   const onBadOldValue = (key: K, { newValue }: Values<V>, error: unknown): void => {
-    if (!failsFor(key, newValue))
-      throw new ProgramError(`${BAD_OLD_VALUE}. Key ${textOf(key)}: ${errorOf(error).message}`, { cause: error });
+    if (!failsFor(key, newValue)) throw new NeedsReset(`${BAD_OLD_VALUE}. Key ${textOf(key)}: ${errorOf(error).message}`, { cause: error });
     // Another table can be the cause of both failures.
     taskContext.warn(
       'MLR_ROW_FAILED_TWICE',

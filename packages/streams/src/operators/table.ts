@@ -104,13 +104,18 @@ export function openTable<K, V>(context: TaskContext<K, Change<V>>, name: string
         context.forward(change(record, { newValue, oldValue, isLatest }, timestamp)),
     };
   const store = context.getStateStore<TableStore<K, V>>(name);
+  if (sendsOldValues) context.logAfterForward(name);
   if (isVersioned(store))
     return {
       get: (key) => store.get(key),
       update: (record, newValue, oldValue, timestamp = record.timestamp) => {
         const validTo = store.put(record.key, newValue, timestamp);
         if (validTo === null)
-          context.late({ ...record, value: newValue, timestamp }, { start: timestamp, end: timestamp }, context.streamTimeMs - timestamp);
+          context.noteLate(
+            { ...record, value: newValue, timestamp },
+            { start: timestamp, end: timestamp },
+            context.streamTimeMs - timestamp,
+          );
         else passOnChange(context, name, change(record, { newValue, oldValue, isLatest: validTo === Infinity }, timestamp));
       },
     };

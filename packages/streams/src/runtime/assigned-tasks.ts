@@ -1,16 +1,21 @@
 /** The active and standby tasks of a worker, and which partitions go to which of them. */
 import type { Consumer, ConsumerRecords, TopicPartition } from '@millrace/consumer';
 import { partitionKey } from '@millrace/network-client';
+import { warn } from '@millrace/platform/internal/warnings';
 import { partitionForKey } from '@millrace/protocol';
 import type { StateStore } from '../state/state-store.js';
 import { topicName } from '../task/stream-task.js';
 import type { SourceNode, Subtopology } from '../topology/topology.js';
+import { joinedWithInternal } from './internal-topics.js';
 import type { ChangelogPosition } from './restore.js';
 import { parseTaskId } from './task-assignor.js';
 import { TaskInstance, type TaskSurroundings } from './task-instance.js';
 import type { TaskLayout } from './task-layout.js';
 import type { TaskOffsets } from './task-offsets.js';
 import type { WorkerOptions } from './worker-options.js';
+
+const OTHER_PARTITIONER =
+  "a joined topic has a key in another partition than Kafka's partitioner chooses, so the join misses rows. Read it with stream(topic).repartition(), followed by toTable() for a table";
 
 export interface TaskListener {
   /** A task has restored its stores. */
@@ -37,6 +42,7 @@ export class AssignedTasks {
   readonly #listener: TaskListener;
   readonly #subtopologies: readonly Subtopology[];
   readonly #subtopologyOf = new Map<string, Subtopology>();
+  readonly #joinedWithInternal: ReadonlySet<string>;
   readonly #tasks = new Map<string, TaskInstance>();
   readonly #standbys = new Map<string, TaskInstance>();
 
@@ -49,6 +55,7 @@ export class AssignedTasks {
     this.#offsets = offsets;
     this.#surroundings = surroundings;
     this.#listener = listener;
+    this.#joinedWithInternal = joinedWithInternal(topology, applicationId);
     this.#subtopologies = topology.subtopologies().filter(({ isGlobal }) => !isGlobal);
     for (const [index, { topics }] of layout.groups.entries())
       for (const topic of topics) this.#subtopologyOf.set(topic, this.#subtopologies[index]!);
@@ -101,12 +108,23 @@ export class AssignedTasks {
         this.#offsets.onPolled(record, record.offset);
         const count = this.#options.partitionCounts.get(topic);
         if (task !== undefined && count !== undefined && record.key !== null && partitionForKey(record.key, count) !== partition)
-          this.#options.otherwisePartitioned.add(this.#subtopologyOf.get(topic)!.id);
+          this.#onMisplacedKey(record, record.offset);
       }
       if (task === undefined || source === undefined) continue;
       task.metrics.nodes.get(source.name)?.transferred(record);
       task.task.queues.add(record);
     }
+  }
+
+  #onMisplacedKey({ topic, partition }: TopicPartition, offset: number): void {
+    const { otherwisePartitioned, platform } = this.#options;
+    otherwisePartitioned.add(this.#subtopologyOf.get(topic)!.id);
+    if (this.#joinedWithInternal.has(topic))
+      warn(platform.logger, 'MLR_OTHER_PARTITIONER', OTHER_PARTITIONER, {
+        oncePer: this,
+        name: topic,
+        fields: { topic, partition, offset },
+      });
   }
 
   /** Partitions with many waiting records are not read until the others have caught up. */

@@ -58,6 +58,21 @@ export function copartitionGroups(topology: Topology, applicationId: string): st
   return groups;
 }
 
+/** The input topics that are joined with an internal topic, in which Kafka's partitioner places the keys. */
+export function joinedWithInternal(topology: Topology, applicationId: string): Set<string> {
+  const nameOf = (topic: string): string => topicName(topology, applicationId, topic);
+  const internal = [...topology.internalTopics.keys()];
+  const sinks = [...topology.nodes.values()].filter((node) => node.kind === 'sink');
+  const hashed = internal.filter((name) => sinks.some(({ topic, partitioner }) => topic === name && partitioner === undefined)).map(nameOf);
+  const joined = new Set(
+    copartitionGroups(topology, applicationId)
+      .filter((group) => group.some((topic) => hashed.includes(topic)))
+      .flat(),
+  );
+  for (const topic of internal) joined.delete(nameOf(topic));
+  return joined;
+}
+
 /** Looks for the topics that the patterns of the topology match now. @throws StreamsError if there is none for a pattern */
 export async function findTopics(admin: Admin, topology: Topology, applicationId: string): Promise<Topology> {
   if (!topology.hasPatterns) return topology;
@@ -155,7 +170,8 @@ export async function prepareTopics(
   applicationId: string,
   replicationFactor: number | undefined,
   logger: Logger,
-): Promise<Map<string, number>> {
+  resetAdvice: string,
+): Promise<{ counts: Map<string, number>; created: string[] }> {
   const inputs = topology.subtopologies().flatMap((subtopology) => sourceTopics(topology, applicationId, subtopology));
   const countsOf = async (topics: readonly string[]): Promise<Map<string, number>> => {
     const found = await admin.describeTopics([...new Set(topics)]);
@@ -171,13 +187,13 @@ export async function prepareTopics(
   const counts = await countsOf(inputs);
   const planned = planInternalTopics(topology, applicationId, counts);
   for (const { topic, partitions } of planned) counts.set(topic, partitions!);
-  if (planned.length === 0) return counts;
+  if (planned.length === 0) return { counts, created: [] };
   const present = await countsOf(planned.map(({ topic }) => topic));
   for (const { topic, partitions } of planned) {
     const count = present.get(topic);
     if (count !== undefined && count !== partitions)
       throw new StreamsError(
-        `internal topic '${topic}' has ${count} partitions, and the topology needs ${partitions}: delete the internal topics of '${applicationId}', or choose another applicationId`,
+        `internal topic '${topic}' has ${count} partitions, and the topology needs ${partitions}. If an input has got more partitions, its keys have moved, but its earlier records have not: copy it to a new topic, or joins and totals can miss those. ${resetAdvice}`,
       );
   }
   await updateSettings(
@@ -186,9 +202,9 @@ export async function prepareTopics(
     logger,
   );
   const missing = planned.filter(({ topic }) => !present.has(topic)).map((topic) => ({ ...topic, replicationFactor }));
-  if (missing.length === 0) return counts;
+  if (missing.length === 0) return { counts, created: [] };
   for (const { error } of await admin.createTopics(missing))
     // Another instance may have been faster.
     if (error !== null && error.code !== ErrorCode.TOPIC_ALREADY_EXISTS) throw error;
-  return counts;
+  return { counts, created: missing.map(({ topic }) => topic) };
 }

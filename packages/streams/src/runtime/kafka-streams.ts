@@ -25,6 +25,8 @@ import { deleteOldState } from './old-state.js';
 import { prepareSerdes } from './prepare-serdes.js';
 import { recordCodes } from './record-failures.js';
 import { isTopologyRefused, replaceTopology } from './replace-topology.js';
+import { resetAdvice } from './reset-advice.js';
+import { warnOfPartedState } from './state-and-offsets.js';
 import { keyValueView, sessionView, storeKind, versionedView, windowView, type StoreKind, type ViewedStore } from './store-views.js';
 import { StreamsMetrics, type WorkerMetrics } from './streams-metrics.js';
 import { clientOptionsOf, streamsSettings, type StreamsOptions, type StreamsSettings, type StreamsState } from './streams-options.js';
@@ -59,7 +61,7 @@ export interface QueryOptions {
 
 const CLOSE_TIMEOUT_MS = 30_000;
 
-type PreparedTopology = Pick<WorkerOptions, 'topology' | 'partitionCounts'>;
+type PreparedTopology = Pick<WorkerOptions, 'topology' | 'partitionCounts' | 'resetAdvice'>;
 
 /** The group has gone on without this instance, or has members of another program, such as a Java one that has ended a moment ago. */
 const groupCodes: ReadonlySet<number> = new Set([
@@ -369,7 +371,12 @@ export class KafkaStreams {
   async #prepareTopics(admin: Admin): Promise<PreparedTopology> {
     const { applicationId, replicationFactor } = this.#settings;
     const topology = await findTopics(admin, this.topology, applicationId);
-    return { topology, partitionCounts: await prepareTopics(admin, topology, applicationId, replicationFactor, this.#platform.logger) };
+    const { logger } = this.#platform;
+    const advice = resetAdvice(topology, applicationId, this.#client);
+    const { counts, created } = await prepareTopics(admin, topology, applicationId, replicationFactor, logger, advice);
+    if (this.#worker === null || created.length > 0)
+      await this.#advise(warnOfPartedState({ admin, topology, applicationId, logger }, created, advice));
+    return { topology, partitionCounts: counts, resetAdvice: advice };
   }
 
   /** Gets ready what all workers share. */

@@ -52,6 +52,7 @@ export interface StreamsOptions extends ClientOptions {
   onFailedRecord?: FailedAttemptHandler;
   deadLetterTopic?: string;
   requireCompleteRecords?: boolean;
+  reportIncompleteRecords?: boolean;
   onLateRecord?: LateRecordHandler;
   onStateChange?: (state: StreamsState, previous: StreamsState) => void;
   onRestore?: (progress: RestoreProgress) => void;
@@ -165,6 +166,12 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
     about:
       'Lets a record that [lacks a key, a value or a time](#incomplete-records) stop the application or become a dead letter. Otherwise it is reported and skipped.',
   },
+  reportIncompleteRecords: {
+    type: 'boolean',
+    default: true,
+    kafka: '–',
+    about: 'With false, `onFailedRecord` does not get the [incomplete records](#incomplete-records) that are skipped in any case.',
+  },
   onLateRecord: {
     type: '(late: LateRecord) => unknown',
     kafka: '–',
@@ -195,6 +202,7 @@ export interface StreamsSettings extends ClientSettings {
   readonly onFailedRecord: FailedAttemptHandler | null;
   readonly deadLetterTopic: string | null;
   readonly requireCompleteRecords: boolean;
+  readonly reportIncompleteRecords: boolean;
   readonly onLateRecord: LateRecordHandler | undefined;
   readonly stopTimeoutMs: number;
   readonly replicationFactor: number | undefined;
@@ -240,6 +248,7 @@ export function streamsSettings(options: StreamsOptions): StreamsSettings {
     onFailedRecord: options.onFailedRecord ?? null,
     deadLetterTopic: options.deadLetterTopic ?? null,
     requireCompleteRecords: booleanOption(streamsOptionTable, options, 'requireCompleteRecords'),
+    reportIncompleteRecords: reportsIncomplete(options),
     onLateRecord: options.onLateRecord,
     stopTimeoutMs: numberOption(streamsOptionTable, options, 'stopTimeoutMs'),
     replicationFactor: replicationFactor === undefined ? undefined : numberOption(streamsOptionTable, options, 'replicationFactor'),
@@ -283,4 +292,14 @@ export function endpointOf(server: string): { host: string; port: number } {
 export function clientOptionsOf(options: StreamsOptions): ClientOptions {
   const names = Object.keys(clientOptionTable) as (keyof ClientOptions)[];
   return Object.fromEntries(names.flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]])));
+}
+
+/** Whether a handler gets the incomplete records. Each costs an Error. @throws TypeError */
+export function reportsIncomplete(options: {
+  [Name in 'onFailedRecord' | 'requireCompleteRecords' | 'reportIncompleteRecords']?: StreamsOptions[Name] | undefined;
+}): boolean {
+  const reports = booleanOption(streamsOptionTable, options, 'reportIncompleteRecords');
+  if (!reports && options.requireCompleteRecords === true)
+    throw new TypeError('reportIncompleteRecords=false has no effect with requireCompleteRecords=true: remove one of them');
+  return reports && typeof options.onFailedRecord === 'function';
 }

@@ -11,6 +11,7 @@ import type { StateStore } from '../state/state-store.js';
 import { TasksLost } from '../streams-error.js';
 import { AssignedTasks } from './assigned-tasks.js';
 import { isMadeFor, reasonToWait } from './assignment-check.js';
+import { warningOfExpiredChanges } from './expired-changes.js';
 import { PartitionCounts } from './partition-counts.js';
 import { RecordFailures } from './record-failures.js';
 import { resetOffsets } from './reset-offsets.js';
@@ -111,7 +112,7 @@ export class StreamsWorker {
       ...options,
       cache: new RecordCache(settings.cacheMaxBytes, EVICTED_CHANGES),
       collector: {
-        send,
+        send: warningOfExpiredChanges(options, send),
         checkRecord: (record) => this.#output.rules.checkRecord(record),
         sizeError: (record) => this.#output.rules.sizeError(record),
         checkTime: (topic, timestamp) => this.#output.rules.checkTime(topic, timestamp),

@@ -35,6 +35,7 @@ export interface TaskSurroundings {
   readonly collector: RecordCollector;
   readonly failures: RecordFailures;
   readonly admin: Admin;
+  readonly resetAdvice: string;
   /** Called when a task that has waited for a promise may have work again. */
   readonly onProgress: () => void;
   committed(partitions: readonly TopicPartition[]): Promise<CommittedOffset[]>;
@@ -81,6 +82,8 @@ export class TaskInstance {
       systemTimeMs: () => platform.clock.now(),
       failures: failures.policy(() => metrics.dropped.record(1)),
       requireCompleteRecords: settings.requireCompleteRecords,
+      reportIncompleteRecords: settings.reportIncompleteRecords,
+      isExactlyOnce: settings.isExactlyOnce,
       onLate: settings.onLateRecord,
       onDropped: () => metrics.dropped.record(1),
       onMistake: (message, fields) => platform.logger.warn(message, { taskId: this.id, ...fields }),
@@ -198,7 +201,7 @@ export class TaskInstance {
       warn(
         this.#surroundings.platform.logger,
         'MLR_WINDOW_RESIZED',
-        'the window size has changed, so stored windows can give wrong results: rename the store, or reset the application',
+        `the window size has changed, so stored windows can give wrong results: rename the store, or reset the application. ${this.#surroundings.resetAdvice}`,
         { fields: { taskId: this.id, ...fields } },
       );
     // A reset clears the metadata of its inputs only. A copy of the cluster has new changelogs too, but clears none, and keeps its times.

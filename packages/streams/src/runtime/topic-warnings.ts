@@ -93,9 +93,23 @@ async function unusedTopics({ admin, topology, applicationId }: TopicCheck, suff
 }
 
 /** The number of offsets after the committed ones, for each topic that has any. */
-async function recordsLeft(admin: Admin, topics: readonly string[], committed: ReadonlyMap<string, number>): Promise<Map<string, number>> {
-  const left = new Map<string, number>();
-  if (topics.length === 0) return left;
+export async function recordsLeft(
+  admin: Admin,
+  topics: readonly string[],
+  committed: ReadonlyMap<string, number>,
+): Promise<Map<string, number>> {
+  const counts = [...(await recordCounts(admin, topics, committed))];
+  return new Map(counts.flatMap(([topic, { left }]) => (left > 0 ? [[topic, left]] : [])));
+}
+
+/** By topic, the number of all offsets, and of those after the committed ones. */
+export async function recordCounts(
+  admin: Admin,
+  topics: readonly string[],
+  committed: ReadonlyMap<string, number>,
+): Promise<Map<string, { all: number; left: number }>> {
+  const counts = new Map(topics.map((topic) => [topic, { all: 0, left: 0 }]));
+  if (topics.length === 0) return counts;
   const places = (await admin.describeTopics(topics)).flatMap(({ topic, partitions }) =>
     partitions.map((_, partition): TopicPartition => ({ topic, partition })),
   );
@@ -103,8 +117,9 @@ async function recordsLeft(admin: Admin, topics: readonly string[], committed: R
   const starts = new Map(earliest.map(({ topic, partition, offset }) => [partitionKey(topic, partition), offset]));
   for (const { topic, partition, offset } of await admin.listOffsets(places.map((place) => ({ ...place, at: 'latest' })))) {
     const key = partitionKey(topic, partition);
-    const count = offset - Math.max(starts.get(key)!, committed.get(key) ?? 0);
-    if (count > 0) left.set(topic, count + (left.get(topic) ?? 0));
+    const count = counts.get(topic)!;
+    count.all += offset - starts.get(key)!;
+    count.left += Math.max(0, offset - Math.max(starts.get(key)!, committed.get(key) ?? 0));
   }
-  return left;
+  return counts;
 }

@@ -9,6 +9,7 @@ import type { RestoreProgress, StreamsSettings } from './streams-options.js';
 
 export interface WorkerOptions {
   readonly topology: Topology;
+  readonly resetAdvice: string;
   readonly settings: StreamsSettings;
   readonly client: ClientOptions;
   readonly platform: Platform;

@@ -1,16 +1,15 @@
 /** Takes the records that a node cannot use, because they are incomplete or late, to their handler, the metric and the log. */
+import { isPromise } from '@millrace/platform/internal/value-kinds';
 import { warn } from '@millrace/platform/internal/warnings';
-import { IncompleteRecordError, type LateRecord, type RecordPart } from '../failures/failed-record.js';
-import type { StreamRecord } from '../processor.js';
+import { errorOf, IncompleteRecordError, type LateRecord, type RecordPart } from '../failures/failed-record.js';
 import { isDeclaredAsync } from '../promises.js';
-import type { Window } from '../windows.js';
 import type { NodeRunner } from './node-runner.js';
 import type { RawRecord } from './record-queues.js';
 import { RunningNode } from './running-node.js';
 import type { TaskOptions } from './task-options.js';
 
 const INCOMPLETE =
-  'skipped an incomplete record, which onFailedRecord gets. Filter such records out, or set requireCompleteRecords to stop at them or to get dead letters';
+  'skipped an incomplete record. Filter such records out, or set requireCompleteRecords to stop at them or to get dead letters';
 
 const BACKLOG =
   'a record is late after a repartition, which mixes partitions that can be as far apart in time as the backlog is long. Set a grace period that covers the longest backlog';
@@ -18,10 +17,15 @@ const BACKLOG =
 const OUT_OF_ORDER =
   'a record is late, because records with later timestamps came first. Raise the grace period, or the historyRetention of a versioned table';
 
+const HANDLER_FAILED =
+  'a record is late, and onLateRecord has failed for it. The handler also gets the records of joins and versioned tables: check their field `processor`';
+
 export class DroppedRecords {
   readonly #options: TaskOptions;
   readonly #runner: NodeRunner;
   readonly #lateHandler = new RunningNode('onLateRecord', null);
+  /** The names of the nodes whose late records cannot fail. */
+  readonly #tolerantNodes = new Set<string>();
   /** By node and missing part. */
   readonly #incompleteCounts = new Map<string, number>();
   /** The maximum so far, so that any warning names a grace period that would have kept all earlier records too. */
@@ -31,16 +35,17 @@ export class DroppedRecords {
     const { onLate } = options;
     this.#options = options;
     this.#runner = runner;
-    this.#lateHandler.processor = { process: (record) => onLate?.(record as LateRecord) };
+    this.#lateHandler.processor = { process: (record) => this.#handle(record as LateRecord) };
     this.#lateHandler.isAsync = isDeclaredAsync(onLate);
   }
 
   /** Gives up the current record, or `raw`. Programs filter in this way, so nothing is rolled back. @throws IncompleteRecordError */
   incomplete(processor: string, missing: RecordPart, raw?: RawRecord): void {
-    const { taskId, requireCompleteRecords, failures, onDropped } = this.#options;
+    const { taskId, requireCompleteRecords, reportIncompleteRecords, failures, onDropped } = this.#options;
     if (requireCompleteRecords === true) throw new IncompleteRecordError(processor, missing);
     onDropped?.();
-    if (failures !== null) this.#runner.failures.notify(new IncompleteRecordError(processor, missing), processor, raw);
+    if (failures !== null && reportIncompleteRecords !== false)
+      this.#runner.failures.notify(new IncompleteRecordError(processor, missing), processor, raw);
     const kind = `${processor} ${missing}`;
     const count = (this.#incompleteCounts.get(kind) ?? 0) + 1;
     this.#incompleteCounts.set(kind, count);
@@ -50,13 +55,15 @@ export class DroppedRecords {
     warn(this.#options, 'MLR_INCOMPLETE_RECORD', INCOMPLETE, { fields: { missing, taskId, processor, topic, partition, offset, count } });
   }
 
-  late(node: RunningNode, record: StreamRecord, window: Window, graceMs: number, streamTimeMs: number): void {
+  late(node: RunningNode, record: Omit<LateRecord, 'taskId' | 'processor' | 'metadata'>, graceMs: number, canFail: boolean): void {
+    const { window } = record;
     const { applicationId, taskId, topology, onLate, onDropped } = this.#options;
     const { metadata } = this.#runner.frameOf(node).record;
     const processor = node.name;
     onDropped?.();
     if (onLate !== undefined) {
-      const late: LateRecord = { ...record, window, taskId, processor, metadata, streamTimeMs };
+      const late: LateRecord = { ...record, taskId, processor, metadata };
+      if (!canFail) this.#tolerantNodes.add(processor);
       this.#runner.cursor.effects++;
       return this.#runner.deliver(this.#lateHandler, late);
     }
@@ -67,5 +74,19 @@ export class DroppedRecords {
     warn(this.#options, 'MLR_LATE_RECORD', message, {
       fields: { taskId, processor, ...metadata, windowStart: window.start, windowEnd: window.end, sufficientGraceMs },
     });
+  }
+
+  #handle(late: LateRecord): unknown {
+    const onLate = this.#options.onLate!;
+    const { taskId, processor, metadata } = late;
+    if (!this.#tolerantNodes.has(processor)) return onLate(late);
+    const report = (error: unknown): void =>
+      warn(this.#options, 'MLR_LATE_RECORD', HANDLER_FAILED, { fields: { taskId, processor, ...metadata, error: errorOf(error).message } });
+    try {
+      const result = onLate(late);
+      return isPromise(result) ? Promise.resolve(result).catch(report) : result;
+    } catch (error) {
+      return report(error);
+    }
   }
 }

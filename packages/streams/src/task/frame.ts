@@ -3,7 +3,7 @@ import { errorOf, isPassing, type Origin } from '../failures/failed-record.js';
 import type { Unit } from '../failures/unit-of-work.js';
 import type { RecordContext } from '../processor.js';
 import { unreadableChangelogOf } from '../state/stored-bytes.js';
-import { StreamsError, TasksLost } from '../streams-error.js';
+import { NeedsReset, StreamsError, TasksLost } from '../streams-error.js';
 import type { Call, Position } from './pending-calls.js';
 import type { Snapshot } from './snapshot.js';
 import type { TakenRecord } from './stream-time.js';
@@ -52,11 +52,13 @@ export class Cursor {
   fatal: Error | null = null;
   readonly #taskId: string;
   readonly #restoredInputs: readonly string[];
+  readonly #resetAdvice: string | undefined;
   readonly #root: Position = [0];
   readonly #outside: Frame;
 
   /** `restoredInputs` are the input topics that serve as changelogs. */
-  constructor(taskId: string, restoredInputs: readonly string[]) {
+  constructor(taskId: string, restoredInputs: readonly string[], resetAdvice: string | undefined) {
+    this.#resetAdvice = resetAdvice;
     this.#restoredInputs = restoredInputs;
     this.#taskId = taskId;
     this.#outside = this.newFrame(noRecord);
@@ -111,7 +113,9 @@ export class Cursor {
     const changelog = unreadableChangelogOf(cause);
     const remedy = this.#restoredInputs.includes(changelog ?? '') ? RESTORED_INPUT : 'use the serde that wrote it, or rename the store';
     const hint = changelog === undefined ? '' : ` (the state in ${changelog} cannot be read: ${remedy})`;
-    const message = `task ${this.#taskId}, ${place}: ${cause.message}${hint}`;
+    const needsReset = cause instanceof NeedsReset || remedy === RESTORED_INPUT;
+    const advice = needsReset && this.#resetAdvice !== undefined ? `. ${this.#resetAdvice}` : '';
+    const message = `task ${this.#taskId}, ${place}: ${cause.message}${hint}${advice}`;
     const failure = isPassing(cause) ? new TasksLost(message, { cause }) : new StreamsError(message, { cause });
     taskErrors.add(failure);
     return failure;

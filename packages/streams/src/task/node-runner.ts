@@ -10,6 +10,7 @@ import { Continuation } from '../promises.js';
 import { StreamsError } from '../streams-error.js';
 import { completed, isChange, isComplete, resultContext } from './forwarded-record.js';
 import { Cursor, noRecord, placeOf, type Frame } from './frame.js';
+import type { HeldChange } from './held-change.js';
 import { warnOfMistake } from './mistakes.js';
 import { again, Call, PendingCalls, punctuators } from './pending-calls.js';
 import type { InputRecord } from './record-queues.js';
@@ -40,6 +41,8 @@ export class NodeRunner {
   readonly failures: FailureHandling;
   /** Null if the task rolls nothing back. */
   readonly rollback: Rollback | null;
+  /** By store. They are released whenever the task becomes idle. */
+  readonly heldChanges: Map<string, HeldChange> = new Map();
   stepsAtOnce: number;
   readonly #options: TaskOptions;
   readonly #time: StreamTime;
@@ -49,7 +52,7 @@ export class NodeRunner {
 
   constructor(options: TaskOptions, time: StreamTime, signal: AbortSignal, onProgress: () => void) {
     const { taskId, failures: policy } = options;
-    const cursor = new Cursor(taskId, [...options.topology.sourceChangelogs.values()]);
+    const cursor = new Cursor(taskId, [...options.topology.sourceChangelogs.values()], options.resetAdvice);
     const rollback = policy?.rollsBack === true ? new Rollback(cursor, policy, signal) : null;
     const backOff = (error: Error, attempts: number): Promise<void> => policy!.backOff(error, attempts, signal);
     this.#options = options;
@@ -58,7 +61,7 @@ export class NodeRunner {
     this.#onProgress = onProgress;
     this.cursor = cursor;
     this.rollback = rollback;
-    this.failures = new FailureHandling({ taskId, cursor, policy, rollback, backOff });
+    this.failures = new FailureHandling({ notifies: options.reportIncompleteRecords !== false, taskId, cursor, policy, rollback, backOff });
     this.stepsAtOnce = options.stepsAtOnce ?? STEPS_AT_ONCE;
     this.calls = new PendingCalls({
       begin: (call) => this.#enter({ ...call.frame }, () => this.#begin(call)),
@@ -144,7 +147,11 @@ export class NodeRunner {
 
   /** Passes on the writes and outputs of the units that have succeeded. @throws StreamsError */
   applyJournal(maxEntries: number = ENTRIES_PER_STEP * this.stepsAtOnce + 1): void {
-    if (!this.#canApply) return;
+    if (this.#canApply) this.#apply(maxEntries);
+    if (this.heldChanges.size > 0 && this.isIdle) for (const held of this.heldChanges.values()) held.release();
+  }
+
+  #apply(maxEntries: number): void {
     const { cursor } = this;
     const frame = cursor.newFrame(noRecord);
     this.#enter(frame, () => {
@@ -203,7 +210,7 @@ export class NodeRunner {
   /** The call of this node that runs now, after an `await`. */
   awaitedCall(node: RunningNode): Call | null {
     if (this.cursor.isInside) return null;
-    const call = node.isConcurrent && node.trace !== null ? node.trace.getStore() : node.started[0];
+    const call = node.isConcurrent && node.trace !== null ? node.trace.current : node.started[0];
     return call === undefined || call.isSettled ? null : call;
   }
 
@@ -381,7 +388,7 @@ export class NodeRunner {
     const { node, work } = call;
     const { trace } = node;
     if (this.rollback?.isCancelled(node) === true) return null;
-    return this.#runPart(call, trace === null ? work : () => trace.run(call, work), node.started[0] !== call);
+    return this.#runPart(call, trace === null ? work : () => trace.run(call), node.started[0] !== call);
   }
 
   /** Runs a call up to its promise or to its end. With `gathers`, its results wait for a later step. So does its failure. */

@@ -95,6 +95,8 @@ export class NodeCalls {
   /** The nodes from which a record can still reach this one, its stores or its topic. */
   before: ReadonlySet<NodeCalls> = new Set();
   sharesStoresWithFollowers = false;
+  /** The highest concurrency up to this node. With fewer calls waiting for a lock, the functions before it would stand idle. */
+  maxLockedCalls = 1;
 
   constructor(name: string, concurrency: number) {
     this.name = name;
@@ -131,7 +133,7 @@ export class PendingCalls {
 
   /** Whether the task must not take another record. */
   get isFull(): boolean {
-    for (const node of this.busy) if (node.isFull) return true;
+    for (const node of this.busy) if (node.isFull || this.#waitsForFollower(node)) return true;
     return false;
   }
 
@@ -185,6 +187,14 @@ export class PendingCalls {
     this.#host.onPending(call);
     call.node.size++;
     this.busy.add(call.node);
+  }
+
+  /** Such calls reach the later async function one by one. More of them would gain nothing, and a stop could not finish them in time. */
+  #waitsForFollower(node: NodeCalls): boolean {
+    if (node.held.length - node.nextHeld < node.maxLockedCalls) return false;
+    for (const other of this.busy)
+      if (other.running > 0 && other.before.has(node) && !node.before.has(other)) return this.#host.isLocked(node.held[node.nextHeld]!);
+    return false;
   }
 
   #canRelease(node: NodeCalls): boolean {

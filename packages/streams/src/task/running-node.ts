@@ -1,12 +1,12 @@
 /** A node of a task, and how it depends on the others. */
-import type { AsyncLocalStorage } from 'node:async_hooks';
 import type { FailedRecord } from '../failures/failed-record.js';
 import type { SharedEntries } from '../failures/shared-entries.js';
 import { allKeys } from '../failures/unit-of-work.js';
 import type { StreamRecord } from '../processor.js';
 import { isOperator } from '../topology/suppliers.js';
 import type { Topology, TopologyNode } from '../topology/topology.js';
-import { identityOf, NodeCalls, type Call } from './pending-calls.js';
+import type { CallTrace } from './call-trace.js';
+import { identityOf, NodeCalls } from './pending-calls.js';
 import type { NodeObserver, TaskProcessor } from './task-options.js';
 
 /** Serializers with rules return a promise for each record. */
@@ -28,7 +28,7 @@ export class RunningNode extends NodeCalls {
   processor: TaskProcessor = { process: () => {} };
   observer: NodeObserver | undefined = undefined;
   /** Finds the call of a processor after an `await`. */
-  trace: AsyncLocalStorage<Call> | null = null;
+  trace: CallTrace | null = null;
   /** Whether its calls begin in a step of their own, when the function that has forwarded the record is done with it. */
   isAsync: boolean;
   /** Whether it may change the objects that it has forwarded: a processor of the application, or an aggregate. */
@@ -100,6 +100,7 @@ export function relateNodes(nodes: readonly RunningNode[], { stores: builders, i
       'parents',
     );
     const path = [...reached([node], 'parents')];
+    node.maxLockedCalls = Math.max(...path.map(({ concurrency }) => concurrency));
     node.statelessPath = path.some(hasState) ? null : new Set(path.map(({ name }) => name));
     if (node.isAsync) node.markAsync();
     node.hasLaterBranch = node.parents.some((parent) => !parent.reusesValues && (parent.hasLaterBranch || parent.children.at(-1) !== node));

@@ -65,12 +65,12 @@ export class StoreAccess {
 
   /** A processor that is not declared `async` has no trace, and is taken to write for its pending call. */
   #isTraced(): boolean {
-    return this.#awaitedCalls().some((call) => call.node.trace === null || call.node.trace.getStore() === call);
+    return this.#awaitedCalls().some((call) => call.node.trace === null || call.node.trace.current === call);
   }
 
   #awaitedCalls(): Call[] {
     const calls = this.#users.flatMap((user) => this.#runner.awaitedCall(user) ?? []);
-    const traced = calls.find((call) => call.node.trace?.getStore() === call);
+    const traced = calls.find((call) => call.node.trace?.current === call);
     // The other processors may be waiting for another record.
     return traced === undefined ? calls : calls.filter(({ frame }) => frame.taken === traced.frame.taken);
   }

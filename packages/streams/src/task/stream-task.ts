@@ -3,7 +3,6 @@
  * nor clocks: records come in through `queues`, and go out through the collector. All its methods are synchronous. A node that returns a
  * promise, or that has much work for one record, leaves a pending call, which `step` continues. The task may only be committed while it has none.
  */
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { setMaxListeners } from 'node:events';
 import { checkChoice, checkFunction } from '../arguments.js';
 import { isPassing, type Retry } from '../failures/failed-record.js';
@@ -17,8 +16,10 @@ import type { StateStore, StoreContext } from '../state/state-store.js';
 import { ProgramError, StreamsError } from '../streams-error.js';
 import type { SinkNode, TopologyNode } from '../topology/topology.js';
 import { milliseconds, type Duration } from '../windows.js';
+import { CallTrace } from './call-trace.js';
 import { DroppedRecords } from './dropped-records.js';
 import { noRecord, placeOf } from './frame.js';
+import { HeldChange } from './held-change.js';
 import { warnOfMistake } from './mistakes.js';
 import { NodeRunner } from './node-runner.js';
 import { OperatorTimes, revertible, type OperatorTime } from './operator-times.js';
@@ -125,7 +126,7 @@ export class StreamTask {
       running.isAsync ||= processor.callsAsyncFunction ?? isDeclaredAsync(process);
       running.reusesValues ||= processor.reusesValues === true;
       const tracesWrites = this.#runner.rollback !== null && running.isAsync && running.stores.size > 0;
-      if ((running.isConcurrent || tracesWrites) && processor.usesContinuations !== true) running.trace = new AsyncLocalStorage();
+      if ((running.isConcurrent || tracesWrites) && processor.usesContinuations !== true) running.trace = new CallTrace(running);
     }
     relateNodes(nodes, topology);
     // Such a processor can rely on the work being done when its `forward` returns.
@@ -285,7 +286,7 @@ export class StreamTask {
     this.abort();
     this.#hasLostChanges ||= this.hasCachedChanges;
     for (const { cache } of this.#caches) cache.close();
-    for (const { trace } of this.#nodes.values()) trace?.disable();
+    for (const { trace } of this.#nodes.values()) trace?.close();
     if (this.#processors.failure !== null) throw this.#processors.failure;
   }
 
@@ -347,15 +348,18 @@ export class StreamTask {
   }
 
   #storeContext(name: string): StoreContext {
-    const { applicationId, topology, collector, partition, cache, openEntries, details } = this.#options;
+    const { applicationId, topology, partition, cache, openEntries, details } = this.#options;
     const changelogTopic = changelogName(topology, applicationId, name);
     const isLogged = topology.stores.get(name)!.logging;
     const users = [...this.#nodes.values()].filter(({ stores }) => stores.has(name));
     const access = new StoreAccess(name, users, this.#runner);
     const send = (record: OutputRecord): undefined => {
       if (record.value !== null && record.value.length > MEASURED_BYTES) this.#checkSize(name, record);
-      const sent = collector.send(record);
-      if (openEntries !== null && sent !== null) this.#logged.set(name, sent);
+      const held = this.#runner.heldChanges.get(name);
+      if (held === undefined) this.#sendChange(name, record);
+      else held.hold(record);
+      // Only work inside the task is followed by a release.
+      if (!this.#runner.cursor.isInside) held?.release();
     };
     return {
       changelogTopic,
@@ -393,6 +397,13 @@ export class StreamTask {
         if (this.#runner.cursor.frame.record === noRecord) this.#processors.checkWriter(name, users);
       },
     };
+  }
+
+  #sendChange(store: string, record: OutputRecord): void {
+    const { collector, openEntries } = this.#options;
+    this.#hasLostChanges ||= this.isAborted;
+    const sent = this.isAborted ? null : collector.send(record);
+    if (openEntries !== null && sent !== null) this.#logged.set(store, sent);
   }
 
   /** The store has the entry already, so the task stops even if a processor catches the error. */
@@ -469,7 +480,12 @@ export class StreamTask {
       },
       incomplete: (missing) => this.#dropped.incomplete(node.name, missing),
       warn: (code, message, oncePer) => warnOfMistake(this.#options, node.name, code, message, oncePer),
-      late: (record, window, graceMs) => this.#dropped.late(node, record, window, graceMs, streamTimeMs()),
+      late: (record, window, graceMs) => this.#dropped.late(node, { ...record, window, streamTimeMs: streamTimeMs() }, graceMs, true),
+      noteLate: (record, window, graceMs) => this.#dropped.late(node, { ...record, window, streamTimeMs: streamTimeMs() }, graceMs, false),
+      logAfterForward: (store) => {
+        if (this.#options.isExactlyOnce !== true)
+          runner.heldChanges.set(store, new HeldChange((record) => this.#sendChange(store, record)));
+      },
       defer: (work) => {
         if (cursor.frame.unit === null) this.#defer(node, work);
         else if (!this.#deferred.has(work)) rollback!.write({ apply: () => this.#defer(node, work) });

@@ -101,6 +101,7 @@ interface Codec<T> {
   decode(bytes: Uint8Array, start: number, indexes: readonly number[]): T;
   readerOf(writer: Codec<T>): Decode<T>;
   decodeChanged?(bytes: Uint8Array, indexes: readonly number[], change: (value: T) => Promise<T>, read: Decode<T>, reader?: Codec<T>): Promise<T>;
+  project?(value: T, writer: Codec<T>): T;
   toPlain(value: T): unknown;
   fromPlain(plain: unknown, like: T): T;
   toCel(value: T): unknown;
@@ -799,18 +800,22 @@ declare const warningCodes: readonly [
   'MLR_WRITES_OUTPUT',
   'MLR_DEAD_LETTER_INPUT',
   'MLR_DEAD_LETTER_MISSING',
+  'MLR_EMPTY_STORE',
+  'MLR_EXPIRED_STATE',
   'MLR_HIDDEN_VALUE',
   'MLR_INCOMPLETE_RECORD',
   'MLR_JOINER_FAILED_AGAIN',
   'MLR_LATE_RECORD',
   'MLR_NO_FOREIGN_KEY',
   'MLR_NO_ROLLBACK',
+  'MLR_OTHER_PARTITIONER',
   'MLR_REUSED_VALUE',
   'MLR_REUSED_YIELD',
   'MLR_ROW_FAILED_TWICE',
   'MLR_SERIAL_PROCESSOR',
   'MLR_SHARED_PROCESSOR',
   'MLR_SHARED_VALUE',
+  'MLR_STATE_WITHOUT_OFFSETS',
   'MLR_STRAY_FORWARD',
   'MLR_UNDECLARED_BUFFERS',
   'MLR_UNREAD_REPARTITION',

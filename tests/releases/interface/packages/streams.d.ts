@@ -727,6 +727,7 @@ interface StreamsOptions extends ClientOptions {
   onFailedRecord?: FailedAttemptHandler;
   deadLetterTopic?: string;
   requireCompleteRecords?: boolean;
+  reportIncompleteRecords?: boolean;
   onLateRecord?: LateRecordHandler;
   onStateChange?: (state: StreamsState, previous: StreamsState) => void;
   onRestore?: (progress: RestoreProgress) => void;
@@ -787,6 +788,7 @@ interface TestDriverOptions {
   onFailedRecord?: FailedAttemptHandler | undefined;
   deadLetterTopic?: string | undefined;
   requireCompleteRecords?: boolean | undefined;
+  reportIncompleteRecords?: boolean | undefined;
 }
 declare class TestInputTopic<K, V> {
   readonly topic: string;
@@ -1071,18 +1073,22 @@ declare const warningCodes: readonly [
   'MLR_WRITES_OUTPUT',
   'MLR_DEAD_LETTER_INPUT',
   'MLR_DEAD_LETTER_MISSING',
+  'MLR_EMPTY_STORE',
+  'MLR_EXPIRED_STATE',
   'MLR_HIDDEN_VALUE',
   'MLR_INCOMPLETE_RECORD',
   'MLR_JOINER_FAILED_AGAIN',
   'MLR_LATE_RECORD',
   'MLR_NO_FOREIGN_KEY',
   'MLR_NO_ROLLBACK',
+  'MLR_OTHER_PARTITIONER',
   'MLR_REUSED_VALUE',
   'MLR_REUSED_YIELD',
   'MLR_ROW_FAILED_TWICE',
   'MLR_SERIAL_PROCESSOR',
   'MLR_SHARED_PROCESSOR',
   'MLR_SHARED_VALUE',
+  'MLR_STATE_WITHOUT_OFFSETS',
   'MLR_STRAY_FORWARD',
   'MLR_UNDECLARED_BUFFERS',
   'MLR_UNREAD_REPARTITION',

@@ -1,0 +1,147 @@
+/** What a task leaves behind when it stops, and what must not stop it. */
+import { describe, expect, test } from 'vitest';
+import { JoinWindows, json, keyValueStore, StreamsBuilder, text, TimeWindows, TopologyTestDriver } from '../src/index.js';
+import { RecordCache } from '../src/state/record-cache.js';
+import { CallTrace } from '../src/task/call-trace.js';
+import { NodeCalls, type Call } from '../src/task/pending-calls.js';
+import { runTask, skipping } from './run-task.js';
+
+// oxlint-disable-next-line no-explicit-any -- these programs are written as in JavaScript
+type Loose = any;
+
+function topologyOf(program: (builder: Loose) => unknown) {
+  const builder = new StreamsBuilder();
+  program(builder);
+  return builder.build();
+}
+
+describe.each([{}, { caching: false }, { historyRetention: 100 }])('a table with %j', (options) => {
+  const failing = { ...skipping(), decide: () => 'fail' as const };
+  test.each([null, failing, { ...failing, rollsBack: false }])(
+    'does not log the row that stops its task, with the policy %j',
+    (failures) => {
+      const topology = topologyOf((b) =>
+        b
+          .table('in', { store: 'rows', ...options })
+          .groupBy((_key: string, row: string) => [row.toUpperCase(), 1])
+          .count(),
+      );
+      const { task, pipe, written } = runTask(topology, { failures, cache: new RecordCache(1_000) });
+      expect(() => {
+        pipe('in', 'good', 'no', 0);
+        pipe('in', 'bad', 7, 1);
+        while (task.canFlush) task.flushOne();
+      }).toThrow('toUpperCase');
+      task.abort();
+      task.close();
+      expect(written('test-rows-changelog')).toEqual([['no', 0]]);
+    },
+  );
+});
+
+describe('a task whose records wait for a store', () => {
+  // A processor's first calls run one by one, so those end at once.
+  const QUICK = 10;
+  const slow = (stream: Loose) =>
+    stream.foreach((_key: string, n: number) => (n < QUICK ? undefined : new Promise(() => {})), { concurrency: 20 });
+  const noting = (context: Loose) => ({
+    process(record: Loose) {
+      context.getStateStore('seen').put(record.key, 1);
+      context.forward(record);
+    },
+  });
+  const noted = (stream: Loose) => stream.process(noting, { stores: ['seen'], buffers: false });
+  const hourly = (stream: Loose) =>
+    stream
+      .groupByKey()
+      .windowedBy(TimeWindows.ofSize('1h'))
+      .max((n: number) => n, { caching: false })
+      .toStream();
+
+  test.each<[number, string, number, (stream: Loose) => unknown]>([
+    [5, 'behind a processor with four keys', 4, (stream) => slow(noted(stream))],
+    [2, 'behind windows', 500, (stream) => slow(hourly(stream))],
+    [20, 'behind a processor with many keys', 500, (stream) => slow(noted(stream))],
+    [20, 'on another branch', 500, (stream) => [hourly(stream), slow(stream)]],
+  ])('takes %i for an async function %s', (expected, _title, keys, program) => {
+    const topology = topologyOf((b) => program(b.addStateStore(keyValueStore({ name: 'seen', key: text(), value: json() })).stream('in')));
+    const { task, add } = runTask(topology, { failures: skipping() });
+    for (let n = 0; n < 500; n++) add('in', `k${n % keys}`, n, n);
+    while (task.step() || (task.canTake && task.process() !== null));
+    expect(500 - QUICK - task.queues.size).toBe(expected);
+  });
+});
+
+const refuse = (): never => {
+  throw new Error('an unexpected value');
+};
+
+describe.each([refuse, async () => refuse()])('an error of onLateRecord (%#)', (onLate) => {
+  async function warningsOf(program: (builder: Loose) => unknown) {
+    const errors: unknown[] = [];
+    const { task, pipe } = runTask(topologyOf(program), { onLate, warn: (_message, fields) => errors.push(fields?.['error']) });
+    pipe('in', 'k', 1, 1_000);
+    pipe('in', 'k', 2, 0);
+    while (!task.isIdle) if (!task.step()) await task.progress();
+    return errors;
+  }
+
+  test.each<[string, (builder: Loose) => unknown]>([
+    ['a join', (b) => b.stream('in').join(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(10))],
+    ['a versioned table', (b) => b.table('in', { store: 'rows', historyRetention: 10 })],
+  ])('is logged for %s', async (_title, program) => {
+    expect(await warningsOf(program)).toEqual(['an unexpected value']);
+  });
+
+  test('stops an aggregation', async () => {
+    await expect(warningsOf((b) => b.stream('in').groupByKey().windowedBy(TimeWindows.ofSize(10)).count())).rejects.toThrow(
+      'an unexpected value',
+    );
+  });
+});
+
+describe('reportIncompleteRecords', () => {
+  const topology = topologyOf((b) =>
+    b
+      .stream('in', { timestampExtractor: ({ value }: Loose) => value.at })
+      .groupBy((_key: string, { coupon }: Loose) => coupon.code)
+      .count(),
+  );
+
+  test.each([
+    [undefined, ['IncompleteRecordError', 'IncompleteRecordError', 'TypeError']],
+    [false, ['TypeError']],
+  ])('=%s gives the handler %j, with the same dead letters', (reportIncompleteRecords, expected) => {
+    const names: string[] = [];
+    const onFailedRecord = ({ error }: Loose) => {
+      names.push(error.name);
+      return 'continue' as const;
+    };
+    const driver = new TopologyTestDriver(topology, { reportIncompleteRecords, onFailedRecord, deadLetterTopic: 'dead' });
+    for (const order of [{ at: 1, coupon: {} }, {}, { at: 1 }]) driver.createInputTopic('in').pipeInput('k', order);
+    expect(names).toEqual(expected);
+    expect(driver.createOutputTopic('dead').readRecords()).toHaveLength(2);
+  });
+
+  test('=false is refused with requireCompleteRecords', () => {
+    expect(() => new TopologyTestDriver(topology, { reportIncompleteRecords: false, requireCompleteRecords: true })).toThrow(
+      'has no effect',
+    );
+  });
+});
+
+test('a trace finds only the calls of its node, also after another one is closed', async () => {
+  const node = new NodeCalls('own', 2);
+  const own = new CallTrace(node);
+  const other = new CallTrace(new NodeCalls('other', 2));
+  const work = async () => {
+    const foreign = other.current;
+    other.close();
+    other.close();
+    await Promise.resolve();
+    return [foreign, own.current];
+  };
+  const call = { node, work } as unknown as Call;
+  expect(await own.run(call)).toEqual([undefined, call]);
+  own.close();
+});
