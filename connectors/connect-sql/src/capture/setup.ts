@@ -27,7 +27,7 @@ export class CaptureSetup<Options extends CaptureOptions> {
   readonly keepsCopiesEqual: boolean;
   /** Whether keys are partitioned by their values. The task sets it at its start. */
   ordersKeys = false;
-  /** Whether the connector ran in the copy mode of release 0.5, whose truncate events it may rely on. The task sets it at its start. */
+  /** Whether the connector ran in the copy mode of release 0.5, whose truncate events it may rely on. The task sets it at its start. @compat 0.5 */
   isOlderCopy = false;
   /** The former names of the renamed tables that the status shows. */
   readonly missedRenames: Set<string> = new Set();

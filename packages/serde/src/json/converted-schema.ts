@@ -13,7 +13,7 @@ export type JsonSchemaDraft = '7' | '2020-12';
 export interface ConvertedSchema {
   /** Has nothing that varies between versions of the library, or between starts of the program. */
   readonly text: string;
-  /** As the library prints it. Subjects that Millrace 0.4 registered have this form. */
+  /** As the library prints it. Subjects that Millrace 0.4 registered have this form. @compat 0.4 */
   readonly libraryText: string;
   /** For a subject that rejects `text`: the forms without defaults that require what its version does, without and with the library's patterns. */
   readonly textsAfter: (registered: string) => string[];

@@ -1,6 +1,7 @@
 /**
  * Keeps programs of Millrace 0.4 working, which do not set `writes` and write values whose output a reader would not get back. Each
  * field holds its output if the record still reads back, and otherwise its input.
+ * @compat 0.4
  */
 import { hasWarned } from '@millrace/platform/internal/warnings';
 import { hasMembers, pathText } from '@millrace/serialization/internal';
