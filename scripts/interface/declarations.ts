@@ -128,11 +128,12 @@ class Collector {
     return name;
   }
 
-  /** Prints a declaration without comments and private members, and with the names that this text has for what it refers to. */
+  /** Prints a declaration without comments and private or internal members, and with the names that this text has for what it refers to. */
   #print(statement: ts.Node): string {
     const visit = (node: ts.Node): ts.Node | undefined => {
       if (node.kind === ts.SyntaxKind.ExportKeyword) return undefined;
       if (ts.isPropertyDeclaration(node) && ts.isPrivateIdentifier(node.name)) return undefined;
+      if (isInternalMember(node)) return undefined;
       const name = ts.isIdentifier(node)
         ? this.#reference(node)
         : ts.isImportTypeNode(node) && node.qualifier
@@ -165,4 +166,9 @@ class Collector {
     const name = ts.isImportSpecifier(alias) ? (alias.propertyName ?? alias.name).text : ts.isNamespaceImport(alias) ? '*' : 'default';
     return this.#import({ from: from.text, name }, symbol.name);
   }
+}
+
+function isInternalMember(node: ts.Node): boolean {
+  const isMember = ts.isClassElement(node) || ts.isTypeElement(node);
+  return isMember && ts.getJSDocTags(node).some(({ tagName }) => tagName.text === 'internal');
 }

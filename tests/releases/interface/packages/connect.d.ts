@@ -128,7 +128,6 @@ interface OptionRow {
   readonly doc: string;
   readonly default?: string | number | boolean | null;
   readonly fallback?: (config: Config) => string | undefined;
-  readonly hasAuto?: boolean;
   readonly check?: string;
   readonly validate?: (value: SettingValue) => string | null;
   readonly importance?: Importance;
@@ -214,7 +213,6 @@ type SchemaType = 'int8' | 'int16' | 'int32' | 'int64' | 'float32' | 'float64' |
 interface SinkConnector<Table extends OptionTable = OptionTable> extends ConnectorBase<Table> {
   readonly kind: 'sink';
   open(context: SinkContext<Table>): SinkTask | Promise<SinkTask>;
-  maxPollRecords?(options: OptionsOf<Table>): number;
 }
 interface SinkContext<Table extends OptionTable> extends TaskContext<Table> {
   skip(record: SinkRecord, error: Error): Promise<void>;
@@ -238,7 +236,6 @@ interface SinkTask {
   flush?(): void | Promise<void>;
   preCommit?(originalTopic: string, partition: number, offset: number): number;
   discard?(originalTopic: string, partition: number): void;
-  onUnreadable?(place: Pick<SinkRecord, 'topic' | 'partition' | 'offset'>, error: Error): void;
   stop?(): void | Promise<void>;
 }
 interface SinkUnderTest extends AsyncDisposable {
@@ -271,7 +268,6 @@ declare class SourceOffsets {
   start(): Promise<void>;
   of(connector: string, partition: SourcePosition): SourcePosition | null;
   allOf(connector: string): readonly SourceOffset[];
-  countOf(connector: string): number;
   store(connector: string, offsets: readonly SourceOffset[]): Promise<void>;
   recordsOf(connector: string, offsets: readonly SourceOffset[]): LogRecord[];
   readToEnd(): Promise<void>;

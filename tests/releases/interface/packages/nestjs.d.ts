@@ -21,11 +21,8 @@ import { ReadPacket } from '@nestjs/microservices';
 import { RecordMetadata } from '@millrace/producer';
 import { RunOptions } from '@millrace/consumer';
 import { Server } from '@nestjs/microservices';
+import { assignors } from '@millrace/consumer';
 type Address = 'bootstrapServers' | 'brokers';
-interface HandlerProblem {
-  readonly message: string;
-  readonly isFatal: boolean;
-}
 declare const MILLRACE_TRANSPORT: symbol;
 declare class MillraceClient extends ClientProxy {
   constructor(options: MillraceClientOptions);
@@ -83,10 +80,8 @@ interface MillraceRunOptions extends Omit<RunOptions, 'eachMessage' | 'eachBatch
 }
 declare class MillraceServer extends Server implements CustomTransportStrategy {
   transportId: symbol;
-  constructor(options: MillraceModuleOptions, producer: Producer, problems: readonly HandlerProblem[]);
   addHandler(pattern: unknown, handler: MessageHandler, isEventHandler?: boolean): void;
   listen(callback: (error?: unknown) => void): void;
-  onBootstrapped(): Promise<void>;
   close(): Promise<void>;
   health(options?: HealthOptions): Promise<Health>;
   on(event: string, listener: Function): () => void;
@@ -118,3 +113,4 @@ export type { MillraceRunOptions };
 export { MillraceServer };
 export { Producer };
 export type { TypedTopic };
+export { assignors };

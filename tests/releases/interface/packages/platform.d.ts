@@ -260,7 +260,6 @@ interface Listener {
 interface ListenerTls {
   current(): Tls;
   onRefused(client: string, reason: string): void;
-  isRefusing?(): boolean;
 }
 type LogFields = Record<string, unknown>;
 type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';

@@ -162,7 +162,6 @@ declare class ProducerBatch {
   succeed(baseOffset: number, logAppendTimeMs: number): void;
   fail(failure: Error, records?: ReadonlyMap<number, Error> | null): void;
   failureOf(index: number): Error | null;
-  isNamed(index: number): boolean;
   metadataOf(index: number, timestamp: number): RecordMetadata;
   markAwaited(index: number): void;
   isAwaited(index: number): boolean;

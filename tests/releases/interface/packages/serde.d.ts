@@ -101,7 +101,6 @@ interface Codec<T> {
   decode(bytes: Uint8Array, start: number, indexes: readonly number[]): T;
   readerOf(writer: Codec<T>): Decode<T>;
   decodeChanged?(bytes: Uint8Array, indexes: readonly number[], change: (value: T) => Promise<T>, read: Decode<T>, reader?: Codec<T>): Promise<T>;
-  project?(value: T, writer: Codec<T>): T;
   toPlain(value: T): unknown;
   fromPlain(plain: unknown, like: T): T;
   toCel(value: T): unknown;
