@@ -181,3 +181,23 @@ test('flush waits for the records before one that is aborted', async () => {
     expect([world.logs[0]!.values, await aborted]).toEqual([['kept'], 'rejected']);
   });
 });
+
+test('a small record does not overtake a large one that waits for memory', async () => {
+  const world = new ProducerWorld(12);
+  const producer = world.producer({ bufferMemory: 1_000, batchSize: 900, lingerMs: 0 });
+  const values = ['a'.repeat(500), 'b'.repeat(500), 'c'];
+  await world.run(async () => {
+    await producer.send({ topic: 't', value: 'first' });
+    await Promise.all(values.map((value) => producer.send({ topic: 't', value })));
+  });
+  expect(world.logs[0]!.values).toEqual(['first', ...values]);
+});
+
+test('warns once while it waits for a missing topic', async () => {
+  const world = new ProducerWorld(13);
+  const warnings = [];
+  const logger = { debug() {}, info() {}, error() {}, warn: (message) => warnings.push(message) };
+  const producer = world.producer({ maxBlockMs: 30_000, logger });
+  await world.run(() => Promise.allSettled([producer.send({ topic: 'nope', value: 'x' })]));
+  expect(warnings.filter((message) => message.startsWith('send waits'))).toEqual(["send waits for metadata of topic 'nope'"]);
+});
