@@ -3,7 +3,7 @@
  * lists those that only an earlier release needs. MILLRACE_RELEASES can name a directory with releases that are built already, such as `0.4/`.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { buildSync } from 'esbuild';
@@ -91,7 +91,8 @@ export function bundled<Exports>(name: string, version: string, contents: string
 }
 
 function bundleBroker(release: Release): string {
-  const sources = sourcesOf(release);
+  // The script bundles nothing if the path by which it is started has a symbolic link.
+  const sources = realpathSync(sourcesOf(release));
   return sharedDirectory(`broker-${release.commit}`, (outdir) => {
     execFileSync(process.execPath, [join(sources, 'scripts/bundle.mjs'), outdir], { cwd: join(sources, 'apps/millrace-broker') });
   });

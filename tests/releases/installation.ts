@@ -1,7 +1,7 @@
 /** Runs nodes, Streams and Connect of any release on one directory, with settings under which nothing expires. */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
-import type { SinkConnector, SourceConnector } from '@millrace/connect';
+import type { SinkConnector, SourceConnector, StartWorkerOptions } from '@millrace/connect';
 import { BrokerProcess } from '../processes/broker-program.js';
 import { freePort } from '../processes/free-port.js';
 import type { Program } from '../processes/program.js';
@@ -119,7 +119,11 @@ export async function call(url: string, method: string, body?: object) {
 
 export const addressesOf = (nodes: readonly RunningNode[]): string => nodes.map(({ port }) => `127.0.0.1:${port}`).join(',');
 
-export const startRegistry = ({ registry }: Packages, bootstrapServers: string) =>
+export const startRegistry = (
+  { registry }: Pick<Packages, 'registry'>,
+  bootstrapServers: string,
+  properties: Record<string, string> = {},
+) =>
   registry.startRegistry({
     properties: {
       'kafkastore.bootstrap.servers': bootstrapServers,
@@ -128,6 +132,7 @@ export const startRegistry = ({ registry }: Packages, bootstrapServers: string) 
       'kafkagroup.heartbeat.interval.ms': '500',
       listeners: 'http://127.0.0.1:0',
       'millrace.log.level': 'silent',
+      ...properties,
     },
   });
 
@@ -177,12 +182,14 @@ export function startWorker(
   bootstrapServers: string,
   connectors: (SourceConnector | SinkConnector)[],
   groupId = 'connect',
+  more: Pick<StartWorkerOptions, 'converters' | 'properties'> = {},
 ) {
   const topics = ['config', 'offset', 'status'].flatMap((name) => [
     [`${name}.storage.topic`, `${groupId}-${name}`],
     [`${name}.storage.replication.factor`, '1'],
   ]);
   return connect!.startWorker({
+    ...more,
     connectors,
     platform: platform.nodePlatform({ log: { write: () => {} } }),
     properties: {
@@ -198,6 +205,7 @@ export function startWorker(
       'session.timeout.ms': '4000',
       'heartbeat.interval.ms': '500',
       'scheduled.rebalance.max.delay.ms': '0',
+      ...more.properties,
     },
   });
 }

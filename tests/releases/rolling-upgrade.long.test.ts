@@ -11,6 +11,7 @@ import { testDirectory } from '../connect/worker-process.js';
 import { seeds } from '../settings/seeds.js';
 import { topicContents } from './contents.js';
 import { earlierBroker, LAST_RELEASE, missingCommit } from './earlier-release.js';
+import { untilInSync } from './in-sync.js';
 import { addressesOf, nodeStarter } from './installation.js';
 import { currentProgram, packages } from './opened-archive.js';
 
@@ -54,11 +55,7 @@ test.skipIf(missing !== null).each(seeds({ short: 1, full: 6 }))(
       await (random.below(3) === 0 ? nodes[id - 1].kill() : nodes[id - 1].stop());
       await load.progress();
       nodes[id - 1] = await start(current, id);
-      const inSyncCounts = async () =>
-        (await admin.describeTopics([...topics, '__consumer_offsets', '__transaction_state'])).flatMap((topic) =>
-          topic.partitions.map(({ inSyncReplicas }) => inSyncReplicas.length),
-        );
-      await expect.poll(async () => new Set(await inSyncCounts()), { interval: 500 }).toEqual(new Set([3]));
+      await untilInSync(admin, topics);
       await load.progress();
     }
     for (const end of open) await end();
