@@ -7,6 +7,7 @@ import { Users } from '../src/auth/users.js';
 import { authenticationOf } from '../src/settings/authentication.js';
 import { interInstance } from '../src/settings/inter-instance.js';
 import { loadSettings, parseListener } from '../src/settings/load-settings.js';
+import { clientAuthentication } from '../src/settings/tls-files.js';
 import { ensureCompactionLag } from '../src/store/compaction-lag.js';
 import { RegistryStory, refusal } from './registry-story.js';
 import { TestServer } from './test-server.js';
@@ -30,6 +31,14 @@ describe('a quoted role', () => {
   });
 
   test('does not give other quotes a meaning', () => expect(parseRoles('a"b, "c, d')).toEqual(['a"b', '"c', 'd']));
+});
+
+test.each([
+  [{}, 'NONE'],
+  [{ 'ssl.client.auth': 'true' }, 'REQUIRED'],
+  [{ 'ssl.client.auth': 'true', 'ssl.client.authentication': 'REQUESTED' }, 'REQUESTED'],
+])('with %j, client certificates are %s', (properties, expected) => {
+  expect(clientAuthentication(load(properties).settings)).toBe(expected);
 });
 
 const tokens = {
