@@ -100,7 +100,11 @@ export async function sharedParts(
   stops.set('quorum', (stop) => void (stop.isMetadataLogClosed = wasClosed));
   const store = new MetadataStore(platform.files, config.metadataLogDir, metadataPath);
   const { log, committed } = await openMetadataLog(platform, config, store, wasClosed);
-  log.onFailed = (_log, error) => void directory?.fail(error);
+  // After a failed read, nothing else would stop a leader that can append no more records.
+  log.onFailed = (_log, error) => {
+    if (directory !== undefined) directory.fail(error);
+    else if (!stops.hasBegun) health.giveUp(`the metadata log has failed: ${error.message}`);
+  };
   const options = {
     ...quorumOptions(config),
     committed,
