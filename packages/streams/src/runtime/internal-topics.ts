@@ -193,7 +193,7 @@ export async function prepareTopics(
     const count = present.get(topic);
     if (count !== undefined && count !== partitions)
       throw new StreamsError(
-        `internal topic '${topic}' has ${count} partitions, and the topology needs ${partitions}. If an input has got more partitions, its keys have moved, but its earlier records have not: copy it to a new topic, or joins and totals can miss those. ${resetAdvice}`,
+        `internal topic '${topic}' has ${count} partitions, and the topology needs ${partitions}. If an input has got more partitions, its keys have moved, but its earlier records have not, and a reset alone gives wrong joins and totals. First copy its records by key to a new topic, and read that one. ${resetAdvice}`,
       );
   }
   await updateSettings(

@@ -108,6 +108,7 @@ function newestTwinsFirst(versions: readonly CopiedVersion[]): CopiedVersion[] {
 function changeOf(one: CopiedVersion, old: CopiedVersion | undefined): Change | undefined {
   const resource = versionKey(one);
   if (old === undefined) return { action: 'create', resource, detail: `ID ${one.id}${one.deleted ? ', soft-deleted' : ''}` };
+  if (one.id !== old.id) return { action: 'update', resource, detail: `ID ${old.id} in this registry, and ID ${one.id} in the file` };
   if (one.deleted && !old.deleted) return { action: 'delete', resource, detail: 'soft-deleted, as in the file' };
   if (old.deleted && !one.deleted)
     return { action: 'update', resource, detail: 'restored', warning: 'it was deleted in this registry, and producers may use it again' };
