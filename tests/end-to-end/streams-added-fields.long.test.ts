@@ -4,6 +4,7 @@ import { startRegistry } from '@millrace/schema-registry';
 import * as serdes from '@millrace/serde';
 import { JoinWindows, json, StreamsBuilder, text, TopologyTestDriver, type Serde } from '@millrace/streams';
 import { afterAll, describe, expect, test } from 'vitest';
+import { knownBug } from '../settings/known-bug.js';
 import { seeds } from '../settings/seeds.js';
 import { patiently, streamsSetup } from './streams-setup.js';
 
@@ -141,6 +142,17 @@ describe.each(['json', 'protobuf'] as const)('%s still refuses an undeclared fie
 test.each(['avro', 'json'] as const)('%s with useLatestVersion stops if the changelog has an older subject of its own', async (format) => {
   const piped = pipeAdded(format, serdeOf(format, latest, latest), (rows) => rows.toTable({ store: 'own' }), { deadLetterTopic: 'dead' });
   await expect(piped).rejects.toThrow(/Register the record's schema in subject app\d+-own-changelog-value/);
+});
+
+knownBug('the functions of a table see an added Protobuf field that its store keeps', 'to deeply equal', async () => {
+  const notes: unknown[] = [];
+  const program = (rows: Loose) =>
+    rows
+      .toTable({ store: 'own' })
+      .toStream()
+      .peek((_key: string, row: Loose) => notes.push(row.note));
+  await pipeAdded('protobuf', serdeOf('protobuf', latest, latest), program);
+  expect(notes).toEqual(['x']);
 });
 
 test('a stream that stores none of its input keeps what it reads', async () => {

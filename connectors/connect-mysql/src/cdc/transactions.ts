@@ -4,7 +4,7 @@
  */
 import type { SourceRecord } from '@millrace/connect';
 import type { TableName } from '@millrace/connect-sql';
-import { fullName, maxBytesOf, TransactionCounts, type Batches, type Change } from '@millrace/connect-sql/internal';
+import { fullName, maxBytesOf, reportSkippedTruncate, TransactionCounts, type Batches, type Change } from '@millrace/connect-sql/internal';
 import { eventTypes, inflated, rewound, rotationOf, rowsOf, tableMapOf, type Event, type Rows, type TableMap } from '../binlog/events.js';
 import { controlOf, Groups, type Group } from '../binlog/groups.js';
 import { GtidSet } from '../binlog/gtids.js';
@@ -260,7 +260,7 @@ export class Transactions {
       progress.incremental.discard(fullName(effect.name));
       if (definition !== emptyTable || (event.flags & THREAD_SPECIFIC) === 0) {
         changes = describe(session, effect.name, definition).table.changes('t', null, null, moment);
-        if (changes.length === 0) setup.warn(`${fullName(effect.name)} was truncated, and no record says so. See skipped.operations.`);
+        if (changes.length === 0) reportSkippedTruncate(session, fullName(effect.name));
       }
     } else if (effect.kind === 'rows') {
       reportWrite(await capturedTarget(session, effect.names));

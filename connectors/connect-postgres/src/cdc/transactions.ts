@@ -1,6 +1,15 @@
 /** Turns the messages of a slot into records, and leaves out those that the progress has passed already. */
 import type { SourceRecord } from '@millrace/connect';
-import { completed, emptyRow, fullName, TransactionCounts, type Change, type Row, sizeOf } from '@millrace/connect-sql/internal';
+import {
+  completed,
+  emptyRow,
+  fullName,
+  reportSkippedTruncate,
+  TransactionCounts,
+  type Change,
+  type Row,
+  sizeOf,
+} from '@millrace/connect-sql/internal';
 import { describeRelation, type DescribedRelation } from './describe.js';
 import { transactionId, type Moment } from './envelope.js';
 import { trackProtectedColumns } from './former-names.js';
@@ -218,8 +227,7 @@ export class Transactions {
     progress.incremental.discard(fullName(table.name));
     // In the topic of its partitioned table, the truncation of one partition would remove the rows of all.
     const changes = table.name === relation ? table.changes('t', null, null, this.#moment(lsn)) : [];
-    if (changes.length === 0 && !setup.keepsCopiesEqual)
-      setup.warn(`${fullName(relation)} was truncated, and no record says so. See skipped.operations.`);
+    if (changes.length === 0 && !setup.keepsCopiesEqual) reportSkippedTruncate(this.#session, fullName(relation));
     return changes;
   }
 

@@ -101,6 +101,33 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect([...capture.notes]).toEqual(['deletes in public.t']);
   });
 
+  test.each([
+    [{}, ['deletes in public.t']],
+    [{ 'skipped.operations': 't' }, []],
+    [{ 'skipped.operations': 'none' }, []],
+  ])('a TRUNCATE with %o leaves the notes %j', async (options, notes) => {
+    const { capture, migrate } = await started(TABLE, options);
+    await migrate('TRUNCATE t');
+    expect([...capture.notes]).toEqual(notes);
+  });
+
+  knownBug('the note about converted keys outlasts a snapshot', 'to not deeply equal', async () => {
+    const tables = `${TABLE}; CREATE TABLE signals (id serial PRIMARY KEY, type text, data text)`;
+    const { sql, capture, migrate } = await started(tables, { 'signal.data.collection': 'public.signals' });
+    await migrate('ALTER TABLE t ALTER id TYPE bigint USING id + 100');
+    await sql(`INSERT INTO signals (type, data) VALUES ('execute-snapshot', '{"data-collections": ["public.t"]}')`);
+    await capture.untilEvent('t r101');
+    await capture.until(() => !JSON.stringify(capture.offset).includes('jobs'));
+    expect([...capture.notes]).not.toEqual([]);
+  });
+
+  knownBug('a dropped partition gets a note', 'to not deeply equal', async () => {
+    const tables = 'CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1)';
+    const { capture, migrate } = await started(`${tables}; INSERT INTO t VALUES (1)`, {}, postgresCdcSource);
+    await migrate('DROP TABLE t1');
+    expect([...capture.notes]).not.toEqual([]);
+  });
+
   test('reads an outbox again on request', async () => {
     const { capture, migrate } = await started(TABLE, { ...outbox, 'snapshot.altered.tables': 'true' });
     expect(await migrate('ALTER TABLE t ADD vip bool DEFAULT false')).toEqual([]);

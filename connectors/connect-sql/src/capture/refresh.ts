@@ -4,7 +4,7 @@
  * a truncate event comes first if the key has other columns. No other loss of keys can be known, so `wantsTruncate` leaves it to the user.
  */
 import type { DamageOptions, OptionTable, SourceContext } from '@millrace/connect';
-import { reportDamageTo } from '@millrace/connect/internal';
+import { isAuto, reportDamageTo } from '@millrace/connect/internal';
 import type { IncrementalSnapshot } from './incremental-snapshot.js';
 import { hasOlderCopyMode, type CaptureOptions } from './options.js';
 import type { CaptureSetup } from './setup.js';
@@ -94,6 +94,15 @@ export function reportDamage(
 ): void {
   if (reason !== null) setup.warn(reason);
   void reportDamageTo(context, subject, reason, options);
+}
+
+/** A user who sets `skipped.operations` has decided about truncations, and gets only the warning. */
+export function reportSkippedTruncate({ context, setup }: Omit<Reporter, 'progress'>, table: string): void {
+  const problem = `${table} was truncated, and no record says so`;
+  setup.warn(`${problem}. See skipped.operations.`);
+  if (!isAuto(context.config['skipped.operations'])) return;
+  const prevention = 'Set skipped.operations to none to send truncate events, or to t to get no such note';
+  void reportDamageTo(context, `deletes in ${table}`, `${problem}. ${OLD_ROWS_REMEDY}. ${prevention}.`, ofCopies);
 }
 
 /** No record removes the rows of a table that is dropped or renamed, so a later table of that name shares its topic with them. */
