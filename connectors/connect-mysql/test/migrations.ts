@@ -93,6 +93,20 @@ export function migrations(stack: Stack): void {
     }
   });
 
+  test.each([
+    ['DROP PARTITION q', ['old keys in shop.t']],
+    ['TRUNCATE PARTITION p', ['old keys in shop.t']],
+    ['DROP PRIMARY KEY, ADD PRIMARY KEY (id, n)', ['old keys in shop.t', 'values in shop.t']],
+    ['MODIFY id bigint', []],
+    ['ADD PARTITION (PARTITION r VALUES IN (3))', []],
+  ])('outside the copy mode, %s leaves the notes %j', async (clause, notes) => {
+    const partitions = 'PARTITION BY LIST (id) (PARTITION p VALUES IN (1), PARTITION q VALUES IN (2))';
+    const capture = await stack.capture(`CREATE TABLE t (id int PRIMARY KEY, n int NOT NULL) ${partitions}; INSERT INTO t VALUES (1, 0)`);
+    await stack.settle(capture, `ALTER TABLE t ${clause}`);
+    expect([...capture.notes]).toEqual(notes);
+    expect(capture.events.filter((event) => event.startsWith('t '))).toEqual(['t r1']);
+  });
+
   test('truncates unasked only if the key has other columns', async () => {
     const definition =
       'CREATE TABLE t (id int PRIMARY KEY, n int) PARTITION BY LIST (id) (PARTITION p VALUES IN (1), PARTITION q VALUES IN (2))';

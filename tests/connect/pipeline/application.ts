@@ -4,7 +4,8 @@ import { useForeignKeys } from './foreign-keys.js';
 import { useGeneratedFields } from './generated-fields.js';
 import { createJoinTable, keyMigrations } from './key-migrations.js';
 import { useLogTable } from './log-table.js';
-import { createAgain, tableMigrations } from './table-migrations.js';
+import { usePartitionedTable } from './partitioned-table.js';
+import { createAgain, renumber, tableMigrations, truncate } from './table-migrations.js';
 
 export type Dialect = 'postgres' | 'mysql';
 
@@ -135,7 +136,7 @@ export class Application {
     };
   }
 
-  /** The migrations that a source without the copy mode can follow with its notes: those of columns, and a table that is created again. */
+  /** The migrations that a source without the copy mode can follow with its notes: those of columns, and those that remove keys. */
   plainStory(): Story {
     this.#createModel();
     const setup = this.#steps.splice(0).flatMap(({ sql }) => sql ?? []);
@@ -143,11 +144,12 @@ export class Application {
     for (let round = 0; round < 7; round++) {
       this.disturb();
       this.pick(this.#migrations)(this.pick(this.tables));
-      if (this.#random.below(5) === 0) createAgain(this, this.pick(this.tables));
+      if (this.#random.below(3) === 0) this.pick([createAgain, truncate, renumber])(this, this.pick(this.tables));
       for (let writes = this.#random.below(4); writes > 0; writes--) this.write(this.pick(this.tables));
     }
     this.#compare();
     this.#backfill(this.tables[0]);
+    if (this.#random.below(2) === 0) usePartitionedTable(this);
     return this.#storyAfter(setup);
   }
 
@@ -238,10 +240,10 @@ export class Application {
     this.createTable([id, ...fields], [id]);
   }
 
-  createTable(columns: Column[], key: Column[], rows = 5): Table {
+  createTable(columns: Column[], key: Column[], rows = 5, partitioning = ''): Table {
     const table = { name: '', columns: [...columns], key, constraint: this.newName('primary'), isFull: false };
     this.#nameTable(table);
-    this.run(this.creation(table));
+    this.run(`${this.creation(table)} ${partitioning}`);
     this.tables.push(table);
     this.#former.set(table, []);
     for (let row = 0; row < rows; row++) this.insert(table);

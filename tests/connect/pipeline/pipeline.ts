@@ -181,6 +181,7 @@ export class Pipeline {
       ...(this.#seed % 2 === 0 && { 'column.optional': guideSource['column.optional'] }),
       ...(this.#setup === 'undeclared truncates' && { ...signals, 'truncate.rewritten.tables': 'auto' }),
       ...(this.#setup === 'no copy mode' && { ...signals, 'keep.copies.equal': 'false', 'ordered.partitions': 'true' }),
+      ...(this.#setup === 'no copy mode' && this.#source.dialect === 'postgres' && { 'publish.via.partition.root': 'true' }),
     });
     const byPattern = { ...to.sink(`${name}_copy`, guideSink['table.name.format']), 'topics.regex': `db\\.${name}\\.table_.*` };
     const byList = {

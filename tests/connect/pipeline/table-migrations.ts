@@ -1,13 +1,7 @@
 /** The migrations after which a copy has rows that the table lacks, although the log has no deletes for them. */
 import type { Application, Table } from './application.js';
 
-export const tableMigrations: ((app: Application, table: Table) => void)[] = [
-  createAgain,
-  renameAndBack,
-  rebuild,
-  (app, table) => app.run(`TRUNCATE TABLE ${table.name}`),
-  renumber,
-];
+export const tableMigrations: ((app: Application, table: Table) => void)[] = [createAgain, renameAndBack, rebuild, truncate, renumber];
 
 /** A rollback drops a model, and the next deployment creates it. */
 export function createAgain(app: Application, table: Table): void {
@@ -18,6 +12,10 @@ export function createAgain(app: Application, table: Table): void {
   create(app, table, table.name);
   app.tables.push(table);
   app.insert(table);
+}
+
+export function truncate(app: Application, table: Table): void {
+  app.run(`TRUNCATE TABLE ${table.name}`);
 }
 
 function renameAndBack(app: Application, table: Table): void {
@@ -46,7 +44,7 @@ function rebuild(app: Application, table: Table): void {
 }
 
 /** The key keeps its name and stays a number. */
-function renumber(app: Application, table: Table): void {
+export function renumber(app: Application, table: Table): void {
   const [id] = table.columns;
   if (table.key.length !== 1 || table.key[0] !== id) return;
   const isMysql = app.dialect === 'mysql';

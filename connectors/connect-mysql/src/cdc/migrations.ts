@@ -1,6 +1,6 @@
 /** Finds the DDL after which a topic no longer gives its table, because the log has no rows for what the statement did. */
 import type { TableName } from '@millrace/connect-sql';
-import { fullName, handleReusedName, refreshTable, wantsTruncate, warnOfRename } from '@millrace/connect-sql/internal';
+import { fullName, handleReusedName, refreshTable, reportOldKeys, wantsTruncate, warnOfRename } from '@millrace/connect-sql/internal';
 import type { Catalog, ColumnSource, TableChange } from '../ddl/catalog.js';
 import type { Effect } from '../ddl/statements.js';
 import { isSameCharset, isUnsigned, kindOf, labelsOf, typesByName, type Column, type Table } from '../ddl/table.js';
@@ -18,7 +18,7 @@ const widening = [
 export function trackMigration(session: Session, { database, tables, movesRows, receiver }: Effect & { readonly kind: 'schema' }): void {
   const { setup, catalog } = session;
   const dropped = database?.charset === null ? catalog.names.filter(({ schema }) => schema === catalog.folded(database.name)) : [];
-  const moves = setup.keepsCopiesEqual && movesRows === true ? ['a statement has added or removed rows'] : [];
+  const moves = movesRows === true ? ['a statement has added or removed rows'] : [];
   for (const change of tables) {
     const { type, name, previous = name, table } = change;
     const isRenamed = fullName(previous) !== fullName(name);
@@ -28,23 +28,20 @@ export function trackMigration(session: Session, { database, tables, movesRows, 
     if (type === 'DROP' || !isFollowed(session, name)) continue;
     // One statement can free a name and give it away, as a swap and CREATE OR REPLACE do.
     const isReused = catalog.isVacated(name) || ((isRenamed || type === 'CREATE') && catalog.tableOf(name) !== null);
-    const lostKeys = setup.keepsCopiesEqual && type === 'ALTER' ? unloggedDeletes(session, change, moves) : [];
+    const lostKeys = type === 'ALTER' ? unloggedDeletes(session, change, moves) : [];
     // A shadow table nearly always has the rows of its original, so only the copy mode acts on it.
     const isInDoubt = setup.keepsCopiesEqual ? lostKeys.length === 0 : originalsOf(previous).length === 0;
     if (isReused && isInDoubt) handleReusedName(session, fullName(name));
     if (type !== 'ALTER') continue;
     const hasKey = table === null || table.primaryKeyColumnNames.length > 0 || setup.filters.choosesKey(name);
-    const causes = [...new Set([...unloggedChanges(session, change), ...moves, ...lostKeys])];
+    const causes = [...new Set([...unloggedChanges(session, change), ...(setup.keepsCopiesEqual ? [...moves, ...lostKeys] : [])])];
+    if (lostKeys.length > 0) reportOldKeys(session, fullName(name), causes);
     refreshTable(session, { table: fullName(name), causes, hasKey, truncates: lostKeys.length > 0 });
   }
-  if (receiver !== undefined && setup.keepsCopiesEqual && isFollowed(session, receiver)) {
+  if (receiver !== undefined && isFollowed(session, receiver)) {
     const causes = ['it has got the rows of a partition'];
-    refreshTable(session, {
-      table: fullName(receiver),
-      causes,
-      hasKey: true,
-      truncates: wantsTruncate(session, fullName(receiver), causes),
-    });
+    const truncates = wantsTruncate(session, fullName(receiver), causes);
+    if (setup.keepsCopiesEqual) refreshTable(session, { table: fullName(receiver), causes, hasKey: true, truncates });
   }
   for (const name of dropped)
     if (isFollowed(session, name)) setup.warn(`${fullName(name)} was dropped, and no record removes its rows from its topic.`);

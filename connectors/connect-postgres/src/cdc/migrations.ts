@@ -1,5 +1,5 @@
 /** Compares captured tables with their last known shapes, and has those read again whose values DDL has changed. */
-import { fullName, refreshTable, wantsTruncate } from '@millrace/connect-sql/internal';
+import { fullName, refreshTable, reportOldKeys, reportStaleValues, wantsTruncate } from '@millrace/connect-sql/internal';
 import { endOfLog, findKeys, select, type Table } from './catalog.js';
 import { generatedRemedy, readsGenerated } from './generated-columns.js';
 import type { Relation } from './pgoutput.js';
@@ -41,6 +41,7 @@ interface Columns {
 /** The arguments pair each table with those that hold its rows. */
 const LEAVES = 'unnest($1::oid[], $2::oid[]) leaves(root, leaf)';
 const MAX_FORMER_KEYS = 10;
+const ATTACHED = 'a partition was attached';
 
 export async function trackMigrations(session: Session, tables: Iterable<Table> = session.selection.captured): Promise<void> {
   const { progress, selection, setup, stamps } = session;
@@ -76,7 +77,7 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
       key,
       keyVersion: [...new Set(versions.filter((_version, index) => identifiers.includes(defined[index]!.name!)))].join(),
       hadIdentity: last?.hadIdentity === true || selection.hasIdentity(table),
-      ...(setup.keepsCopiesEqual && table.isPartitioned && { partitions: stamp.partitions ?? [], leaves }),
+      ...(table.isPartitioned && { partitions: stamp.partitions ?? [], leaves }),
       ...(setup.keepsCopiesEqual && !hasGeneratedKey(session, table, defined, key) && { readsGenerated: true }),
     };
     // A renamed table gets a snapshot for its new topic anyway.
@@ -87,9 +88,16 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
     // A table often loses its key for one statement of a migration, and would need a blocking snapshot then.
     const hasNewKey = key.length > 0 && (earlier.key ?? key).join() !== key.join() && !setup.filters.choosesKey(table);
     if (hasNewKey) causes.push(`its key has changed to (${keyNamesOf(today, key).join(', ')})`);
-    if (await hasAttachedRows(session, earlier, found)) causes.push('a partition was attached');
-    const lostKeys = setup.keepsCopiesEqual && last !== undefined ? unloggedDeletes(session, table, last, found) : [];
-    await refresh(session, table, [...new Set([...causes, ...lostKeys])], lostKeys.length > 0);
+    const isAttached = await hasAttachedRows(session, earlier, found);
+    const lostKeys = last === undefined ? [] : unloggedDeletes(session, table, last, found);
+    if (setup.keepsCopiesEqual) causes.push(...(isAttached ? [ATTACHED] : []), ...lostKeys);
+    else if (isAttached)
+      reportStaleValues(
+        session,
+        name,
+        `${name}: ${ATTACHED}, and the log has no rows for that. Copies lack them until you signal a snapshot.`,
+      );
+    await refresh(session, table, [...new Set(causes)], lostKeys.length > 0);
     shapes.set(oid, { ...today, formerKeys: await formerKeysOf(session, last, stamp) });
     stamps.set(oid, JSON.stringify(stamp));
     warnOfOmittedColumns(session, table, defined);
@@ -187,7 +195,7 @@ export async function trackUnseenMigrations(session: Session): Promise<void> {
     const causes = captured.map((name) => `the column ${name} was added or changed`);
     const { primary } = await findKeys(client, oid);
     const touchesKey = primary.length === 0 || setup.filters.choosesKey(table) || primary.some((name) => names.includes(name));
-    await refresh(session, table, causes, touchesKey && wantsTruncate(session, fullName(table), causes));
+    await refresh(session, table, causes, setup.keepsCopiesEqual && touchesKey && wantsTruncate(session, fullName(table), causes));
   }
 }
 
@@ -230,6 +238,7 @@ async function formerKeysOf({ client, progress }: Session, earlier: Shape | unde
 /** @param hasLostKeys whether keys are known or declared to be gone */
 async function refresh(session: Session, table: Table, causes: readonly string[], hasLostKeys: boolean): Promise<void> {
   const { client, setup } = session;
+  if (hasLostKeys) reportOldKeys(session, fullName(table), causes);
   const truncates = hasLostKeys && setup.keepsCopiesEqual;
   if (causes.length === 0 || (awaitsAllRows(session, table) && !truncates)) return;
   if (truncates) await checkReadable(session, table);

@@ -111,21 +111,34 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect([...capture.notes]).toEqual(notes);
   });
 
-  knownBug('the note about converted keys outlasts a snapshot', 'to not deeply equal', async () => {
+  test.each([
+    ['ALTER id TYPE bigint USING id + 100', ['old keys in public.t']],
+    ['DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, n)', ['old keys in public.t']],
+    ['ALTER n TYPE bigint USING n + 100', []],
+  ])('after %s, a snapshot leaves the notes %j', async (clause, notes) => {
     const tables = `${TABLE}; CREATE TABLE signals (id serial PRIMARY KEY, type text, data text)`;
     const { sql, capture, migrate } = await started(tables, { 'signal.data.collection': 'public.signals' });
-    await migrate('ALTER TABLE t ALTER id TYPE bigint USING id + 100');
+    await migrate(`ALTER TABLE t ${clause}`);
+    expect([...capture.notes]).toContain('values in public.t');
     await sql(`INSERT INTO signals (type, data) VALUES ('execute-snapshot', '{"data-collections": ["public.t"]}')`);
-    await capture.untilEvent('t r101');
-    await capture.until(() => !JSON.stringify(capture.offset).includes('jobs'));
-    expect([...capture.notes]).not.toEqual([]);
+    await capture.until(() => !capture.notes.has('values in public.t'));
+    expect([...capture.notes]).toEqual(notes);
   });
 
-  knownBug('a dropped partition gets a note', 'to not deeply equal', async () => {
+  const attach = 'CREATE TABLE t2 (LIKE t); INSERT INTO t2 VALUES (2); ALTER TABLE t ATTACH PARTITION t2 FOR VALUES IN (2)';
+  test.each([
+    ['DROP TABLE t1', ['old keys in public.t']],
+    ['ALTER TABLE t DETACH PARTITION t1', ['old keys in public.t']],
+    [attach, ['values in public.t']],
+    ['CREATE TABLE t2 PARTITION OF t FOR VALUES IN (2); INSERT INTO t VALUES (2)', []],
+  ])('%s leaves the notes %j, and starts no snapshot', async (statements, notes) => {
     const tables = 'CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1)';
-    const { capture, migrate } = await started(`${tables}; INSERT INTO t VALUES (1)`, {}, postgresCdcSource);
-    await migrate('DROP TABLE t1');
-    expect([...capture.notes]).not.toEqual([]);
+    const options = { 'snapshot.altered.tables': 'true' };
+    const { capture, migrate } = await started(`${tables}; INSERT INTO t VALUES (1)`, options, postgresCdcSource);
+    await migrate(statements);
+    expect([...capture.notes]).toEqual(notes);
+    expect(JSON.stringify(capture.offset)).not.toContain('jobs');
+    expect(capture.events.filter((event) => /^t [rt]/.test(event))).toEqual(['t r1']);
   });
 
   test('reads an outbox again on request', async () => {

@@ -41,7 +41,7 @@ export function refreshTable(reporter: Reporter, refresh: Refresh): void {
     throw new Error(
       `${problem}. No snapshot can start, because ${obstacle}. Remedy: change that, or set keep.copies.equal=false to go on with copies that are out of date.`,
     );
-  const message = `${problem}. Copies are out of date until you signal ${snapshot}. None starts by itself, because ${obstacle}. If keys have changed, empty the copies before the snapshot.`;
+  const message = `${problem}. Copies are out of date until you signal ${snapshot}. None starts by itself, because ${obstacle}.`;
   reportStaleValues(reporter, table, message);
 }
 
@@ -49,6 +49,14 @@ export function refreshTable(reporter: Reporter, refresh: Refresh): void {
 export function reportStaleValues(reporter: Reporter, table: string, reason: string): void {
   reporter.setup.wholeSnapshots.delete(table);
   reportDamage(reporter, `values in ${table}`, reason, ofCopies);
+}
+
+/** Only the copy mode sends truncate events, so any other task stores this note. A snapshot removes neither old keys nor the note. */
+export function reportOldKeys(reporter: Reporter, table: string, causes: readonly string[]): void {
+  if (reporter.setup.keepsCopiesEqual || causes.length === 0) return;
+  const problem = `${table} may have lost keys, and no record removes them: ${causes.join(', ')}`;
+  const otherwise = 'If no consumer keeps a copy, set snapshot.altered.tables=false';
+  void reportDamageTo(reporter.context, `old keys in ${table}`, `${problem}. ${OLD_ROWS_REMEDY}. ${otherwise}.`, ofCopies);
 }
 
 /**
@@ -62,6 +70,7 @@ export function wantsTruncate(
   isImplied: boolean = hasOlderCopyMode(reporter.context.config),
 ): boolean {
   const { setup, progress } = reporter;
+  reportOldKeys(reporter, table, causes);
   if (!setup.keepsCopiesEqual || causes.length === 0) return false;
   const declared = setup.options['truncate.rewritten.tables'];
   if (declared !== null) return declared;
