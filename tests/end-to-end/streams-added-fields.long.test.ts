@@ -155,6 +155,16 @@ knownBug('the functions of a table see an added Protobuf field that its store ke
   expect(notes).toEqual(['x']);
 });
 
+test.each([
+  [latest, [expect.stringMatching(/records of version 2 of subject .* reads them with version 1 until a restart/)]],
+  [{}, []],
+])('a table whose Protobuf deserializer has %o warns only if it hides an added field', async (reading, expected) => {
+  const warnings: string[] = [];
+  const value = serdeOf('protobuf', latest, { ...reading, onWarning: (warning: string) => warnings.push(warning) });
+  await pipeAdded('protobuf', value, (rows) => rows.toTable({ store: 'own' }));
+  expect(warnings).toEqual(expected);
+});
+
 test('a stream that stores none of its input keeps what it reads', async () => {
   const notes: unknown[] = [];
   const program = (rows: Loose) =>

@@ -149,15 +149,21 @@ export class RegistryDeserializer<T> implements InputDeserializer<T> {
     const { schemaType } = this.#format;
     if (this.#settings.registry.latestTtlMs !== undefined || this.#options.useLatestWithMetadata !== undefined) return false;
     if (schemaType === 'AVRO' && this.#ownSchema !== undefined) return false;
-    // A Protobuf message keeps the bytes of fields that its reader does not know.
-    return this.#options.useLatestVersion === true ? schemaType !== 'PROTOBUF' : storing.usesLatestVersion === true;
+    return this.#options.useLatestVersion === true || storing.usesLatestVersion === true;
   }
 
   async #isNewer(topic: string, subject: string, writer: RegisteredSchema): Promise<boolean> {
     const atStart = this.#startVersions.get(topic);
     if (atStart === undefined || atStart.id === writer.id) return false;
     const version = await versionOf(this.#settings.registry, subject, writer).catch(undefinedIfUnusable);
-    return version !== undefined && version > atStart.version;
+    if (version === undefined || version <= atStart.version) return false;
+    if (this.#format.schemaType !== 'PROTOBUF' || this.#options.useLatestVersion !== true) return true;
+    // A Protobuf message keeps the bytes of fields that its reader does not know. Output topics would refuse them as named fields.
+    this.#settings.warn(
+      'MLR_UNSEEN_FIELDS',
+      `topic ${topic} has records of version ${version} of subject ${subject}, but useLatestVersion reads them with version ${atStart.version} until a restart. Stores keep the added fields, so a total that uses one is wrong afterwards. Set useLatestVersion only in the serializer, or pass generated code as messages`,
+    );
+    return false;
   }
 
   #noted(reader: Reader<T>, value: T): T {
