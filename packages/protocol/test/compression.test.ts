@@ -54,6 +54,13 @@ describe.each(compressing)('%s', (_name, codec) => {
     expect(errorOf(() => codec.decompress(bomb, MAX_BYTES))).toBeInstanceOf(ProtocolError);
   });
 
+  test('refuses incompressible bytes beyond the limit', () => {
+    const dice = new Dice(1);
+    const packed = codec.compress(Uint8Array.from({ length: 1_000 }, () => dice.below(256)));
+    expect(codec.decompress(packed, 1_000)).toHaveLength(1_000);
+    expect(errorOf(() => codec.decompress(packed, 999))).toBeInstanceOf(ProtocolError);
+  });
+
   test('refuses incomplete data', () => {
     const packed = codec.compress(Uint8Array.from({ length: 3000 }, (_, at) => (at * at) >>> 5));
     for (let length = 1; length < packed.length; length += 13) {
@@ -218,6 +225,21 @@ describe.each(['snappy', 'lz4', 'zstd'])('%s in WebAssembly', (name) => {
       }),
       { numRuns: caseCount({ short: 100, full: 2_000 }) },
     );
+  });
+
+  // Few symbols make zstd use Huffman codes, and higher levels search longer for matches.
+  test.each([undefined, 9, 17])('writes and reads the same bytes as in JavaScript at level %s, also after damage', async (level) => {
+    const plain = await inJavaScript();
+    const differing = seeds({ short: 12, full: 500 }).filter((seed) => {
+      const dice = new Dice(seed);
+      const content = contentOf(dice, 1 + dice.below(12_000));
+      const packed = codec.compress(content, level);
+      if (!Buffer.from(packed).equals(plain.compress(content, level))) return true;
+      if (!content.equals(plain.decompress(packed, MAX_BYTES))) return true;
+      const damaged = Array.from({ length: 12 }, () => Uint8Array.from(packed).with(dice.size(packed.length) - 1, dice.below(256)));
+      return damaged.some((one) => outcomeOf(codec, one) !== outcomeOf(plain, one));
+    });
+    expect(differing).toEqual([]);
   });
 
   test('keeps a result that outgrows the workspace, in JavaScript too', async () => {

@@ -20,6 +20,16 @@ describe('Reader', () => {
     expect(reader.offset).toBe(4);
   });
 
+  test('knows its longest string, by which the broker limits requests', () => {
+    const reader = bytes(...[40, 50, 45].flatMap((length) => [0, length, ...Array.from({ length }, () => 0x61)]));
+    const longest = [1, 2, 3].map(() => [reader.readString().length, reader.longestText]);
+    expect(longest).toEqual([
+      [40, 40],
+      [50, 50],
+      [45, 50],
+    ]);
+  });
+
   test('reads varints of up to five bytes', () => {
     expect(bytes(0xff, 0xff, 0xff, 0xff, 0x0f).readUnsignedVarint()).toBe(0xffff_ffff);
     expect(() => bytes(0xff, 0xff, 0xff, 0xff, 0xff, 0x01).readUnsignedVarint()).toThrow('varint is longer than 5 bytes');
