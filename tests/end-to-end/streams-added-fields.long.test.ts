@@ -57,7 +57,7 @@ describe.each(formats)('%s', (format) => {
     const random = seededRandom(seed);
     const pick = <T>(choices: T[]) => choices[random.below(choices.length)]!;
     const { input, dead, application } = await scene({ partitions: 2 });
-    const topics = [input, `${input}-other`, `${input}-global`] as const;
+    const topics = [input, `${input}-other`, `${input}-global`, `${input}-events`] as const;
     await admin.ensureTopics(topics.map((topic) => ({ topic, partitions: 2 })));
     const isLatest = seed % 2 === 1;
     const writing = isLatest ? latest : { schema: schemas[format](none) };
@@ -79,6 +79,10 @@ describe.each(formats)('%s', (format) => {
         .toStream()
         .outerJoin(others.toStream(), () => 1, JoinWindows.ofTimeDifference('1h'))
         .toTable({ store: 'pairs' });
+      builder
+        .stream(topics[3], { value: serdeOf(format, writing, reading) })
+        .groupByKey()
+        .count({ store: 'events' });
       if (!isLatest) rows.groupBy((key: string, row: Loose) => [key, row], { value }).count();
     };
     const errors: Error[] = [];
@@ -101,7 +105,7 @@ describe.each(formats)('%s', (format) => {
     for (const field of ['a', 'b', 'c']) {
       pick([added.top, added.nested]).push(field);
       await write();
-      for (const [store, value] of Object.entries({ foreign: 'Oslo', counts: 1, pairs: 1, global: expect.anything() }))
+      for (const [store, value] of Object.entries({ foreign: 'Oslo', counts: 1, pairs: 1, events: 1, global: expect.anything() }))
         await expect.poll(() => errors.length > 0 || stored(store), patiently).toBeOneOf([true, written.map(() => value)]);
       expect(errors).toEqual([]);
       if (field !== 'c' && pick([true, false])) continue;
@@ -174,7 +178,8 @@ test('a stream that stores none of its input keeps what it reads', async () => {
       .count();
   await pipeAdded('json', declared('json', none), program);
   await pipeAdded('avro', serdeOf('avro', latest, latest), program);
-  expect(notes).toEqual(['x', undefined]);
+  await pipeAdded('json', serdeOf('json', latest, latest), program);
+  expect(notes).toEqual(['x', undefined, 'x']);
 });
 
 test.each(formats)('a join by foreign key works with %s keys and useLatestVersion', async (format) => {

@@ -166,6 +166,14 @@ export class RegistryDeserializer<T> implements InputDeserializer<T> {
     return false;
   }
 
+  /** Avro and Protobuf pass over the fields of a version that is later than the cached one, but a closed JSON Schema refuses them. */
+  async #isLaterJson(subject: string, writer: RegisteredSchema, latest: SubjectVersion | undefined): Promise<boolean> {
+    if (this.#format.schemaType !== 'JSON' || this.#options.useLatestWithMetadata !== undefined) return false;
+    if (latest === undefined || latest.id === writer.id) return false;
+    const version = await versionOf(this.#settings.registry, subject, writer);
+    return version !== undefined && version > latest.version;
+  }
+
   #noted(reader: Reader<T>, value: T): T {
     if (!this.#notesOrigins || reader.target.id === this.#storing?.ownSchemaId) return value;
     if (reader.isNewer || reader.targetCodec.project !== undefined) noteOrigin(value, reader);
@@ -293,11 +301,9 @@ export class RegistryDeserializer<T> implements InputDeserializer<T> {
     // Rules need the value in the form of the registered schema, which has their tags.
     const readAsOwn = domainRules.length + migrations.length === 0 ? own?.readerOf?.(writerCodec) : undefined;
     const finish = readAsOwn === undefined ? own?.from(targetCodec) : undefined;
-    const read: Decode<T> =
-      readAsOwn ??
-      (targetCodec === writerCodec || migrations.length > 0
-        ? (bytes, start, indexes) => writerCodec.decode(bytes, start, indexes)
-        : targetCodec.readerOf(writerCodec));
+    const asWritten: Decode<T> = (bytes, start, indexes) => writerCodec.decode(bytes, start, indexes);
+    let read = readAsOwn ?? (targetCodec === writerCodec || migrations.length > 0 ? asWritten : targetCodec.readerOf(writerCodec));
+    if (readAsOwn === undefined && (await this.#isLaterJson(subject, writer, latest))) read = withFallback(read, asWritten);
     return {
       read: isPlain && finish !== undefined ? (bytes, start, indexes) => finish(read(bytes, start, indexes)) : read,
       finish,
@@ -363,6 +369,17 @@ export class RegistryDeserializer<T> implements InputDeserializer<T> {
 
 class NoSchemaId extends Error {}
 class OtherFormat extends TypeError {}
+
+function withFallback<T>(read: Decode<T>, fallback: Decode<T>): Decode<T> {
+  return (bytes, start, indexes) => {
+    try {
+      return read(bytes, start, indexes);
+    } catch (error) {
+      if (!(error instanceof ValueError)) throw error;
+      return fallback(bytes, start, indexes);
+    }
+  };
+}
 
 /** Of the registry's errors, only an unknown schema ID comes from the record. A missing subject or a proxy's 404 hits all records. */
 function isBadRecord(error: unknown): boolean {

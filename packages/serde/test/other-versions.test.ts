@@ -171,3 +171,19 @@ describe('a refresh of the latest version', () => {
     await expect(writtenId()).rejects.toThrow('HTTP 403');
   });
 });
+
+test('useLatestVersion reads JSON of a later version than the cached one, and still refuses what no version allows', async () => {
+  const fake = new FakeRegistry();
+  const register = (properties) =>
+    fake.register('t-value', { schemaType: 'JSON', schema: JSON.stringify({ type: 'object', additionalProperties: false, properties }) });
+  const framed = (schemaId, value) => Buffer.from([0, 0, 0, 0, schemaId, ...Buffer.from(JSON.stringify(value))]);
+  const deserializer = jsonDeserializer({ registry: fake.client(), useLatestVersion: true });
+  const read = async (schemaId, value) => deserializer.deserialize('t', framed(schemaId, value));
+  register({ id: {}, removed: {} });
+  register({ id: {} });
+  expect(await read(2, { id: 1 })).toEqual({ id: 1 });
+  register({ id: {}, note: {} });
+  expect(await read(3, { id: 1, note: 'x' })).toEqual({ id: 1, note: 'x' });
+  await expect(read(3, { id: 1, typo: 'x' })).rejects.toThrow('does not allow this property at $.typo');
+  await expect(read(1, { id: 1, removed: 'x' })).rejects.toThrow('does not allow this property at $.removed');
+});
