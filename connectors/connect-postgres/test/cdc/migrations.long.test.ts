@@ -125,6 +125,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect([...capture.notes]).toEqual(notes);
   });
 
+  const partitioned = 'CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1)';
   const attach = 'CREATE TABLE t2 (LIKE t); INSERT INTO t2 VALUES (2); ALTER TABLE t ATTACH PARTITION t2 FOR VALUES IN (2)';
   test.each([
     ['DROP TABLE t1', ['old keys in public.t']],
@@ -132,13 +133,25 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     [attach, ['values in public.t']],
     ['CREATE TABLE t2 PARTITION OF t FOR VALUES IN (2); INSERT INTO t VALUES (2)', []],
   ])('%s leaves the notes %j, and starts no snapshot', async (statements, notes) => {
-    const tables = 'CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1)';
     const options = { 'snapshot.altered.tables': 'true' };
-    const { capture, migrate } = await started(`${tables}; INSERT INTO t VALUES (1)`, options, postgresCdcSource);
+    const { capture, migrate } = await started(`${partitioned}; INSERT INTO t VALUES (1)`, options, postgresCdcSource);
     await migrate(statements);
     expect([...capture.notes]).toEqual(notes);
     expect(JSON.stringify(capture.offset)).not.toContain('jobs');
     expect(capture.events.filter((event) => /^t [rt]/.test(event))).toEqual(['t r1']);
+  });
+
+  knownBug('a partition that has changed while it was detached gets a note', 'to not deeply equal', async () => {
+    const { capture, migrate } = await started(`${partitioned}; INSERT INTO t VALUES (1)`, {}, postgresCdcSource);
+    await migrate('ALTER TABLE t DETACH PARTITION t1', 'DELETE FROM t1', 'ALTER TABLE t ATTACH PARTITION t1 FOR VALUES IN (1)');
+    expect([...capture.notes]).not.toEqual([]);
+  });
+
+  knownBug('a partition that was filled and dropped during a stop gets a note', 'to not deeply equal', async () => {
+    const { capture, migrate } = await started(partitioned, {}, postgresCdcSource);
+    await migrate('CREATE TABLE t2 PARTITION OF t FOR VALUES IN (2)', 'INSERT INTO t VALUES (2)', 'DROP TABLE t2');
+    expect(capture.events).toContain('t c2');
+    expect([...capture.notes]).not.toEqual([]);
   });
 
   test('reads an outbox again on request', async () => {

@@ -110,7 +110,8 @@ export function reportSkippedTruncate({ context, setup }: Omit<Reporter, 'progre
   const problem = `${table} was truncated, and no record says so`;
   setup.warn(`${problem}. See skipped.operations.`);
   if (!isAuto(context.config['skipped.operations'])) return;
-  const prevention = 'Set skipped.operations to none to send truncate events, or to t to get no such note';
+  const prevention =
+    'Set skipped.operations to none to send truncate events, which a SQL sink applies with truncate.enabled=true, or to t to get no such note';
   void reportDamageTo(context, `deletes in ${table}`, `${problem}. ${OLD_ROWS_REMEDY}. ${prevention}.`, ofCopies);
 }
 
