@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { compareRuns } from './invariance/compare-runs.js';
 import { compareWithModel } from './invariance/compare-with-model.js';
 
-const failedOnce = [978, 1_213, 1_772, 1_834, 1_946, 2_290, 2_558, 4_089];
+const failedOnce = [978, 1_213, 1_772, 1_834, 1_946, 2_290, 2_558, 3_860, 4_089];
 
 test('promises, restarts, stores on disk, caches and skipped records do not change the results', async () => {
   const all = seeds({ ci: 30, short: 100, full: 5_000, failedOnce });

@@ -362,10 +362,12 @@ export class NodeRunner {
 
   /** Returns true if the work must pause. The next step must not change a store that a waiting result has still to read. */
   #takeSteps(node: RunningNode, { work }: Steps): boolean {
+    // The table would take its change for passed on, and a join that still waits for it would take back its result.
+    const maxSteps = node.rejoinsEarlierTable && this.cursor.frame.passing !== null ? Infinity : this.stepsAtOnce;
     while (work.next().done !== true) {
       this.#steps++;
       if (this.rollback?.isCancelled(node) === true) work.return();
-      else if (this.#steps > this.stepsAtOnce || this.calls.isBehind(node, this.cursor.frame.position)) return true;
+      else if (this.#steps > maxSteps || this.calls.isBehind(node, this.cursor.frame.position)) return true;
     }
     return false;
   }

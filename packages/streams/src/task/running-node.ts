@@ -37,6 +37,8 @@ export class RunningNode extends NodeCalls {
   hasAsyncFollower = false;
   /** Whether a later branch can get the objects that this node gets. */
   hasLaterBranch = false;
+  /** Whether a follower looks up a table that comes before this node, as in a join of a table with one that is derived from it. */
+  rejoinsEarlierTable = false;
   /** Runs around each of its calls that can be rolled back. */
   aroundCall: ((record: StreamRecord, call: () => void) => void) | null = null;
   /** The names of this node and of those before it, if none of them has state or writes a repartition topic. Otherwise null. */
@@ -104,7 +106,9 @@ export function relateNodes(nodes: readonly RunningNode[], { stores: builders, i
     node.statelessPath = path.some(hasState) ? null : new Set(path.map(({ name }) => name));
     if (node.isAsync) node.markAsync();
     node.hasLaterBranch = node.parents.some((parent) => !parent.reusesValues && (parent.hasLaterBranch || parent.children.at(-1) !== node));
-    node.sharesStoresWithFollowers = node.isCustom && [...reached(node.children, 'children')].some((other) => sharesStore(node, other));
+    const followers = [...reached(node.children, 'children')];
+    node.sharesStoresWithFollowers = node.isCustom && followers.some((other) => sharesStore(node, other));
+    node.rejoinsEarlierTable = path.some((earlier) => earlier !== node && followers.some((other) => sharesStore(earlier, other)));
     node.isKeyed = node.isConcurrent || [...node.stores].every(isPlainTable);
     // A processor that shares a store with a follower relies on that follower not having to wait.
     const together = node.sharesStoresWithFollowers ? [...reached([node], 'children')] : [node];
