@@ -116,7 +116,12 @@ export class Shop {
     await this.#source.use(this.#name);
     await this.#target.use(`${this.#name}_copy`);
     onTestFinished(async () => {
-      for (const connector of this.#connectors) await this.#call('DELETE', connector);
+      for (const connector of this.#connectors) {
+        // A deletion returns before the tasks have stopped, and they would then miss their databases.
+        await this.#call('PUT', `${connector}/stop`);
+        await expect.poll(() => this.#call('GET', `${connector}/status`), { interval: 20 }).toContain('"tasks":[]');
+        await this.#call('DELETE', connector);
+      }
       await this.#source.drop(this.#name);
       await this.#target.drop(`${this.#name}_copy`);
       await Promise.all([this.#source.close(), this.#target.close()]);
