@@ -161,6 +161,13 @@ describe('a data encryption key', () => {
     expect((await ask('GET', '/k/deks/s?algorithm=DES')).status).toBe(404);
   });
 
+  test('can be created again after a soft deletion, but only with the same material', async () => {
+    await ask('POST', '/k/deks/s', dek);
+    await ask('DELETE', '/k/deks/s');
+    expect(errorOf(await ask('POST', '/k/deks/s', { ...dek, encryptedKeyMaterial: 'BBBB' }))[0]).toBe(40971);
+    expect((await ask('POST', '/k/deks/s', dek)).json).toEqual(shownDek);
+  });
+
   test('belongs to a context, and to the subject that an alias leads to', async () => {
     await server.request('POST', `/contexts/c${ROOT}/k/deks/s`, dek);
     expect((await ask('GET', '/k/deks')).json).toEqual([':.c:s']);

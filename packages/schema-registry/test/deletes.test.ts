@@ -2,7 +2,7 @@ import { describe, expect, test } from 'vitest';
 import { updateConfig } from '../src/core/change-config.js';
 import { updateMode } from '../src/core/change-mode.js';
 import { testCompatibility } from '../src/core/check-compatibility.js';
-import { deleteSubject, deleteVersion } from '../src/core/deletes.js';
+import { deleteContext, deleteSubject, deleteVersion } from '../src/core/deletes.js';
 import { findById } from '../src/core/find-by-id.js';
 import { findVersion, referencedBy } from '../src/core/find-version.js';
 import { listSubjects, listVersions, type DeletedFilter } from '../src/core/list-schemas.js';
@@ -47,6 +47,21 @@ describe('deleting a subject', () => {
     ]);
     expect(refusal(() => findById(story.registry, 1, ''))).toEqual([40403, 'Schema 1 not found']);
     expect(refusal(() => deleteSubject(story.registry, 's', true))).toEqual([40401, "Subject 's' not found."]);
+  });
+
+  test('keeps the versions after the one that its record names', () => {
+    const story = new RegistryStory();
+    story.register('s', first);
+    story.register('s', second);
+    story.write({ key: '{"keytype":"DELETE_SUBJECT","subject":"s","magic":0}', value: '{"subject":"s","version":1}' });
+    expect(listVersions(story.registry, 's', 'without-deleted').map(({ version }) => version)).toEqual([2]);
+  });
+
+  test('leaves its context empty if permanent', () => {
+    const story = new RegistryStory();
+    story.register(':.c:s', first);
+    for (const permanent of [false, true]) story.apply(deleteSubject(story.registry, ':.c:s', permanent));
+    expect(deleteContext(story.registry, '.c').records).toMatchObject([{ keytype: 'CONTEXT', context: '.c', value: null }]);
   });
 
   test('is refused while another subject refers to it', () => {

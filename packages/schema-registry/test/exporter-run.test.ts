@@ -35,13 +35,13 @@ const remove =
 const pause: Step = (registry) => pauseExporter(registry, 'e');
 const lateProgress: Step = (registry) => updateExporterProgress(registry, 'e', { state: 'RUNNING', offset: 1, tsMs: 1 });
 
-/** Copies one version, and then takes the steps. The destination always lists nothing, and `failure` hits its next request. */
-function exported(steps: Step[], failure?: Error): Promise<object> {
+/** Copies one version, and then takes the steps. The destination always lists nothing, and `failure` hits the chosen requests after that. */
+function exported(steps: Step[], failure?: Error, fails = (nth: number) => nth === 1): Promise<object> {
   const simulation = new Simulation(1);
   const { platform } = simulation.node('registry');
   const requests: string[] = [];
   const note = async (request: string): Promise<void> => {
-    if (requests.push(request) === 4 && failure !== undefined) throw failure;
+    if (fails(requests.push(request) - 3) && failure !== undefined) throw failure;
   };
   const destination: Destination = {
     list: () => note('list').then(() => new Map()),
@@ -91,4 +91,17 @@ test.each([
   [422, 42206, { requests: ['register 2'], state: 'PAUSED', trace: 'refused' }],
 ])('the status %i with the code %i leads to %j', async (status, code, expected) => {
   expect(await exported([register('long')], new DestinationError(status, code, 'refused'))).toEqual(expected);
+});
+
+test.each([
+  [42206, { requests: ['register 2', 'delete 2', 'delete 1', 'delete 2'], state: 'RUNNING' }],
+  [42205, { requests: ['register 2', 'delete 2'], state: 'PAUSED', trace: 'refused' }],
+])('retries a deletion after the others only if a reference prevents it: the code %i leads to %j', async (code, expected) => {
+  const failure = new DestinationError(422, code, 'refused');
+  expect(await exported([register('long'), remove(false)], failure, (nth) => nth === 2)).toEqual(expected);
+});
+
+test('keeps running and shows the reason while the destination is unavailable', async () => {
+  const failure = new DestinationError(503, 503, 'unavailable');
+  expect(await exported([register('long')], failure, (nth) => nth > 0)).toMatchObject({ state: 'RUNNING', trace: 'unavailable' });
 });

@@ -40,6 +40,15 @@ describe('a schema that was parsed before', () => {
     expect(lookupSchema(story.registry, 's', { schema: ordinary }).version).toBe(1);
   });
 
+  test('is refused for a reserved field name once fields are validated', () => {
+    const story = new RegistryStory();
+    const request = { schemaType: 'JSON', schema: '{"type":"object","properties":{"$$id":{"type":"string"}}}' };
+    story.register('s', request);
+    expect(lookupSchema(story.registry, 's', request).version).toBe(1);
+    story.apply(updateConfig(story.registry, 's', { validateFields: true }));
+    expect(refusal(() => lookupSchema(story.registry, 's', request))[0]).toBe(42201);
+  });
+
   test('is not confused with a text that has the same hash', () => {
     const story = new RegistryStory();
     const metadata = { properties: { k: 'v' } };

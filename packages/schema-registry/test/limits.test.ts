@@ -43,3 +43,15 @@ test('refuses new keys while it has 20,000', () => {
   keys.delete('k1');
   expect(createKek(registry, { name: 'new', kmsType: 'local-kms', kmsKeyId: 'a' } as never, false).records).toHaveLength(1);
 });
+
+test('accepts a long schema with few parts, and refuses a batch that returns it for more than 32 MiB', async () => {
+  const registry = await TestServer.start();
+  const schema = { schema: JSON.stringify({ type: 'record', name: 'R', doc: 'x'.repeat(2 ** 19), fields: [] }) };
+  const topic = { resourceName: 'orders', resourceNamespace: 'n', resourceId: 'id' };
+  expect((await registry.request('POST', '/associations', { ...topic, associations: [{ schema }] })).status).toBe(200);
+  const requests = Array.from({ length: 64 }, () => ({ resourceId: 'id' }));
+  expect((await registry.request('POST', '/associations:batchGet?includeSchemas=true', { requests })).json.message).toContain(
+    'more than 32 MiB',
+  );
+  await registry.stop();
+});

@@ -24,6 +24,8 @@ describe('unreadable entries are skipped', () => {
     ['{"keytype":"SCHEMA","subject":"s","version":1,"magic":1}', '{"subject":"s","version":1,"id":1,"schemaType":"XML","schema":"x"}'],
     ['{"keytype":"MODE","subject":"s","magic":0}', '{"subject":"s","mode":"SIDEWAYS"}'],
     ['{"keytype":"CONFIG","subject":"s","magic":0}', '{"compatibilityLevel":"SIDEWAYS"}'],
+    ['{"keytype":"MILLRACE_EXPORTER_STATUS","name":"e","magic":0}', '{"name":"e","state":"SIDEWAYS","offset":1,"ts":1}'],
+    ['{"keytype":"MILLRACE_DEK","kekName":"k","subject":"s","algorithm":"DES","version":1,"magic":0}', null],
     ['{"keytype":"CONFIG","subject":"s","magic":0}', 'null and void'],
   ])('%s', (key, value) => expect(decodeEntry(entry(key, value))).toEqual({ skipped: expect.any(String) }));
 });

@@ -131,6 +131,15 @@ describe('POST …/tags', () => {
     await registry.stop();
   });
 
+  test('merges rules into those of the version before newVersion', async () => {
+    const registry = await TestServer.start();
+    const rules = (name: string): object => ({ domainRules: [{ name, type: 'CEL' }] });
+    await registry.request('POST', VERSIONS, { ...user, ruleSet: rules('old') });
+    const { json } = await registry.request('POST', `${VERSIONS}/1/tags`, { newVersion: 2, rulesToMerge: rules('new') });
+    expect(json).toMatchObject({ version: 2, ruleSet: { domainRules: [{ name: 'old' }, { name: 'new' }] } });
+    await registry.stop();
+  });
+
   test.each([
     ['/subjects/none/versions/1/tags', {}, 40401],
     [`${VERSIONS}/7/tags`, {}, 40402],

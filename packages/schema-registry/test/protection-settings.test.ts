@@ -54,6 +54,8 @@ test.each([
   [{ ...tokens, 'ssl.client.authentication': 'REQUIRED', 'authentication.method': 'BEARER' }, null],
   [{ ...tokens, 'ssl.client.authentication': 'REQUIRED', [IDENTITY]: true }, null],
   [{ ...tokens, 'ssl.client.authentication': 'REQUIRED', [IDENTITY]: false }, null],
+  [{ 'oauthbearer.jwks.endpoint.url': 'http://127.0.0.1:1', 'ssl.client.authentication': 'REQUIRED' }, 'Bearer tokens are not accepted'],
+  [{ ...tokens, 'oauthbearer.ssl.truststore.location': '/not/there' }, 'ssl.truststore.location=/not/there'],
   [{ 'ssl.client.authentication': 'REQUIRED', 'authentication.roles': 'admins' }, 'authentication.roles has no effect'],
   [{ 'millrace.authorization.grants': 'schemas:write:write' }, 'write "schemas:write":write.'],
   [{ 'millrace.authorization.grants': '"schemas":write:write,a:read:readings' }, null],

@@ -61,6 +61,7 @@ test.each<[string, number, string, unknown?]>([
   ['POST /compatibility/subjects/gone/versions/1', 40402, 'not found', int],
   ['POST /subjects/imported/versions', 42201, 'Empty schema', { id: 9, version: 1 }],
   ['POST /subjects/imported/versions', 42205, 'Overwrite new schema with id 2', { ...int, id: 2, version: 1 }],
+  ['POST /subjects/imported/versions', 42205, 'Overwrite new schema with id 1', { ...part, id: '1', version: '1' }],
   ['POST /subjects/a/versions', 422, 'must not be null', 'null'],
   ['POST /subjects/a/versions', 400, 'is not an object', []],
   ['PUT /config/a', 400, "'LAX' is not one of", { compatibilityPolicy: 'LAX' }],
@@ -70,6 +71,9 @@ test.each<[string, number, string, unknown?]>([
   [`PUT ${KEKS}/own?testSharing=true`, 50070, 'no access to a KMS', { shared: true }],
   [`GET ${KEKS}/shared/deks/imported`, 50070, 'no access to a KMS'],
   [`POST ${KEKS}/shared/deks/imported?rewrap=true`, 40971, 'already exists', dek],
+  [`GET ${KEKS}/own/deks/a?algorithm=DES`, 404, 'Not Found'],
+  ['GET /associations/subjects/b?lifecycle=MEDIUM', 404, 'Not Found'],
+  ['POST /exporters', 40951, 'schema.registry.url is missing', { name: 'e', config: {} }],
   ['POST /associations:batchGet', 42212, 'more than 10000', { requests: Array.from({ length: 10_001 }, () => ({})) }],
 ])('%s is refused with %i: %s', async (line, code, message, body) => {
   expect((await request(line, body)).json).toEqual({ error_code: code, message: expect.stringContaining(message) });
@@ -93,6 +97,7 @@ test.each<[string, object, unknown?]>([
   ['POST /compatibility/subjects/a/versions/1', { is_compatible: true }, int],
   ['POST /compatibility/subjects/a/versions/latest', { is_compatible: false }, int],
   [`PUT ${KEKS}/own?testSharing=true`, { shared: false }, {}],
+  [`POST ${KEKS}?testSharing=true`, { name: 'unshared', shared: false }, { ...kek, name: 'unshared' }],
   [`PUT ${KEKS}/shared`, { shared: true }, {}],
 ])('%s returns %j', async (line, json, body) => {
   expect(await request(line, body)).toMatchObject({ status: 200, json });
@@ -116,4 +121,8 @@ test.each([
   ['application/json;q=9, application/vnd.schemaregistry+json', 'application/vnd.schemaregistry+json'],
 ])('Accept: %j selects %s', async (accept, type) => {
   expect(await request('GET /subjects', undefined, { accept })).toMatchObject({ status: 200, type });
+});
+
+test('refuses a body by its Content-Length, before the bytes arrive', async () => {
+  expect((await request('POST /subjects/a', int, { 'content-length': '1048577' })).status).toBe(413);
 });

@@ -16,6 +16,7 @@ test('a follower denies an ID only after it has read the log to its end', async 
   const statuses = () => Promise.all(paths.map(async (path) => (await follower.request('GET', path)).status));
   log.endOffset = () => Promise.reject(new Error('the broker is unavailable'));
   expect(await statuses()).toEqual([500, 500, 500]);
+  expect((await follower.request('GET', '/subjects/none/versions')).status).toBe(404);
   log.endOffset = async () => {
     setImmediate(() => stalled.onEntries(topic.entries, topic.entries.length));
     return topic.entries.length;
