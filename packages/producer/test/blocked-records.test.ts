@@ -201,3 +201,39 @@ test('warns once while it waits for a missing topic', async () => {
   await world.run(() => Promise.allSettled([producer.send({ topic: 'nope', value: 'x' })]));
   expect(warnings.filter((message) => message.startsWith('send waits'))).toEqual(["send waits for metadata of topic 'nope'"]);
 });
+
+test('does not write a record that was aborted while it waited for its topic', async () => {
+  const world = new ProducerWorld(1);
+  world.broker.topics.delete('t');
+  const producer = world.producer();
+  const abort = new AbortController();
+  await world.run(async () => {
+    world.simulation.after(200, () => abort.abort(new Error('cancelled')));
+    await expect(producer.send({ topic: 't', value: 'aborted' }, { signal: abort.signal })).rejects.toThrow('cancelled');
+    world.broker.topics.set('t', world.topic);
+    await producer.send({ topic: 't', value: 'kept' });
+  });
+  expect(world.logs[0]!.values).toEqual(['kept']);
+});
+
+test('does not warn of the missing topic of a record that was aborted at once', async () => {
+  const world = new ProducerWorld(1);
+  const producer = world.producer();
+  const abort = new AbortController();
+  await world.run(async () => {
+    const sent = producer.send({ topic: 'nope', value: 'x' }, { signal: abort.signal });
+    abort.abort(new Error('cancelled'));
+    await expect(sent).rejects.toThrow('cancelled');
+    await new Promise<void>((resolve) => world.simulation.after(30_000, resolve));
+  });
+  expect(world.simulation.node('client').logger.lines.filter((line) => line.includes('send waits'))).toEqual([]);
+});
+
+test('reports an unknown topic if it is deleted while a record waits for a partition', async () => {
+  const world = new ProducerWorld(1);
+  const producer = world.producer({ maxBlockMs: 2_000 });
+  world.simulation.after(300, () => void world.broker.topics.delete('t'));
+  await expect(world.run(() => producer.send({ topic: 't', partition: 9, value: 'x' }))).rejects.toThrow(
+    "topic 't': it has no partitions yet",
+  );
+});

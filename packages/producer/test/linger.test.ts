@@ -131,3 +131,15 @@ test.each([0, 5, 20])('with lingerMs=%i, each awaited record waits exactly that 
   const { ms } = await measure(callers(1, 50), { lingerMs });
   expect(ms).toBeCloseTo(50 * (lingerMs + 0.2), 0);
 });
+
+test('lingers again after a flush', async () => {
+  const world = new ProducerWorld(1);
+  const producer = world.producer({ lingerMs: 1_000 });
+  await world.run(async () => {
+    await Promise.all([producer.send({ topic: 't', value: 'flushed' }), producer.flush()]);
+    const sent = producer.send({ topic: 't', value: 'lingers' });
+    await new Promise<void>((resolve) => world.simulation.after(900, resolve));
+    expect(world.logs[0]!.values).toEqual(['flushed']);
+    expect(await sent).toMatchObject({ offset: 1 });
+  });
+});

@@ -1,5 +1,5 @@
 import { FakeBroker } from '@millrace/network-client/fake-broker';
-import { ErrorCode } from '@millrace/protocol';
+import { batchProducerEpoch, ErrorCode } from '@millrace/protocol';
 import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
 import { produceApi } from '@millrace/protocol/messages/produce';
 import { expect, test } from 'vitest';
@@ -69,4 +69,18 @@ test('lets each record wait for the producer id for its own deliveryTimeoutMs', 
     expect(await late).toMatchObject({ offset: 0 });
     await producer.close();
   });
+});
+
+test('raises the epoch once when two partitions have lost the producer', async () => {
+  const world = new ProducerWorld(33, 2);
+  const producer = world.producer();
+  const sendBoth = (value: string) => Promise.all([0, 1].map((partition) => producer.send({ topic: 't', partition, value })));
+  const epochs: number[] = [];
+  await world.run(async () => {
+    await sendBoth('a');
+    world.fault = (bytes) => (epochs.push(batchProducerEpoch(bytes, 0)) <= 2 ? ErrorCode.UNKNOWN_PRODUCER_ID : undefined);
+    await sendBoth('b');
+  });
+  expect(epochs).toEqual([0, 0, 1, 1]);
+  expect(world.logs.map(({ values }) => values.join(''))).toEqual(['ab', 'ab']);
 });

@@ -163,3 +163,12 @@ test('a stream passes a misspelt member on to the warning of send, but none that
   await pipeline([{ value: 'a', Key: 'b', record: {} }], producerStream({ send }, { topic: 't' }));
   expect(send.mock.calls).toEqual([[{ topic: 't', value: 'a', Key: true }]]);
 });
+
+test('a stream passes each misspelt member on only once', async () => {
+  const send = vi.fn();
+  await pipeline(
+    ['a', 'b'].map((value) => ({ value, Key: 'k' })),
+    producerStream({ send }, { topic: 't' }),
+  );
+  expect(send.mock.calls).toEqual([[{ topic: 't', value: 'a', Key: true }], [{ topic: 't', value: 'b' }]]);
+});

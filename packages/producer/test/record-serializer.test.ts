@@ -1,3 +1,4 @@
+import { RecordReader } from '@millrace/protocol';
 import { expect, test } from 'vitest';
 import { json, text, type Serializer } from '../src/index.js';
 import { ProducerWorld } from './producer-world.js';
@@ -79,4 +80,21 @@ test.each([
     await producer.close();
   });
   expect(world.logs[0]).toMatchObject({ values: ['a', 'b'], headers: [['own=a'], ['own=b']] });
+});
+
+test.each([
+  ['keySerializer', ['"k"', 'v']],
+  ['valueSerializer', ['k', '"v"']],
+])('with only a %s, the key and the value are %j', async (option, expected) => {
+  const world = new ProducerWorld(54);
+  let written: string[] = [];
+  world.fault = (bytes) => {
+    const reader = new RecordReader(bytes);
+    reader.nextBatch();
+    const { key, value } = reader.nextRecord()!;
+    written = [key, value].map((part) => new TextDecoder().decode(part!));
+    return undefined;
+  };
+  await world.run(() => world.producer({ [option]: json() }).send({ topic: 't', key: 'k', value: 'v' }));
+  expect(written).toEqual(expected);
 });

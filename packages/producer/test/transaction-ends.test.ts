@@ -234,3 +234,33 @@ test('refuses a second call that begins a transaction, and one on a closed produ
     await expect(producer.beginTransaction()).rejects.toThrow('the producer is closed');
   });
 });
+
+test('a transaction that has failed adds no more partitions', () =>
+  inTransaction(1, async ({ txn, world, wait }) => {
+    await txn.send(record);
+    world.calls.length = 0;
+    world.trouble['TxnOffsetCommit'] = [ErrorCode.ILLEGAL_GENERATION];
+    const outcomes = Promise.allSettled([txn.sendOffsets(group, offsets), txn.send({ ...record, partition: 1 })]);
+    await wait(500);
+    await txn.abort();
+    expect(await outcomes).toMatchObject([{ status: 'rejected' }, { status: 'rejected' }]);
+    expect(world.calls.map((call) => call.split(' ')[0])).toEqual(['AddOffsetsToTxn', 'TxnOffsetCommit', 'EndTxn']);
+  }));
+
+test.each(['commit', 'abort'] as const)('transaction returns the result of a function that calls %s itself', async (end) => {
+  const world = new TransactionWorld(1, 2);
+  const work = async (txn: Transaction): Promise<string> => {
+    await txn.send(record);
+    await txn[end]();
+    return 'result';
+  };
+  expect(await world.run(() => world.transactional().transaction(work))).toBe('result');
+  expect(world.calls.slice(1)).toEqual([`EndTxn v5 ${end}`]);
+});
+
+test('transaction rejects if its function ignores an error that has ended the producer', async () => {
+  const world = new TransactionWorld(1, 2);
+  world.fault = () => ErrorCode.PRODUCER_FENCED;
+  const outcome = world.run(() => world.transactional().transaction((txn) => txn.send(record).catch(() => 'ignored')));
+  await expect(outcome).rejects.toMatchObject({ name: 'PRODUCER_FENCED', isFatal: true });
+});
