@@ -14,7 +14,14 @@ const quorumRequest = { topics: [{ topicName: '__cluster_metadata', partitions: 
 let brokers = 0;
 
 /** Returns the error of the Envelope, or the response in it. */
-async function forward(story: ClusterStory, id: number, codecs: object, request: unknown, version: number, user = 'User:ANONYMOUS') {
+async function forward(
+  story: ClusterStory,
+  id: number,
+  codecs: object,
+  request: unknown,
+  version: number,
+  requestPrincipal = encodePrincipal('User:ANONYMOUS'),
+) {
   const { request: requestCodec, response: responseCodec } = codecs as Record<'request' | 'response', MessageCodec<unknown>>;
   const { platform } = story.simulation.node(`broker-${brokers++}`);
   const address = { host: `n${id}`, port: 9093 };
@@ -22,7 +29,7 @@ async function forward(story: ClusterStory, id: number, codecs: object, request:
   const connection = new BrokerConnection(address, { platform, clientId: 'broker', ...limits }, await platform.network.connect(address));
   const message = {
     requestData: Buffer.concat(requestFrame(requestCodec, request, version, 7, 'client')).subarray(4),
-    requestPrincipal: encodePrincipal(user),
+    requestPrincipal,
     clientHostAddress: Uint8Array.of(10, 0, 0, 1),
   };
   const { errorCode, responseData } = await connection.sendVersion(envelopeApi, message, 0);
@@ -50,7 +57,7 @@ test("the client's ACLs decide about DescribeQuorum, not the broker's", () =>
     1,
     { 'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer', 'super.users': 'User:ANONYMOUS' },
     async (story) => {
-      const response = await forward(story, 1, describeQuorum, quorumRequest, 2, 'User:eve');
+      const response = await forward(story, 1, describeQuorum, quorumRequest, 2, encodePrincipal('User:eve'));
       expect(response).toMatchObject({ errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, topics: [] });
     },
   ));
@@ -66,4 +73,11 @@ test('accepts exactly the APIs that Apache Kafka does', () =>
       if (errorCode === ErrorCode.UNSUPPORTED_VERSION) accepted.add(key);
     }
     expect([...accepted]).toEqual(forwardable);
+  }));
+
+test('refuses a principal that cannot be decoded', () =>
+  tellCluster(1, {}, async (story) => {
+    expect(await forward(story, 1, describeQuorum, quorumRequest, 2, Uint8Array.of(0, 0, 9))).toBe(
+      ErrorCode.PRINCIPAL_DESERIALIZATION_FAILURE,
+    );
   }));

@@ -223,6 +223,12 @@ test.each([
   expect([errorName(errorCode), transactionStates.map(({ transactionalId }) => transactionalId).toSorted()]).toEqual([error, ids]);
 });
 
+test('AddPartitionsToTxn refuses an empty transactional ID', async () => {
+  const producer = { v3AndBelowTransactionalId: '', v3AndBelowProducerId: 1, v3AndBelowProducerEpoch: 0 };
+  const response = await ask(apis.addPartitionsToTxn, { ...producer, v3AndBelowTopics: [{ name: 'a', partitions: [0] }] }, 3);
+  expect(errorName(response.resultsByTopicV3AndBelow[0]!.resultsByPartition[0]!.partitionErrorCode)).toBe('INVALID_REQUEST');
+});
+
 test('requests for a group refuse an empty group ID', async () => {
   const topics = [{ name: 'a', partitions: [{ partitionIndex: 0, committedOffset: 1, committedMetadata: null }] }];
   const committed = await ask(txnOffsetCommitApi, { transactionalId: 'tx', groupId: '', producerId: 1, producerEpoch: 0, topics }, 4);
@@ -274,4 +280,11 @@ test.each<[string, [number, number, number[]][]]>([
   await shareFetch({});
   const { responses } = await shareFetch({ shareSessionEpoch: 1, topics: acknowledging(...batches) });
   expect(errorName(responses[0]!.partitions[0]!.acknowledgeErrorCode)).toBe('INVALID_REQUEST');
+});
+
+test('ShareFetch refuses acknowledgements for a topic that does not exist', async () => {
+  await shareFetch({});
+  const topics = [{ ...acknowledging([0, 0, [1]])[0], topicId: 'AAAAAAAAAAAAAAAAAAAAAQ' }];
+  const { responses } = await shareFetch({ shareSessionEpoch: 1, topics });
+  expect(errorName(responses[0]!.partitions[0]!.acknowledgeErrorCode)).toBe('UNKNOWN_TOPIC_ID');
 });

@@ -1,6 +1,7 @@
 /** Which markers a partition accepts after one of producer epoch 5 and coordinator epoch 5 (KIP-890, KIP-1228). */
 import { writeTxnMarkersApi } from '@millrace/protocol/messages/write-txn-markers';
 import { expect, test } from 'vitest';
+import { tellCluster } from '../cluster-story.js';
 import { errorsIn } from '../outcomes.js';
 import { sharedBroker } from '../shared-broker.js';
 
@@ -25,3 +26,15 @@ test.each([
     expect((await story.fetchFrom('t', 0, 0)).highWatermark).toBe(highWatermark + added);
   }),
 );
+
+test('a partition with fewer in-sync replicas than min.insync.replicas refuses a marker', () =>
+  tellCluster(3, {}, async (story) => {
+    await story.createTopic('t', 1, 2);
+    const leader = await story.leaderOf('t');
+    await story.stop(story.members.find(({ id }) => id !== leader && story.hasReplica(id, 't'))!.id);
+    await story.until(() => story.replica(leader, 't').isUnderMinIsr);
+    const topics = [{ name: 't', partitionIndexes: [0] }];
+    const markers = [{ producerId: 1, producerEpoch: 0, coordinatorEpoch: 0, transactionResult: true, topics }];
+    expect(errorsIn(await story.ask(leader, writeTxnMarkersApi, { markers }))).toEqual(['NOT_ENOUGH_REPLICAS']);
+    expect(story.replica(leader, 't').log.logEndOffset).toBe(0);
+  }));

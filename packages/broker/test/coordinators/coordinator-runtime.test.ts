@@ -4,7 +4,17 @@ import { expect, test, vi } from 'vitest';
 import { decodeCoordinatorRecord, encodeCoordinatorRecord, GroupCoordinator, noTopics } from '@millrace/coordinator';
 import { CoordinatorMetrics } from '../../src/metrics/coordinator-metrics.js';
 import { CoordinatorRuntime } from '../../src/coordinators/coordinator-runtime.js';
-import { createTopics, deleteTopics, findCoordinator, joinGroup, offsetCommit, syncGroup } from '../apis.js';
+import {
+  createTopics,
+  deleteTopics,
+  findCoordinator,
+  initProducerId,
+  joinGroup,
+  listGroups,
+  listTransactions,
+  offsetCommit,
+  syncGroup,
+} from '../apis.js';
 import { committedOffset, type Story, withBroker } from '../story.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
@@ -152,4 +162,60 @@ test('deletes the offsets of a topic that is deleted while the log is loading', 
     expect(found).toMatchObject({ errorCode: 0, committedOffset: -1 });
     const log = story.node.node.logs.get('__consumer_offsets', 0)!;
     expect(log.highWatermark).toBe(log.logEndOffset);
+  }));
+
+test('makes the decisions that arrive while it loads once, in order, and with the loaded groups', () =>
+  withBroker(onePartition, async (story) => {
+    await groupWithMember(story);
+    const runtime = newRuntime(story);
+    const made: string[] = [];
+    const decide = (name: string) =>
+      runtime.decide((core) => {
+        made.push(`${name} sees ${core.membersOf('g').length} member`);
+        return { records: [], events: [], responses: [], deadlines: [] };
+      });
+    const loading = runtime.load();
+    expect([decide('first'), decide('second'), made]).toEqual([true, true, []]);
+    await loading;
+    decide('third');
+    runtime.close();
+    decide('too late');
+    expect(made).toEqual(['first sees 1 member', 'second sees 1 member', 'third sees 1 member']);
+  }));
+
+test('logs the rebalances of a group, and why it loses a member', () =>
+  withBroker(onePartition, async (story) => {
+    await groupWithMember(story);
+    await story.wait(11_000);
+    const lines = story.host.logger.lines.filter((line) => line.includes('groupId=g'));
+    const member = 'memberId=client-UUID clientId=client address=client';
+    const expired = 'reason="a member sent no heartbeat within its session timeout"';
+    expect(lines.map((line) => line.replace(/^\[.*?\] /, '').replace(/(?<=client-)[\w-]{36}/, 'UUID'))).toEqual([
+      `INFO group rebalance began (groupId=g protocol=classic generation=1 reason="a member joined" ${member})`,
+      'INFO group has a new generation (groupId=g generation=1 members=1 assignor=range)',
+      `INFO group member removed (groupId=g ${expired} ${member})`,
+      `INFO group rebalance began (groupId=g protocol=classic generation=2 ${expired})`,
+      'INFO group has a new generation (groupId=g generation=2 members=0)',
+    ]);
+  }));
+
+test('ListGroups and ListTransactions return COORDINATOR_LOAD_IN_PROGRESS instead of an incomplete list', () =>
+  withBroker({ 'transaction.state.log.num.partitions': '2' }, async (story) => {
+    await groupWithMember(story);
+    await story.request(findCoordinator, { keyType: 1, coordinatorKeys: ['tx'] });
+    await story.wait(100);
+    await story.request(initProducerId, { transactionalId: 'tx', transactionTimeoutMs: 1_000 }, 5);
+    const lists = async () => {
+      const [{ errorCode, groups }, transactions] = await Promise.all([
+        story.request(listGroups, { statesFilter: [], typesFilter: [] }),
+        story.request(listTransactions, { stateFilters: [], producerIdFilters: [] }),
+      ]);
+      return [errorCode, groups.length, transactions.errorCode, transactions.transactionStates.length];
+    };
+    await story.stop();
+    Object.assign(story.host.disk.faults, { callMs: [200, 200] });
+    await story.start();
+    expect(await lists()).toEqual([ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 0, ErrorCode.COORDINATOR_LOAD_IN_PROGRESS, 0]);
+    await story.wait(5_000);
+    expect(await lists()).toEqual([ErrorCode.NONE, 1, ErrorCode.NONE, 1]);
   }));

@@ -9,7 +9,7 @@ const orders = {
 };
 const node = {
   platform: { files: { maxOpenFiles: () => 4 }, logger: { warn() {} } },
-  dynamicConfig: { broker: { isBroker: true } },
+  dynamicConfig: { broker: { isBroker: true, int: (name: string) => ({ 'num.partitions': 4, 'default.replication.factor': 2 })[name] } },
   image: {
     brokers: new Set([1, 2, 3]),
     topics: { byId: new Map([['id', orders]]) },
@@ -37,4 +37,17 @@ test.each([
   [null, []],
 ])('for added partitions on %j it refuses %j', async (assignments, refused) => {
   expect(await refusedOf('results', [{ name: 'orders', count: 5, assignments }])).toEqual(refused);
+});
+
+// The three brokers have room for 10 more replicas. The defaults are 4 partitions with 2 replicas.
+test.each([
+  [5, 2, []],
+  [11, 1, ['new']],
+  [-1, -1, []],
+  [-1, 3, ['new']],
+  [5, -1, []],
+  [6, -1, ['new']],
+  [11, 4, []],
+])('for a topic with %i partitions and replication factor %i it refuses %j', async (numPartitions, replicationFactor, refused) => {
+  expect(await refusedOf('topics', [{ name: 'new', numPartitions, replicationFactor, assignments: [] }])).toEqual(refused);
 });

@@ -214,3 +214,23 @@ test('connection_creation_rate closes connections above it after a while', () =>
     expect(fates.filter((fate) => fate === 'served')).toHaveLength(10);
     expect(fates.filter((fate) => fate === 'closed after a while')).toHaveLength(2);
   }));
+
+test('a changed quota applies at once to a client that is connected', () =>
+  withBroker({}, async (story) => {
+    await story.createTopic('t');
+    await setQuota(story, { 'client-id': 'c' }, { producer_byte_rate: 1e9 });
+    const { send } = await produceAs(story, 'c');
+    expect(await send()).toBe(0);
+    await setQuota(story, { 'client-id': 'c' }, { producer_byte_rate: 1000 });
+    // 20 kB at 1 kB/s need 20 seconds, of which the windows cover 10.
+    expect(Math.floor((await send()) / 1000)).toBe(10);
+  }));
+
+test('the default quota also limits a client with a very long ID', () =>
+  withBroker({}, async (story) => {
+    await story.createTopic('t');
+    await setQuota(story, { 'client-id': null }, { producer_byte_rate: 600 });
+    const { send } = await produceAs(story, 'c'.repeat(2000));
+    // The request has 12 kB, which need 20 seconds. The windows cover 10.
+    expect(Math.floor((await send()) / 1000)).toBe(10);
+  }));

@@ -2,7 +2,15 @@
 import { Simulation } from '@millrace/platform/simulated';
 import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
-import { alterPartitionReassignments, deleteRecords, electLeaders, fetch, listOffsets, offsetForLeaderEpoch } from '../apis.js';
+import {
+  alterPartitionReassignments,
+  createTopics,
+  deleteRecords,
+  electLeaders,
+  fetch,
+  listOffsets,
+  offsetForLeaderEpoch,
+} from '../apis.js';
 import { ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch, valuesIn, withBroker } from '../story.js';
 
@@ -128,10 +136,10 @@ test('a leader that becomes a follower ends the fetches and appends that wait', 
   }));
 
 describe('replica.selector.class', () => {
-  async function inRacks(selector: string | null, run: (story: ClusterStory) => Promise<void>): Promise<void> {
+  async function inRacks(selector: string | null, run: (story: ClusterStory) => Promise<void>, rackOf = (id: number) => id): Promise<void> {
     const simulation = new Simulation(1);
     const story = new ClusterStory(simulation, 3, selector === null ? {} : { 'replica.selector.class': selector });
-    for (const member of story.members) member.properties = { 'broker.rack': `rack-${member.id}` };
+    for (const member of story.members) member.properties = { 'broker.rack': `rack-${rackOf(member.id)}` };
     await simulation.complete(story.startAll().then(() => run(story)));
   }
 
@@ -153,6 +161,28 @@ describe('replica.selector.class', () => {
       expect(valuesIn((await waiting).records)).toEqual(['2:c']);
       expect(story.simulation.timeMs - begunMs).toBeLessThan(400);
     }));
+
+  test('selects the most advanced follower in the rack, and none that lacks the fetch offset', () =>
+    inRacks(
+      'org.apache.kafka.common.replica.RackAwareReplicaSelector',
+      async (story) => {
+        const assignments = [{ partitionIndex: 0, brokerIds: [1, 2, 3] }];
+        const topic = { name: 't', numPartitions: -1, replicationFactor: -1, assignments, configs: [] };
+        await story.ask(1, createTopics, { topics: [topic], timeoutMs: 10_000 });
+        await story.wait(1_000);
+        const selected = async (fetchOffset: number) => (await read(story, 1, { fetchOffset }, { rackId: 'rack-2' })).preferredReadReplica;
+        const produceWithout = async (follower: number) => {
+          story.simulation.network.block('n1', `n${follower}`);
+          await story.produceTo(1, 't', batch(['a']), 1);
+          await story.wait(200);
+        };
+        await produceWithout(2);
+        expect([await selected(0), await selected(1)]).toEqual([3, 3]);
+        await produceWithout(3);
+        expect([await selected(1), await selected(2)]).toEqual([3, -1]);
+      },
+      (id) => (id === 1 ? 1 : 2),
+    ));
 
   test('is the leader by default', () =>
     inRacks(null, async (story) => {

@@ -1,0 +1,41 @@
+import { loadBrokerConfig } from '@millrace/config';
+import { Simulation } from '@millrace/platform/simulated';
+import { expect, test } from 'vitest';
+import { embeddedDefaults, format, formattedClusterId, StartError, startNode, unformattedDirectories } from '../../src/index.js';
+import type { Properties } from '../story.js';
+
+const CLUSTER_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';
+const newPlatform = () => new Simulation(1).node('broker').platform;
+const configOf = (properties: Properties = {}) =>
+  loadBrokerConfig({
+    properties: { ...embeddedDefaults({ directory: '/data', host: 'broker', port: 9092 }), ...properties },
+    overrides: [],
+  }).config;
+
+test.each(['', ' '])('refuses the cluster ID %j, and formats nothing', (clusterId) => {
+  const platform = newPlatform();
+  expect(() => format(platform, configOf(), { clusterId, initialVoters: 'standalone' })).toThrow(
+    new StartError('Cannot format with an empty cluster ID'),
+  );
+  expect(unformattedDirectories(platform, configOf())).toEqual(['/data']);
+});
+
+test('an added directory joins the cluster of the formatted ones', () => {
+  const platform = newPlatform();
+  expect(format(platform, configOf(), { clusterId: CLUSTER_ID, initialVoters: 'standalone' })).toEqual(['/data']);
+  expect(format(platform, configOf({ 'log.dirs': '/data,/added' }), { clusterId: '', initialVoters: 'none' })).toEqual(['/added']);
+  expect(formattedClusterId(platform, configOf({ 'log.dirs': '/added' }))).toBe(CLUSTER_ID);
+});
+
+test.each<[string, Properties, string, string]>([
+  ['a dynamic', {}, ' --no-initial-controllers', ', and its first controller needs --standalone instead'],
+  ['a static', { 'controller.quorum.voters': '1@broker:9093', 'controller.quorum.bootstrap.servers': '' }, '', ''],
+])('an unformatted controller of %s quorum fails at startup, and names the command to run', async (_, properties, flag, advice) => {
+  await expect(startNode(newPlatform(), configOf(properties))).rejects.toThrow(
+    new StartError(
+      'No readable meta.properties in /data: the directory is not formatted. ' +
+        `Format it with 'millrace storage format -t CLUSTER_ID -c server.properties${flag}', where CLUSTER_ID is the ID of the cluster ` +
+        `that this node joins. For a new cluster, 'millrace storage random-uuid' gives the ID${advice}.`,
+    ),
+  );
+});
