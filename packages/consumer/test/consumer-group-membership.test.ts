@@ -306,3 +306,19 @@ test.each([1, 2, 3, 4, 5, 6])('seed %i: owns the assigned partitions after lost 
     await consumer.close();
   });
 });
+
+test('does not join until its RegExp matches a topic', async () => {
+  const world = new CoordinatorWorld(1, 1);
+  const consumer = world.member();
+  consumer.subscribe({ pattern: /none/ });
+  await world.run(() => consumer.poll({ timeoutMs: 2_000 }).then(() => consumer.close()));
+  expect(world.requests).toEqual([]);
+});
+
+test('advises a RegExp, and not the classic protocol, if the broker is too old for a pattern', async () => {
+  const world = new CoordinatorWorld(1, 1);
+  world.broker.maxVersions.set(consumerGroupHeartbeatApi.key, 0);
+  const consumer = world.member();
+  consumer.subscribe({ pattern: 't.*' });
+  await world.run(() => expect(consumer.poll()).rejects.toThrow(/too old for the pattern 't\.\*'.* looks for the topics itself$/));
+});

@@ -344,6 +344,8 @@ test('enforceRebalance joins once more, and needs a subscription in a classic gr
 test.each([
   [{ onPartitionsRevoked() {} }, ['rebalanceListener.onPartitionsRevoked is never called: name it onRevoked']],
   [{ onAssign() {} }, ['rebalanceListener.onAssign is never called: name it onAssigned']],
+  [{}, []],
+  [Object.assign(() => {}, { onRevoked() {} }), []],
   [() => {}, ['rebalanceListener is never called: expected an object with onAssigned, onRevoked, onLost']],
   [{ onRevoked() {}, flush() {} }, []],
 ])('warns of the parts of the listener %o that are never called', (rebalanceListener, expected) => {

@@ -4,6 +4,7 @@ import type { Consumer, ConsumerOptions } from '../src/index.js';
 import { GroupWorld } from './group-world.js';
 
 const manual = { enableAutoCommit: false };
+const at = { topic: 't', partition: 0 };
 
 /** Handles the three records of the topic and stops. Then `story` goes on. */
 function afterRun(
@@ -90,7 +91,10 @@ test('says why a group with other members refuses a commit after it has left', (
     world.fate = () => 25;
     await expect(consumer.commit()).rejects.toThrow("this consumer left group 'g' when its run ended");
     world.fate = () => 30;
-    await expect(consumer.commit()).rejects.toMatchObject({ name: 'GROUP_AUTHORIZATION_FAILED', message: /^(?!.*left group)/ });
+    await expect(consumer.commit()).rejects.toMatchObject({
+      name: 'GROUP_AUTHORIZATION_FAILED',
+      message: expect.not.stringContaining('left group'),
+    });
   }));
 
 test.each<[string, number | null, number[]]>([
@@ -125,3 +129,57 @@ test('close commits a seek that came after it had left', () =>
     await consumer.close();
     expect(world.commits.at(-1)).toEqual({ partition: 0, offset: 1, generation: -1 });
   }));
+
+test('close commits no seek if commits are manual', () =>
+  afterRun(manual, { commitWaitMs: 0 }, async (world, consumer) => {
+    await world.wait(1_000);
+    consumer.seek(at, 1);
+    await consumer.close();
+    expect(world.commits).toEqual([]);
+  }));
+
+test.each<[string, number | null, number[]]>([
+  ['a late commit that the coordinator does not return', null, [4]],
+  ['a seek, despite a later commit', 1, [1, 2, 3, 4]],
+])('a run during the wait goes on at %s', (_, sought, expected) =>
+  afterRun(manual, {}, async (world, consumer) => {
+    await world.wait(10_000);
+    world.keepsCommits = false;
+    if (sought !== null) consumer.seek(at, sought);
+    await consumer.commit([{ ...at, offset: 4 }]);
+    world.end = 5;
+    expect(await runFor(world, consumer)).toEqual(expected);
+  }),
+);
+
+test('a run after it has left does not go back to its own commit that lags behind', () =>
+  afterRun(manual, { commitWaitMs: 0 }, async (world, consumer) => {
+    await world.wait(1_000);
+    await consumer.commit([{ ...at, offset: 1 }]);
+    world.end = 5;
+    expect(await runFor(world, consumer)).toEqual([3, 4]);
+  }));
+
+test('a run after it has left goes on at a seek from the wait, although another member has committed since', () =>
+  afterRun(manual, { commitWaitMs: 5_000 }, async (world, consumer) => {
+    consumer.seek(at, 1);
+    await world.wait(10_000);
+    world.commits.push({ partition: 0, offset: 3, generation: 2 });
+    expect(await runFor(world, consumer)).toEqual([1, 2]);
+  }));
+
+test("a replay that stops and runs again does not skip to the group's old offset", async () => {
+  const world = new GroupWorld(1, 1);
+  world.end = 3;
+  world.keepsCommits = true;
+  world.commits.push({ partition: 0, offset: 4, generation: 0 });
+  const consumer = world.consumer({ ...manual, rebalanceListener: { onAssigned: () => consumer.seek(at, 0) } });
+  consumer.subscribe('t');
+  await world.run(async () => {
+    expect(await runFor(world, consumer)).toEqual([0, 1, 2]);
+    await world.wait(100);
+    world.end = 5;
+    expect(await runFor(world, consumer)).toEqual([3, 4]);
+    await consumer.close();
+  });
+});

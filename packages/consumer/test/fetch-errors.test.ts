@@ -1,8 +1,9 @@
 /** What a consumer does after each response to Fetch and ListOffsets, as Kafka's own consumer does. */
 import { metadataApi } from '@millrace/network-client';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode, RecordBatchBuilder } from '@millrace/protocol';
 import { fetchApi } from '@millrace/protocol/messages/fetch';
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
+import { offsetFetchApi } from '@millrace/protocol/messages/offset-fetch';
 import { expect, test } from 'vitest';
 import type { ConsumerOptions } from '../src/index.js';
 import { matchingTopics } from '../src/subscription.js';
@@ -72,6 +73,40 @@ test.each(['in flight', 'received'])('a seek voids an error for the old position
     await world.wait(100);
     consumer.seek(at, 30);
     expect(await offsets()).toEqual([30]);
+  });
+});
+
+test.each<[Code, boolean]>([
+  ['FETCH_SESSION_ID_NOT_FOUND', false],
+  ['INVALID_FETCH_SESSION_EPOCH', false],
+  ['FETCH_SESSION_TOPIC_ID_ERROR', true],
+])('fetches again after %s for the whole request, with a backoff: %s', async (code, hasBackoff) => {
+  const { world, offsets } = reading({ retryBackoffMs: 500 });
+  const usual = world.handlers.get(fetchApi.key)!;
+  world.broker.handle(fetchApi, () => {
+    world.broker.handle(fetchApi, usual as never);
+    return { throttleTimeMs: 0, errorCode: ErrorCode[code], sessionId: 0, responses: [] };
+  });
+  await world.run(async () => expect([await offsets(), world.simulation.timeMs >= 500]).toEqual([[20], hasBackoff]));
+});
+
+test('throws if the broker supports no version of Fetch that it can send', async () => {
+  const { world, offsets } = reading();
+  world.broker.maxVersions.set(fetchApi.key, 3);
+  await world.run(() => expect(offsets()).rejects.toMatchObject({ name: 'UNSUPPORTED_VERSION' }));
+});
+
+test('returns the records before a damaged batch, and throws in the next poll', async () => {
+  const { world, respondOnce, offsets } = reading();
+  const [intact, damaged] = [20, 21].map((baseOffset) => {
+    const builder = new RecordBatchBuilder({ baseOffset });
+    builder.append(1, null, null);
+    return [...builder.build()];
+  });
+  respondOnce({ highWatermark: 100, records: Uint8Array.from([...intact!, ...damaged!.with(-1, 1)]) });
+  await world.run(async () => {
+    expect(await offsets(5)).toEqual([20]);
+    await expect(offsets()).rejects.toThrow('records of t-0 from offset 21');
   });
 });
 
@@ -147,7 +182,7 @@ test('names the leader epoch and the isolation level in its requests, and closes
       .then(() => consumer.close()),
   );
   const asked = { isolationLevel: 1, topics: [{ partitions: [{ currentLeaderEpoch: 7 }] }] };
-  expect(requests).toMatchObject([asked, asked, { sessionId: 9, sessionEpoch: -1 }]);
+  expect(requests).toMatchObject([asked, { ...asked, minBytes: 1 }, { sessionId: 9, sessionEpoch: -1 }]);
 });
 
 test.each<Code>(['NOT_LEADER_OR_FOLLOWER', 'OFFSET_NOT_AVAILABLE', 'LEADER_NOT_AVAILABLE', 'FENCED_LEADER_EPOCH', 'UNKNOWN_LEADER_EPOCH'])(
@@ -177,6 +212,66 @@ test.each(['seek', 'assign'])('a %s while a position is looked up wins', async (
     else consumer.assign([other]);
   };
   await world.run(async () => expect((await consumer.poll()).records[0]).toMatchObject({ partition: call === 'seek' ? 0 : 1, offset: 0 }));
+});
+
+test('a seek to the end while the committed offset is looked up wins', async () => {
+  const { world, consumer } = reading();
+  const usual = world.handlers.get(offsetFetchApi.key)!;
+  world.broker.handle(offsetFetchApi, (request) => (consumer.seekToEnd([other]), usual(request) as never));
+  consumer.assign([other]);
+  await world.run(async () => expect(await consumer.position(other)).toBe(100));
+});
+
+test.each<[Code, number]>([
+  ['UNSTABLE_OFFSET_COMMIT', 1],
+  ['COORDINATOR_LOAD_IN_PROGRESS', 0],
+])('after %s for its committed offsets, warns %i times of an open transaction', async (code, count) => {
+  const warnings: string[] = [];
+  const logger = { debug() {}, info() {}, error() {}, warn: (message: string) => void warnings.push(message) };
+  const { world, consumer } = reading({ logger, defaultApiTimeoutMs: 500 });
+  const groups = [{ groupId: 'g', errorCode: ErrorCode[code], topics: [] }];
+  world.broker.handle(offsetFetchApi, () => ({ throttleTimeMs: 0, groups }));
+  consumer.assign([other]);
+  await world.run(() => consumer.poll({ timeoutMs: 3_000 }));
+  expect(warnings.filter((line) => line.includes('waits for an open transaction'))).toHaveLength(count);
+});
+
+test('position gives up at defaultApiTimeoutMs if the broker does not respond', async () => {
+  const { world, consumer } = reading({ defaultApiTimeoutMs: 300 });
+  world.broker.handle(listOffsetsApi, () => new Promise<never>(() => {}));
+  consumer.seekToEnd([at]);
+  await world.run(async () => {
+    await expect(consumer.position(at)).rejects.toThrow('position of t-0: not within 300 ms');
+    expect(world.simulation.timeMs).toBeCloseTo(300, -2);
+  });
+});
+
+test('partitionsFor uses cached metadata until it is older than metadataMaxAgeMs', async () => {
+  const { world, consumer } = reading({ metadataMaxAgeMs: 5_000 });
+  await world.run(async () => {
+    expect(await consumer.partitionsFor('t')).toHaveLength(2);
+    world.broker.topics.get('t')!.leaderEpochs.push(0);
+    expect(await consumer.partitionsFor('t')).toHaveLength(2);
+    await world.wait(6_000);
+    expect(await consumer.partitionsFor('t')).toHaveLength(3);
+  });
+});
+
+test('unsubscribe drops the partitions of a consumer without a group', async () => {
+  const { world, consumer } = reading({ groupId: undefined });
+  await world.run(() => consumer.unsubscribe());
+  expect(consumer.assignment()).toEqual([]);
+});
+
+test('close retries its automatic commit while the coordinator loads', async () => {
+  const { world, consumer, offsets } = reading({ enableAutoCommit: true });
+  const errors = [ErrorCode.COORDINATOR_LOAD_IN_PROGRESS];
+  await world.run(async () => {
+    await offsets();
+    world.fate = () => errors.shift() ?? 0;
+    await consumer.close();
+  });
+  expect(world.commits.at(-1)).toEqual({ partition: 0, offset: 21, generation: -1 });
 });
 
 test('a pattern matches internal topics if they are not excluded', () => {

@@ -58,6 +58,11 @@ test('moves the position past a batch whose last records were compacted away', (
   expect(read([batch(10, ['a'], { lastOffsetDelta: 9 })], 10)).toEqual({ values: ['10=a'], nextOffset: 20 });
 });
 
+test('skips a control batch whose marker was compacted away', () => {
+  const empty = new RecordBatchBuilder({ baseOffset: 0, producerId: 1, transactional: true, control: true, lastOffsetDelta: 0 }).build();
+  expect(read([empty, batch(1, ['a'])], 0, [{ producerId: 2, firstOffset: 5 }])).toEqual({ values: ['1=a'], nextOffset: 2 });
+});
+
 test('leaves a batch that is cut off at the end to the next fetch', () => {
   const [whole, cut] = [batch(0, ['a']), batch(1, ['b']).subarray(0, 40)];
   expect(read([whole, cut], 0)).toEqual({ values: ['0=a'], nextOffset: 1 });

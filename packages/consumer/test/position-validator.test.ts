@@ -162,3 +162,9 @@ test('run by key processes the records that replace truncated ones, after the ca
   await world.simulation.complete(world.broker.listen().then(() => world.consumer.run({ eachMessage, recordsConcurrentlyProcessed: 4 })));
   expect(done).toEqual(['0/0', '1/0', '2/1', '3/1', '2/2', '3/2', '4/2']);
 });
+
+test('ignores the end of an epoch that arrives after a seek', () => {
+  const world = new EpochWorld({ autoOffsetReset: 'none' });
+  world.onQuestion = () => world.consumer.seek(at, 4);
+  return world.afterElection([0, 0, 1, 2, 2], async () => expect(await world.read()).toEqual(['4/2']));
+});

@@ -59,3 +59,19 @@ test.each<[string, Reader, string[]]>([
   const byRecord = (event: string): string => (name === 'poll' ? '' : event.at(-1)!);
   expect(events.toSorted((left, right) => byRecord(left).localeCompare(byRecord(right)))).toEqual(expected);
 });
+
+test('logs an error of the instrumentation, and still returns the records', async () => {
+  const world = new GroupWorld(1, 1);
+  world.end = 2;
+  const errors: unknown[] = [];
+  const logger = { debug() {}, info() {}, warn() {}, error: (...line: unknown[]) => void errors.push(line) };
+  const error = new Error('no tracer');
+  const instrumentation = { process: () => Promise.reject(error), send: () => null, received() {} } as never;
+  const consumer = world.consumer({ logger, instrumentation });
+  consumer.subscribe('t');
+  await world.run(async () => {
+    expect((await consumer.poll({ timeoutMs: 5_000 })).records).toHaveLength(2);
+    await consumer.close();
+  });
+  expect(errors).toMatchObject([['instrumentation.process failed', { error }]]);
+});

@@ -4,12 +4,20 @@ import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect, test } from 'vitest';
 import { GroupWorld } from './group-world.js';
 
+interface OffsetSource {
+  groupMetadata(): object;
+  consumedOffsets(): { offset: number }[];
+  asHandlerMember(): (send: () => Promise<void>) => Promise<void>;
+}
+
 class RecordingProducer {
   /** The values and offsets of each committed transaction that had any. */
   readonly committed: { values: unknown[]; offsets: number[] }[] = [];
   readonly members: object[] = [];
   /** The errors of the next commits. */
   readonly failures: Error[] = [];
+  /** The errors of the group coordinator for the next offsets that come with values. */
+  readonly refusals: Error[] = [];
   timeoutMs = 60_000;
   begun = 0;
 
@@ -21,7 +29,10 @@ class RecordingProducer {
       timeoutMs: this.timeoutMs,
       send: async ({ value }: { value: unknown }) => values.push(value),
       sendBatch: async () => {},
-      sendOffsets: async (source: { groupMetadata(): object; consumedOffsets(): { offset: number }[] }) => {
+      sendOffsets: async (source: OffsetSource) => {
+        await source.asHandlerMember()(async () => {
+          if (values.length > 0 && this.refusals.length > 0) throw this.refusals.shift()!;
+        });
         this.members.push(source.groupMetadata());
         offsets.push(...source.consumedOffsets().map(({ offset }) => offset));
       },
@@ -107,4 +118,35 @@ test('retries a batch that has outlasted the timeout of its transaction in small
     },
   }));
   expect(producer.results).toEqual(eachInItsOwn);
+});
+
+test('keeps the size of a slow batch that has failed for another reason than a timeout', async () => {
+  const producer = new RecordingProducer();
+  producer.timeoutMs = 100;
+  producer.failures.push(new Error('down'));
+  await ran(producer, (world) => ({
+    eachBatch: ({ messages, transaction }) => world.wait(200).then(() => transaction.send({ value: messages.length })),
+  }));
+  expect(producer.results).toEqual([{ values: [3], offsets: [3] }]);
+});
+
+test('processes all records although the empty transaction at the start has timed out', async () => {
+  const producer = new RecordingProducer();
+  const usual = producer.transaction;
+  producer.transaction = () => {
+    producer.transaction = usual;
+    return Promise.reject(new KafkaError(ErrorCode.REQUEST_TIMED_OUT));
+  };
+  await ran(producer, () => copy);
+  expect(producer.results).toEqual(eachInItsOwn);
+});
+
+test.each<[keyof typeof ErrorCode, number]>([
+  ['REBALANCE_IN_PROGRESS', 2],
+  ['TRANSACTION_ABORTABLE', 1],
+])('commits each result once after %s for its offsets, in generation %i', async (code, generation) => {
+  const producer = new RecordingProducer();
+  producer.refusals.push(new KafkaError(ErrorCode[code]));
+  const world = await ran(producer, () => copy);
+  expect([producer.results, world.generation]).toEqual([eachInItsOwn, generation]);
 });

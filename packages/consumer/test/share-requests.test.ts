@@ -1,5 +1,6 @@
 /** What each way of reading a share group sends to the broker. */
 import { ErrorCode } from '@millrace/protocol';
+import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
 import { expect, test } from 'vitest';
 import type { ShareConsumer, ShareConsumerOptions } from '../src/index.js';
 import { ScriptedShareGroup } from './scripted-share-group.js';
@@ -114,4 +115,12 @@ test('an empty poll ends at its timeout, or at wakeup', async () => {
     await Promise.all([worker.poll(), group.wait(100).then(() => worker.wakeup())]);
     expect(group.simulation.timeMs).toBeCloseTo(300, -2);
   });
+});
+
+test('does not blame the version of the broker for a missing permission', async () => {
+  const group = new ScriptedShareGroup();
+  const refusal = { key: 'g', nodeId: -1, host: '', port: -1, errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED, errorMessage: null };
+  group.broker.handle(findCoordinatorApi, () => ({ throttleTimeMs: 0, coordinators: [refusal] }));
+  const expected = { name: 'GROUP_AUTHORIZATION_FAILED', message: expect.not.stringContaining('Share groups require') };
+  await group.tell((worker) => expect(worker.poll()).rejects.toMatchObject(expected));
 });

@@ -49,6 +49,7 @@ test.each<[string, State, Partial<ConsumerOptions>, (consumer: Consumer) => unkn
   ['consumedOffsets: run has not finished', 'running', { enableAutoCommit: false }, (consumer) => consumer.consumedOffsets()],
   ['lag: t-0 is not assigned to this consumer', 'subscribed', {}, (consumer) => consumer.lag(partition)],
   ['for await: this consumer processes records with run', 'running', {}, (consumer) => consumer.records().next()],
+  ['committed: the option groupId is required', 'assigned', { groupId: undefined }, (consumer) => consumer.committed([partition])],
   ['commit: ', 'assigned', {}, (consumer) => consumer.commit([{ ...partition, offset: -5 }])],
 ])('a consumer says: %s', async (message, state, options, call) => {
   const world = new GroupWorld(1, 1);
