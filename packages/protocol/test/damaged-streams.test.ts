@@ -82,10 +82,19 @@ test.each<['lz4' | 'snappy' | 'zstd', string, number[]]>([
   ['zstd', 'not a zstd frame', [1, 2, 3, 4]],
   ['zstd', 'frame is incomplete', [0x50, 0x2a, 0x4d, 0x18, 1, 0, 0, 0]],
   ['zstd', 'frame is incomplete', [...zstdMagic, 0x20, 2, 0x11, 0, 0, 65]],
+  ['zstd', 'frame is incomplete', [...zstdMagic, 0x24, 0, 1, 0, 0]],
+  ['zstd', 'frame is incomplete', [...zstdMagic, 0x20, 1, 0x0b, 0, 0]],
   ['zstd', 'reserved bit', [...zstdMagic, 0x28, 0, 1, 0, 0]],
   ['zstd', 'needs a dictionary', [...zstdMagic, 0x21, 7, 0, 1, 0, 0]],
   ['zstd', 'window of 268435456 bytes is too large', [...zstdMagic, 0, 18 << 3, 1, 0, 0]],
   ['zstd', 'block header is damaged', [...zstdMagic, 0x20, 0, 7, 0, 0]],
 ])('%s refuses a stream: %s', (name, message, bytes) => {
   expect(() => codecByName(name)!.decompress(Uint8Array.from(bytes), MAX_BYTES)).toThrow(message);
+});
+
+test.each(['lz4', 'snappy', 'zstd'] as const)('%s names the limit, and no damage, if a stream is one byte too large', (name) => {
+  const codec = codecByName(name)!;
+  const bytes = codec.compress(new Uint8Array(1_000).fill(1, 500));
+  expect(codec.decompress(bytes, 1_000)).toHaveLength(1_000);
+  expect(() => codec.decompress(bytes, 999)).toThrow('decompresses to more than 999 bytes');
 });

@@ -55,6 +55,11 @@ describe('a ProtocolError names the place', () => {
     expect(() => fetchRequest.decode(new Reader(tagged), 12)).toThrow('tag 1 is not valid in version 12');
   });
 
+  test('of an unknown tag that occurs twice', () => {
+    const unknownTags = [9, 8, 9].map((tag) => ({ tag, data: new Uint8Array(1) }));
+    expect(() => fetchRequest.encode(new Writer(), { ...request(1), unknownTags }, 12)).toThrow('tag 9 occurs twice');
+  });
+
   test('of an unknown tag that has a definition', () => {
     const unknownTags = [{ tag: 0, data: new Uint8Array(1) }];
     expect(() => fetchRequest.encode(new Writer(), { ...request(1), clusterId: 'c', unknownTags }, 12)).toThrow(

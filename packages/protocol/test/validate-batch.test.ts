@@ -1,6 +1,7 @@
 /** What a broker accepts from a producer, as Kafka's LogValidator decides it. */
 import { expect, test } from 'vitest';
 import {
+  BATCH_HEADER_BYTES,
   type BatchRules,
   BatchValidation,
   errorName,
@@ -14,6 +15,7 @@ import { legacyMessage } from './legacy-message.js';
 
 const key = Uint8Array.of(1);
 const GZIP = 1;
+const LZ4 = 3;
 
 function batch(options: RecordBatchOptions = {}, timestamps = [1_000, 1_001], offsetDeltas: number[] = []): Uint8Array {
   const builder = new RecordBatchBuilder(options);
@@ -94,4 +96,13 @@ test.each<[string, Uint8Array, number, number]>([
   const result = new BatchValidation();
   expect(validateProduceRecords(bytes, {}, result)).toBe(true);
   expect(result).toMatchObject({ maxTimestamp, maxTimestampOffsetDelta });
+});
+
+test.each([
+  ['independent', [0x60, 0x40, 0x82], false],
+  ['linked', [0x40, 0x40, 0xc0], true],
+])('accepts %s lz4 blocks, and reports whether Java consumers cannot read them', (_, descriptor, isUnreadableInJava) => {
+  const bytes = edited(batch({ codec: LZ4 }), (view) => new Uint8Array(view.buffer).set(descriptor, BATCH_HEADER_BYTES + 4));
+  const result = new BatchValidation();
+  expect([validateProduceRecords(bytes, {}, result), result.isUnreadableInJava]).toEqual([true, isUnreadableInJava]);
 });

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test, vi } from 'vitest';
 import {
   OAuthBearerClient,
   OAuthBearerServer,
@@ -196,5 +196,13 @@ test('no server lets in, or fails otherwise than with a SaslError, for whatever 
       }
     }),
     { numRuns: 500 },
+  );
+});
+
+test('SCRAM says that it needs HTTPS in a browser without Web Crypto', async () => {
+  vi.stubGlobal('crypto', {});
+  onTestFinished(() => void vi.unstubAllGlobals());
+  await expect(saltedPassword('SCRAM-SHA-256', 'secret', new Uint8Array(16), 4096)).rejects.toThrow(
+    'only on pages from HTTPS or localhost',
   );
 });
