@@ -1,6 +1,6 @@
 /** Large batches are checked and searched in another thread, with the same results as small ones. */
 import { runSteps } from '@millrace/platform';
-import { batchCodec, batchMaxTimestamp, errorName, ProtocolError, updateCrc } from '@millrace/protocol';
+import { batchCodec, batchMaxTimestamp, errorName, ProtocolError, setMaxTimestamp, updateCrc } from '@millrace/protocol';
 import { decompressTask, type LogConfig, mayBeLarge } from '@millrace/storage';
 import { expect, test } from 'vitest';
 import { fill, withLogs } from './simulated-logs.js';
@@ -83,3 +83,17 @@ test('the cleaner compacts a large batch, and keeps the timestamp of the remaini
     expect((await recordsFrom(log, 0)).map(({ offset }) => offset)).toEqual([0, 2]);
     expect(batchMaxTimestamp(await bytesAt(log, 0), 0)).toBe(START_MS);
   }));
+
+test.each<[string, Partial<LogConfig>, number, number]>([
+  ["corrects a client's wrong largest timestamp", {}, START_MS + 99, START_MS + 1],
+  ["sets the append time, also if it equals the client's timestamp", { messageTimestampType: 'LogAppendTime' }, START_MS, START_MS],
+])('%s', (_, config, declared, expected) =>
+  withLogs(async ({ create }) => {
+    const log = await create('', config);
+    const batch = batchOf(['a', 'b']);
+    setMaxTimestamp(batch, 0, declared, false);
+    updateCrc(batch, 0);
+    log.append(batch, asClient);
+    expect([batchMaxTimestamp(await bytesAt(log, 0), 0), (await recordsFrom(log, 1))[0]!.timestamp]).toEqual([expected, expected]);
+  }),
+);

@@ -29,6 +29,16 @@ test.each<[string, (log: Log, logs: Logs) => unknown, string, number]>([
   }),
 );
 
+test('skips a damaged log, and reports it as uncleanable', () =>
+  withLogs(async ({ create, manager }) => {
+    expectLoggedErrors(/^found damaged records.*\/a\/damaged-0/);
+    const log = await create('0:a=1 1:a=2 | !2:b=1 3:b=2 |', compacted, 'damaged');
+    await log.damage.verify();
+    await manager.cleaner.cleanNow();
+    expect([log.cleanedOffset, manager.cleaner.statistics.maxDirtyRatio]).toEqual([0, 0]);
+    expect(manager.cleaner.uncleanableLogs(manager.directories[0]).map(({ topic }) => topic)).toEqual(['damaged']);
+  }));
+
 test('cleans the log with the largest share of dirty bytes first', () =>
   withLogs(async ({ create, manager, node }) => {
     const logs = [await create('0:a=1 |', compacted, 'half'), await create('0:a=1 |', compacted, 'most')];

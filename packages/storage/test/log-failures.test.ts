@@ -45,6 +45,23 @@ describe('a failed file call', () => {
       expect(log.append(batchOf(['c']), asClient).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
     }));
 
+  test('makes later flushes and truncations fail, although the disk works again', () =>
+    onSimulatedDisk(async ({ log, node }) => {
+      node.disk.failNext('read', 'EACCES', '.log');
+      log.read(0, 1000, everything);
+      await expect(log.flush()).rejects.toBe(log.failure);
+      expect(() => log.truncateTo(0)).toThrow('EACCES');
+      expect(log.logEndOffset).toBe(2);
+    }));
+
+  test('rejects a flush that is under way', () =>
+    onSimulatedDisk(async ({ log, node }) => {
+      const flushed = log.flush();
+      node.disk.failNext('read', 'EACCES', '.log');
+      log.read(0, 1000, everything);
+      await expect(flushed).rejects.toThrow('EACCES');
+    }));
+
   test('while rolling a segment fails the append', () =>
     onSimulatedDisk(async ({ log, node }) => {
       log.append(batchOf(['c'], { producerId: 1, producerEpoch: 0, baseSequence: 0 }), asClient);

@@ -45,3 +45,15 @@ test('refuses to send a range that was truncated', async () => {
   log.truncateTo(0);
   expect(() => records.sendTo!(connection, [], 0, 10)).toThrow('truncated to 0 while it was read');
 });
+
+test('refuses to read outside of a slice, and after its release', async () => {
+  const log = await newLog();
+  for (const value of ['a', 'b', 'c']) log.append(batchOf([value]), asClient);
+  await log.whenWritten(3);
+  const records = log.read(1, 1, { upTo: 'logEnd', minOneBatch: true }).records!;
+  const read = async (from: number, length: number): Promise<unknown> => records.readInto(new Uint8Array(1_000), 0, from, length);
+  await expect(read(-1, 2)).rejects.toThrow('bytes -1 to 1 of a slice');
+  await expect(read(1, records.byteLength)).rejects.toThrow(`of a slice of ${records.byteLength}`);
+  records.release();
+  await expect(read(0, 1)).rejects.toThrow('the slice was released');
+});

@@ -110,3 +110,24 @@ test('holds back read_committed consumers until remote storage has supplied a lo
     await repair();
     expect([log.lastStableOffset, log.damage.needsRepair, logs.files.exists(path)]).toEqual([1, false, true]);
   }));
+
+test.each([
+  [-1, 0, [0, 1]],
+  [0, -1, [0, 1]],
+  [60_000, -1, [0]],
+])(
+  'an idle log with localRetentionMs=%i and localRetentionBytes=%i continues with the segments %j',
+  (localRetentionMs, localRetentionBytes, expected) =>
+    withLogs(async ({ create }) => {
+      const log = await create('0:a', { tiering: { ...tiering, localRetentionMs, localRetentionBytes } });
+      log.applyRetention(START_MS + 1);
+      expect(segmentsOnDisk(await fill(log, '1:b'))).toEqual(expected);
+    }),
+);
+
+test('does not roll for local retention while an older segment waits for its copy', () =>
+  withLogs(async ({ create }) => {
+    const log = await create('0:a | 1:b', { tiering });
+    log.applyRetention(START_MS + 1);
+    expect(segmentsOnDisk(await fill(log, '2:c'))).toEqual([0, 1]);
+  }));

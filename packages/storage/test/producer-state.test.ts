@@ -41,6 +41,15 @@ describe('sequences', () => {
     expect([send(log, first, { count }), send(log, next + 1), send(log, next)]).toEqual([0, OUT_OF_ORDER, 0]);
   });
 
+  test.each([
+    ['both ends', 0, 3, 0],
+    ['only the first sequence', 0, 2, OUT_OF_ORDER],
+    ['only the last sequence', 1, 2, OUT_OF_ORDER],
+  ])('decide on a retry that shares %s with a stored batch', async (_, first, count, errorCode) => {
+    const log = await newLog();
+    expect([send(log, 0, { count: 3 }), send(log, first, { count }), log.logEndOffset]).toEqual([0, errorCode, 3]);
+  });
+
   test('are not checked for the batches of a coordinator', async () => {
     const log = await newLog();
     for (const offset of [0, 1]) expect(log.append(data(0, { transactional: true }), asCoordinator)).toMatchObject({ baseOffset: offset });

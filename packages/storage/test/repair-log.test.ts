@@ -124,6 +124,7 @@ describe('a compacted log whose replicas were compacted otherwise', () => {
     [[DAMAGED], 'lost 1-2', skip, 'damaged'],
     [[DAMAGED], 'lost 1-2', { mayMerge: true }, 'damaged'],
     [[DAMAGED], 'merged 0-2 from 0', merge, CLEANED],
+    [['!0:a=1 !1:b=1 2:c=1 3:b=2'], 'copied 2-2 from 0, skipped 1-1', merge, CLEANED],
     [[DAMAGED, 'unreachable'], 'skipped 1-2, 1 is unreachable', merge, '0:a=1 3:b=2'],
   ])('with %j has %s', (replicas, result, options, content) =>
     withLogs(async ({ create }) => {
@@ -147,6 +148,22 @@ describe('a compacted log whose replicas were compacted otherwise', () => {
       expect(await stateOf(log)).toBe(`${CLEANED} ${merged}`);
     }),
   );
+
+  test('passes on an unexpected error of a replica during a merge', () =>
+    withLogs(async ({ create }) => {
+      const log = await create(`${OWN} 9:z=1`, { cleanupCompact: true });
+      const read: RepairSource['read'] = (offset) =>
+        offset > 3 ? Promise.reject(new Error('unexpected')) : replica(DAMAGED, 0).read(offset);
+      await expect(repair(log, [], { ...merge, sources: [{ id: 0, read }] })).rejects.toThrow('unexpected');
+      expect(await stateOf(log)).toBe('damaged');
+    }));
+
+  test('does not merge with a replica that becomes unreachable', () =>
+    withLogs(async ({ create }) => {
+      const log = await create(`${OWN} 9:z=1`, { cleanupCompact: true });
+      const read: RepairSource['read'] = (offset) => replica(offset > 3 ? 'unreachable' : DAMAGED, 0).read(offset);
+      expect(await repair(log, [], { ...merge, sources: [{ id: 0, read }] })).toBe('skipped 1-2, 0 is unreachable');
+    }));
 });
 
 describe('a skip', () => {

@@ -62,3 +62,22 @@ test.each([0, 1])('finds a record in a batch that is large after decompression (
   await expect(runSteps(environment, log.offsetForTimestamp(START_MS + 2))).rejects.toThrow(ProtocolError);
   expect(log.failure).toBeNull();
 });
+
+test('finds no record before the log start offset, also within a batch', async () => {
+  const log = await newLog(undefined, { indexIntervalBytes: 1 });
+  for (const timestamp of [START_MS, START_MS]) log.append(batchOf(['a', 'b', 'c'], { timestamp }), asClient);
+  await log.flush();
+  log.updateHighWatermark(6);
+  log.deleteRecordsBefore(4);
+  expect(drain(log.offsetForTimestamp(START_MS))).toMatchObject({ offset: 4, timestamp: START_MS + 1 });
+});
+
+test('returns no deleted record as that with the largest timestamp', async () => {
+  const log = await newLog();
+  for (const value of ['a', 'b']) log.append(batchOf([value]), asClient);
+  await log.flush();
+  log.updateHighWatermark(2);
+  expect(drain(log.maxTimestampOffset())).toMatchObject({ offset: 0, timestamp: START_MS });
+  log.deleteRecordsBefore(1);
+  expect(drain(log.maxTimestampOffset())).toMatchObject({ offset: 1, timestamp: START_MS });
+});

@@ -1,0 +1,23 @@
+/** A file that can be rebuilt counts as corrupt if it is missing or stays unreadable. Other errors concern its whole directory. */
+import { Simulation } from '@millrace/platform/simulated';
+import { expect, test } from 'vitest';
+import { readDerived } from '../src/segment/unreadable.js';
+
+function read(path: string, errors: readonly ('EIO' | 'EACCES')[]): Uint8Array {
+  const { platform, disk } = new Simulation(1).node('node');
+  platform.files.replace('/index', Uint8Array.of(7));
+  for (const code of errors) disk.failNext('read', code, '/index');
+  return readDerived(platform.files, path);
+}
+
+test('reads a file again after one I/O error', () => {
+  expect([...read('/index', ['EIO'])]).toEqual([7]);
+});
+
+test.each<[string, ('EIO' | 'EACCES')[], object]>([
+  ['/other', [], { kind: 'corrupt', message: expect.stringContaining('it is missing') }],
+  ['/index', ['EIO', 'EIO'], { kind: 'corrupt', message: expect.stringContaining('the disk cannot read it') }],
+  ['/index', ['EACCES'], { code: 'EACCES' }],
+])('fails to read %s after the errors %j', (path, errors, expected) => {
+  expect(() => read(path, errors)).toThrow(expect.objectContaining(expected));
+});
