@@ -142,7 +142,7 @@ export const runOptionTable: OptionTable<RunOptions> = {
   commitWaitMs: {
     type: 'number',
     about:
-      'How long the consumer keeps its partitions after the run, while processed records are uncommitted. Default: `maxPollIntervalMs`.',
+      'The longest time for which the consumer keeps its partitions after the run, such as for a manual commit. Default: `maxPollIntervalMs`.',
   },
   retryTopics: {
     type: '{ topic, delayMs }[]',
