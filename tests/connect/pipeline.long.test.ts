@@ -67,7 +67,12 @@ describe.skipIf(missing !== null)(titled('a copy stays equal through migrations'
     }
 
   for (const [source, choices] of Object.entries(targets))
-    for (const seed of seeds({ ci: source === 'postgres' ? 3 : 1, short: 3, full: 100, failedOnce: source === 'mariadb' ? [12] : [] })) {
+    for (const seed of seeds({
+      ci: source === 'postgres' ? 3 : 1,
+      short: 3,
+      full: 100,
+      failedOnce: { postgres: [22], mariadb: [12] }[source],
+    })) {
       const target = choices[Math.floor(seed / 2) % 2];
       // The seed modulo 3 chooses the class of the source, and each class must meet each setup.
       const setup = notingSetups[(seed + Math.floor(seed / 9)) % notingSetups.length];

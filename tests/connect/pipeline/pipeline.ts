@@ -9,10 +9,12 @@ import { httpSink } from '@millrace/connect-http';
 import { debeziumMariadbSource, debeziumMysqlSource, mysqlSink } from '@millrace/connect-mysql';
 import { debeziumPostgresSource, postgresCdcSource, postgresSink } from '@millrace/connect-postgres';
 import { avroConverter } from '@millrace/connect-schema-registry';
+import { Consumer } from '@millrace/consumer';
 import { nodePlatform } from '@millrace/platform';
 import { seededRandom } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
 import { startRegistry } from '@millrace/schema-registry';
+import { avroDeserializer, SchemaRegistryClient } from '@millrace/serde';
 import { expect, onTestFinished } from 'vitest';
 import { allowLoggedErrors } from '../../settings/logged-errors.js';
 import { request } from '../requests.js';
@@ -124,6 +126,8 @@ export class Pipeline {
   async run(from: Server, to: Server): Promise<void> {
     const name = this.#name;
     allowLoggedErrors(/^a (?:record|task has) failed .*Remedy: /s);
+    // Only the copy mode writes null for a large value that a moved row has lost before the source could read it.
+    if (this.#setup === 'no copy mode') allowLoggedErrors(new RegExp(`${name}\\.table_.*Copy this row yourself`));
     this.#source = await from.open();
     this.#target = await to.open();
     this.#story = storyOf(this.#seed, this.#source.dialect, this.#setup === 'no copy mode');
@@ -341,6 +345,7 @@ export class Pipeline {
     const statement = /Remedy: run `(.+?)` in the target database/s.exec(error);
     const registryCall = /Remedy: send `PUT (\S+) (\{.*?\})` to the registry/.exec(error);
     const skipping = /move its offsets in this topic to the end\. Then run `(.+?)` in the target.*, topic (\S+), partition/s.exec(error);
+    const movedRow = /lacks the large value of (.+?)\. Copy this row yourself.*topic (\S+), partition (\d+), offset (\d+)/.exec(error);
     const addTo = (list: string, entry: string) =>
       this.#configure(connector, { ...config, [list]: [config[list] ?? [], entry].flat().join() });
     if (skipping !== null) return this.#copyFromEnd(skipping[2], skipping[1]);
@@ -352,8 +357,25 @@ export class Pipeline {
     if (skippedTopic !== null) return addTo('keyless.skip.topics', skippedTopic[1]);
     if (statement !== null) await this.#target.query(statement[1]);
     else if (registryCall !== null) await request(this.#services.registry, 'PUT', registryCall[1], JSON.parse(registryCall[2]));
+    else if (movedRow !== null && this.#setup === 'no copy mode') await this.#copyRow(movedRow.slice(1));
     else expect.fail(`no remedy in: ${error}`);
     await this.#restart(connector);
+  }
+
+  /** The sink writes the record's other values. The source may have lost the row, a column or the table since. */
+  async #copyRow([fields, topic, partition, offset]: string[]): Promise<void> {
+    const { bootstrapServers, registry } = this.#services;
+    const keys = avroDeserializer({ registry: new SchemaRegistryClient({ urls: registry.url }), part: 'key' });
+    await using consumer = new Consumer({ bootstrapServers });
+    const place = { topic, partition: Number(partition) };
+    consumer.assign([place]);
+    consumer.seek(place, Number(offset));
+    const [record] = await consumer.poll({ timeoutMs: PATIENCE_MS });
+    const key = await keys.deserialize(topic, record.key);
+    const table = topic.split('.').at(-1);
+    const [row] = await this.#source.query(`SELECT * FROM ${table} WHERE id = ${key.id}`).catch(ignoreMissingTable);
+    const values = fields.split(', ').map((field) => (typeof row?.[field] === 'string' ? `'${row[field]}'` : 'NULL'));
+    await this.#target.query(`INSERT INTO ${table} (id, ${fields}) VALUES (${key.id}, ${values.join(', ')})`);
   }
 
   async #copyFromEnd(topic: string, statement: string): Promise<void> {
@@ -371,6 +393,8 @@ export class Pipeline {
     await this.#target.query(statement);
     await this.#call('PUT', `/${sink}/resume`);
     await this.#stop(source);
+    // The source then reads its signals again, and one can name a table that has been renamed since.
+    allowLoggedErrors(new RegExp(`id=${this.#name}-signal-.* matches no captured table`));
     expect(await this.#call('DELETE', `/${source}/offsets`)).toContain('reset');
     await this.#call('PUT', `/${source}/resume`);
   }
