@@ -83,6 +83,13 @@ describe('DescribeConfigs', () => {
 });
 
 describe('IncrementalAlterConfigs', () => {
+  test("appends to the broker's value if the topic has none of its own", () =>
+    withBroker({ 'log.cleanup.policy': 'compact' }, async (story) => {
+      await story.createTopic('t');
+      expect(await change(story, TOPIC, 't', [['cleanup.policy', APPEND, 'delete']])).toBe(0);
+      expect((await see(story, TOPIC, 't', 'cleanup.policy'))!.value).toBe('compact,delete');
+    }));
+
   test('sets, deletes, appends and subtracts', () =>
     withBroker({}, async (story) => {
       await story.createTopic('t');

@@ -1,8 +1,10 @@
 /** Metrics under Kafka's names. */
 import { expect, test } from 'vitest';
+import { Simulation } from '@millrace/platform/simulated';
 import { ZERO_UUID } from '@millrace/protocol';
 import { startBroker } from '../../src/index.js';
-import { alterPartitionReassignments, deleteTopics, findCoordinator, metadata, offsetCommit, produce } from '../apis.js';
+import { QuorumMetrics } from '../../src/metrics/quorum-metrics.js';
+import { alterPartitionReassignments, deleteTopics, fetch as fetchApi, findCoordinator, metadata, offsetCommit, produce } from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch, withBroker, type Story } from '../story.js';
 
@@ -55,6 +57,44 @@ test('counts the error code of each partition in a response', () =>
     expect([count('Produce', 'NONE'), count('Produce', 'UNKNOWN_TOPIC_OR_PARTITION')]).toEqual([2, 1]);
     expect(count('Fetch', 'OFFSET_OUT_OF_RANGE')).toBe(1);
   }));
+
+test('counts a waiting fetch as expired only if no records arrive in time', () =>
+  withBroker({}, async (story) => {
+    await story.createTopic('t');
+    const consumer = await story.connect();
+    const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1000 }] }];
+    const waitForRecords = () =>
+      consumer.sendVersion(fetchApi, { maxWaitMs: 500, minBytes: 1, maxBytes: 1000, isolationLevel: 0, topics }, 12);
+    const expired = () =>
+      ['consumer', 'follower'].map((type) =>
+        read(story).get(`kafka.server:type=DelayedFetchMetrics,name=ExpiresPerSec,fetcherType=${type} Count`),
+      );
+    await waitForRecords();
+    expect(expired()).toEqual([1, 0]);
+    const waiting = waitForRecords();
+    await story.wait(100);
+    await story.produceTo('t', 0, batch(['a']));
+    await waiting;
+    expect(expired()).toEqual([1, 0]);
+  }));
+
+test('measures an election from the loss of the leader until the next one is known', () => {
+  let nowMs = 1000;
+  const { metrics } = new Simulation(1).node('node').platform;
+  const quorum = new QuorumMetrics({ now: () => nowMs, monotonic: () => nowMs }, metrics);
+  // The first election takes 100 ms and the second 300 ms. The last change has no time without a leader.
+  for (const [afterMs, leaderId] of [
+    [100, 1],
+    [500, -1],
+    [200, -1],
+    [100, 2],
+    [500, 3],
+  ] as const) {
+    nowMs += afterMs;
+    quorum.leaderChanged(leaderId);
+  }
+  expect(['avg', 'max'].map((name) => quorum.readings[`election-latency-${name}`]!())).toEqual([200, 300]);
+});
 
 test('has gauges for the state of the node and its logs', () =>
   withBroker({}, async (story) => {

@@ -4,7 +4,7 @@ import { type BrokerConfig, brokerConfig, loadBrokerConfig } from '@millrace/con
 import { createCertificate, tlsSettings } from '@millrace/key-stores';
 import { type Connection, nodeCompute, type Platform } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { NodeSecurity } from '../../src/node/node-security.js';
 import { readTlsFrom, readTlsTask, type TlsSources } from '../../src/node/read-tls-task.js';
 
@@ -44,6 +44,16 @@ test('a listener can have settings of its own', () => {
   expect(controllers!.clientCertificates).toBe('none');
   expect(controllers!.key).not.toBe(clients!.key);
   expect(security.listener('PLAINTEXT')).toBeUndefined();
+  security.close();
+});
+
+test('connects with the stores of a TLS listener, and without TLS to a plaintext one', async () => {
+  const { platform, config } = world();
+  const connect = vi.spyOn(platform.network, 'connect').mockResolvedValue({} as Connection);
+  const security = new NodeSecurity(platform, () => config);
+  const address = { host: 'peer', port: 9093 };
+  for (const name of ['SSL', 'CONTROLLER']) await security.connectingTo(name).network.connect(address);
+  expect(connect.mock.calls).toEqual([[{ ...address, tls: security.listener('SSL')!.current() }], [address]]);
   security.close();
 });
 

@@ -64,6 +64,15 @@ test('acknowledges a retried batch together with the first one', () => {
   expect(results).toEqual(['4: 0', '4: 0']);
 });
 
+test('an offline follower returns a storage error for a response without records, and keeps its high watermark', () => {
+  const log = new FakeLog(1000);
+  const partition = new Partition(log as unknown as Log, testNode());
+  partition.update(registration({ leader: 2, replicas: [2, 1] }));
+  log.write(5);
+  log.fail();
+  expect([partition.appendAsFollower(new Uint8Array(0), 5, 0), log.highWatermark]).toEqual([ErrorCode.KAFKA_STORAGE_ERROR, 0]);
+});
+
 test('fails the appends that were lost when the log failed', () => {
   const { log, results, waitFor } = partitionWith(1000);
   for (const offset of [4, 8]) waitFor(offset);

@@ -20,7 +20,7 @@ async function follower(platform: Platform, index: number): Promise<Partition> {
   return partition;
 }
 
-function fetchersOn(platform: Platform): ReplicaFetchers {
+function fetchersOn(platform: Platform, leaderHost = () => 'leader'): ReplicaFetchers {
   return new ReplicaFetchers(
     platform,
     {
@@ -36,7 +36,7 @@ function fetchersOn(platform: Platform): ReplicaFetchers {
     },
     {
       brokerEpoch: 1,
-      brokerNode: (nodeId) => ({ nodeId, host: 'leader', port: 9092, rack: null }),
+      brokerNode: (nodeId) => ({ nodeId, host: leaderHost(), port: 9092, rack: null }),
       maxFetchVersion: fetchRequest.maxVersion,
       quota: { isExceeded: () => false, record: () => {} } as never,
       metrics: new ReplicationMetrics(platform.metrics),
@@ -72,6 +72,26 @@ test('a partition whose leader is not ready is fetched again soon, while the lea
   const times = asked.filter(({ partition }) => partition === 1).map(({ ms }) => ms);
   expect(times.length).toBeGreaterThan(1);
   expect(times[1]! - times[0]!).toBeLessThan(50);
+});
+
+test('fetches from the new address of the leader, although the connection to the old one is open', async () => {
+  const simulation = new Simulation(1);
+  const fetchedFrom: string[] = [];
+  for (const host of ['old', 'new']) {
+    const leader = new FakeBroker(simulation.node(host).platform, host, 2);
+    leader.handle(fetchApi, async ({ maxWaitMs }) => {
+      fetchedFrom.push(host);
+      await new Promise<void>((resolve) => simulation.after(maxWaitMs, resolve));
+      return { throttleTimeMs: 0, errorCode: 0, sessionId: 0, responses: [] };
+    });
+    await simulation.complete(leader.listen());
+  }
+  const { platform } = simulation.node('follower');
+  const fetchers = fetchersOn(platform, () => (fetchedFrom.length === 0 ? 'old' : 'new'));
+  fetchers.follow(await simulation.complete(follower(platform, 0)), 2);
+  await simulation.run({ until: () => fetchedFrom.length === 2, maxTimeMs: 5000 });
+  fetchers.close();
+  expect(fetchedFrom).toEqual(['old', 'new']);
 });
 
 test('with flush.messages=1 a new leader learns only of records that are synced here', async () => {
