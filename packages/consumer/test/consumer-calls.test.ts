@@ -1,4 +1,6 @@
 import { metadataApi } from '@millrace/network-client';
+import { NetworkError, TLS_FAILED } from '@millrace/platform';
+import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
 import { expect, test } from 'vitest';
 import { Consumer } from '../src/index.js';
@@ -17,6 +19,23 @@ test('position rejects when the consumer is closed', async () => {
     await pending;
     expect(world.simulation.timeMs - startedMs).toBeLessThan(2_000);
   });
+});
+
+test.each([
+  [TLS_FAILED, 'the connection failed'],
+  ['ECONNREFUSED', 'no error'],
+])('poll ends with an error only for a failed TLS handshake, before it has reached the cluster: %s', async (code, expected) => {
+  const simulation = new Simulation(1);
+  const { platform } = simulation.node('client');
+  const network = { ...platform.network, connect: () => Promise.reject(new NetworkError(code, 'the connection failed')) };
+  const consumer = new Consumer({ bootstrapServers: 'broker:9092', groupId: 'g', platform: { ...platform, network } });
+  consumer.subscribe('t');
+  const outcome = consumer.poll({ timeoutMs: 5_000 }).then(
+    () => 'no error',
+    (error: Error) => error.message,
+  );
+  expect(await simulation.complete(outcome)).toContain(expected);
+  await simulation.complete(consumer.close());
 });
 
 test.each<[string, (consumer: Consumer) => unknown, string]>([

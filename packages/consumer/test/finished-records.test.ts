@@ -16,6 +16,15 @@ test('writes the documented format, which holds only for its offset and epoch', 
   expect(FinishedRecords.of({ ...commit, metadata: `${commit.metadata}(` })).toBeNull();
 });
 
+test.each([
+  [9, undefined],
+  [10, 'millrace-finished-1:10:id:3:10:80:F'],
+  [79, 'millrace-finished-1:79:id:3:10:80:F'],
+  [80, undefined],
+])('adds the offsets 10 to 79 only to a commit among them: offset %i', (offset, metadata) => {
+  expect(new FinishedRecords('id', 3, 10, 80, [10, 12]).addTo({ ...at, offset })).toEqual({ ...at, offset, metadata });
+});
+
 test.each(seeds({ short: 12, full: 300 }))('fits into a commit, and never calls an unprocessed record finished: seed %i', (seed) => {
   const { random } = new Simulation(seed);
   const [start, length, rarity] = [2 ** 52, [50, MAX_SPAN, 60_000][seed % 3], [2, 20, 200, 5_000][seed % 4]];
