@@ -3,6 +3,7 @@ import { memoryFiles, memoryLogger } from '@millrace/platform/memory';
 import { FileError, nodeCompute, nodeRandom, nodeTimers } from '@millrace/platform';
 import {
   batchCodec,
+  batchMaxTimestamp,
   buildEndTransactionMarker,
   ensureCodec,
   hasDeleteHorizon,
@@ -112,6 +113,21 @@ describe('a cleaned log', () => {
     await clean(log);
     expect(await contentOf(log)).toBe('1:b=1 3:a=3 4:c=1');
     expect(log).toMatchObject({ logStartOffset: 0, logEndOffset: 5, cleanedOffset: 5 });
+  });
+
+  test.each([
+    ['CreateTime', START_MS - 20],
+    ['LogAppendTime', START_MS],
+  ] as const)('with %s gives a batch that has lost its newest record the max timestamp %i', async (messageTimestampType, expected) => {
+    const log = create({ messageTimestampType });
+    const builder = new RecordBatchBuilder({});
+    builder.append(START_MS - 20, text.encode('a'), text.encode('1'));
+    builder.append(START_MS - 10, text.encode('b'), text.encode('1'));
+    log.append(builder.build().slice(), { leaderEpoch: 0, origin: 'client', now: START_MS });
+    append(log, 'b=2');
+    await clean(log);
+    expect(await contentOf(log)).toBe('0:a=1 2:b=2');
+    expect(batchMaxTimestamp(await bytesAt(log, 0), 0)).toBe(expected);
   });
 
   test('stays online on a volume that does not let the broker set the time of a file', async () => {

@@ -115,3 +115,13 @@ test.each(['leader-epoch-checkpoint', '.snapshot', '.timeindex', '02.log'])('a f
     expect(await contentOf(log)).toBe('0:a 1:b 2:c');
   }),
 );
+
+test('never writes a producer snapshot that has found no room, after its records are truncated', () =>
+  withLogs(async ({ create, node, files }) => {
+    const log = await create('0:a 1:b@7');
+    node.disk.failNext('write', 'ENOSPC', '.snapshot');
+    log.roll();
+    log.truncateTo(1);
+    await fill(log, '1:c');
+    expect([await contentOf(log), files.exists(segmentPath(log, 2, '.snapshot'))]).toEqual(['0:a 1:c', false]);
+  }));

@@ -77,6 +77,20 @@ describe('a transaction that began in remote storage', () => {
     log.abandon();
   });
 
+  test('stays aborted if retention removes the segment that has lost its snapshot', async () => {
+    const { log: first, restartWithout } = await abortedLog();
+    first.updateCopiedOffset(1);
+    expect(first.applyRetention(0)).toBe(1);
+    first.abandon();
+    const log = await restartWithout((name) => name.endsWith('.snapshot') || name.endsWith('.txnindex'));
+    log.updateCopiedOffset(2);
+    log.applyRetention(0);
+    expect([log.localLogStartOffset, log.lastStableOffset]).toEqual([2, 0]);
+    await repairAll(log, noSkip);
+    expect([log.lastStableOffset, log.collectAborted(2, 4)]).toEqual([4, aborted]);
+    log.abandon();
+  });
+
   test('is held back as soon as the topic is known to be tiered', async () => {
     const { restartWithout } = await withoutLocalStart();
     const log = await restartWithout(isSnapshotOrIndex, { tiering: { ...tiering, isAssumed: true } });

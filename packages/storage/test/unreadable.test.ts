@@ -2,6 +2,7 @@
 import { Simulation } from '@millrace/platform/simulated';
 import { expect, test } from 'vitest';
 import { readDerived } from '../src/segment/unreadable.js';
+import { segmentPath, withLogs } from './simulated-logs.js';
 
 function read(path: string, errors: readonly ('EIO' | 'EACCES')[]): Uint8Array {
   const { platform, disk } = new Simulation(1).node('node');
@@ -21,3 +22,11 @@ test.each<[string, ('EIO' | 'EACCES')[], object]>([
 ])('fails to read %s after the errors %j', (path, errors, expected) => {
   expect(() => read(path, errors)).toThrow(expect.objectContaining(expected));
 });
+
+test('the check of a segment passes on a read error that concerns the directory, and marks no damage', () =>
+  withLogs(async ({ create, node }) => {
+    const log = await create('0:a | 1:b');
+    node.disk.failNext('read', 'EACCES', segmentPath(log, 0));
+    await expect(log.damage.verify()).rejects.toThrow('EACCES');
+    expect(log.damage.ranges).toEqual([]);
+  }));
