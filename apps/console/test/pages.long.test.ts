@@ -194,10 +194,10 @@ test('records are searched and followed', async () => {
 
 test('Search reads again although the filter is the same', async () => {
   await using producer = new Producer({ bootstrapServers: demo.cluster.bootstrapServers });
-  await producer.send({ topic: 'other-8', value: 'first' });
-  await page.goto('/topics/other-8');
+  await producer.send({ topic: 'other-13', value: 'first' });
+  await page.goto('/topics/other-13');
   await page.getByRole('status').getByText('1 record.').waitFor();
-  await producer.send({ topic: 'other-8', value: 'second' });
+  await producer.send({ topic: 'other-13', value: 'second' });
   await page.getByRole('button', { name: 'Search', exact: true }).click();
   await page.getByRole('status').getByText('2 records.').waitFor();
 });
