@@ -30,8 +30,9 @@ const named = [...directories].filter(([name]) => values.project?.includes(name)
 const isolated = [
   'packages/platform/test/{node-compute,node-locks,node-only,thread-pool,descriptors,sendfile}.test.ts',
   'packages/protocol/test/compression.test.ts',
-  'tests/end-to-end/zstd-on-demand.test.ts',
 ];
+/** These need modules that no other file has used. They can run on the compiled libraries, so Vite need not transform the whole broker. */
+const firstInProcess = ['tests/end-to-end/zstd-on-demand.test.ts'];
 
 /** Other versions of V8 may lack these flags. Short tests share a process, which saves CPU time if it collects less often and keeps its bytecode. */
 const node20Flags = [
@@ -73,15 +74,17 @@ function builtProject(include: string[]): TestProjectInlineConfiguration {
   };
 }
 
-function sharedProject(include: string[]): TestProjectInlineConfiguration {
-  const onSources = project('shared', include, false, isolated);
+function compiledIfPossible(onSources: ReturnType<typeof project>): TestProjectInlineConfiguration {
   if (!isCompiled) return onSources;
-  const globalSetup = join(import.meta.dirname, 'scripts/test-compile.ts');
-  return {
-    ...onSources,
-    plugins: [compiledLibraries()],
-    test: { ...onSources.test, globalSetup, server: { deps: { external: [compiledModule] } } },
-  };
+  return { ...onSources, plugins: [compiledLibraries()], test: { ...onSources.test, server: { deps: { external: [compiledModule] } } } };
+}
+
+function shortProjects(include: string[]): TestProjectInlineConfiguration[] {
+  return [
+    compiledIfPossible(project('shared', include, false, [...isolated, ...firstInProcess])),
+    compiledIfPossible(project('first', firstInProcess, true)),
+    project('isolated', isolated, true),
+  ];
 }
 
 /**
@@ -91,7 +94,7 @@ function sharedProject(include: string[]): TestProjectInlineConfiguration {
 function projects(): TestProjectInlineConfiguration[] {
   if (named.length > 0) return named.map(([name, directory]) => project(name, [filesIn(directory)], long || name === 'tests'));
   const all = [...directories.values()].map(filesIn);
-  if (!long) return [sharedProject(all), project('isolated', isolated, true)];
+  if (!long) return shortProjects(all);
   return isBuilt ? [builtProject(all), project('sources', needSources, true)] : [project('long', all, true)];
 }
 
@@ -112,7 +115,11 @@ export default defineConfig({
     // Short tests often wait for timers. A long one can start JVMs and databases, whose time limits fail if they lack a core.
     maxWorkers: long ? Math.min(4, availableParallelism()) : 3,
     sequence: { sequencer: ByPath },
-    globalSetup: ['run-directory.ts', 'registry-trust.ts'].map((file) => join(import.meta.dirname, 'tests/settings', file)),
+    globalSetup: [
+      'tests/settings/run-directory.ts',
+      'tests/settings/registry-trust.ts',
+      ...(isCompiled ? ['scripts/test-compile.ts'] : []),
+    ].map((file) => join(import.meta.dirname, file)),
     // Halves the CPU time of a run with few tests.
     experimental: { fsModuleCache: true },
     projects: projects(),

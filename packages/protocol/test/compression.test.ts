@@ -21,7 +21,7 @@ const compressing = codecs.filter(([name]) => name !== 'none');
 // Compressible bytes: runs, repeats and noise in turn.
 const bytes = fc
   .array(fc.tuple(fc.uint8Array({ maxLength: 300 }), fc.integer({ min: 1, max: 200 })), { maxLength: 12 })
-  .map((parts) => Uint8Array.from(parts.flatMap(([part, times]) => Array.from({ length: times }, () => [...part]).flat())));
+  .map((parts) => new Uint8Array(Buffer.concat(parts.flatMap(([part, times]) => Array(times).fill(part)))));
 
 const errorOf = (action: () => unknown): unknown => {
   try {
