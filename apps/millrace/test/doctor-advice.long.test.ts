@@ -253,6 +253,10 @@ test.each([1, 2, 3])(
   async (liveId) => {
     const cluster = await startedCluster();
     for (const id of voters) if (id !== liveId) cluster.machine(id).pause(3_600_000);
+    // At the moment of the freeze, the live voter may still be the active controller.
+    const atOnce = await cluster.run(`millrace doctor --json ${cluster.flags}`);
+    expect(atOnce.tookMs).toBeLessThan(MAX_DOCTOR_MS - 1_500);
+    expect(JSON.parse(atOnce.out).findings[0]).toMatchObject({ severity: 'error' });
     // Each run tries the addresses in another order.
     for (let run = 0; run < 40; run++) {
       const { out, tookMs } = await cluster.run(`millrace doctor --json ${cluster.flags}`);
