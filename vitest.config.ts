@@ -39,7 +39,7 @@ const node20Flags = [
   '--interrupt-budget=1000000',
   ...(long
     ? []
-    : ['--min-semi-space-size=64', '--no-minor-gc-task', '--heap-growing-percent=200', '--no-flush-bytecode', '--no-memory-reducer']),
+    : ['--min-semi-space-size=128', '--no-minor-gc-task', '--heap-growing-percent=200', '--no-flush-bytecode', '--no-memory-reducer']),
 ];
 
 const filesIn = (directory: string): string => `${directory}/**/*.${long ? 'long.' : ''}test.ts`;
@@ -56,7 +56,11 @@ const project = (name: string, include: string[], isolate: boolean, exclude: str
     setupFiles: [join(import.meta.dirname, 'scripts/test-setup.ts')],
     isolate,
     // The workers leave no core for the collector's threads, and most code runs too briefly to repay its optimization.
-    execArgv: ['--max-semi-space-size=64', '--single-threaded-gc', ...(process.version.startsWith('v20.') ? node20Flags : [])],
+    execArgv: [
+      `--max-semi-space-size=${long ? 64 : 128}`,
+      '--single-threaded-gc',
+      ...(process.version.startsWith('v20.') ? node20Flags : []),
+    ],
     // Only a test that hangs gets here: on a busy machine the slowest ones take minutes.
     testTimeout: process.env['MILLRACE_FULL'] === '1' ? 7_200_000 : 600_000,
     hookTimeout: 600_000,
