@@ -240,7 +240,8 @@ test('a task lets the event loop turn between records and batches that need no I
     turns.add(turn);
     return 'x';
   };
-  const record = () => Object.defineProperty({ topic: 'busy' }, 'value', { get: block, enumerable: true });
+  const record = () =>
+    Object.defineProperty({ topic: 'busy', sourcePartition: null, sourceOffset: null }, 'value', { get: block, enumerable: true });
   const source = defineSource({
     name: 'test.Busy',
     version: '1',

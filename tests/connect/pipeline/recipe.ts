@@ -45,11 +45,11 @@ export async function followRecipe({ worker, registry, bootstrapServers, warning
     promisify(exec)(
       edited(blockWith(GUIDE, text).code, {
         'npx millrace': `"${millrace}"`,
-        '--topic': `--bootstrap-server ${bootstrapServers} --topic`,
+        'shop-signal': `shop-signal --bootstrap-server ${bootstrapServers}`,
         ...edits,
       }),
     );
-  await runTool('topics --create');
+  await runTool('topics create');
   warnings.length = 0;
   const { code } = blockWith(GUIDE, 'curl ');
   await promisify(exec)(edited(code, { 'http://localhost:8081': registry.url }));
