@@ -64,7 +64,7 @@ describe.skipIf(missing !== null).concurrent(title, () => {
 
   const start = (directory: string, ...flags: string[]): WindowsProcess =>
     wine.node(millrace.path, 'start', '--directory', directory, '--port', '0', ...flags);
-  const addressOf = (server: WindowsProcess): Promise<string> => server.printed(/--bootstrap-server (\S+) /);
+  const addressOf = (server: WindowsProcess): Promise<string> => server.printed(/--bootstrap-server (\S+)\s/);
 
   /** Returns the arguments that a program gets from this line of cmd.exe. */
   async function argumentsInCmd(line: string): Promise<string[]> {
