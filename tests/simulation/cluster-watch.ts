@@ -1,6 +1,6 @@
 /**
  * What must hold in a cluster after every event: one leader for each epoch of the quorum and of each partition, high watermarks of a
- * leader that never go back, and new leaders that have every committed record.
+ * leader that never go back and that rest below min.insync.replicas, and new leaders that have every committed record.
  */
 import type { RunningNode } from '@millrace/broker';
 import type { BrokerHost } from './broker-host.js';
@@ -18,7 +18,7 @@ export class ClusterWatch {
   /** The leaders of each partition by epoch. `committed`: the highest high watermark in this epoch. */
   readonly #leaders = new Map<string, Map<number, { nodeId: number; committed: number }>>();
   /** What a leader had after its last event. */
-  readonly #observed = new WeakMap<Partition, { epoch: number; highWatermark: number; logStartOffset: number }>();
+  readonly #observed = new WeakMap<Partition, { epoch: number; partitionEpoch: number; highWatermark: number; logStartOffset: number }>();
   /** The epoch in which each controller decided last. */
   readonly #controllerEpochs = new Map<number, number>();
 
@@ -70,15 +70,20 @@ export class ClusterWatch {
   #checkLeader(host: BrokerHost, partition: Partition): void {
     const { log, leaderEpoch, name } = partition;
     const { highWatermark, logStartOffset } = log;
+    const { partitionEpoch } = partition.replicas!;
     const last = this.#observed.get(partition);
     if (last?.epoch === leaderEpoch) {
+      // One event can both commit records and change the in-sync set. Then it is unknown which set was in force.
+      const hasCommitted = highWatermark > last.highWatermark && partitionEpoch === last.partitionEpoch;
+      if (hasCommitted && this.#ledgers.has(name)) checkMinInSyncReplicas(host.running!, partition);
+      last.partitionEpoch = partitionEpoch;
       if (highWatermark === last.highWatermark && logStartOffset === last.logStartOffset) return;
       if (highWatermark < last.highWatermark)
         throw new Error(`${name}: the high watermark of its leader went back from ${last.highWatermark} to ${highWatermark}`);
       last.highWatermark = highWatermark;
       last.logStartOffset = logStartOffset;
     } else {
-      this.#observed.set(partition, { epoch: leaderEpoch, highWatermark, logStartOffset });
+      this.#observed.set(partition, { epoch: leaderEpoch, partitionEpoch, highWatermark, logStartOffset });
       this.#checkNewLeader(host, partition);
     }
     const leader = this.#epochsOf(partition).get(leaderEpoch)!;
@@ -110,6 +115,15 @@ export class ClusterWatch {
     if (epochs === undefined) this.#leaders.set(key, (epochs = new Map()));
     return epochs;
   }
+}
+
+/** Such a commit loses records only if the leader fails next, which few seeds arrange. So the commit itself is the failure. */
+function checkMinInSyncReplicas({ node }: RunningNode, { name, topic, replicas }: Partition): void {
+  const { isr, all } = replicas!;
+  if (isr.length === all.length) return;
+  const { minInSyncReplicas } = node.dynamicConfig.ofTopic(node.image, topic);
+  if (isr.length < minInSyncReplicas)
+    throw new Error(`${name}: records were committed by ${isr.join(', ')} alone, and min.insync.replicas is ${minInSyncReplicas}`);
 }
 
 function compare(host: BrokerHost, { log }: Partition, ledger: PartitionLedger, committed: number): void {

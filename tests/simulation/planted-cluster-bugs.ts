@@ -171,8 +171,7 @@ export const plantedClusterBugs: readonly PlantedBug[] = [
   },
   {
     name: 'min.insync.replicas is ignored',
-    likelySeed: 41,
-    found: lost,
+    found: /records were committed by \d+ alone, and min.insync.replicas is 2/,
     plant: () =>
       inPartitions(({ log }) => {
         const update = log.updateConfig.bind(log);
