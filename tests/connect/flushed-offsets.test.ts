@@ -10,7 +10,13 @@ test.each(['disabled', 'enabled'])('stores offsets before a source reads on, wit
     version: '1',
     options: {},
     async *read() {
-      yield [{ topic: 'out', value: 'a', sourcePartition: { p: 1 }, sourceOffset: { at: 7 }, flushesOffsets: true }];
+      yield [{ topic: 'out', value: 'a', sourcePartition: { p: 1 }, sourceOffset: { at: 6 }, flushesOffsets: true }];
+      yield [
+        // Sources in JavaScript can leave these two members out, which must not cost the offsets of other records.
+        { topic: 'out', value: 'without a position' },
+        { topic: 'out', value: 'without an offset', sourcePartition: { p: 2 } },
+        { topic: 'out', value: 'b', sourcePartition: { p: 1 }, sourceOffset: { at: 7 }, flushesOffsets: true },
+      ];
       hasReadOn = true;
     },
   });

@@ -60,9 +60,10 @@ export class SourceUnderTest {
         this.#listener(record, this.#nextOffset++);
       }
       record.onDone?.(transformed !== null);
+      const partition = record.sourcePartition ?? null;
       // A worker stores offsets as JSON, so nothing else may survive here.
-      const offset = parseJson(jsonText(record.sourceOffset)) as SourcePosition | null;
-      if (record.sourcePartition !== null) await this.#offsets.store(this.#connector.name, [{ partition: record.sourcePartition, offset }]);
+      const offset = parseJson(jsonText(record.sourceOffset ?? null)) as SourcePosition | null;
+      if (partition !== null) await this.#offsets.store(this.#connector.name, [{ partition, offset }]);
     }
     return taken;
   }

@@ -358,7 +358,7 @@ export class SourceTask implements Task {
 
   /** Returns a promise only if the record has to wait, because awaiting each record would take longer than converting it. */
   #send(record: SourceRecord): void | Promise<void> {
-    const settle = this.#submitted.submit(record.sourcePartition, record.sourceOffset);
+    const settle = this.#submitted.submit(record.sourcePartition ?? null, record.sourceOffset ?? null);
     const outcome = this.#encode(record);
     if (outcome === null) return this.#drop(record, settle);
     if (!(outcome instanceof Promise) && this.#isReady(outcome)) return this.#produce(record, outcome, settle);

@@ -82,7 +82,7 @@ export class SourceTransactions {
   async #send(batch: readonly Converted[]): Promise<void> {
     const { boundary, producer, isWatched } = this.#options;
     for (const [record, written] of batch) {
-      const { sourcePartition: partition, sourceOffset: offset, endsTransaction } = record;
+      const { sourcePartition: partition = null, sourceOffset: offset = null, endsTransaction } = record;
       this.#open ??= await producer.beginTransaction();
       const sent = written === null ? null : this.#open.send(written);
       if (sent !== null) this.size++;
