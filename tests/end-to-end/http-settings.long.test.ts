@@ -48,12 +48,8 @@ let broker, worker;
 let lastId = 0;
 
 beforeAll(async () => {
-  // The services respond to each request with an empty list, which two sinks and the exporter reject.
-  allowLoggedErrors(
-    'A bulk request to connection.url returned no results',
-    'Cannot upload s3://bucket/',
-    'TypeError: mode is not an object',
-  );
+  // The services respond to each request with an empty list, which these two sinks reject.
+  allowLoggedErrors('A bulk request to connection.url returned no results', 'Cannot upload s3://bucket/');
   broker = await startBroker({ host, properties: { 'group.initial.rebalance.delay.ms': 0 } });
   await using producer = new Producer({ bootstrapServers: broker.bootstrapServers });
   await producer.send({ topic: 'json', value: '{"a":1}' });

@@ -74,6 +74,17 @@ test('lists only the copies of one context, and refuses a response that is no li
 });
 
 test.each([
+  ['/mode/s', [], 'mode is not an object', (opened: Destination) => opened.importInto('s')],
+  ['/schemas', [7], 'schema is not an object', (opened: Destination) => opened.list('.')],
+])('blames the destination for a response to %s that no registry gives', async (path, body, reason, call) => {
+  await expect(call(destination([[200, body]]))).rejects.toMatchObject({
+    name: 'DestinationError',
+    message: `schema.registry.url does not respond to GET ${path} as a schema registry does: ${reason}`,
+    isPassing: false,
+  });
+});
+
+test.each([
   [{}, undefined],
   [{ 'basic.auth.credentials.source': 'USER_INFO', 'basic.auth.user.info': 'a:b' }, 'Basic YTpi'],
   [{ 'bearer.auth.credentials.source': 'STATIC_TOKEN', 'bearer.auth.token': 't' }, 'Bearer t'],

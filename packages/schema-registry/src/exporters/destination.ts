@@ -84,7 +84,7 @@ class HttpDestination implements Destination {
       const before = seen.size;
       if (!Array.isArray(page)) throw new DestinationError(502, null, 'the list of schemas is not a JSON array');
       for (const item of page) {
-        const copy = copyOf(item);
+        const copy = readResponse('/schemas', () => copyOf(item));
         seen.add(copyKey(copy));
         // Older registries ignore the prefix.
         if (contextOf(copy.subject) === context) copies.set(copyKey(copy), copy);
@@ -98,7 +98,8 @@ class HttpDestination implements Destination {
   async importInto(scope: string): Promise<void> {
     const path = `/mode/${encodeURIComponent(scope)}`;
     const { value } = await this.#request('GET', `${path}?defaultToGlobal=true`);
-    if (new JsonMembers(value, 'mode').optionalString('mode') === 'IMPORT') return;
+    const mode = readResponse(path, () => new JsonMembers(value, 'mode').optionalString('mode'));
+    if (mode === 'IMPORT') return;
     await this.#request('PUT', path, { mode: 'IMPORT' });
   }
 
@@ -196,6 +197,16 @@ function httpSettingsOf(config: Readonly<Record<string, string>>): HttpSettings 
     return readHttpSettings((name) => config[PREFIX + name] ?? null, readFileSync, nodeClock().now());
   } catch (error) {
     throw error instanceof KeyStoreError ? invalidExporterConfig(error.message) : error;
+  }
+}
+
+/** A successful response of another shape comes from a wrong URL, which no retry corrects. */
+function readResponse<T>(path: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    const message = `${URL_PROPERTY} does not respond to GET ${path} as a schema registry does: ${(error as Error).message}`;
+    throw new DestinationError(200, null, message, { cause: error });
   }
 }
 
