@@ -266,7 +266,7 @@ export class BlockedRecords {
       if (partition !== undefined && count > 0) throw missingPartition(topic, partition, count);
       const code = view?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
       const reason = code === ErrorCode.NONE ? ErrorCode.LEADER_NOT_AVAILABLE : code;
-      throw new KafkaError(reason, `topic '${topic}': ${isRetriable(reason) ? 'it has no partitions yet' : errorMessage(reason)}`);
+      throw new KafkaError(reason, `topic '${topic}': ${whyNoPartitions(reason)}`);
     };
     const warnOnce = (error: Error): void => {
       if (++failures === FAILURES_BEFORE_WARNING)
@@ -283,6 +283,12 @@ export class BlockedRecords {
       this.#sink.metrics?.waitedForMetadata(platform.clock.monotonic() - begunMs);
     }
   }
+}
+
+function whyNoPartitions(errorCode: number): string {
+  // A broker returns this code also while it creates the topic.
+  if (errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return 'it does not exist, or it has no partitions yet';
+  return isRetriable(errorCode) ? 'it has no partitions yet' : errorMessage(errorCode);
 }
 
 function lastOf(batch: ProducerBatch): Appended {

@@ -234,6 +234,6 @@ test('reports an unknown topic if it is deleted while a record waits for a parti
   const producer = world.producer({ maxBlockMs: 2_000 });
   world.simulation.after(300, () => void world.broker.topics.delete('t'));
   await expect(world.run(() => producer.send({ topic: 't', partition: 9, value: 'x' }))).rejects.toThrow(
-    "topic 't': it has no partitions yet",
+    "topic 't': it does not exist, or it has no partitions yet",
   );
 });
