@@ -10,8 +10,14 @@ export type Manager = (typeof managers)[number];
 
 /** Nothing listens on this port. */
 const NO_REGISTRY = 'http://127.0.0.1:1';
-/** npm ignores what was published later, so that a run installs the same packages on any day. Move it to test a newer version. */
-export const PUBLISHED_BEFORE = '2026-12-27T00:00:00Z';
+/**
+ * npm ignores what was published after the last commit to the lock file, so that a run installs the same packages on any day.
+ * Each version that we pin is older than that commit.
+ */
+export const PUBLISHED_BEFORE = execFileSync('git', ['log', '-1', '--format=%cI', '--', ':/package-lock.json'], {
+  cwd: import.meta.dirname,
+  encoding: 'utf8',
+}).trim();
 const npmFlags = ['--no-audit', '--no-fund', '--ignore-scripts', `--before=${PUBLISHED_BEFORE}`];
 const tools = { pnpm: '10.34.10', yarn: '1.22.22', '@yarnpkg/cli-dist': '4.19.0' };
 
