@@ -123,6 +123,7 @@ class DeploymentStory {
   readonly #subjects: Subjects = new Map();
   /** The latest value of each depot. */
   readonly #revisions = new Map<string, number>();
+  #committed: readonly { topic: string; partition: number; offset: number }[] = [];
   #phase = 'the topics are being created';
   #isDeployed = false;
   #isDone = false;
@@ -185,8 +186,11 @@ class DeploymentStory {
     this.#isDeployed = true;
     await feeding;
 
-    const unfinished = (): string | null => this.#missing() ?? this.#oldAddress();
-    for (let missing = unfinished(); missing !== null; missing = unfinished()) {
+    const unfinished = async (): Promise<string | null> => {
+      this.#committed = await admin.listConsumerGroupOffsets(APPLICATION);
+      return this.#missing() ?? this.#oldAddress();
+    };
+    for (let missing = await unfinished(); missing !== null; missing = await unfinished()) {
       this.#phase = missing;
       await pause(this.#operator, 1_000);
     }
@@ -254,12 +258,14 @@ class DeploymentStory {
   }
 
   async #start(place: number, version: number): Promise<Instance> {
-    const { programs, groupProtocol, processingGuarantee, standbys, isStatic, tableChange } = this.plan;
+    const { programs, groupProtocol, processingGuarantee, standbys, isStatic, tableChange, rollback } = this.plan;
     const node = this.#simulation.node(`app${this.#nodes.length}-v${version}`);
     this.#nodes.push(node);
     this.#phase = `${node.name} is starting`;
     const library = version === 0 ? (this.#earlier ?? current) : current;
     const isClassic = groupProtocol === 'classic';
+    // With standby tasks, instances of 0.4 can rebalance for ever on their own, so a deployment that ends on them would never finish.
+    const mayHaveStandbys = library === current || rollback === 'none';
     // A rebalance lasts until the slowest member has noticed it.
     const heartbeatIntervalMs = this.plan.stopsCleanly ? 200 + 1_300 * this.#random.below(2) : 500;
     const options: current.StreamsOptions = {
@@ -269,7 +275,7 @@ class DeploymentStory {
       applicationServer: addressOf(node),
       groupProtocol,
       processingGuarantee,
-      ...(isClassic && { numStandbyReplicas: standbys }),
+      ...(isClassic && { numStandbyReplicas: mayHaveStandbys ? standbys : 0 }),
       commitIntervalMs: 100 + this.#random.below(this.plan.stopsCleanly ? 4_000 : 600),
       cacheMaxBytes: this.#random.below(2) * 10_000,
       consumer: {
@@ -313,6 +319,8 @@ class DeploymentStory {
         const stores = found.map(({ version }) => this.plan.programs[version]!.find((one) => one.input === input)!.store);
         if (pipeline.store === 'none' || stores.some((store) => store !== pipeline.store)) continue;
         const times = collected.get(storeOf(pipeline))?.filter((one) => one === id).length ?? 0;
+        // An instance that was killed can have written the result of an order, and neither its state nor its offset.
+        if (times === 0 && stranded.has(id) && !this.#isExact) continue;
         if (times === 0) return `order ${id} is not in the store ${storeOf(pipeline)}`;
         if (times > 1 && this.#isExact) throw new Error(`order ${id} is ${times} times in the store ${storeOf(pipeline)}`);
       }
@@ -345,13 +353,16 @@ class DeploymentStory {
     return this.plan.stopsCleanly || this.plan.processingGuarantee === 'exactly_once_v2';
   }
 
-  /** Only the other program can read its repartition topic. Orders may stay there, if an instance has warned about that topic. */
+  /** Only the other program can read its repartition topic. Orders may stay there uncommitted, if an instance has warned about that topic. */
   #stranded({ input, isRepartitioned }: Pipeline): Set<number> {
     const topic = `${APPLICATION}-${input}-repartition`;
     const isUnwarnable = this.#earlier !== null && this.#instances[0]!.version === 0;
     const hasWarned = this.logLines().some((line) => line.includes('unprocessed records') && line.includes(topic));
     if (isRepartitioned || !(hasWarned || isUnwarnable)) return new Set();
-    return new Set(this.#read(topic).map(({ value }) => (JSON.parse(value) as Order).id));
+    const committedIn = (partition: number): number =>
+      this.#committed.find((one) => one.topic === topic && one.partition === partition)?.offset ?? 0;
+    const left = this.#read(topic).filter(({ partition, offset }) => offset >= committedIn(partition));
+    return new Set(left.map(({ value }) => (JSON.parse(value) as Order).id));
   }
 
   #resultsById(): Map<number, Result[]> {
@@ -373,10 +384,10 @@ class DeploymentStory {
   }
 
   /** What a consumer with `read_committed` would get. */
-  #read(topic: string): TransactionalRecord[] {
+  #read(topic: string): (TransactionalRecord & { partition: number })[] {
     const { running, node } = this.#host;
     const partitions = [...running!.node.partitions.all()].filter((partition) => partition.topic === topic);
-    const records = partitions.flatMap(({ log }) => transactionsOfLog(node.disk, log));
+    const records = partitions.flatMap(({ log, index }) => transactionsOfLog(node.disk, log).map((one) => ({ ...one, partition: index })));
     return records.filter(({ outcome }) => outcome === 'committed');
   }
 }
