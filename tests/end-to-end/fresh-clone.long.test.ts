@@ -225,7 +225,10 @@ describe('a fresh clone', { timeout: 1_800_000 }, () => {
     const { code, out } = await run('npm', ['run', '-s', 'pack', '--', join(home, 'client-only'), 'client'], clone);
     expect(code).toBe(0);
     const [, announced, added] = /Installing (\d+) packages …\n+added (\d+) packages/.exec(out) ?? [];
-    expect(announced).toBe(added);
+    // npm also adds tslib for a binding of rolldown that it then leaves out, and lists it as extraneous.
+    const query = await run('npm', ['query', ':extraneous'], clone);
+    const extraneous = JSON.parse(query.out).filter(({ location }) => location.startsWith('node_modules/'));
+    expect(Number(announced)).toBe(Number(added) - extraneous.length);
     expect(Number(added)).toBeLessThan(30);
     expect(existsSync(join(clone, 'packages/broker/dist'))).toBe(false);
   });
