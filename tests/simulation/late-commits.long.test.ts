@@ -106,6 +106,16 @@ describe.each(['classic', 'consumer'] as const)('a late transaction, with the pr
       await story(scene, consumer);
     });
 
+  test('gives way to the automatic commit if it comes in the second after the stop', () =>
+    inScene({ groupProtocol, enableAutoCommit: true }, async (scene) => {
+      const consumer = scene.consumer();
+      await scene.runUntil(consumer, 3);
+      await send(scene, 1);
+      expect(await scene.committed()).toBe(1);
+      await consumer.close();
+      expect(await scene.committed()).toBe(4);
+    }));
+
   describe.each([true, false])('and enableAutoCommit %s', (enableAutoCommit) => {
     test.each([0, 3_000, 60_000])('says where a run begins after %i ms', (pauseMs) =>
       duringStay(enableAutoCommit, async (scene, consumer) => {

@@ -63,7 +63,7 @@ const sequels = {
 export function generateRunEnd(random: Random): RunEndProgram {
   const sequel = pick(random, Object.keys(sequels) as RunEndProgram['sequel'][]);
   const enableAutoCommit = sequel !== 'commit in a transaction' && random.below(2) === 0;
-  return {
+  const program: RunEndProgram = {
     consumer: { groupProtocol: pick(random, ['classic', 'consumer'] as const), enableAutoCommit },
     hasOtherMember: random.below(3) > 0,
     end: pick(random, ['stop', 'failure'] as const),
@@ -74,6 +74,9 @@ export function generateRunEnd(random: Random): RunEndProgram {
     commitsFirst: sequel.startsWith('commit') ? null : pick(random, [null, 0, LAST_OFFSET]),
     commitsFirstBy: pick(random, ['consumer', 'transaction'] as const),
   };
+  // With automatic commits a consumer leaves after one second, and a producer's first transaction can take as long on a busy machine.
+  const racesWithLeaving = enableAutoCommit && program.commitsFirst !== null && program.commitsFirstBy === 'transaction';
+  return racesWithLeaving ? { ...program, pauseMs: 8_000 } : program;
 }
 
 let runs = 0;
