@@ -82,7 +82,9 @@ export class SourceTransactions {
   async #send(batch: readonly Converted[]): Promise<void> {
     const { boundary, producer, isWatched } = this.#options;
     for (const [record, written] of batch) {
-      const { sourcePartition: partition = null, sourceOffset: offset = null, endsTransaction } = record;
+      const { endsTransaction } = record;
+      const partition = record.sourcePartition ?? null;
+      const offset = record.sourceOffset ?? null;
       this.#open ??= await producer.beginTransaction();
       const sent = written === null ? null : this.#open.send(written);
       if (sent !== null) this.size++;
