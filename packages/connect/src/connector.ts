@@ -46,6 +46,7 @@ export interface SourceRecord extends Partial<Omit<ConnectRecord, 'topic' | 'off
   readonly topic: string;
   /** Null if the source cannot continue after a restart. */
   readonly sourcePartition: SourcePosition | null;
+  /** Null removes the stored offset of `sourcePartition`. */
   readonly sourceOffset: SourcePosition | null;
   /** Stores the offset and writes nothing, for a source that has moved on without finding data. The topic does not matter. */
   readonly isOffsetOnly?: boolean;

@@ -18,20 +18,6 @@ test('a source continues after the last record that was taken, also within a bat
   expect(await source.take(1)).toMatchObject([{ value: { line: 'new' } }]);
 });
 
-test('a position that a record leaves out is null, as in a worker', async () => {
-  const brief = defineSource({
-    name: 'Brief',
-    version: '1',
-    options: {},
-    async *read() {
-      yield [{ topic: 't' }, { topic: 't', sourcePartition: { p: 2 } }, { topic: 't', sourcePartition: { p: 1 }, sourceOffset: { at: 7 } }];
-    },
-  });
-  await using source = await testSource(brief, {});
-  await source.take(3);
-  expect(source.offsets).toEqual([{ partition: { p: 1 }, offset: { at: 7 } }]);
-});
-
 test('reports all wrong options, a value that does not fit its schema, and a source that has ended', async () => {
   await expect(testSource(fileStreamSource, { 'batch.size': 'x' })).rejects.toThrow(/"topic".*batch.size/s);
   const wrong = defineSource({

@@ -5,6 +5,7 @@ import { jsonText, parseJson } from '@millrace/text';
 import { MemoryLog } from '../store/connect-log.js';
 import { SourceOffsets, type SourceOffset } from '../store/source-offsets.js';
 import { connectRecordOf } from '../worker/conversion.js';
+import { RecordPositions } from '../worker/record-positions.js';
 import { testTask, type TestOptions, type TestTask } from './test-task.js';
 
 /**
@@ -26,6 +27,7 @@ export class SourceUnderTest {
   readonly #connector: SourceConnector;
   readonly #task: TestTask;
   readonly #offsets: SourceOffsets;
+  readonly #positions: RecordPositions;
   #stopping = new AbortController();
   #records: AsyncGenerator<SourceRecord, void> | null = null;
   #listener: (record: SourceRecord, offset: number) => void = () => {};
@@ -35,6 +37,7 @@ export class SourceUnderTest {
     this.#connector = connector;
     this.#task = task;
     this.#offsets = offsets;
+    this.#positions = new RecordPositions(task.contextOf(this.#stopping.signal).logger);
   }
 
   /** As the REST API shows them: `{ partition, offset }` for each partition of the source. */
@@ -60,9 +63,9 @@ export class SourceUnderTest {
         this.#listener(record, this.#nextOffset++);
       }
       record.onDone?.(transformed !== null);
-      const partition = record.sourcePartition ?? null;
+      const { partition, offset: given } = this.#positions.of(record);
       // A worker stores offsets as JSON, so nothing else may survive here.
-      const offset = parseJson(jsonText(record.sourceOffset ?? null)) as SourcePosition | null;
+      const offset = parseJson(jsonText(given)) as SourcePosition | null;
       if (partition !== null) await this.#offsets.store(this.#connector.name, [{ partition, offset }]);
     }
     return taken;

@@ -17,6 +17,7 @@ import { explainTruncation } from '../cutoff.js';
 import { connectorClientOptions } from './client-options.js';
 import { connectRecordOf, Conversion, type EncodedRecord } from './conversion.js';
 import { RecordErrors } from './record-errors.js';
+import { RecordPositions } from './record-positions.js';
 import { RecordRouting } from './record-routing.js';
 import { boundaryOf, SourceTransactions, type Converted } from './source-transactions.js';
 import { SubmittedOffsets, type Settle } from './submitted-offsets.js';
@@ -49,6 +50,7 @@ export class SourceTask implements Task {
   readonly #producer: Producer;
   readonly #topics: TopicCreation;
   readonly #offsets: ConnectorOffsets;
+  readonly #positions: RecordPositions;
   readonly #transactions: SourceTransactions | null;
   readonly #submitted = new SubmittedOffsets();
   readonly #slice: TimeSlice;
@@ -111,6 +113,7 @@ export class SourceTask implements Task {
       ...(exactlyOnce !== null && { transactionalId: exactlyOnce.transactionalId }),
     });
     this.#offsets = new ConnectorOffsets(id.connector, config, services);
+    this.#positions = new RecordPositions(platform.logger.child({ connector: id.connector, task: id.task }));
     this.#transactions =
       exactlyOnce &&
       new SourceTransactions({
@@ -118,6 +121,7 @@ export class SourceTask implements Task {
         services,
         producer: this.#producer,
         offsets: this.#offsets,
+        positions: this.#positions,
         offsetsTopic: this.#offsets.topic ?? exactlyOnce.offsetsTopic,
         isWatched: (record) => this.#listener !== null || record.onDone !== undefined,
         onDone: (record, offset) => this.#onDone(record, offset),
@@ -358,7 +362,8 @@ export class SourceTask implements Task {
 
   /** Returns a promise only if the record has to wait, because awaiting each record would take longer than converting it. */
   #send(record: SourceRecord): void | Promise<void> {
-    const settle = this.#submitted.submit(record.sourcePartition ?? null, record.sourceOffset ?? null);
+    const { partition, offset } = this.#positions.of(record);
+    const settle = this.#submitted.submit(partition, offset);
     const outcome = this.#encode(record);
     if (outcome === null) return this.#drop(record, settle);
     if (!(outcome instanceof Promise) && this.#isReady(outcome)) return this.#produce(record, outcome, settle);

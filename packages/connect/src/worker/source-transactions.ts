@@ -7,6 +7,7 @@ import type { Config } from '../options/option.js';
 import type { ConnectorOffsets } from '../store/connector-offsets.js';
 import { producerRecordOf } from '../store/kafka-log.js';
 import type { SourceOffset } from '../store/source-offsets.js';
+import type { RecordPositions } from './record-positions.js';
 import type { TaskServices } from './task.js';
 
 export interface Boundary {
@@ -23,6 +24,7 @@ export interface SourceTransactionsOptions {
   readonly producer: Producer;
   readonly offsets: ConnectorOffsets;
   readonly offsetsTopic: string;
+  readonly positions: RecordPositions;
   readonly services: TaskServices;
   /** Whether `onDone` is called for the record. Only these records stay in memory until their transaction ends. */
   isWatched(record: SourceRecord): boolean;
@@ -80,11 +82,10 @@ export class SourceTransactions {
   }
 
   async #send(batch: readonly Converted[]): Promise<void> {
-    const { boundary, producer, isWatched } = this.#options;
+    const { boundary, producer, positions, isWatched } = this.#options;
     for (const [record, written] of batch) {
       const { endsTransaction } = record;
-      const partition = record.sourcePartition ?? null;
-      const offset = record.sourceOffset ?? null;
+      const { partition, offset } = positions.of(record);
       this.#open ??= await producer.beginTransaction();
       const sent = written === null ? null : this.#open.send(written);
       if (sent !== null) this.size++;
