@@ -26,8 +26,8 @@ export interface Recipe {
 
 const consuming = (text: string): string => blockWith('docs/guides/consuming.md', text).code;
 const billing = consuming("groupId: 'sales-billing'");
-const mailer = consuming("groupId: 'mailer'");
-const tax = consuming("groupId: 'sales-tax'");
+const mailer = blockWith('docs/guides/queues.md', "groupId: 'mailer'").code;
+const tax = blockWith('docs/guides/exactly-once.md', "groupId: 'sales-tax'").code;
 const audit = consuming("groupId: 'sales-audit'");
 const CLOSE_CONSUMER = 'consumer.close({ timeoutMs: 20_000 })';
 /** A transaction that a pause or a slow handler keeps open for a minute ends its producer. */
@@ -76,7 +76,7 @@ export const recipes: readonly Recipe[] = [
   { name: 'order by key', code: consuming("groupId: 'parcel-tracker'"), groupId: 'parcel-tracker', input: 'parcel-scans', isByKey: true },
   {
     name: 'waiting out an outage',
-    code: consuming("groupId: 'sales-payments'"),
+    code: blockWith('docs/guides/retries.md', "groupId: 'sales-payments'").code,
     groupId: 'sales-payments',
     input: 'sales',
     deadLetters: 'sales.dead',
