@@ -19,6 +19,8 @@ export interface LeaderTask {
 
 /** The limit for waiting changes. */
 const MAX_WAITING_CHANGES = 1_000;
+/** A former leader that is still alive needs a moment to respond to the writes that it has begun. */
+const FORMER_LEADER_MS = 1_000;
 
 export class RegistryNode {
   readonly store: RegistryStore;
@@ -30,6 +32,8 @@ export class RegistryNode {
   /** Called when a leader becomes known. */
   readonly #waiting = new Set<() => void>();
   #leadership: Leadership = { kind: 'unknown' };
+  /** The requests that wait for another instance, with its URL. */
+  readonly #forwarded = new Map<AbortController, string>();
   readonly #tasks: LeaderTask[] = [];
   #isReady = false;
   readonly #decided: Promise<void>;
@@ -91,6 +95,21 @@ export class RegistryNode {
     });
   }
 
+  /**
+   * Aborts the signal once another instance has replaced `leader`, whose host may have vanished. Losing sight of the leader aborts
+   * nothing, because it may still respond.
+   * @internal
+   */
+  async whileLeads<Result>(leader: Identity, send: (signal: AbortSignal) => Promise<Result>): Promise<Result> {
+    const abort = new AbortController();
+    this.#forwarded.set(abort, urlOf(leader));
+    try {
+      return await send(abort.signal);
+    } finally {
+      this.#forwarded.delete(abort);
+    }
+  }
+
   /** @throws NotLeaderError if another instance must handle the request */
   write<Response>(operation: Operation, decide: (registry: Registry) => Decision<Response>): Promise<Response> {
     return this.store.write(operation, decide);
@@ -119,11 +138,21 @@ export class RegistryNode {
   #onLeaderKnown(): void {
     this.#onDecided();
     for (const settle of this.#waiting) settle();
+    for (const [abort, url] of this.#forwarded) {
+      if (this.#follows(url)) continue;
+      this.#timers.schedule(FORMER_LEADER_MS, () => abort.abort(new Error(`${url} is no longer the leader`)), { keepAlive: false });
+    }
+  }
+
+  #follows(url: string): boolean {
+    return this.#leadership.kind === 'other' && urlOf(this.#leadership.identity) === url;
   }
 
   #onFollowing(leader: Identity | null): void {
+    // The election also calls this after each rebalance, and after each failed attempt to join.
+    if (leader !== null && !this.#follows(urlOf(leader))) this.#logger.info('following the leader', { leader: urlOf(leader) });
+    if (leader === null && this.#leadership.kind !== 'unknown') this.#logger.warn('no leader is known, so writes wait for an election');
     this.#leadership = leader === null ? { kind: 'unknown' } : { kind: 'other', identity: leader };
-    this.#logger.info('following the leader', { leader: leader === null ? 'not known yet' : urlOf(leader) });
     this.store.follow();
     for (const task of this.#tasks) void task.stop();
     if (leader !== null) this.#onLeaderKnown();

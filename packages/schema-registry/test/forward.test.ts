@@ -62,3 +62,59 @@ test('waits during an election until a leader is known', async () => {
   listener.onFollowing(leader);
   expect(await state()).toBe('known');
 });
+
+/** A follower whose timers run only when the test says so, and whose leader responds only then too. */
+async function withSilentLeader() {
+  const start = vi.fn();
+  const due = new Set<() => void>();
+  const timers = { ...nodeTimers(), schedule: (_ms, run) => (due.add(run), { cancel: () => due.delete(run) }) };
+  const lines: unknown[] = [];
+  const log = (message, fields) => lines.push(fields === undefined ? message : `${message} ${fields.leader}`);
+  const logger = { debug() {}, info: log, warn: log, error: log, child: () => logger } as never;
+  let respond;
+  const fetch = vi.fn(
+    (_url, { signal }) =>
+      new Promise((resolve, reject) => {
+        respond = () => resolve({ status: 200, text: async () => '{"id":1}' });
+        signal.addEventListener('abort', () => reject(signal.reason));
+      }),
+  );
+  const follower = await TestServer.start({
+    election: { start, async stop() {} },
+    platform: { timers: timers as never, logger },
+    service: { forwarding: { timers: nodeTimers(), headers: [], http: { fetch } as never } },
+  });
+  onTestFinished(() => follower.stop());
+  lines.length = 0;
+  const [listener] = start.mock.calls[0]!;
+  listener.onFollowing(leader);
+  return { follower, listener, fetch, lines, respond: () => respond(), passTime: () => [...due].forEach((run) => run()) };
+}
+
+test.each([
+  ['this instance is elected', (listener) => listener.onElected(), true, 50003],
+  ['a third one is elected', (listener) => listener.onFollowing({ ...leader, port: 2 }), true, 50003],
+  ['a third one is elected after a gap', (listener) => [null, { ...leader, port: 2 }].forEach(listener.onFollowing), true, 50003],
+  ['the former leader responds at once', (listener) => listener.onElected(), false, undefined],
+  ['the same leader is elected again', (listener) => [null, { ...leader }].forEach(listener.onFollowing), true, undefined],
+  ['no leader is known', (listener) => listener.onFollowing(null), true, undefined],
+])('ends a forwarded write only if its leader is replaced and silent: %s', async (_, elect, isLate, errorCode) => {
+  const { follower, listener, fetch, respond, passTime } = await withSilentLeader();
+  const response = follower.request('POST', '/subjects/s/versions', int);
+  await vi.waitUntil(() => fetch.mock.calls.length > 0, { interval: 1, timeout: 30_000 });
+  elect(listener);
+  if (isLate) passTime();
+  respond();
+  expect((await response).json).toMatchObject(errorCode === undefined ? { id: 1 } : { error_code: errorCode });
+});
+
+test('logs only changes of the leader', async () => {
+  const { listener, lines } = await withSilentLeader();
+  for (const one of [leader, null, null, null, leader, leader, { ...leader, port: 2 }]) listener.onFollowing(one);
+  expect(lines).toEqual([
+    'following the leader http://127.0.0.1:1',
+    'no leader is known, so writes wait for an election',
+    'following the leader http://127.0.0.1:1',
+    'following the leader http://127.0.0.1:2',
+  ]);
+});

@@ -1,5 +1,5 @@
 /** A server for tests: requests are injected without a socket, the topic is in memory, and the instance becomes the leader at once. */
-import { httpClient, nodePlatform } from '@millrace/platform';
+import { httpClient, nodePlatform, type Platform } from '@millrace/platform';
 import type { FastifyInstance } from 'fastify';
 import { Authenticator, type AuthenticatorOptions } from '../src/auth/authenticator.js';
 import type { RegistryRules } from '../src/core/registry.js';
@@ -22,6 +22,7 @@ export interface TestServerOptions {
   readonly server?: Partial<ServerSettings>;
   readonly authenticator?: Partial<AuthenticatorOptions>;
   readonly election?: Election;
+  readonly platform?: Partial<Platform>;
 }
 
 export interface TestResponse {
@@ -42,7 +43,7 @@ export class TestServer {
   }
 
   static async start(options: TestServerOptions = {}): Promise<TestServer> {
-    const platform = nodePlatform({ log: { level: 'silent' } });
+    const platform = { ...nodePlatform({ log: { level: 'silent' } }), ...options.platform };
     const store = new RegistryStore({
       log: options.log ?? new MemoryLog(),
       platform,

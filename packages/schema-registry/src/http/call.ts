@@ -212,12 +212,9 @@ export class Call {
   #forward(name: OperationName): Promise<StatusResponse> {
     const { leadership } = this.node;
     if (leadership.kind !== 'other' || this.header(FORWARDED_HEADER) !== undefined) throw leaderUnknown(operations[name].hasNoLeader);
-    return forwardToLeader(
-      leadership.identity,
-      this.#request,
-      this.permissions?.roles,
-      operations[name].forwards,
-      this.settings.forwarding,
+    const { identity } = leadership;
+    return this.node.whileLeads(identity, (signal) =>
+      forwardToLeader(identity, this.#request, this.permissions?.roles, operations[name].forwards, this.settings.forwarding, signal),
     );
   }
 

@@ -34,9 +34,10 @@ export async function forwardToLeader(
   roles: Permissions['roles'],
   what: string,
   options: ForwardOptions,
+  signal: AbortSignal,
 ): Promise<StatusResponse> {
   try {
-    return await send(leader, request, roles, options);
+    return await send(leader, request, roles, options, signal);
   } catch (error) {
     throw forwardingFailed(what, error);
   }
@@ -47,6 +48,7 @@ async function send(
   request: FastifyRequest,
   roles: Permissions['roles'],
   options: ForwardOptions,
+  signal: AbortSignal,
 ): Promise<StatusResponse> {
   const body = (request.body as RequestBody | undefined)?.bytes ?? '';
   const headers: Record<string, string> = { 'x-forward': 'true' };
@@ -64,6 +66,7 @@ async function send(
     headers,
     body,
     redirect: 'manual',
+    signal,
   });
   return new StatusResponse(response.status, new RawText(await response.text()));
 }
