@@ -6,6 +6,8 @@ import { FakeRegistry } from './fake-registry.js';
 
 type Response = { status: number; body?: unknown } | Error;
 
+const WARN_AFTER_MS = 10_000;
+
 /** A client whose requests get these responses in turn. Its pauses are recorded and take no time. */
 function scripted(responses: Response[], options: Partial<SchemaRegistryOptions> = {}) {
   const asked: { url: string; init: FetchInit }[] = [];
@@ -23,11 +25,13 @@ function scripted(responses: Response[], options: Partial<SchemaRegistryOptions>
   };
   const timers = {
     schedule: (delayMs: number, run: () => void) => {
-      if (delayMs < 60_000) {
+      // The responses need no turn of the event loop, so the timers of a request are cancelled before this.
+      const immediate = setImmediate(() => {
+        if (delayMs === WARN_AFTER_MS) return;
         pauses.push(delayMs);
         run();
-      }
-      return { cancel: () => {} };
+      });
+      return { cancel: () => clearImmediate(immediate) };
     },
     soon: (run: () => void) => run(),
     runStepped: () => Promise.reject(new Error('not used')),
@@ -136,6 +140,7 @@ describe('requests', () => {
     [{ urls: undefined as never }, 'urls: expected a URL such as http://localhost:8081, or a list of them, got undefined'],
     [{ urls: [] }, 'urls: expected at least one URL'],
     [{ urls: 'http://x', maxRetries: -1 }, 'maxRetries: expected a number >= 0, got -1'],
+    [{ onWarning: 'log' as never }, "onWarning: expected a function, got 'log'"],
     [{ urls: 'http://x', cacheSize: 0 }, 'cacheSize: expected a number >= 1, got 0'],
     [{ urls: 'http://x', requestTimeoutMs: Number.NaN }, 'requestTimeoutMs: expected a number >= 1, got NaN'],
   ])('need valid options: %j', (options, message) =>
@@ -226,7 +231,7 @@ describe('with two instances', () => {
       if (!url.startsWith(frozen)) return respond(404, unknown.body);
       return isBack ? respond(200, schema) : new Promise((_, reject) => signal.addEventListener('abort', reject));
     };
-    const client = new SchemaRegistryClient({ urls, fetch, timers, clock });
+    const client = new SchemaRegistryClient({ urls, fetch, timers, clock, onWarning: () => {} });
     const virtualSeconds = [];
     for (const id of [7, 7, 7, 8]) {
       const startMs = simulation.timeMs;

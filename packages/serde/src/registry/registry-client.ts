@@ -54,7 +54,13 @@ export class SchemaRegistryClient implements SchemaRegistry {
 
   register(subject: string, schema: SchemaToRegister, { normalize = false }: RegisterOptions = {}): Promise<RegisteredSchema> {
     return this.#registered.get(keyOf(subject, schema, normalize), async () => {
-      const json = await this.#http.call({ method: 'POST', path: `${subjectPath(subject)}/versions`, query: { normalize }, body: schema });
+      const json = await this.#http.call({
+        method: 'POST',
+        path: `${subjectPath(subject)}/versions`,
+        query: { normalize },
+        body: schema,
+        mayOverlap: true,
+      });
       // The subject may have a new latest version now.
       this.#latest.delete(keyOf(subject));
       const registered = toRegisteredSchema(json, schema);
@@ -65,7 +71,13 @@ export class SchemaRegistryClient implements SchemaRegistry {
   lookup(subject: string, schema: SchemaToRegister, { normalize = false, deleted = false }: LookupOptions = {}): Promise<SubjectVersion> {
     return this.#found.get(keyOf(subject, schema, normalize, deleted), async () =>
       toSubjectVersion(
-        await this.#http.call({ method: 'POST', path: subjectPath(subject), query: { normalize, deleted }, body: schema }),
+        await this.#http.call({
+          method: 'POST',
+          path: subjectPath(subject),
+          query: { normalize, deleted },
+          body: schema,
+          mayOverlap: true,
+        }),
         schema,
       ),
     );
@@ -182,6 +194,7 @@ export class SchemaRegistryClient implements SchemaRegistry {
       path,
       query: { verbose: true, normalize: options.normalize },
       body: schema,
+      mayOverlap: true,
     })) as CompatibilityResponse;
   }
 

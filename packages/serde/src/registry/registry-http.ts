@@ -1,7 +1,11 @@
-/** Sends requests to the registry. Tries all URLs in turn, and tries again with increasing pauses. */
+/**
+ * Sends requests to the registry. Tries all URLs in turn, and tries again with increasing pauses. A read or a registration does not
+ * wait for the timeout of a silent URL: the next one gets it too, and the first response counts.
+ */
 import { NetworkError } from '@millrace/platform';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
+import { backoffMs, sleep, withTimeout } from '@millrace/platform/internal/waiting';
 import { BoundedMap } from '../bounded-map.js';
+import { warnTo } from '../warnings.js';
 import { isUnknownId, RegistryError } from './registry-error.js';
 import type { FetchResponse, RegistryAuth, RegistrySettings } from './registry-options.js';
 
@@ -11,6 +15,19 @@ export interface RegistryRequest {
   readonly path: string;
   readonly query?: Readonly<Record<string, string | number | boolean | undefined>>;
   readonly body?: unknown;
+  /** Two instances may handle it at the same time with the same result. Default: true only for GET. */
+  readonly mayOverlap?: boolean;
+}
+
+type Outcome = { json: unknown } | RegistryError;
+
+/** Why a call has no response yet, by URL. */
+type Troubles = Map<string, string>;
+
+interface AttemptOptions {
+  readonly limitMs?: number;
+  readonly onTimeout?: () => void;
+  readonly abort?: AbortController;
 }
 
 const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json';
@@ -21,6 +38,12 @@ const lacksLeader: ReadonlySet<number> = new Set([50003, 50004]);
 const SECOND_OPINION_MS = 5_000;
 /** How long an instance that has missed that limit is left out for the same ID. */
 const SILENT_MS = 60_000;
+/** How long a URL may be silent before the next one gets the request too. */
+const NEXT_URL_MS = 3_000;
+const WARN_AFTER_MS = 10_000;
+/** The least time between two warnings about one URL. */
+const QUIET_MS = 60_000;
+const NO_RESPONSE = 'it has not responded';
 
 export class RegistryHttp {
   readonly #settings: RegistrySettings;
@@ -28,6 +51,9 @@ export class RegistryHttp {
   #first = 0;
   /** By the URL of an ID. Other IDs still go to that instance, because a wrong denial makes a consumer skip valid records. */
   readonly #silentUntilMs: BoundedMap<string, number>;
+  /** The URLs that have not responded since the warning about them. */
+  readonly #stillDown = new Set<string>();
+  readonly #quietUntilMs = new Map<string, number>();
 
   constructor(settings: RegistrySettings) {
     this.#settings = settings;
@@ -36,27 +62,82 @@ export class RegistryHttp {
 
   /** Returns the JSON of the response; undefined if it has no content. */
   async call(request: RegistryRequest): Promise<unknown> {
-    const { maxRetries, maxElectionRetries = maxRetries, urls } = this.#settings;
-    for (let round = 0; ; round++) {
-      const failures: RegistryError[] = [];
-      const first = this.#first;
-      for (let turn = 0; turn < urls.length; turn++) {
-        const index = (first + turn) % urls.length;
-        const outcome = await this.#attempt(urls[index] ?? '', request);
-        if (!(outcome instanceof RegistryError)) {
-          this.#first = index;
-          return outcome.json;
-        }
-        if (isUnknownId(outcome)) {
-          this.#first = index;
-          return this.#secondOpinion(request, outcome, index, urls.length - turn - 1);
-        }
-        if (outcome.status !== 0 && !retried.has(outcome.status)) throw outcome;
-        failures.push(outcome);
+    const { maxRetries, maxElectionRetries = maxRetries, timers } = this.#settings;
+    const troubles: Troubles = new Map();
+    const warning = timers.schedule(WARN_AFTER_MS, () => troubles.forEach((trouble, base) => this.#warn(base, trouble)));
+    try {
+      for (let round = 0; ; round++) {
+        const result = await this.#round(request, troubles);
+        if (!Array.isArray(result)) return result.json;
+        const election = result.find(({ errorCode }) => lacksLeader.has(errorCode));
+        if (round >= (election === undefined ? maxRetries : maxElectionRetries)) throw election ?? result.at(-1)!;
+        await this.#pause(round);
       }
-      const election = failures.find(({ errorCode }) => lacksLeader.has(errorCode));
-      if (round >= (election === undefined ? maxRetries : maxElectionRetries)) throw election ?? failures.at(-1)!;
-      await this.#pause(round);
+    } finally {
+      warning.cancel();
+    }
+  }
+
+  /** Sends the request to each URL at most once. Returns the response, or the failures of all URLs if another round may succeed. */
+  async #round(request: RegistryRequest, troubles: Troubles): Promise<{ json: unknown } | RegistryError[]> {
+    const { urls, timers } = this.#settings;
+    const first = this.#first;
+    const indexOf = (turn: number): number => (first + turn) % urls.length;
+    const mayOverlap = request.mayOverlap ?? request.method === 'GET';
+    const running = new Map<number, { abort: AbortController; ended: Promise<[turn: number, Outcome]> }>();
+    const start = (turn: number): void => {
+      const base = urls[indexOf(turn)]!;
+      const abort = new AbortController();
+      if (!troubles.has(base)) troubles.set(base, NO_RESPONSE);
+      running.set(turn, { abort, ended: this.#attempt(base, request, { abort }).then((outcome) => [turn, outcome]) });
+    };
+    const runningBefore = (turn: number): number[] => [...running.keys()].filter((other) => other < turn);
+    const failures: RegistryError[] = [];
+    let refusal: { turn: number; error: RegistryError } | undefined;
+    try {
+      for (let started = 0; refusal === undefined || runningBefore(refusal.turn).length > 0;) {
+        if (started < urls.length) start(started++);
+        if (running.size === 0) return failures;
+        const next = Promise.race(Array.from(running.values(), ({ ended }) => ended));
+        const ended = await (mayOverlap && started < urls.length ? withTimeout(timers, NEXT_URL_MS, next, () => undefined) : next);
+        if (ended === undefined) continue;
+        const [turn, outcome] = ended;
+        const base = urls[indexOf(turn)]!;
+        running.delete(turn);
+        if (outcome instanceof RegistryError && (outcome.status === 0 || retried.has(outcome.status))) {
+          failures[turn] = outcome;
+          troubles.set(base, outcome.message);
+          continue;
+        }
+        troubles.delete(base);
+        this.#stillDown.delete(base);
+        if (outcome instanceof RegistryError && !isConclusive(outcome)) {
+          if (refusal === undefined || turn < refusal.turn) refusal = { turn, error: outcome };
+          continue;
+        }
+        this.#first = indexOf(turn);
+        for (const other of runningBefore(turn)) this.#warn(urls[indexOf(other)]!, `${NO_RESPONSE}, so requests now go to ${base}`);
+        if (outcome instanceof RegistryError) throw outcome;
+        return outcome;
+      }
+    } finally {
+      for (const { abort } of running.values()) abort.abort(new Error('another URL has responded'));
+    }
+    if (!isUnknownId(refusal.error)) throw refusal.error;
+    this.#first = indexOf(refusal.turn);
+    return { json: await this.#secondOpinion(request, refusal.error, this.#first, urls.length - refusal.turn - 1) };
+  }
+
+  /** Warns once for each outage of a URL, and at most once a minute for one that comes and goes. */
+  #warn(base: string, trouble: string): void {
+    const { clock, onWarning } = this.#settings;
+    if (this.#stillDown.has(base) || clock.monotonic() < (this.#quietUntilMs.get(base) ?? 0)) return;
+    this.#stillDown.add(base);
+    this.#quietUntilMs.set(base, clock.monotonic() + QUIET_MS);
+    try {
+      warnTo(onWarning)('MLR_SLOW_REGISTRY', `a request has waited for the schema registry at ${base}: ${trouble}`);
+    } catch {
+      // An error of the program's function would otherwise fail the request, or end the process from a timer.
     }
   }
 
@@ -70,7 +151,7 @@ export class RegistryHttp {
       const key = base + request.path;
       if (clock.monotonic() < (this.#silentUntilMs.get(key) ?? 0)) continue;
       const onTimeout = (): void => this.#silentUntilMs.set(key, clock.monotonic() + SILENT_MS, key.length);
-      const outcome = await this.#attempt(base, request, limitMs, onTimeout);
+      const outcome = await this.#attempt(base, request, { limitMs, onTimeout });
       if (outcome instanceof RegistryError) continue;
       this.#first = index;
       return outcome.json;
@@ -81,16 +162,16 @@ export class RegistryHttp {
   async #attempt(
     base: string,
     request: RegistryRequest,
-    limitMs: number = this.#settings.requestTimeoutMs,
-    onTimeout?: () => void,
-  ): Promise<{ json: unknown } | RegistryError> {
+    { limitMs = this.#settings.requestTimeoutMs, onTimeout, abort = new AbortController() }: AttemptOptions,
+  ): Promise<Outcome> {
     const url = `${base}${request.path}${queryText(request.query)}`;
     const { fetch, timers } = this.#settings;
-    const abort = new AbortController();
     const timer = timers.schedule(limitMs, () => {
       onTimeout?.();
       abort.abort(new Error(`no response within ${limitMs} ms`));
     });
+    // A program's own fetch may ignore the signal, and the timer would then keep the process alive.
+    abort.signal.addEventListener('abort', () => timer.cancel());
     try {
       const headers = await this.#headers(url, abort.signal);
       const response = await fetch(url, {
@@ -131,6 +212,15 @@ export class RegistryHttp {
     const waitMs = longest / 2 + (random.float() * longest) / 2;
     return sleep(timers, waitMs);
   }
+}
+
+/**
+ * Whether every instance would refuse the request in this way. Any other refusal waits for the URLs before it: it may come from a
+ * wrong URL or a proxy, and a wrong denial of an ID makes a consumer skip valid records.
+ */
+function isConclusive(refusal: RegistryError): boolean {
+  const { status, errorCode } = refusal;
+  return status === 409 || status === 422 || (status === 404 && errorCode !== 404 && !isUnknownId(refusal));
 }
 
 async function readResponse(response: FetchResponse, url: string): Promise<{ json: unknown }> {

@@ -42,6 +42,8 @@ export interface SchemaRegistryOptions extends HttpOptions {
   cacheSize?: number;
   /** How long a response about the latest version is cached. Default: forever. */
   latestTtlMs?: number;
+  /** Gets the warning that a request waits for a URL. Default: `process.emitWarning`. */
+  onWarning?: (message: string) => void;
   fetch?: Fetch;
   clock?: Clock;
   timers?: Timers;
@@ -59,6 +61,7 @@ export interface RegistrySettings {
   readonly retryMaxWaitMs: number;
   readonly cacheSize: number;
   readonly latestTtlMs: number | undefined;
+  readonly onWarning?: ((message: string) => void) | undefined;
   readonly fetch: Fetch;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -79,6 +82,7 @@ const optionNames: OptionNames<SchemaRegistryOptions> = {
   retryMaxWaitMs: {},
   cacheSize: {},
   latestTtlMs: {},
+  onWarning: {},
   fetch: {},
   clock: {},
   timers: {},
@@ -101,6 +105,8 @@ export function registrySettings(options: SchemaRegistryOptions): RegistrySettin
   if (options.tls !== undefined && parsed.every(({ base }) => base.startsWith('http:')))
     throw new TypeError(`tls: it needs a URL with https, got ${parsed[0]!.base}`);
   checkHttpOptions(options, '');
+  if (options.onWarning !== undefined && typeof options.onWarning !== 'function')
+    throw new TypeError(`onWarning: expected a function, got ${valueText(options.onWarning)}`);
   const auth = options.auth ?? parsed.find((url) => url.auth !== undefined)?.auth;
   return {
     urls: parsed.map((url) => url.base),
@@ -114,6 +120,7 @@ export function registrySettings(options: SchemaRegistryOptions): RegistrySettin
     retryMaxWaitMs: atLeast('retryMaxWaitMs', options.retryMaxWaitMs ?? 20_000, 0),
     cacheSize: atLeast('cacheSize', options.cacheSize ?? 1_000, 1),
     latestTtlMs: options.latestTtlMs === undefined ? undefined : atLeast('latestTtlMs', options.latestTtlMs, 0),
+    onWarning: options.onWarning,
     fetch: fetchOf(options),
     clock: options.clock ?? nodeClock(),
     timers: options.timers ?? nodeTimers(),

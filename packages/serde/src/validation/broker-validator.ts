@@ -20,6 +20,7 @@ export function brokerValidator(
   { clock, timers, random, logger }: Pick<Platform, 'clock' | 'timers' | 'random'> & Partial<Pick<Platform, 'logger'>>,
 ): SchemaValidator {
   const [username = '', ...password] = userInfo?.split(':') ?? [];
+  const warnings = logger === undefined ? {} : { onWarning: (message: string): void => logger.warn(message) };
   const registry = new SchemaRegistryClient({
     urls,
     // Credentials in a URL take precedence.
@@ -32,6 +33,7 @@ export function brokerValidator(
     // The next record tries again.
     maxRetries: 0,
     requestTimeoutMs: requestLimitMs(REQUEST_TIMEOUT_MS, http),
+    ...warnings,
   });
-  return new SchemaValidator({ registry, clock, ...(logger !== undefined && { onWarning: (message) => logger.warn(message) }) });
+  return new SchemaValidator({ registry, clock, ...warnings });
 }

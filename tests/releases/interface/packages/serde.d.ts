@@ -398,6 +398,7 @@ interface RegistryRequest {
   readonly path: string;
   readonly query?: Readonly<Record<string, string | number | boolean | undefined>>;
   readonly body?: unknown;
+  readonly mayOverlap?: boolean;
 }
 interface RegistrySettings {
   readonly urls: readonly string[];
@@ -410,6 +411,7 @@ interface RegistrySettings {
   readonly retryMaxWaitMs: number;
   readonly cacheSize: number;
   readonly latestTtlMs: number | undefined;
+  readonly onWarning?: ((message: string) => void) | undefined;
   readonly fetch: Fetch;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -523,6 +525,7 @@ interface SchemaRegistryOptions extends HttpOptions {
   retryMaxWaitMs?: number;
   cacheSize?: number;
   latestTtlMs?: number;
+  onWarning?: (message: string) => void;
   fetch?: Fetch;
   clock?: Clock;
   timers?: Timers;
@@ -782,6 +785,7 @@ declare const warningCodes: readonly [
   'MLR_NO_REFERENCES',
   'MLR_PATTERN_VIOLATED',
   'MLR_SKIPPED_PATTERN',
+  'MLR_SLOW_REGISTRY',
   'MLR_STALE_SUBJECT',
   'MLR_UNREGISTERED_FIELDS',
   'MLR_UNSEEN_FIELDS',

@@ -178,6 +178,7 @@ export async function runSchema(args: readonly string[], io: ToolIo, connect: Co
   const client = await connect({
     urls,
     maxRetries: 1,
+    onWarning: (message) => io.err(`Warning: ${message}.`),
     ...authOf(flags),
     ...(await registryHttp(io, urls, flags)),
   });
