@@ -5,6 +5,8 @@ export interface OptionRow {
   /** The type as TypeScript writes it. Values of 'number', 'boolean' and 'string' are checked. */
   readonly type: string;
   readonly default?: number | boolean | string;
+  /** Leaving the option out can differ from writing `default`. Readers copy defaults, so the reference then prints "automatic". */
+  readonly isAutomatic?: boolean;
   /** The smallest number allowed. */
   readonly min?: number;
   /** Kafka's name, if it is not the option's name in dotted form. */
@@ -93,10 +95,10 @@ export function checkSupported(caller: string, options: unknown): void {
 export function optionsMarkdown<Options>(table: OptionTable<Options>, withKafkaNames: boolean = true): string {
   const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
   const head = ['Option', 'Type', 'Default', ...(withKafkaNames ? ['In Kafka'] : []), 'Meaning'];
-  const rows = Object.entries<OptionRow>(table).map(([name, { type, default: fallback, kafka = dotted(name), about }]) => [
+  const rows = Object.entries<OptionRow>(table).map(([name, { type, default: fallback, isAutomatic, kafka = dotted(name), about }]) => [
     `\`${name}\``,
     code(type),
-    fallback === undefined ? '' : code(JSON.stringify(fallback)),
+    isAutomatic === true ? 'automatic' : fallback === undefined ? '' : code(JSON.stringify(fallback)),
     ...(withKafkaNames ? [`\`${kafka}\``] : []),
     about,
   ]);
@@ -105,11 +107,13 @@ export function optionsMarkdown<Options>(table: OptionTable<Options>, withKafkaN
 
 /** The options as a Markdown list, which reads better than a table in plain text. Each is written as a TypeScript parameter. */
 export function optionsList<Options>(table: OptionTable<Options>, withKafkaNames: boolean = true): string {
-  const lines = Object.entries<OptionRow>(table).map(([name, { type, default: fallback, kafka = dotted(name), about }]) => {
+  const lines = Object.entries<OptionRow>(table).map(([name, row]) => {
+    const { type, isAutomatic = false, kafka = dotted(name), about } = row;
+    const fallback = isAutomatic ? undefined : row.default;
     const annotation = typeof fallback === type ? '' : `: ${type}`;
     const value = fallback === undefined ? '' : ` = ${JSON.stringify(fallback)}`;
     const kafkaName = withKafkaNames && kafka !== '–' ? ` (\`${kafka}\`)` : '';
-    return `- \`${name}${annotation}${value}\`${kafkaName}: ${about}`;
+    return `- \`${name}${annotation}${value}\`${kafkaName}: ${about}${isAutomatic ? ' Default: automatic.' : ''}`;
   });
   return lines.join('\n');
 }

@@ -201,7 +201,11 @@ export const clientOptionTable: OptionTable<ClientOptions> = {
     kafka: '–',
     about: 'Enables tracing and metrics: see [OpenTelemetry](../../docs/guides/monitoring-clients.md#opentelemetry).',
   },
-  platform: { type: 'Platform', kafka: '–', about: 'Clock, timers, randomness and network, for tests. Default: this machine.' },
+  platform: {
+    type: 'Platform',
+    kafka: '–',
+    about: 'Clock, timers, randomness, network and a logger with its own level, for tests. Default: this machine.',
+  },
 };
 
 /** The rows that a client adds to those of every client, for its README. */

@@ -68,19 +68,23 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
   enableIdempotence: {
     type: 'boolean',
     default: true,
+    isAutomatic: true,
     about:
-      'Writes each record exactly once and in order, even when requests are retried. Requires `acks: "all"`: with 0 or 1, the default is false.',
+      'Writes each record exactly once and in order, even when requests are retried. Requires `acks: "all"`. If you leave the option out, it is on with those acks, and off with 0 or 1.',
   },
   lingerMs: {
     type: 'number',
     default: 5,
+    isAutomatic: true,
     about:
-      'How long a batch waits for more records. When it is sent, newer batches for the same broker are sent with it. If you leave the option out, the producer waits only while waiting gains records, so an awaited `send` leaves at once. A number that you give, even 5, always applies.',
+      'How long a batch waits for more records. When it is sent, newer batches for the same broker are sent with it. If you leave the option out, the producer waits up to 5 ms, and only while waiting gains records, so an awaited `send` usually leaves at once. A number that you give, even 5, always applies.',
   },
   batchSize: {
     type: 'number',
     default: 16_384,
-    about: 'The size of a batch before compression, in bytes. A larger record gets a batch of its own.',
+    isAutomatic: true,
+    about:
+      'The size of a batch before compression, in bytes. A larger record gets a batch of its own. If you leave the option out, it begins at 16384.',
   },
   maxRequestSize: {
     type: 'number',
@@ -102,9 +106,10 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
   deliveryTimeoutMs: {
     type: 'number',
     default: 120_000,
+    isAutomatic: true,
     min: 1,
     about:
-      'The timeout of a batch from its creation, retries included. Waits under `maxBlockMs` come before it. At least `lingerMs` + `requestTimeoutMs`.',
+      'The timeout of a batch from its creation, retries included. Waits under `maxBlockMs` come before it. At least `lingerMs` + `requestTimeoutMs`. If you leave the option out, it is two minutes, or that sum if it is larger.',
   },
   retries: { type: 'number', default: 0x7fff_ffff, about: 'The maximum number of retries of a batch, within `deliveryTimeoutMs`.' },
   maxInFlightRequestsPerConnection: {

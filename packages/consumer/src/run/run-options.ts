@@ -101,7 +101,8 @@ export const runOptionTable: OptionTable<RunOptions> = {
     type: 'number',
     default: 1,
     min: 1,
-    about: 'The number of partitions processed concurrently. The records of one partition stay in order.',
+    about:
+      'The number of partitions processed concurrently. The records of one partition stay in order. Not with `recordsConcurrentlyProcessed` above 1.',
   },
   recordsConcurrentlyProcessed: {
     type: 'number',
@@ -123,8 +124,9 @@ export const runOptionTable: OptionTable<RunOptions> = {
   retries: {
     type: 'number',
     default: 5,
+    isAutomatic: true,
     about:
-      'The maximum number of retries of a failed handler call. Your own errors with `retriable: false`, and a `SerdeError` for corrupt data, are not retried.',
+      'The maximum number of retries of a failed handler call. If you leave the option out, it is 5, or 0 with `retryTopics`. Your own errors with `retriable: false`, and a `SerdeError` for corrupt data, are not retried.',
   },
   retryBackoffMs: { type: 'number', default: 300, about: 'The backoff before the first retry. It doubles with each failure.' },
   retryBackoffMaxMs: { type: 'number', default: 30_000, about: 'The maximum of this exponential backoff.' },
@@ -141,13 +143,13 @@ export const runOptionTable: OptionTable<RunOptions> = {
   },
   commitWaitMs: {
     type: 'number',
+    isAutomatic: true,
     about:
-      'The longest time for which the consumer keeps its partitions after the run, such as for a manual commit. Default: `maxPollIntervalMs`.',
+      'The longest time for which the consumer keeps its partitions after the run, such as for a manual commit. If you leave the option out, the limit is `maxPollIntervalMs`, and a program that keeps its offsets elsewhere does not wait for a commit.',
   },
   retryTopics: {
     type: '{ topic, delayMs }[]',
-    about:
-      'A failed record [waits in these topics](../../docs/guides/retries.md), one after the other, without blocking its partition. The default of `retries` is then 0.',
+    about: 'A failed record [waits in these topics](../../docs/guides/retries.md), one after the other, without blocking its partition.',
   },
   deadLetter: {
     type: '{ topic, producer }',

@@ -61,8 +61,9 @@ export const shareConsumerOptionTable: OptionTable<ShareConsumerOptions> = {
   shareAcquireMode: {
     type: "'batch_optimized' | 'record_limit'",
     default: 'batch_optimized',
+    isAutomatic: true,
     about:
-      "'record_limit': the broker locks at most `maxPollRecords` for this consumer, and not whole batches. If it is not set, `run` locks only the records that it can begin soon.",
+      "'record_limit': the broker locks at most `maxPollRecords` for this consumer, and not whole batches. If you leave the option out, `poll` uses 'batch_optimized', and `run` locks only the records that it can begin soon.",
   },
   acknowledgementCommitCallback: {
     type: '(results) => void',

@@ -45,16 +45,24 @@ export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
       'The dead-letter topic (DLQ), which receives a record after its last retry. Without it, a failed record is released for redelivery.',
   },
   retries: {
-    ...runOptionTable.retries,
+    type: 'number',
+    default: 5,
     about: 'The maximum number of retries of a failed handler call in one delivery. Requires `deadLetter`.',
   },
   retryBackoffMs: {
     type: 'number',
     default: 600,
+    isAutomatic: true,
     about:
-      'The backoff before the first retry or release. It doubles with each failure. Without `deadLetter`, setting it or its maximum turns off the long waits for outages.',
+      'The backoff before the first retry or release. It doubles with each failure. If you leave the option out, it begins at 600 ms. Without `deadLetter`, any value turns off the long waits for outages.',
   },
-  retryBackoffMaxMs: { type: 'number', default: 30_000, about: 'The maximum of this exponential backoff.' },
+  retryBackoffMaxMs: {
+    type: 'number',
+    default: 30_000,
+    isAutomatic: true,
+    about:
+      'The maximum of this exponential backoff. If you leave the option out, it is 30 seconds. Without `deadLetter`, any value turns off the long waits for outages.',
+  },
   stopTimeoutMs: {
     type: 'number',
     default: 15_000,

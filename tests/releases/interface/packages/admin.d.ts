@@ -311,6 +311,7 @@ type OffsetSpec = keyof typeof offsetTimestamps | {
 interface OptionRow {
   readonly type: string;
   readonly default?: number | boolean | string;
+  readonly isAutomatic?: boolean;
   readonly min?: number;
   readonly kafka?: string;
   readonly about: string;

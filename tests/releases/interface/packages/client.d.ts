@@ -180,6 +180,7 @@ declare class Kafka {
 interface OptionRow {
   readonly type: string;
   readonly default?: number | boolean | string;
+  readonly isAutomatic?: boolean;
   readonly min?: number;
   readonly kafka?: string;
   readonly about: string;

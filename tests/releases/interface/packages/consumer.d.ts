@@ -215,6 +215,7 @@ interface MessageProcessing extends Processing {
 interface OptionRow {
   readonly type: string;
   readonly default?: number | boolean | string;
+  readonly isAutomatic?: boolean;
   readonly min?: number;
   readonly kafka?: string;
   readonly about: string;

@@ -467,6 +467,7 @@ type OptionNames<Options> = {
 interface OptionRow {
   readonly type: string;
   readonly default?: number | boolean | string;
+  readonly isAutomatic?: boolean;
   readonly min?: number;
   readonly kafka?: string;
   readonly about: string;

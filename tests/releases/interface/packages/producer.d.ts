@@ -84,6 +84,7 @@ declare class OpenTransaction {
 interface OptionRow {
   readonly type: string;
   readonly default?: number | boolean | string;
+  readonly isAutomatic?: boolean;
   readonly min?: number;
   readonly kafka?: string;
   readonly about: string;

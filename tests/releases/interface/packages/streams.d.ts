@@ -386,6 +386,7 @@ type OptionKind = 'named' | 'consumed' | 'produced' | 'grouped' | 'repartitioned
 interface OptionRow {
   readonly type: string;
   readonly default?: number | boolean | string;
+  readonly isAutomatic?: boolean;
   readonly min?: number;
   readonly kafka?: string;
   readonly about: string;

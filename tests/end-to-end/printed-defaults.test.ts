@@ -1,0 +1,189 @@
+/**
+ * Readers copy defaults from the reference. Each printed default must therefore give the same settings as leaving the option out, also
+ * together with any other option. A row for which that does not hold needs `isAutomatic`, so that its default is not printed.
+ */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { Admin, adminOptionTable } from '@millrace/admin';
+import { clientOptionTable, clientSettings, optionsMarkdown } from '@millrace/network-client';
+import { optionsList, ownOptions } from '@millrace/network-client/internal';
+import { Simulation } from '@millrace/platform/simulated';
+import { expect, test } from 'vitest';
+import { consumerOptionTable, consumerSettings } from '../../packages/consumer/src/consumer-options.js';
+import { runOptionTable, runSettings } from '../../packages/consumer/src/run/run-options.js';
+import { shareConsumerOptionTable, shareConsumerSettings } from '../../packages/consumer/src/share/share-consumer-options.js';
+import { shareRunOptionTable, shareRunSettings } from '../../packages/consumer/src/share/share-run-options.js';
+import { producerOptionTable, producerSettings } from '../../packages/producer/src/producer-options.js';
+import { streamsOptionTable, streamsSettings } from '../../packages/streams/src/runtime/streams-options.js';
+
+const ignore = (): void => {};
+const address = { bootstrapServers: 'localhost:9092' };
+const producer = { send: ignore, transaction: ignore };
+const deadLetter = { topic: 'dead', producer };
+
+/** The admin client keeps its settings to itself, so this measures how long a call waits for an unreachable cluster. */
+async function adminSettings(options) {
+  const simulation = new Simulation(1);
+  const { platform } = simulation.node('admin');
+  const admin = new Admin({ ...options, platform, logLevel: 'silent' });
+  const failedAfterMs = await simulation.complete(admin.listTopics().catch(() => platform.clock.monotonic()));
+  await simulation.complete(admin.close());
+  return { failedAfterMs };
+}
+
+/** `more` has the options whose values cannot be made from the type in their row. */
+const tables = {
+  clientOptionTable: {
+    rows: clientOptionTable,
+    settingsOf: (options) => clientSettings(options, 'test'),
+    required: address,
+    more: [{ sasl: { mechanism: 'PLAIN', username: 'ann', password: 'secret' } }, { securityProtocol: 'SSL' }, { logger: console }],
+  },
+  producerOptionTable: { rows: producerOptionTable, settingsOf: producerSettings, required: address },
+  consumerOptionTable: { rows: consumerOptionTable, settingsOf: consumerSettings, required: address },
+  shareConsumerOptionTable: { rows: shareConsumerOptionTable, settingsOf: shareConsumerSettings, required: { ...address, groupId: 'a' } },
+  runOptionTable: {
+    rows: runOptionTable,
+    settingsOf: runSettings,
+    required: { eachMessage: ignore },
+    more: [
+      { eachMessage: undefined, eachBatch: ignore },
+      { transaction: producer },
+      { deadLetter },
+      { deadLetter, retryTopics: [{ topic: 'retry', delayMs: 1 }] },
+    ],
+  },
+  shareRunOptionTable: {
+    rows: shareRunOptionTable,
+    settingsOf: shareRunSettings,
+    required: { eachMessage: ignore },
+    more: [{ deadLetter }],
+  },
+  adminOptionTable: { rows: ownOptions(adminOptionTable), settingsOf: adminSettings, required: address },
+  streamsOptionTable: {
+    rows: streamsOptionTable,
+    settingsOf: streamsSettings,
+    required: { ...address, applicationId: 'a' },
+    more: [{ consumer: { autoOffsetReset: 'latest' } }],
+  },
+};
+
+/** The defaults that a row gives in its description, as a reader would write them beside the other options. */
+const inWords = {
+  'clientOptionTable.securityProtocol': ({ sasl }) => (sasl === undefined ? 'PLAINTEXT' : 'SASL_PLAINTEXT'),
+  'consumerOptionTable.enableAutoCommit': ({ groupId }) => groupId !== undefined,
+  'consumerOptionTable.partitionAssignors': () => ['range', 'cooperative-sticky'],
+  'streamsOptionTable.commitIntervalMs': ({ processingGuarantee }) => (processingGuarantee === 'exactly_once_v2' ? 100 : 30_000),
+  // This is the result of a function, so nobody can write it as the option's value.
+  'streamsOptionTable.onFailedRecord': () => undefined,
+};
+
+/** These options cannot be set at all beside certain others, or without them. The error names the option, so nothing changes unnoticed. */
+const refused = {
+  consumerOptionTable: [
+    'sessionTimeoutMs with groupProtocol',
+    'heartbeatIntervalMs with groupProtocol',
+    'partitionAssignors with groupProtocol',
+  ],
+  runOptionTable: ['partitionsConcurrentlyProcessed with recordsConcurrentlyProcessed', 'readAheadBytes alone'],
+  shareRunOptionTable: ['retries alone'],
+  streamsOptionTable: ['autoOffsetReset with consumer', 'numStandbyReplicas with groupProtocol'],
+};
+
+/** Returns a function that gives the printed default for the other options, or null if no value is printed. */
+function printedDefault(table: string, name: string, row) {
+  const line = optionsList({ [name]: row }, false);
+  const [, value] = /^- `[^`]* = ([^`]+)`/.exec(line) ?? [];
+  if (value !== undefined) return () => JSON.parse(value);
+  if (!/Default: (`|'|\d|true|false)/.test(line)) return null;
+  expect(Object.keys(inWords), 'add the default that the description gives').toContain(`${table}.${name}`);
+  return inWords[`${table}.${name}`];
+}
+
+function valuesOf({ type, min = 0 }): unknown[] {
+  if (type === 'number') return [min, 2, 200_000];
+  if (type === 'boolean') return [true, false];
+  if (type === 'string') return ['a'];
+  if (type.includes('=>')) return [ignore];
+  return type.split(' | ').flatMap((one) => (/^('.*'|-?\d+)$/.test(one) ? [JSON.parse(one.replaceAll("'", '"'))] : []));
+}
+
+/** Returns the settings as text, in which functions are equal, or the error. */
+async function outcomeOf(settingsOf, options): Promise<string | Error> {
+  try {
+    return JSON.stringify(await settingsOf(options));
+  } catch (error) {
+    return error as Error;
+  }
+}
+
+/** Returns the valid options that consist of the required ones and at most one more, each with its settings. */
+async function validOptions(table: string) {
+  const { rows, settingsOf, required, more = [] } = tables[table];
+  const others = Object.entries(rows).flatMap(([name, row]) => valuesOf(row).map((value) => ({ [name]: value })));
+  const valid = [];
+  for (const other of [{}, ...more, ...others]) {
+    const given = { ...required, ...other };
+    const settings = await outcomeOf(settingsOf, given);
+    const circumstances = Object.keys(other).length === 0 ? 'alone' : `with ${Object.keys(other).join(', ')}`;
+    if (typeof settings === 'string') valid.push({ given, settings, circumstances });
+  }
+  return valid;
+}
+
+/**
+ * Writes each printed default of `rows` beside all valid options, and names the first circumstances in which that matters. `unseen` has
+ * the options whose other values do not show in the settings either, so that the comparison would prove nothing.
+ */
+async function compare(table: string, rows): Promise<{ changed: string[]; refused: string[]; unseen: string[] }> {
+  const { settingsOf } = tables[table];
+  const valid = await validOptions(table);
+  const found = { changed: new Map(), refused: new Map(), unseen: [] };
+  for (const [name, row] of Object.entries(rows)) {
+    const valueFor = printedDefault(table, name, row);
+    if (valueFor === null) continue;
+    let isSeen = valuesOf(row).length < 2;
+    for (const { given, settings, circumstances } of valid.filter((one) => !(name in one.given))) {
+      const outcomeWith = (value: unknown) => outcomeOf(settingsOf, { ...given, [name]: value });
+      if (!isSeen) isSeen = (await Promise.all(valuesOf(row).map(outcomeWith))).some((one) => typeof one === 'string' && one !== settings);
+      const written = await outcomeWith(valueFor(given));
+      const cases = written instanceof Error && written.message.includes(name) ? found.refused : found.changed;
+      if (written !== settings && !cases.has(name)) cases.set(name, `${name} ${circumstances}`);
+    }
+    if (!isSeen) found.unseen.push(name);
+  }
+  return { changed: [...found.changed.values()], refused: [...found.refused.values()], unseen: found.unseen };
+}
+
+test.each(Object.keys(tables))('a printed default of %s gives the same settings as leaving it out', async (table) => {
+  // The rows that all clients share are compared once, in their own table.
+  const rows = table === 'clientOptionTable' ? clientOptionTable : ownOptions(tables[table].rows);
+  expect(await compare(table, rows)).toEqual({ changed: [], refused: refused[table] ?? [], unseen: [] });
+});
+
+test.each([
+  ['producerOptionTable', 'lingerMs', 'alone'],
+  ['shareConsumerOptionTable', 'shareAcquireMode', 'alone'],
+  ['shareRunOptionTable', 'retryBackoffMs', 'alone'],
+  ['runOptionTable', 'retries', 'with deadLetter, retryTopics'],
+])('finds that %s must not print the default of %s', async (table, name, circumstances) => {
+  const row = { ...tables[table].rows[name], isAutomatic: false };
+  expect((await compare(table, { [name]: row })).changed).toEqual([`${name} ${circumstances}`]);
+});
+
+test('covers every table of client options', () => {
+  const packages = join(import.meta.dirname, '../../packages');
+  const sources = readdirSync(packages).flatMap((name) =>
+    readdirSync(join(packages, name, 'src'), { recursive: true, encoding: 'utf8' })
+      .filter((file) => file.endsWith('.ts'))
+      .map((file) => readFileSync(join(packages, name, 'src', file), 'utf8')),
+  );
+  const declared = sources.flatMap((text) => Array.from(text.matchAll(/const (\w+): OptionTable</g), ([, name]) => name));
+  expect(new Set(declared)).toEqual(new Set(Object.keys(tables)));
+});
+
+test('prints an automatic default as a word, in lists and in tables', () => {
+  const table = { waitMs: { type: 'number', default: 5, isAutomatic: true, about: 'Waits.' } };
+  expect(optionsList(table)).toBe('- `waitMs: number` (`wait.ms`): Waits. Default: automatic.');
+  expect(optionsMarkdown(table).split('\n').at(-1)).toBe('| `waitMs` | `number` | automatic | `wait.ms` | Waits. |');
+});
