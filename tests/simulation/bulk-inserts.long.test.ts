@@ -5,7 +5,7 @@ import { bootstrapServers, protocols } from './recipes/deployment.js';
 import { Program } from './recipes/program.js';
 import { inScene, numbers, type Scene } from './run-scene.js';
 
-const code = edited(blockWith('docs/guides/consuming.md', "groupId: 'sales-warehouse'").code, {
+const code = edited(blockWith('docs/guides/recipes-for-consumers.md', "groupId: 'sales-warehouse'").code, {
   "console.log('inserted', rows.length > 0);": `
     await setTimeout(1_000);
     if (rows.includes('fails')) throw new Error('the database is down');

@@ -1,7 +1,7 @@
 /**
  * Reads the samples of a page of docs/. A `js` or `ts` block that starts with an import is a program, and the blocks after it
  * without an import continue it. An `sh` block is run by a shell; commands that install packages or start servers are in `shell`
- * blocks, which fresh-clone.long.test.ts covers. A comment `prints …` names a line that the sample must print.
+ * blocks, which fresh-clone.long.test.ts and tarballs/first-path.long.test.ts cover. A comment `prints …` names a line that the sample must print.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
