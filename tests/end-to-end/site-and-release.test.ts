@@ -1,5 +1,6 @@
 /** The parts of `npm run docs` and `npm run release` that need no build. `.ci/run` builds the site, and fresh-clone.long.test.ts packs. */
 import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterEach, describe, expect, test, vi } from 'vitest';
 
@@ -46,14 +47,19 @@ describe('the site', () => {
   });
 
   test.each([
-    ['docs/guides/new.md', 'Guides'],
-    ['docs/new.md', 'Operations'],
-    ['docs/reference/api/new.md', 'API'],
-    ['connectors/connect-new/README.md', 'Connect'],
-    ['NEW.md', 'The project'],
+    ['docs/guides/new.md', 'Build a service'],
+    ['docs/new.md', 'Operate'],
+    ['docs/reference/api/new.md', 'Reference > API'],
+    ['connectors/connect-new/README.md', 'Streams and Connect > Connectors'],
+    ['NEW.md', 'Internals'],
   ])('lists the new page %s under %s', (path, section) => {
-    const filled = sidebarOf(new Map([[path, '# New\n']])).filter(({ items }) => items.length > 0);
-    expect(filled).toMatchObject([{ text: section, items: [{ text: 'New' }] }]);
+    const placesOf = ({ text, items }) => items?.flatMap(placesOf).map((place) => `${text} > ${place}`) ?? [text];
+    expect(sidebarOf(new Map([[path, '# New\n']])).flatMap(placesOf)).toEqual([`${section} > New`]);
+  });
+
+  test('has the sections of docs/README.md in its sidebar', () => {
+    const index = readFileSync(join(root, 'docs/README.md'), 'utf8');
+    expect(sidebarOf(new Map()).map(({ text }) => `## ${text}`)).toEqual(index.match(/^## .+/gm));
   });
 });
 
