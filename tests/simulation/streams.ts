@@ -49,6 +49,8 @@ export interface StreamsStoryOptions {
   readonly logging?: boolean;
   /** 'at_least_once' plants a bug: after a crash, records count twice. */
   readonly processingGuarantee?: ProcessingGuarantee;
+  /** Replaces the faults of the cluster: at some moment, no broker is available for this long. Instances are not replaced. */
+  readonly outageMs?: number;
   /** Receives the log lines of all machines, to analyse a failure. */
   readonly onEnd?: (lines: string[]) => void;
 }
@@ -59,6 +61,7 @@ export async function runStreams(seed: number, options: StreamsStoryOptions = {}
   try {
     return await story.run();
   } catch (error) {
+    if (options.outageMs !== undefined) throw error;
     const command = `npm run simulate -- 1 ${seed} streams`;
     throw new Error(`${(error as Error).message}\n  ${command}`, { cause: error });
   } finally {
@@ -134,7 +137,7 @@ class StreamsStory {
       replicationFactor: shape.nodes.length,
       partitions: new Map(),
       group: new GroupLedger('sums'),
-      chaosEndsMs: CHAOS_MS,
+      chaosEndsMs: CHAOS_MS + (options.outageMs ?? 0),
       isCalmedDown: false,
       clients: [],
       failure: null,
@@ -149,7 +152,8 @@ class StreamsStory {
     this.#createTopics();
     this.#feed();
     for (const name of instances) this.#runInstance(clientNode(this.#world, name));
-    this.#chaos.begin();
+    if (this.#options.outageMs === undefined) this.#chaos.begin();
+    else this.#planOutage(this.#options.outageMs);
     this.#disturbInstances();
     await this.#until(() => this.#unprocessed());
     this.#isOver = true;
@@ -282,16 +286,38 @@ class StreamsStory {
       if (!isExpected(error)) throw error;
       await pause(platform, 500);
     }
-    const endMs = this.#simulation.timeMs + (isCalm(this.#world) ? Infinity : 500 + random.below(8_000));
+    const endMs =
+      this.#simulation.timeMs + (isCalm(this.#world) || this.#options.outageMs !== undefined ? Infinity : 500 + random.below(8_000));
     while (!this.#isOver && app.state !== 'ERROR' && this.#simulation.timeMs < endMs) await pause(platform, 100);
     // The close is a fault too: it waits at most 200 ms for promises, and the instance may have lost its membership or its transaction.
     allowLoggedErrors('closed without a last commit');
     await app.close();
   }
 
+  #planOutage(outageMs: number): void {
+    const { network } = this.#simulation;
+    const links = this.#hosts.flatMap(({ node }) => this.#world.clients.map((client) => [node.name, client] as const));
+    const refuse = (): void => {
+      for (const { node } of this.#hosts) network.refuse(node.name, true);
+      for (const [broker, client] of links) network.reset(broker, client);
+    };
+    const begin = pick<() => void>(this.#random, [
+      [1, () => links.forEach(([broker, client]) => network.partition(broker, client))],
+      [1, () => this.#hosts.forEach(({ node }) => node.pause(outageMs))],
+      [1, refuse],
+    ]);
+    const startMs = this.#random.below(CHAOS_MS);
+    this.#simulation.after(startMs, begin);
+    this.#simulation.after(startMs + outageMs, () => {
+      network.heal();
+      for (const { node } of this.#hosts) network.refuse(node.name, false);
+      this.#world.isCalmedDown = true;
+    });
+  }
+
   #disturbInstances(): void {
     const next = (): void => {
-      if (isCalm(this.#world)) return;
+      if (this.#simulation.timeMs >= CHAOS_MS) return;
       const node = this.#simulation.node(instances[this.#random.below(instances.length)]!);
       if (!node.crashed)
         pick<() => void>(this.#random, [
@@ -311,7 +337,7 @@ class StreamsStory {
   async #until(missing: () => string | null): Promise<void> {
     const { timeMs: startedMs } = this.#simulation;
     for (let left = missing(); left !== null; left = missing()) {
-      if (this.#simulation.timeMs > startedMs + CHAOS_MS + MAX_CALM_MS || this.#simulation.events > MAX_EVENTS)
+      if (this.#simulation.timeMs > startedMs + this.#world.chaosEndsMs + MAX_CALM_MS || this.#simulation.events > MAX_EVENTS)
         throw new Error(`seed ${this.#seed}: after ${(this.#simulation.timeMs / 1000).toFixed(0)} s: ${left}`);
       await this.#simulation.run({ maxTimeMs: 250 });
     }

@@ -102,6 +102,7 @@ export class KafkaStreams {
   #stateDirectory: StateDirectory | null = null;
   #metrics: StreamsMetrics | null = null;
   readonly #otherwisePartitioned = new Set<number>();
+  readonly #commitLimit = { records: Infinity };
   /** Ends when `start` and the last worker have. It never rejects. */
   #running: Promise<void> = Promise.resolve();
   #closing: Promise<boolean> | null = null;
@@ -473,6 +474,7 @@ export class KafkaStreams {
       settings: this.#settings,
       client: this.#client,
       otherwisePartitioned: this.#otherwisePartitioned,
+      commitLimit: this.#commitLimit,
       platform: this.#platform,
       processId: this.#processId,
       globalStores: this.#global!.stores,

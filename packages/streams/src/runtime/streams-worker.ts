@@ -57,6 +57,8 @@ export class StreamsWorker {
   #hasProcessed = false;
   /** Since when a commit waits for calls and caches; null if none is due. */
   #commitDueMs: number | null = null;
+  /** The records of the commit that is under way or has failed. */
+  #committing = 0;
   #hasWarned = false;
   #hasAssignment = false;
   /** Why the instance has not begun the tasks of its last assignment. Their partitions are paused. */
@@ -107,7 +109,7 @@ export class StreamsWorker {
     this.#output = new TaskOutput({ client, settings, topology, admin: this.#admin, transactionalId, platform, onChange: onProgress });
     const send = this.#output.send.bind(this.#output);
     this.#failures = new RecordFailures(settings, platform, send);
-    this.#turns = new TaskTurns(platform.clock, this.#output, this.#consumer);
+    this.#turns = new TaskTurns(platform.clock, this.#output, this.#consumer, options.commitLimit);
     this.#surroundings = {
       ...options,
       cache: new RecordCache(settings.cacheMaxBytes, EVICTED_CHANGES),
@@ -192,6 +194,8 @@ export class StreamsWorker {
       await this.#consumer.unsubscribe();
     } catch (error) {
       this.#failure ??= error as Error;
+      const hasExpired = error instanceof KafkaError && this.#output.transactionAgeMs > this.#options.settings.transactionTimeoutMs;
+      if (hasExpired && !this.#isStopping) this.#shrinkTransactions(this.#committing + this.#turns.taken);
     }
     endWatch();
     try {
@@ -262,25 +266,38 @@ export class StreamsWorker {
   }
 
   #isCommitDue(running: readonly TaskInstance[]): boolean {
-    if (this.#toCommitMs() <= 0 || this.#turns.taken >= this.#turns.maxTaken) return true;
+    if (this.#toCommitMs() <= 0 || this.#turns.isAtLimit) return true;
     return running.some(({ task, state }) => task.isCommitRequested || (state !== null && state.unwrittenBytes > MAX_UNCOMMITTED_BYTES));
   }
 
-  /** A transaction that cannot end in time would fail again with the same records. So the next one gets fewer. */
   async #watchSlowCommit(running: readonly TaskInstance[], waitedMs: number): Promise<void> {
     const { settings, platform } = this.#options;
     const { transactionTimeoutMs, commitIntervalMs } = settings;
     const operators = [...new Set(running.flatMap(({ task }) => task.awaitedNodes))].join();
     if (operators === '' && !this.#output.isFull) return;
     if (settings.isExactlyOnce && this.#output.transactionAgeMs > transactionTimeoutMs - (transactionTimeoutMs - commitIntervalMs) / 5) {
-      this.#turns.maxTaken = Math.max(1, Math.floor(this.#turns.taken / 8));
-      const fields = { operators, transactionTimeoutMs, records: this.#turns.maxTaken };
-      platform.logger.warn('a transaction cannot end within producer.transactionTimeoutMs, and is retried with fewer records', fields);
+      this.#shrinkTransactions(this.#turns.taken, { operators });
       await this.#abandon(running, []);
     } else if (waitedMs >= SLOW_COMMIT_MS && !this.#hasWarned) {
       this.#hasWarned = true;
       platform.logger.warn('the commit waits for promises or for output', { operators, waitedMs: Math.round(waitedMs) });
     }
+  }
+
+  /** A transaction that cannot end in time would fail again with the same records. So the next one gets fewer. */
+  #shrinkTransactions(taken: number, cause: { readonly operators?: string } = {}): void {
+    const { settings, platform, commitLimit } = this.#options;
+    commitLimit.records = Math.max(1, Math.floor(taken / 8));
+    const fields = { ...cause, transactionTimeoutMs: settings.transactionTimeoutMs, records: commitLimit.records };
+    platform.logger.warn('a transaction cannot end within producer.transactionTimeoutMs, and is retried with fewer records', fields);
+  }
+
+  /** After a commit: the output of the next transaction must take at most half of its time, or it could expire on a narrow link. */
+  #fitTransactions(mayGrow: boolean): void {
+    const { settings, commitLimit } = this.#options;
+    const fitting = settings.transactionTimeoutMs / 2 / this.#output.flushMs;
+    if (mayGrow || fitting < 1) commitLimit.records = Math.max(1, Math.ceil(this.#committing * Math.min(2, fitting)));
+    this.#committing = 0;
   }
 
   #onProgress(): void {
@@ -316,7 +333,8 @@ export class StreamsWorker {
     const { clock } = platform;
     const startMs = clock.monotonic();
     const isQuick = startMs - this.#committedAtMs < settings.transactionTimeoutMs / 4;
-    if (isQuick && this.#turns.taken >= this.#turns.maxTaken) this.#turns.maxTaken *= 2;
+    const mayGrow = isQuick && this.#turns.isAtLimit;
+    this.#committing = this.#turns.taken;
     this.#beginInterval();
     if (!this.#hasProcessed) return;
     for (const { task, metrics } of tasks) {
@@ -328,6 +346,7 @@ export class StreamsWorker {
     // A task that began during the last commit has opened no transaction, and a commit without one fails in a rebalance.
     if (settings.isExactlyOnce) await this.#output.begin();
     if (!(await this.#commitOffsets(offsets))) return;
+    this.#fitTransactions(mayGrow);
     this.#hasProcessed = tasks.length < this.#tasks.running().length;
     this.#committedAtMs = clock.monotonic();
     await this.#offsets.onCommitted(tasks, offsets);

@@ -32,6 +32,8 @@ export interface OutputOptions {
 
 export class TaskOutput {
   readonly rules: TopicRules;
+  /** How long the last commit of a transaction has waited for its output. */
+  flushMs = 0;
   readonly #producer: Producer;
   readonly #options: OutputOptions;
   readonly #maxUnwrittenBytes: number;
@@ -103,7 +105,10 @@ export class TaskOutput {
   async commit(consumer: Consumer, offsets: readonly OffsetToCommit[]): Promise<void> {
     if (this.#transaction !== null) {
       // All changes of state must be in the changelogs before the offsets are: another instance that reads the offsets restores up to here.
+      const { clock } = this.#options.platform;
+      const startMs = clock.monotonic();
       await this.#flush();
+      this.flushMs = clock.monotonic() - startMs;
       await this.#transaction.sendOffsets(consumer, offsets);
       await this.#transaction.commit();
       this.#transaction = null;

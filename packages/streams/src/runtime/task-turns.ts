@@ -2,6 +2,7 @@
 import type { Clock } from '@millrace/platform';
 import type { TaskInstance } from './task-instance.js';
 import type { TaskOutput } from './task-output.js';
+import type { WorkerOptions } from './worker-options.js';
 
 /** After this time, no further call of the application's functions begins before the event loop had its turn. */
 const TURN_MS = 4;
@@ -15,17 +16,26 @@ export class TaskTurns {
   readonly #clock: Clock;
   readonly #output: TaskOutput;
   readonly #consumer: Parameters<TaskInstance['idling']['check']>[2];
+  readonly #limit: WorkerOptions['commitLimit'];
   /** The task that goes first, so that a slow one does not take every turn. */
   #first = 0;
   /** The records that were taken since the last commit. */
   taken = 0;
-  /** The most records between two commits. */
-  maxTaken: number = Infinity;
 
-  constructor(clock: Clock, output: TaskOutput, consumer: Parameters<TaskInstance['idling']['check']>[2]) {
+  constructor(
+    clock: Clock,
+    output: TaskOutput,
+    consumer: Parameters<TaskInstance['idling']['check']>[2],
+    limit: WorkerOptions['commitLimit'],
+  ) {
     this.#clock = clock;
     this.#output = output;
     this.#consumer = consumer;
+    this.#limit = limit;
+  }
+
+  get isAtLimit(): boolean {
+    return this.taken >= this.#limit.records;
   }
 
   hasWork(tasks: readonly TaskInstance[], mode: TurnMode): boolean {
@@ -60,7 +70,7 @@ export class TaskTurns {
           if (mode !== 'process') break;
           task.punctuateStreamTime();
           const readiness = idling.check(task.queues, partitions, this.#consumer);
-          if (readiness === 'waiting' || !task.canTake || this.taken >= this.maxTaken) break;
+          if (readiness === 'waiting' || !task.canTake || this.isAtLimit) break;
           if (readiness === 'enforced') metrics.enforced?.record(1);
           if (task.process()?.failure === null) count++;
           this.taken++;

@@ -24,6 +24,8 @@ export interface WorkerOptions {
   readonly isPaused: () => boolean;
   /** The subtopologies with a record that is not in the partition that Kafka gives its key. The worker adds those that it notices. */
   readonly otherwisePartitioned: Set<number>;
+  /** The most records between two commits. It outlasts a worker, because an expired transaction ends the worker. */
+  readonly commitLimit: { records: number };
   readonly onState: (state: 'REBALANCING' | 'RUNNING') => void;
   /** Called after each assignment: why the instance begins no tasks, or null. */
   readonly onWait: (reason: string | null) => void;
