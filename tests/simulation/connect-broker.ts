@@ -1,4 +1,4 @@
-/** The broker of Connect's simulations. */
+/** A single broker for the simulations of Connect and Streams. */
 import { Simulation } from '@millrace/platform/simulated';
 import { BROKER_HOST, BROKER_PORT, BrokerHost } from './broker-host.js';
 import { brokerProperties } from './one-broker.js';
@@ -6,16 +6,23 @@ import { warmUp } from './warm-up.js';
 
 export const bootstrapServers = `${BROKER_HOST}:${BROKER_PORT}`;
 
-export async function simulatedBroker(seed: number): Promise<Simulation> {
+export async function simulatedBroker(seed: number, features?: ReadonlyMap<string, number>): Promise<Simulation> {
   await warmUp();
   const simulation = new Simulation(seed);
   const broker = new BrokerHost(simulation, {
     name: BROKER_HOST,
-    properties: { ...brokerProperties(true, 0), 'auto.create.topics.enable': 'true' },
+    properties: {
+      ...brokerProperties(true, 0),
+      'auto.create.topics.enable': 'true',
+      'transaction.state.log.replication.factor': '1',
+      'transaction.state.log.min.isr': '1',
+      'transaction.state.log.num.partitions': '2',
+    },
     observer: { onStarted: () => {} },
     planRestart: () => ({ delayMs: 0, crashAtCall: 0, powerLost: false }),
     wrap: (platform) => platform,
     initialVoters: 'standalone',
+    features,
   });
   broker.start();
   await simulation.run({ until: () => broker.isServing });

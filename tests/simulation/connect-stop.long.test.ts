@@ -1,12 +1,17 @@
 /** A worker stops at a bad moment. */
-import { defineSource } from '@millrace/connect';
+import { defineSink, defineSource } from '@millrace/connect';
+import { Admin } from '@millrace/admin';
 import { startWorkerWithoutApi } from '@millrace/connect/testing';
 import { Producer } from '@millrace/producer';
 import { expect, test } from 'vitest';
 import { workerProperties } from '../connect/worker-properties.js';
-import { knownBug } from '../settings/known-bug.js';
+import { seeds } from '../settings/seeds.js';
 import { BROKER_HOST } from './broker-host.js';
 import { bootstrapServers, simulatedBroker } from './connect-broker.js';
+import { momentMs, startPipeline, workerModes } from './connect-pipeline.js';
+
+/** The process must also exit before `docker stop` kills it. */
+const MAX_STOP_MS = 8_000;
 
 /** The broker is cut off `moment` milliseconds after the worker's start, or when the connector divides its work. */
 async function stopDurationMs(moment: number | 'tasks'): Promise<number> {
@@ -43,17 +48,64 @@ async function stopDurationMs(moment: number | 'tasks'): Promise<number> {
 }
 
 test.each([0, 20, 'tasks'] as const)('a starting worker stops although its broker is cut off at %s', async (moment) => {
-  expect(await stopDurationMs(moment)).toBeLessThan(10_500);
+  expect(await stopDurationMs(moment)).toBeLessThan(MAX_STOP_MS);
 });
 
-// Closing the group's client does not end a connection that is still being opened.
-knownBug('a joining worker stops without waiting for a silent coordinator', 'to be less than 10500', async () => {
-  expect(await stopDurationMs(5)).toBeLessThan(10_500);
+test('a joining worker stops without waiting for a silent coordinator', async () => {
+  expect(await stopDurationMs(5)).toBeLessThan(MAX_STOP_MS);
 });
 
-knownBug('a worker with a busy source stops within ten seconds although its broker is away', 'to be less than 9500', async () => {
-  // The process must also exit before `docker stop` kills it.
-  expect(await stopDurationMs(8_000)).toBeLessThan(9_500);
+test('a worker with a busy source stops within ten seconds although its broker is away', async () => {
+  expect(await stopDurationMs(8_000)).toBeLessThan(MAX_STOP_MS);
+});
+
+test.each(seeds({ ci: 12, short: 40, full: 1_000 }))(
+  'a worker with a source and a sink stops in time without Kafka: seed %i',
+  async (seed) => {
+    const simulation = await simulatedBroker(seed);
+    const { network, random } = simulation;
+    network.setDistance('worker', BROKER_HOST, random.below(10));
+    const { worker } = await startPipeline(simulation, workerModes[seed % workerModes.length]!);
+    await simulation.run({ maxTimeMs: momentMs(simulation) });
+    if (random.below(3) > 0) network.partition('worker', BROKER_HOST);
+    else {
+      network.refuse(BROKER_HOST, true);
+      network.reset('worker', BROKER_HOST);
+    }
+    await simulation.run({ maxTimeMs: random.float() * [0, 1_000, 20_000, 150_000][random.below(4)]! });
+    const startMs = simulation.timeMs;
+    await simulation.complete(worker.stop());
+    expect(simulation.timeMs - startMs).toBeLessThan(MAX_STOP_MS);
+    // Whatever the stop has left behind must not end in an unhandled rejection.
+    await simulation.run({ maxTimeMs: 130_000 });
+  },
+);
+
+test('a stop lets a slow sink finish its records, commit them and leave its group', async () => {
+  const simulation = await simulatedBroker(1);
+  const { platform } = simulation.node('worker');
+  let isWriting = false;
+  const sink = defineSink({
+    name: 'Slow',
+    version: '1',
+    options: {},
+    open: () => ({
+      put() {
+        isWriting = true;
+        return new Promise((resolve) => void platform.timers.schedule(20_000, resolve));
+      },
+      flush: () => new Promise((resolve) => void platform.timers.schedule(3_000, resolve)),
+    }),
+  });
+  await simulation.complete(new Producer({ bootstrapServers, platform }).send({ topic: 'rows', value: 'a' }));
+  const properties = { ...workerProperties(bootstrapServers), 'offset.flush.interval.ms': 60_000 };
+  const start = [{ name: 'slow', 'connector.class': 'Slow', topics: 'rows' }];
+  const worker = await simulation.complete(startWorkerWithoutApi({ platform, properties, connectors: [sink], start }));
+  await simulation.run({ until: () => isWriting });
+  await simulation.complete(worker.stop());
+  const admin = new Admin({ bootstrapServers, platform });
+  expect(await simulation.complete(admin.listConsumerGroupOffsets('connect-slow'))).toMatchObject([{ topic: 'rows', offset: 1 }]);
+  expect((await simulation.complete(admin.listGroups())).filter(({ state }) => state !== 'Empty')).toEqual([]);
 });
 
 test('a connector that is created while the leader stops starts on the survivor after three session timeouts', async () => {

@@ -24,6 +24,7 @@ import type { Config } from './options/option.js';
 import { acceptConnector } from './options/validate-connector.js';
 import { Plugins } from './plugins.js';
 import { readWorkerSettings, unknownWorkerSettings, type WorkerSettings } from './settings/worker-settings.js';
+import { StopDeadline } from './stop-deadline.js';
 import { FileLog } from './store/file-log.js';
 import { SourceOffsets } from './store/source-offsets.js';
 import { securityOptionsOf } from './worker/client-options.js';
@@ -123,16 +124,18 @@ async function runWorker(
     host: settings.stringOrNull('rest.advertised.host.name') ?? (listener.host === ALL_ADDRESSES ? hostname() : listener.host),
     port: listener.port,
   };
+  const stopDeadline = new StopDeadline(platform, settings.long('task.shutdown.graceful.timeout.ms'));
   const offsets = new SourceOffsets(
     worker.isDistributed
-      ? kafkaLog('offset', worker, client)
+      ? kafkaLog('offset', worker, client, stopDeadline)
       : new FileLog(platform.files, settings.string('offset.storage.file.filename')),
   );
-  const herder = herderOf(worker, { platform, plugins, client, offsets, address, callWorker, levels, sessionKeys });
+  const herder = herderOf(worker, { platform, plugins, client, offsets, stopDeadline, address, callWorker, levels, sessionKeys });
   const admin = new Admin({ ...client, defaultApiTimeoutMs: INIT_TIMEOUT_MS });
   const servers = new Map<Listener, FastifyInstance>();
   let stopping: Promise<void> | null = null;
   const stopAll = async (): Promise<void> => {
+    stopDeadline.begin();
     sessionKeys?.stop();
     await Promise.all(Array.from(servers.values(), (server) => server.close()));
     await herder.stop();
@@ -153,6 +156,7 @@ async function runWorker(
       providers,
       config: worker.config,
       offsets,
+      stopDeadline,
       client,
       admin,
       clusterId: clusterId ?? '',

@@ -14,6 +14,7 @@ import { ConfigProviders } from '../src/options/config-providers.js';
 import type { Config } from '../src/options/option.js';
 import { requireValid, validateConnector } from '../src/options/validate-connector.js';
 import { Plugins } from '../src/plugins.js';
+import { StopDeadline } from '../src/stop-deadline.js';
 import { MemoryLog } from '../src/store/connect-log.js';
 import { SourceOffsets } from '../src/store/source-offsets.js';
 
@@ -69,6 +70,7 @@ async function start({ membership, connector, publishTasks = async () => {}, exa
       offsets,
       flushIntervalMs: 60_000,
       stopTimeoutMs: 60_000,
+      stopDeadline: new StopDeadline(platform, 60_000),
     },
     publishTasks,
     exactlyOnce,

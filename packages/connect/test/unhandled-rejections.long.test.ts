@@ -16,6 +16,7 @@ import { alone } from '../src/herder/membership.js';
 import { LogLevels } from '../src/log-levels.js';
 import { ConfigProviders } from '../src/options/config-providers.js';
 import { Plugins } from '../src/plugins.js';
+import { StopDeadline } from '../src/stop-deadline.js';
 import { MemoryLog } from '../src/store/connect-log.js';
 import { SourceOffsets } from '../src/store/source-offsets.js';
 
@@ -96,6 +97,7 @@ test.each(seeds({ short: 20, full: 300 }))('leaves no rejection unhandled: seed 
       offsets,
       flushIntervalMs: 2,
       stopTimeoutMs: 5,
+      stopDeadline: new StopDeadline(platform, 5),
     },
     publishTasks: () => mayFail('a call of the leader'),
     exactlyOnce: null,

@@ -186,6 +186,18 @@ export class GroupMember {
     await this.#heartbeat(LEAVING_CHANNEL).catch(() => {});
   }
 
+  /** Whether the group still has this member, according to a heartbeat that is sent now. False also if there is no response. */
+  async confirm(): Promise<boolean> {
+    const { clock } = this.#client.platform;
+    const generation = this.#generation;
+    if (generation === NO_GENERATION) return false;
+    const sentMs = clock.monotonic();
+    const errorCode = await this.#heartbeat(this.#isJoining ? LEAVING_CHANNEL : undefined).catch(() => null);
+    // A process that was frozen can read a response that is older than its session.
+    const isFresh = generation === this.#generation && clock.monotonic() - sentMs < this.#options.sessionTimeoutMs;
+    return isFresh && (errorCode === ErrorCode.NONE || errorCode === ErrorCode.REBALANCE_IN_PROGRESS);
+  }
+
   /** Leaves the group; a static member stays, unless `isForGood`. Never throws: without a LeaveGroup the session ends by itself. */
   async leave(reason: string, timeoutMs?: number, isForGood: boolean = false): Promise<void> {
     this.#stopHeartbeats();

@@ -115,6 +115,10 @@ export class ConnectGroup implements Membership {
     return this.#owned.has(keyOf(runnable));
   }
 
+  confirm(): Promise<boolean> {
+    return this.#member.confirm();
+  }
+
   start(listener: MembershipListener): void {
     this.#listener = listener;
     this.#member.start();

@@ -14,6 +14,7 @@ import { LogLevels } from '../log-levels.js';
 import { configWithPrefix, type Config } from '../options/option.js';
 import { Plugins } from '../plugins.js';
 import type { WorkerSettings, WorkerConfig } from '../settings/worker-settings.js';
+import type { StopDeadline } from '../stop-deadline.js';
 import { MemoryLog, type ConnectLog } from '../store/connect-log.js';
 import { KafkaLog } from '../store/kafka-log.js';
 import { LeaderWriter } from '../store/leader-writer.js';
@@ -36,6 +37,7 @@ interface Parts {
   readonly plugins: Plugins;
   readonly client: Client;
   readonly offsets: SourceOffsets;
+  readonly stopDeadline: StopDeadline;
   readonly address: Address;
   readonly levels: LogLevels;
   readonly callWorker: CallWorker;
@@ -45,7 +47,7 @@ interface Parts {
 type Client = ClientOptions & { readonly platform: Platform };
 
 export function herderOf(worker: WorkerSettings, parts: Parts): Herder {
-  const { platform, plugins, client, offsets, address, levels } = parts;
+  const { platform, plugins, client, offsets, stopDeadline, address, levels } = parts;
   const { settings, isDistributed, providers } = worker;
   const leaderWriter =
     !isDistributed || !fencesLeaders(settings)
@@ -61,8 +63,8 @@ export function herderOf(worker: WorkerSettings, parts: Parts): Herder {
     platform,
     plugins,
     providers,
-    configs: isDistributed ? kafkaLog('config', worker, client) : new MemoryLog(),
-    statuses: isDistributed ? kafkaLog('status', worker, client) : new MemoryLog(),
+    configs: isDistributed ? kafkaLog('config', worker, client, stopDeadline) : new MemoryLog(),
+    statuses: isDistributed ? kafkaLog('status', worker, client, stopDeadline) : new MemoryLog(),
     membership: isDistributed ? groupOf(worker, parts, leaderWriter, () => herder) : alone,
     workerId: () => addressText(address),
     tracksTopics: settings.boolean('topic.tracking.enable'),
@@ -73,6 +75,7 @@ export function herderOf(worker: WorkerSettings, parts: Parts): Herder {
       client,
       config: worker.config,
       offsets,
+      stopDeadline,
       flushIntervalMs: settings.long('offset.flush.interval.ms'),
       stopTimeoutMs: settings.long('task.shutdown.graceful.timeout.ms'),
     },
@@ -106,11 +109,17 @@ function fencesLeaders(settings: WorkerConfig): boolean {
   return settings.string('exactly.once.source.support').toLowerCase() !== 'disabled';
 }
 
-export function kafkaLog(name: 'config' | 'offset' | 'status', { settings, config }: WorkerSettings, client: Client): ConnectLog {
+export function kafkaLog(
+  name: 'config' | 'offset' | 'status',
+  { settings, config }: WorkerSettings,
+  client: Client,
+  stopDeadline: StopDeadline,
+): ConnectLog {
   const prefix = `${name}.storage.`;
   const { topic: _topic, partitions: _partitions, 'replication.factor': _factor, ...topicConfigs } = configWithPrefix(config, prefix);
   return new KafkaLog({
     client: ownClient(client, config, `-${name}`),
+    stopDeadline,
     mayCreate: settings.boolean('internal.topics.automatic.creation.enable'),
     setting: `${prefix}topic`,
     topic: settings.string(`${prefix}topic`),

@@ -131,17 +131,17 @@ export class Herder {
     this.#onStop();
     await this.#changed();
     this.#worker.metrics.close();
-    const { membership, configs, statuses, leaderWriter } = this.#options;
+    const { membership, configs, statuses, leaderWriter, services } = this.#options;
     // A join may be reading the configs. If Kafka is away, only the stop of that log ends it.
-    await Promise.all([membership.stop(), configs.stop(), statuses.stop()]);
+    await Promise.all([services.stopDeadline.close(() => membership.stop()), configs.stop(), statuses.stop()]);
     await leaderWriter?.close();
   }
 
   /** Only for the leader. Resolves when the records are replayed. */
   async append(records: readonly LogRecord[]): Promise<void> {
-    const { leaderWriter } = this.#options;
+    const { leaderWriter, services } = this.#options;
     if (leaderWriter === null) return this.appendUnfenced(records);
-    await leaderWriter.write(records);
+    await services.stopDeadline.limit(leaderWriter.write(records));
     await this.readConfigs();
   }
 
@@ -201,7 +201,8 @@ export class Herder {
         membership.isLeader ? this.fenceOlderTasks(connector) : exactlyOnce.requestFencing(membership.leaderUrl ?? '', connector),
       isCurrent: async () => {
         await this.readConfigs();
-        return this.configs.find(connector)?.tasks?.version === version && this.owns(id);
+        // The heartbeat comes last, because the worker can lose its tasks while it reads.
+        return (await membership.confirm()) && this.configs.find(connector)?.tasks?.version === version && this.owns(id);
       },
     };
   }

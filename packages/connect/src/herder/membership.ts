@@ -17,6 +17,8 @@ export interface Membership {
   /** Resolves when the worker has become a member for the first time. Until then it does not know the leader. */
   readonly joined: Promise<void>;
   owns(runnable: Runnable): boolean;
+  /** Whether the group still has this worker, according to a heartbeat that is sent now. `owns` can be out of date after a pause. */
+  confirm(): Promise<boolean>;
   start(listener: MembershipListener): void;
   /** Connectors or tasks were added or removed. */
   onConfigChange(): void;
@@ -29,6 +31,7 @@ export const alone: Membership = {
   leaderUrl: null,
   joined: Promise.resolve(),
   owns: () => true,
+  confirm: () => Promise.resolve(true),
   start: (listener) => listener.onAssigned(),
   onConfigChange: () => {},
   stop: () => Promise.resolve(),

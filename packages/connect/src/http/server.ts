@@ -37,6 +37,7 @@ export interface ApiContext {
   /** The settings of the worker. */
   readonly config: Config;
   readonly offsets: SourceOffsets;
+  readonly stopDeadline: SharedServices['stopDeadline'];
   readonly client: SharedServices['client'];
   readonly admin: Admin;
   readonly callWorker: CallWorker;

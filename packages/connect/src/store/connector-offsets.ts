@@ -11,7 +11,7 @@ import type { SharedServices } from '../worker/task.js';
 import { KafkaLog } from './kafka-log.js';
 import { SourceOffsets, type SourceOffset } from './source-offsets.js';
 
-type Services = Pick<SharedServices, 'platform' | 'client' | 'config' | 'offsets'>;
+type Services = Pick<SharedServices, 'platform' | 'client' | 'config' | 'offsets' | 'stopDeadline'>;
 
 export class ConnectorOffsets {
   /** Null if the source has only the store of the worker. */
@@ -31,6 +31,7 @@ export class ConnectorOffsets {
     if (this.topic === null || isOfWorker) return;
     const log = new KafkaLog({
       client,
+      stopDeadline: services.stopDeadline,
       setting: 'offsets.storage.topic',
       topic: this.topic,
       partitions: Number(services.config['offset.storage.partitions'] ?? -1),

@@ -9,10 +9,12 @@ import { Producer, type ProducerRecord } from '@millrace/producer';
 import { jsonText, parseJson } from '@millrace/text';
 import { ConfigError } from '../errors.js';
 import type { LogRecord } from '../herder/config-state.js';
+import type { StopDeadline } from '../stop-deadline.js';
 import type { ConnectLog, OnRecord } from './connect-log.js';
 
 export interface KafkaLogOptions {
   readonly client: ClientOptions & { readonly platform: Platform };
+  readonly stopDeadline: StopDeadline;
   /** The setting that names the topic, for messages. */
   readonly setting: string;
   readonly topic: string;
@@ -82,22 +84,24 @@ export class KafkaLog implements ConnectLog {
   }
 
   async append(records: readonly LogRecord[]): Promise<void> {
-    const { topic } = this.#options;
+    const { topic, stopDeadline } = this.#options;
     const sent = records.map((record) => this.#producer.send(producerRecordOf(topic, record)));
-    const written = await Promise.all(sent);
-    await Promise.all(written.map(({ partition, offset }) => this.#reached({ topic, partition }, offset + 1)));
+    const written = await stopDeadline.limit(Promise.all(sent));
+    await this.#readTo(written.map(({ partition, offset }) => ({ topic, partition, offset: offset + 1 })));
   }
 
   async readToEnd(): Promise<void> {
-    await this.#readTo(await this.#endOffsets());
+    await this.#readTo(await this.#options.stopDeadline.limit(this.#endOffsets()));
   }
 
   async stop(): Promise<void> {
     this.#isStopped = true;
-    await this.#stopReading?.();
+    const { stopDeadline } = this.#options;
+    await stopDeadline.close(async () => this.#stopReading?.());
     for (const { resolve } of this.#waiters) resolve();
     await this.#admin?.close();
-    await Promise.all([this.#consumer.close({ timeoutMs: CLOSE_TIMEOUT_MS }), this.#producer.close({ timeoutMs: CLOSE_TIMEOUT_MS })]);
+    const clients = [this.#consumer, this.#producer];
+    await stopDeadline.close((signal) => Promise.all(clients.map((client) => client.close({ timeoutMs: CLOSE_TIMEOUT_MS, signal }))));
   }
 
   /** Behind an open transaction there may be committed records, so the end is not the last stable offset, which the consumer would return. */
@@ -110,7 +114,9 @@ export class KafkaLog implements ConnectLog {
   }
 
   async #readTo(ends: readonly (TopicPartition & { readonly offset: number })[]): Promise<void> {
-    await Promise.all(ends.map(({ topic, partition, offset }) => this.#reached({ topic, partition }, offset)));
+    await this.#options.stopDeadline.limit(
+      Promise.all(ends.map(({ topic, partition, offset }) => this.#reached({ topic, partition }, offset))),
+    );
   }
 
   #reached(partition: TopicPartition, offset: number): Promise<void> {

@@ -2,31 +2,38 @@
 import { Admin, adminOptionTable, type AdminOptions } from '@millrace/admin';
 import type { ConsumerRecord } from '@millrace/consumer';
 import { sendWhatFits, type Letter } from '@millrace/consumer/internal';
-import type { Logger } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { Producer, producerOptionTable, type ProducerOptions } from '@millrace/producer';
 import type { sinkOptions } from '../options/connector-options.js';
 import type { Config, OptionsOf } from '../options/option.js';
 import { connectorClientOptions } from './client-options.js';
 import type { Progress } from './record-errors.js';
-import type { TaskId, TaskServices } from './task.js';
+import { waitOutOutage, type TaskId, type TaskServices } from './task.js';
 
 const HEADER_PREFIX = '__connect.errors.';
+const SUBJECT = 'dead letters';
 
 export class DeadLetters {
   readonly #producer: Producer;
   readonly #topic: string;
   readonly #hasContext: boolean;
   readonly #id: TaskId;
-  readonly #logger: Logger;
+  readonly #services: TaskServices;
+  readonly #signal: AbortSignal;
   readonly #ready: Promise<void>;
 
   /** Null if the connector names no topic. */
-  static open(options: OptionsOf<typeof sinkOptions>, config: Config, id: TaskId, services: TaskServices): DeadLetters | null {
-    return options['errors.deadletterqueue.topic.name'].trim() === '' ? null : new DeadLetters(options, config, id, services);
+  static open(
+    options: OptionsOf<typeof sinkOptions>,
+    config: Config,
+    id: TaskId,
+    services: TaskServices,
+    signal: AbortSignal,
+  ): DeadLetters | null {
+    return options['errors.deadletterqueue.topic.name'].trim() === '' ? null : new DeadLetters(options, config, id, services, signal);
   }
 
-  private constructor(options: OptionsOf<typeof sinkOptions>, config: Config, id: TaskId, services: TaskServices) {
+  private constructor(options: OptionsOf<typeof sinkOptions>, config: Config, id: TaskId, services: TaskServices, signal: AbortSignal) {
     this.#producer = new Producer({
       lingerMs: 5,
       ...connectorClientOptions<ProducerOptions>('producer', producerOptionTable, config, services),
@@ -34,8 +41,10 @@ export class DeadLetters {
     this.#topic = options['errors.deadletterqueue.topic.name'].trim();
     this.#hasContext = options['errors.deadletterqueue.context.headers.enable'];
     this.#id = id;
-    this.#logger = services.platform.logger;
-    this.#ready = this.#create(options['errors.deadletterqueue.topic.replication.factor'], config, services);
+    this.#services = services;
+    this.#signal = signal;
+    const replicationFactor = options['errors.deadletterqueue.topic.replication.factor'];
+    this.#ready = waitOutOutage(services, signal, SUBJECT, () => this.#create(replicationFactor, config));
     this.#ready.catch(() => {}); // `write` reports it
   }
 
@@ -45,18 +54,24 @@ export class DeadLetters {
     const context = this.#hasContext ? this.#context(record, error, progress) : { origin: {}, reason: {} };
     // It gets the present time: with that of an old original, retention would delete it at once.
     const omitted = await sendWhatFits({ key, value, headers, prefix: HEADER_PREFIX, ...context }, (parts) =>
-      this.#producer.send({ topic: this.#topic, ...parts }),
+      waitOutOutage(this.#services, this.#signal, SUBJECT, () => this.#producer.send({ topic: this.#topic, ...parts })),
     );
     if (omitted !== '')
-      this.#logger.error('a dead letter was too large, and is written in part', { ...this.#id, topic, partition, offset, omitted });
+      this.#services.platform.logger.error('a dead letter was too large, and is written in part', {
+        ...this.#id,
+        topic,
+        partition,
+        offset,
+        omitted,
+      });
   }
 
   flush(): Promise<void> {
-    return this.#producer.flush();
+    return this.#services.stopDeadline.limit(this.#producer.flush());
   }
 
   close(): Promise<void> {
-    return this.#producer.close();
+    return this.#services.stopDeadline.close((signal) => this.#producer.close({ signal }));
   }
 
   #context(
@@ -78,11 +93,12 @@ export class DeadLetters {
     };
   }
 
-  async #create(replicationFactor: number, config: Config, services: TaskServices): Promise<void> {
-    await using admin = new Admin(connectorClientOptions<AdminOptions>('admin', adminOptionTable, config, services));
-    const [found] = await admin.describeTopics([this.#topic]);
+  async #create(replicationFactor: number, config: Config): Promise<void> {
+    const { signal } = this.#services.stopDeadline;
+    await using admin = new Admin(connectorClientOptions<AdminOptions>('admin', adminOptionTable, config, this.#services));
+    const [found] = await admin.describeTopics([this.#topic], { signal });
     if (found?.error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return;
-    const [created] = await admin.createTopics([{ topic: this.#topic, partitions: 1, replicationFactor }]);
+    const [created] = await admin.createTopics([{ topic: this.#topic, partitions: 1, replicationFactor }], { signal });
     if (created?.error !== null && created?.error.code !== ErrorCode.TOPIC_ALREADY_EXISTS)
       throw new Error(`errors.deadletterqueue.topic.name=${this.#topic}: ${created?.error.message}`, { cause: created?.error });
   }

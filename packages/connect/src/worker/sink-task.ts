@@ -15,7 +15,7 @@ import { connectorClientOptions } from './client-options.js';
 import { Conversion } from './conversion.js';
 import { DeadLetters } from './dead-letters.js';
 import { RecordErrors } from './record-errors.js';
-import { errorSettings, type Task, type TaskId, type TaskServices } from './task.js';
+import { errorSettings, waitOutOutage, type Task, type TaskId, type TaskServices } from './task.js';
 import { TopicLookup } from './topic-lookup.js';
 import { enforceRules } from '../options/option-rules.js';
 
@@ -66,7 +66,7 @@ export class SinkTask implements Task {
     enforceRules(connector, config);
     this.#options = readOptions(sinkOptions, config);
     this.#conversion = new Conversion(plugins, config, services.config, services.metrics.beans, platform);
-    this.#deadLetters = DeadLetters.open(this.#options, config, id, services);
+    this.#deadLetters = DeadLetters.open(this.#options, config, id, services, this.#stopping.signal);
     this.#errors = new RecordErrors<ConsumerRecord>({
       settings: errorSettings(this.#options),
       platform,
@@ -114,6 +114,10 @@ export class SinkTask implements Task {
   async #run(): Promise<void> {
     const { platform, flushIntervalMs } = this.#services;
     const { signal } = this.#stopping;
+    // A sink cannot tell an outage of Kafka from other errors, so its calls wait.
+    const patiently = <Result>(call: () => Promise<Result>): Promise<Result> =>
+      waitOutOutage(this.#services, signal, 'requests to Kafka', call);
+    const notes = sinkNotes(this.#services.offsets, this.#id.connector);
     try {
       this.#services.damage.clearAccepted();
       this.#sink = await this.#connector.open({
@@ -125,9 +129,9 @@ export class SinkTask implements Task {
         sleep: (ms) => sleep(platform.timers, ms, { signal }),
         reportUndelivered: (table, reason) => this.#services.undelivered.report(table, reason),
         reportDamage: this.#services.damage.report,
-        notes: sinkNotes(this.#services.offsets, this.#id.connector),
+        notes: { ...notes, refresh: () => patiently(() => notes.refresh()), set: (given) => patiently(() => notes.set(given)) },
         skip: (record, error) => this.#skip(record, error),
-        endOffsetOf: async (topic, partition) => (await this.#consumer.endOffsets([{ topic, partition }]))[0]!.offset,
+        endOffsetOf: async (topic, partition) => (await patiently(() => this.#consumer.endOffsets([{ topic, partition }])))[0]!.offset,
         layoutOf: (topic) => {
           this.#lookup ??= new TopicLookup('consumer', this.#config, this.#services, signal);
           return this.#lookup.layoutOf(topic);
@@ -259,7 +263,7 @@ export class SinkTask implements Task {
         await this.#sink?.flush?.();
         await this.#deadLetters?.flush();
         await this.#services.damage.flush();
-        await this.#consumer.commit(offsets);
+        await this.#services.stopDeadline.limit(this.#consumer.commit(offsets));
       });
       for (const { topic, partition, offset } of offsets) {
         const key = partitionKey(topic, partition);
@@ -293,7 +297,8 @@ export class SinkTask implements Task {
   async #close(): Promise<void> {
     this.#stopping.abort();
     // Leaving the group revokes the partitions, which commits.
-    await this.#consumer.close({ timeoutMs: this.#services.stopTimeoutMs });
+    const { stopDeadline, stopTimeoutMs } = this.#services;
+    await stopDeadline.close((signal) => this.#consumer.close({ timeoutMs: stopTimeoutMs, signal }));
     await this.#sink?.stop?.();
     await this.#deadLetters?.close();
   }

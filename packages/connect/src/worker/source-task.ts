@@ -2,6 +2,7 @@
  * Runs a task of a source: its records go through transformations and converters to Kafka, and their offsets to the offset store. With
  * exactly-once support, records and offsets are written together in transactions.
  */
+import { isRetriableFailure } from '@millrace/network-client';
 import { TimeSlice } from '@millrace/network-client/internal';
 import type { Timer } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/internal/log-failure';
@@ -21,7 +22,7 @@ import { RecordPositions } from './record-positions.js';
 import { RecordRouting } from './record-routing.js';
 import { boundaryOf, SourceTransactions, type Converted } from './source-transactions.js';
 import { SubmittedOffsets, type Settle } from './submitted-offsets.js';
-import { errorSettings, Gate, type ExactlyOnce, type Task, type TaskId, type TaskServices } from './task.js';
+import { errorSettings, Gate, RETRY_AFTER_MS, type ExactlyOnce, type Task, type TaskId, type TaskServices } from './task.js';
 import { TopicCreation } from './topic-creation.js';
 import { TopicLookup } from './topic-lookup.js';
 import { enforceRules } from '../options/option-rules.js';
@@ -30,9 +31,8 @@ import { enforceRules } from '../options/option-rules.js';
 const MAX_PENDING = 10_000;
 const MAX_PENDING_BYTES = 64 << 20;
 const FOREVER_MS = 2_147_483_647;
-/** How often a task tries to take over from older ones, with a second in between. */
+/** How often a task tries to take over from older ones, with a second in between. An outage of Kafka does not count. */
 const MAX_ATTEMPTS = 60;
-const RETRY_AFTER_MS = 1_000;
 /** How long a transaction may stay open after its interval. */
 const TRANSACTION_TIMEOUT_MS = 60_000;
 
@@ -73,7 +73,13 @@ export class SourceTask implements Task {
   #onWritten: (() => void) | null = null;
 
   /** @throws ConfigError */
-  constructor(connector: SourceConnector, config: Config, id: TaskId, services: TaskServices) {
+  constructor(
+    connector: SourceConnector,
+    config: Config,
+    id: TaskId,
+    services: TaskServices,
+    onCommit?: (transactionTimeoutMs: number) => void,
+  ) {
     enforceRules(connector, config);
     const options = readOptions(sourceOptions, config);
     const { platform, plugins, client, exactlyOnce } = services;
@@ -99,6 +105,7 @@ export class SourceTask implements Task {
       originOf: ({ topic }) => ({ topic }),
     });
     const boundary = boundaryOf(config, services.flushIntervalMs);
+    const transactionTimeoutMs = producer.transactionTimeoutMs ?? boundary.intervalMs + TRANSACTION_TIMEOUT_MS;
     this.#producer = new Producer({
       clientId: `connector-producer-${id.connector}-${id.task}`,
       // The records of a source are kept until they are written, however long Kafka is away.
@@ -108,9 +115,8 @@ export class SourceTask implements Task {
       batchSize: 256 << 10,
       // Kafka's `linger.ms` is a fixed wait, also where it is not set.
       lingerMs: 5,
-      ...(exactlyOnce !== null && { transactionTimeoutMs: boundary.intervalMs + TRANSACTION_TIMEOUT_MS }),
       ...producer,
-      ...(exactlyOnce !== null && { transactionalId: exactlyOnce.transactionalId }),
+      ...(exactlyOnce !== null && { transactionalId: exactlyOnce.transactionalId, transactionTimeoutMs }),
     });
     this.#offsets = new ConnectorOffsets(id.connector, config, services);
     this.#positions = new RecordPositions(platform.logger.child({ connector: id.connector, task: id.task }));
@@ -125,9 +131,10 @@ export class SourceTask implements Task {
         offsetsTopic: this.#offsets.topic ?? exactlyOnce.offsetsTopic,
         isWatched: (record) => this.#listener !== null || record.onDone !== undefined,
         onDone: (record, offset) => this.#onDone(record, offset),
+        onCommit: () => onCommit?.(transactionTimeoutMs),
         onFailure: (error) => this.#fail(error),
       });
-    this.#topics = new TopicCreation(config, services);
+    this.#topics = new TopicCreation(config, services, this.#stopping.signal);
     services.metrics.addSource(connector, () => this.#transactions?.size ?? this.#submitted.pending);
     this.ended = this.#run();
   }
@@ -155,7 +162,7 @@ export class SourceTask implements Task {
   }
 
   async #run(): Promise<void> {
-    const { exactlyOnce, platform, metrics } = this.#services;
+    const { exactlyOnce, platform, metrics, stopDeadline } = this.#services;
     let batches: AsyncIterator<readonly SourceRecord[]> | null = null;
     try {
       await this.#takeOver(exactlyOnce);
@@ -176,7 +183,7 @@ export class SourceTask implements Task {
         metrics.received.record(count);
         metrics.active.record(this.#submitted.pending + count);
         this.#passed = 0;
-        await (this.#transactions === null ? this.#sendAll(batch) : this.#sendTogether(batch, this.#transactions));
+        await (this.#transactions === null ? this.#sendAll(batch) : stopDeadline.limit(this.#sendTogether(batch, this.#transactions)));
         metrics.passed.record(this.#passed);
         await (batch.at(-1)!.flushesOffsets === true ? this.#flushOffsets() : this.#waitForRoom());
       }
@@ -218,24 +225,33 @@ export class SourceTask implements Task {
   /** Resolves when no earlier task can write any more. */
   async #fenceEarlier(exactlyOnce: ExactlyOnce): Promise<void> {
     await this.#insist(() => exactlyOnce.fenceOlderTasks());
-    // A task that was stopped meanwhile must not fence the next one.
-    if (this.#stopping.signal.aborted) return;
+    // A task that was stopped, or whose worker was frozen or cut off, must not fence its successor.
+    if (!(await this.#confirm(exactlyOnce))) return;
     // The first transaction fences the last producer with the same ID, and ends what that has left open.
     const first = await this.#producer.beginTransaction();
     await first.abort();
     // Tasks of a later config fence this producer from now on. If there are some already, this task waits until the worker stops it.
-    if (!(await this.#insist(() => exactlyOnce.isCurrent()))) return new Promise(() => {});
+    await this.#confirm(exactlyOnce);
+  }
+
+  /** Resolves with true when this task is the one to run, and with false when it is stopped. During a rebalance, that can take a while. */
+  async #confirm(exactlyOnce: ExactlyOnce): Promise<boolean> {
+    const { signal } = this.#stopping;
+    while (!signal.aborted && !(await this.#insist(() => exactlyOnce.isCurrent())))
+      await sleep(this.#services.platform.timers, RETRY_AFTER_MS, { signal });
+    return !signal.aborted;
   }
 
   /** Tries again after a failure: the leader may be changing, or Kafka be away. */
   async #insist<Result>(run: () => Promise<Result>): Promise<Result> {
     const { platform } = this.#services;
     const { signal } = this.#stopping;
-    for (let attempt = 1; ; attempt++) {
+    for (let attempts = 0; ;) {
       try {
         return await run();
       } catch (error) {
-        if (attempt === MAX_ATTEMPTS || signal.aborted || error instanceof ConfigError) throw error;
+        if (!isRetriableFailure(error)) attempts++;
+        if (attempts === MAX_ATTEMPTS || signal.aborted || error instanceof ConfigError) throw error;
         const { connector, task } = this.#id;
         logFailure(platform.logger, 'warn', 'a task cannot take over from older ones, trying again', error, { connector, task });
         await sleep(platform.timers, RETRY_AFTER_MS, { signal });
@@ -485,7 +501,9 @@ export class SourceTask implements Task {
     this.#end();
     this.#flushTimer?.cancel();
     // A source that does not react to its signal is left behind.
-    await this.#endsInTime(Promise.allSettled([batches?.return?.(), this.#transactions?.close() ?? this.#producer.flush()]));
+    const returned = batches?.return?.();
+    const written = this.#services.stopDeadline.limit(this.#transactions?.close() ?? this.#producer.flush());
+    await this.#endsInTime(Promise.allSettled([returned, written]));
     // If Kafka is away, the write would hold up the stop for minutes.
     if (!(await this.#endsInTime(this.#flushing.then(() => this.#storeOffsets())))) {
       const { platform, stopTimeoutMs } = this.#services;

@@ -30,6 +30,7 @@ export interface SourceTransactionsOptions {
   isWatched(record: SourceRecord): boolean;
   /** The offset is null if the record was not written. */
   onDone(record: SourceRecord, offset: number | null): void;
+  readonly onCommit: () => void;
   /** A commit at the end of an interval has failed. */
   onFailure(error: Error): void;
 }
@@ -110,7 +111,7 @@ export class SourceTransactions {
 
   /** As in Kafka, the offsets of aborted records are committed, or the source would read them again after a restart. */
   async #end(outcome: 'commit' | 'abort'): Promise<void> {
-    const { producer, offsets, offsetsTopic, services, onDone } = this.#options;
+    const { producer, offsets, offsetsTopic, services, onDone, onCommit } = this.#options;
     this.#timer?.cancel();
     this.#timer = null;
     if (this.#open === null) return;
@@ -127,6 +128,7 @@ export class SourceTransactions {
       }),
     );
     if (outcome === 'commit') services.metrics.transactionSize.record(this.size);
+    onCommit();
     this.#open = null;
     this.#offsets.clear();
     this.size = 0;

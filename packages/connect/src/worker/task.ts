@@ -1,14 +1,18 @@
 /** What source and sink tasks have in common for the worker that runs them. */
-import type { ClientOptions } from '@millrace/network-client';
+import { isRetriableFailure, type ClientOptions } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { sleep } from '@millrace/platform/internal/waiting';
 import type { LogLevels } from '../log-levels.js';
 import type { TaskMetrics } from '../metrics/task-metrics.js';
 import type { Config } from '../options/option.js';
 import type { Plugins } from '../plugins.js';
+import type { StopDeadline } from '../stop-deadline.js';
 import type { SourceOffsets } from '../store/source-offsets.js';
 import type { DamageReports } from './damage-reports.js';
 import type { RecordErrorSettings } from './record-errors.js';
 import type { Undelivered } from './undelivered.js';
+
+export const RETRY_AFTER_MS = 1_000;
 
 export interface Task {
   /** Stops and resumes the flow of records, without ending the task. */
@@ -32,6 +36,7 @@ export interface TaskServices {
   readonly flushIntervalMs: number;
   /** `task.shutdown.graceful.timeout.ms` */
   readonly stopTimeoutMs: number;
+  readonly stopDeadline: StopDeadline;
   readonly metrics: TaskMetrics;
   readonly undelivered: Undelivered;
   readonly damage: DamageReports;
@@ -48,7 +53,7 @@ export interface ExactlyOnce {
   readonly offsetsTopic: string;
   /** Resolves when no task of an older config can write any more. */
   fenceOlderTasks(): Promise<void>;
-  /** Whether this task is still the one to run, as far as the logs say at the time of the call. */
+  /** Whether this task is still the one to run, as far as the logs and the group's coordinator say at the time of the call. */
   isCurrent(): Promise<boolean>;
 }
 
@@ -74,6 +79,29 @@ export function errorSettings(options: {
     logs: options['errors.log.enable'],
     logsPlace: options['errors.log.include.messages'],
   };
+}
+
+/** Repeats a call to Kafka until the task has to stop, however long Kafka is unavailable. The task's status shows `subject` meanwhile. */
+export async function waitOutOutage<Result>(
+  { platform, stopDeadline, undelivered }: TaskServices,
+  signal: AbortSignal,
+  subject: string,
+  call: () => Promise<Result>,
+): Promise<Result> {
+  try {
+    for (;;) {
+      try {
+        return await stopDeadline.limit(call());
+      } catch (error) {
+        if (signal.aborted || !isRetriableFailure(error)) throw error;
+        undelivered.report(subject, `trying again after: ${(error as Error).message}`);
+        await sleep(platform.timers, RETRY_AFTER_MS, { signal });
+        if (signal.aborted) throw error;
+      }
+    }
+  } finally {
+    undelivered.report(subject, null);
+  }
 }
 
 /** Resolves when it is opened, so that a loop can wait while its task is paused. */

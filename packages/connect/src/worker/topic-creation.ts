@@ -5,7 +5,7 @@ import type { RE2JS } from 're2js';
 import { linearPattern } from '../transforms/topics.js';
 import { configWithPrefix, type Config } from '../options/option.js';
 import { connectorClientOptions } from './client-options.js';
-import type { TaskServices } from './task.js';
+import { waitOutOutage, type TaskServices } from './task.js';
 
 interface Group {
   readonly include: readonly RE2JS[];
@@ -18,11 +18,13 @@ interface Group {
 export class TopicCreation {
   readonly #services: TaskServices;
   readonly #config: Config;
+  readonly #signal: AbortSignal;
   /** The default group is the last one. */
   readonly #groups: readonly Group[];
   readonly #known = new Set<string>();
 
-  constructor(config: Config, services: TaskServices) {
+  constructor(config: Config, services: TaskServices, signal: AbortSignal) {
+    this.#signal = signal;
     this.#services = services;
     this.#config = config;
     const isEnabled = services.config['topic.creation.enable']?.trim().toLowerCase() !== 'false';
@@ -42,7 +44,7 @@ export class TopicCreation {
   async ensure(topic: string): Promise<void> {
     if (this.#known.has(topic)) return;
     this.#services.onTopic(topic);
-    if (this.#groups.length > 0) await this.#create(topic);
+    if (this.#groups.length > 0) await waitOutOutage(this.#services, this.#signal, `topic ${topic}`, () => this.#create(topic));
     this.#known.add(topic);
   }
 
@@ -52,10 +54,11 @@ export class TopicCreation {
     );
     if (group === undefined) return;
     const { partitions, replicationFactor, configs } = group;
+    const { signal } = this.#services.stopDeadline;
     await using admin = new Admin(connectorClientOptions<AdminOptions>('admin', adminOptionTable, this.#config, this.#services));
-    const [found] = await admin.describeTopics([topic]);
+    const [found] = await admin.describeTopics([topic], { signal });
     if (found?.error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return;
-    const [created] = await admin.createTopics([{ topic, partitions, replicationFactor, configs }]);
+    const [created] = await admin.createTopics([{ topic, partitions, replicationFactor, configs }], { signal });
     if (created?.error !== null && created?.error.code !== ErrorCode.TOPIC_ALREADY_EXISTS)
       throw created?.error ?? new Error(`cannot create topic ${topic}`);
     this.#services.platform.logger.info('created a topic for a source', { topic, partitions, replicationFactor });

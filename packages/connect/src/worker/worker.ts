@@ -8,6 +8,7 @@ import type { ConfigProviders } from '../options/config-providers.js';
 import { findConnector } from '../options/validate-connector.js';
 import { DamageNotes } from '../store/damage-notes.js';
 import { DamageReports } from './damage-reports.js';
+import { RestartingSource } from './restarting-source.js';
 import { SinkTask } from './sink-task.js';
 import { SourceTask } from './source-task.js';
 import type { ExactlyOnce, SharedServices, Task, TaskId, TaskServices } from './task.js';
@@ -165,8 +166,9 @@ export class Worker {
         sinksOf: (topic) => this.#listener.sinksOf(topic),
         exactlyOnce: connector.kind === 'source' ? this.#listener.exactlyOnceOf(id, running.version) : null,
       };
+      const Source = services.exactlyOnce === null ? SourceTask : RestartingSource;
       const process: Task =
-        connector.kind === 'source' ? new SourceTask(connector, config, id, services) : new SinkTask(connector, config, id, services);
+        connector.kind === 'source' ? new Source(connector, config, id, services) : new SinkTask(connector, config, id, services);
       running.process = process;
       process.ended.catch(fail);
     } catch (error) {
