@@ -109,6 +109,8 @@ export class Sender {
     this.#client.platform.timers.soon(() => {
       this.#isPlanned = false;
       this.#run();
+      // The deadline of a batch that has its outcome would keep the process alive.
+      if (this.#accumulator.active.size === 0) this.#cancelTimer();
     });
   }
 
@@ -132,10 +134,14 @@ export class Sender {
     });
   }
 
-  /** Fails every batch that has no outcome yet. */
-  stop(failure: Error): void {
+  #cancelTimer(): void {
     this.#timer?.cancel();
     this.#timer = null;
+  }
+
+  /** Fails every batch that has no outcome yet. */
+  stop(failure: Error): void {
+    this.#cancelTimer();
     this.#failWaiting(failure);
     for (const queue of this.#accumulator.active) for (const batch of [...queue.inFlight]) this.#fail(queue, batch, failure);
   }
