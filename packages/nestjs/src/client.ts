@@ -1,40 +1,43 @@
 /** The client for `ClientsModule`: writes the events of `emit` with a producer of its own. */
-import type { Producer, ProducerRecord, RecordMetadata } from '@millrace/client';
+import type { Producer, RecordMetadata } from '@millrace/client';
 import { ClientProxy, type ReadPacket } from '@nestjs/microservices';
 import { from, lastValueFrom, type Observable } from 'rxjs';
-import { checkClientOptions, kafkaOf, nestLogger, type MillraceClientOptions, type TypedTopic } from './options.js';
+import { EventWriter } from './event-writer.js';
+import { warn } from './millrace.js';
+import { checkClientOptions, nestLogger, type MillraceClientOptions } from './options.js';
 import { recordOf } from './payloads.js';
 
-/** Register it as `{ name, customClass: MillraceClient, options }`. */
+/** After the last application, nothing closes a producer that a late event has made. Its connections must not keep the process alive. */
+const IDLE_AFTER_CLOSE_MS = 200;
+const LATE_EVENT = 'an event was emitted after a signal had closed its client. It is lost unless a shutdown hook awaits it';
+
+/**
+ * Register it as `{ name, customClass: MillraceClient, options }`. `ClientsModule.register` builds one client for all applications of a
+ * process, and each of them closes it. So a closed client makes a new producer when it is used again.
+ */
 export class MillraceClient extends ClientProxy {
-  readonly #producer: Producer;
-  readonly #topics: readonly TypedTopic[];
-  /** The events that are not acknowledged yet. Some of them have not reached the producer. */
-  readonly #pending = new Set<Promise<unknown>>();
-  /** For each typed topic, settles when its latest event is encoded. */
-  readonly #turns = new Map<TypedTopic, Promise<unknown>>();
+  readonly #options: MillraceClientOptions;
+  #writer: EventWriter;
+  /** The last writer that a signal has closed. */
+  #signalled: EventWriter | null = null;
 
   /** Opens no connection. @throws TypeError or RangeError naming the option that is wrong */
   constructor(options: MillraceClientOptions) {
     super();
     checkClientOptions(options);
-    this.#producer = kafkaOf(options).producer(options.producer);
-    this.#topics = options.topics ?? [];
+    this.#options = options;
+    this.#writer = new EventWriter(options);
   }
 
   /** Resolves at once, because the producer connects on first use. */
   connect(): Promise<Producer> {
-    return Promise.resolve(this.#producer);
+    return Promise.resolve(this.#openWriter().producer);
   }
 
   /** Sends the event, also without a subscriber. The observable emits where it was written, once the broker has acknowledged it. */
   override emit<Result = RecordMetadata[], Input = unknown>(pattern: unknown, data: Input): Observable<Result> {
     const written = lastValueFrom(super.emit<Result, Input>(pattern, data));
-    const settled = written
-      // Many programs never subscribe, and would lose the event in silence.
-      .catch((error: unknown) => nestLogger.error('an event could not be written', { topic: pattern, error }))
-      .finally(() => this.#pending.delete(settled));
-    this.#pending.add(settled);
+    this.#openWriter().watch(pattern, written);
     return from(written);
   }
 
@@ -43,15 +46,15 @@ export class MillraceClient extends ClientProxy {
     throw new TypeError('MillraceClient.send is not supported: use emit, or ClientKafka on @millrace/kafkajs for request and reply');
   }
 
-  /** Waits for the events that were emitted, and closes the producer. `ClientsModule` calls it in `onApplicationShutdown`. */
-  async close(): Promise<void> {
-    await Promise.all(this.#pending);
-    await this.#producer.close();
+  /** Waits for the events that were emitted, and closes the producer. `ClientsModule` calls it as `onApplicationShutdown`, with the signal. */
+  close(signal?: string): Promise<void> {
+    if (typeof signal === 'string') this.#signalled = this.#writer;
+    return this.#writer.close();
   }
 
   /** Returns the producer. */
   unwrap<T = Producer>(): T {
-    return this.#producer as T; // the signature is that of NestJS
+    return this.#openWriter().producer as T; // the signature is that of NestJS
   }
 
   protected publish(): never {
@@ -60,18 +63,17 @@ export class MillraceClient extends ClientProxy {
 
   protected async dispatchEvent<T>({ pattern, data, metadata }: ReadPacket & { metadata?: object }): Promise<T> {
     const topic = this.normalizePattern(pattern);
-    const typed = this.#topics.find(({ name }) => name === topic);
-    const record = recordOf(topic, data, metadata, typed);
-    const written = await this.#producer.send(typed === undefined ? record : await this.#encodeInTurn(typed, record));
+    const typed = this.#options.topics?.find(({ name }) => name === topic);
+    // NestJS raises the signal again after the last hook. That ends the process, even if the new producer still has events.
+    if (this.#signalled?.isClosed === true) warn(nestLogger, 'MLR_LATE_EVENT', LATE_EVENT, { fields: { topic } });
+    const written = await this.#openWriter().write(recordOf(topic, data, metadata, typed), typed);
     // ClientKafka emits an array too.
     return [written] as T;
   }
 
-  /** An event that waits for the registry must not be overtaken by a later one, such as a tombstone. */
-  #encodeInTurn(typed: TypedTopic, record: ProducerRecord): Promise<ProducerRecord> {
-    const encoded = typed.encode(record as never); // the topic checks key and value
-    const inTurn = Promise.allSettled([this.#turns.get(typed), encoded]).then(() => encoded);
-    this.#turns.set(typed, inTurn);
-    return inTurn;
+  #openWriter(): EventWriter {
+    if (!this.#writer.isClosed) return this.#writer;
+    const producer = { ...this.#options.producer, connectionsMaxIdleMs: IDLE_AFTER_CLOSE_MS };
+    return (this.#writer = new EventWriter({ ...this.#options, producer }));
   }
 }

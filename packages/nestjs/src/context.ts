@@ -27,6 +27,11 @@ export class MillraceContext extends BaseRpcContext<Parts> {
     return this.args[0].topic;
   }
 
+  /** The topic. NestJS's tracer names the operation of a custom transport by it. */
+  getPattern(): string {
+    return this.getTopic();
+  }
+
   getPartition(): number {
     return this.args[0].partition;
   }

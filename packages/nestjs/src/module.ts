@@ -59,16 +59,19 @@ Inject(MillraceServer)(RunModule, undefined, 0);
 
 class ProducerCloser {
   readonly #producer: Producer;
+  readonly #timeoutMs: number | undefined;
 
-  constructor(producer: Producer) {
+  constructor(producer: Producer, options: MillraceModuleOptions) {
     this.#producer = producer;
+    this.#timeoutMs = options.closeTimeoutMs;
   }
 
   onApplicationShutdown(): Promise<void> {
-    return this.#producer.close();
+    return this.#producer.close(this.#timeoutMs === undefined ? {} : { timeoutMs: this.#timeoutMs });
   }
 }
 Inject(Producer)(ProducerCloser, undefined, 0);
+Inject(optionsToken)(ProducerCloser, undefined, 1);
 
 function createProducer(options: MillraceModuleOptions): Producer {
   return kafkaOf(options).producer(options.producer);

@@ -10,8 +10,9 @@ import type {
   ProducerRecord,
   RunOptions,
 } from '@millrace/client';
+import type { Platform } from '@millrace/platform';
 import { Logger } from '@nestjs/common';
-import { checkOptionNames, Kafka, valueText } from './millrace.js';
+import { checkedNumber, checkOptionNames, Kafka, nodePlatform, valueText } from './millrace.js';
 
 /** A result of `defineTopic` in `@millrace/serde`. */
 export interface TypedTopic {
@@ -28,6 +29,8 @@ export interface MillraceClientOptions {
   producer?: Omit<ProducerOptions, Address | 'keySerializer' | 'valueSerializer' | 'transactionalId'> | undefined;
   /** These topics have their own serializers. All others are read and written as in NestJS's Kafka transport. */
   topics?: readonly TypedTopic[] | undefined;
+  /** How long each producer or consumer waits for the brokers at shutdown. Handlers have `stopTimeoutMs` before that. Default: the waits of their `close`. */
+  closeTimeoutMs?: number | undefined;
 }
 
 /** The options of `consumer.run`, without those that choose the handler or end the run. */
@@ -39,22 +42,33 @@ export interface MillraceRunOptions extends Omit<
   deadLetter?: Pick<DeadLetterOptions, 'topic'> & Partial<DeadLetterOptions>;
 }
 
+/** The options of NestJS's `KafkaParser`. Early versions of NestJS 11 have no limit, and ignore `maxMessageSize`. */
+export interface MillraceParserOptions {
+  /** Handlers get each value as a Buffer. */
+  keepBinary?: boolean;
+  /** The most bytes that are decoded for one record. Default: 16 MiB. */
+  maxMessageSize?: number;
+}
+
 export interface MillraceModuleOptions extends MillraceClientOptions {
   /** Required for the server. `groupId` is used as it is, without the suffix `-server`. */
   consumer?: (Omit<ConsumerOptions, Address> & { groupId: string }) | undefined;
   run?: MillraceRunOptions | undefined;
+  parser?: MillraceParserOptions | undefined;
   /** Called when the run has failed and the consumer is closed. Default: the error becomes an unhandled rejection, which ends the process. */
   onRunError?: ((error: unknown) => unknown) | undefined;
 }
 
 const EXAMPLE = "{ client: { bootstrapServers: 'localhost:9092' } }";
-const clientOptionNames = { client: { typeOf: 'object' }, producer: { typeOf: 'object' }, topics: {} } as const;
+const clientOptionNames = { client: { typeOf: 'object' }, producer: { typeOf: 'object' }, topics: {}, closeTimeoutMs: {} } as const;
 const moduleOptionNames = {
   ...clientOptionNames,
   consumer: { typeOf: 'object' },
   run: { typeOf: 'object' },
+  parser: { typeOf: 'object' },
   onRunError: {},
 } as const;
+const parserOptionNames = { keepBinary: {}, maxMessageSize: { typeOf: 'number' } } as const;
 
 /** @throws TypeError naming the option */
 export function checkClientOptions(options: MillraceClientOptions): void {
@@ -69,16 +83,21 @@ export function checkModuleOptions(options: MillraceModuleOptions): void {
   const caller = 'MillraceModule';
   checkOptionNames<MillraceModuleOptions>(caller, options, moduleOptionNames, EXAMPLE);
   checkSharedOptions(caller, options);
+  const { parser = {} } = options;
+  checkOptionNames<MillraceParserOptions>(`${caller}: parser`, parser, parserOptionNames, '{ keepBinary: true }');
+  if (typeof (parser.keepBinary ?? false) !== 'boolean')
+    throw new TypeError(`${caller}: parser.keepBinary=${valueText(parser.keepBinary)}: expected true or false`);
   if (options.onRunError !== undefined && typeof options.onRunError !== 'function')
     throw new TypeError(`${caller}: onRunError: expected a function, got ${valueText(options.onRunError)}`);
   refuse(`${caller}: run`, options.run, ['eachMessage', 'eachBatch', 'transaction'], 'the handlers of @EventPattern get the records');
   refuse(`${caller}: run`, options.run, ['stopAtEnd', 'signal'], 'the run lasts until the application closes');
 }
 
-function checkSharedOptions(caller: string, { client, producer, topics = [] }: MillraceClientOptions): void {
+function checkSharedOptions(caller: string, { client, producer, topics = [], closeTimeoutMs }: MillraceClientOptions): void {
   if (client === undefined) throw new TypeError(`${caller}: option 'client' is missing, expected ${EXAMPLE}`);
   refuse(`${caller}: producer`, producer, ['keySerializer', 'valueSerializer'], 'pass typed topics in the option topics');
   refuse(`${caller}: producer`, producer, ['transactionalId'], 'events and dead letters are written outside of transactions');
+  if (closeTimeoutMs !== undefined) checkedNumber(`${caller}: closeTimeoutMs`, closeTimeoutMs, 0);
   if (!Array.isArray(topics)) throw new TypeError(`${caller}: topics: expected an array, got ${valueText(topics)}`);
   const names = new Set<string>();
   for (const [index, topic] of (topics as (Partial<TypedTopic> | null)[]).entries()) {
@@ -96,6 +115,10 @@ function refuse(place: string, options: object | undefined, names: readonly stri
 
 export function kafkaOf({ client }: MillraceClientOptions): Kafka {
   return new Kafka({ ...client, logger: client.logger ?? nestLogger });
+}
+
+export function platformOf({ client }: MillraceClientOptions): Platform {
+  return client.platform ?? nodePlatform();
 }
 
 const logger = new Logger('Millrace');

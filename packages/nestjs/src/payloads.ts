@@ -1,6 +1,6 @@
 /** Converts between payloads and records. The classes of the installed NestJS do the work, so the results are those of its Kafka transport. */
 import type { MessageProcessing, ProducerRecord } from '@millrace/client';
-import { KafkaParser } from '@nestjs/microservices';
+import type { KafkaParser } from '@nestjs/microservices';
 import { KafkaRequestDeserializer } from '@nestjs/microservices/deserializers/kafka-request.deserializer.js';
 import { KafkaRequestSerializer } from '@nestjs/microservices/serializers/kafka-request.serializer.js';
 import type { MillraceMessage } from './context.js';
@@ -24,7 +24,6 @@ class TypedSerializer extends KafkaRequestSerializer {
   }
 }
 
-const parser = new KafkaParser();
 const deserializer = new KafkaRequestDeserializer();
 const plainSerializer = new KafkaRequestSerializer();
 const typedSerializer = new TypedSerializer();
@@ -32,6 +31,7 @@ const typedSerializer = new TypedSerializer();
 export async function readPayload(
   { message: record, origin }: MessageProcessing,
   typed: TypedTopic | undefined,
+  parser: KafkaParser,
 ): Promise<{ payload: unknown; message: MillraceMessage }> {
   const { topic, partition } = origin;
   const { key, value } = record;
@@ -39,12 +39,21 @@ export async function readPayload(
   const headers = headersOf(record);
   if (typed !== undefined) {
     const decoded = await typed.decode({ key, value, headers: record.headers });
-    const message = { ...parser.parse<MillraceMessage>({ ...place, headers }), key: decoded.key, value: decoded.value };
+    const message = { ...parse(parser, { ...place, headers }), key: decoded.key, value: decoded.value };
     return { payload: decoded.value, message };
   }
-  const message = parser.parse<MillraceMessage>({ ...place, key, value, headers });
+  const message = parse(parser, { ...place, key, value, headers });
   const packet = deserializer.mapToSchema(message as never, { channel: topic }); // its type expects a key that is not decoded
   return { payload: packet.data, message };
+}
+
+/** A record above `maxMessageSize` fails in every attempt, and would block its partition for all retries. */
+function parse(parser: KafkaParser, message: object): MillraceMessage {
+  try {
+    return parser.parse<MillraceMessage>(message);
+  } catch (error) {
+    throw Object.assign(error as Error, { retriable: false });
+  }
 }
 
 /** As in kafkajs, a repeated header becomes an array. */

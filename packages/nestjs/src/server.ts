@@ -1,15 +1,18 @@
 /** The server: passes the records of one `consumer.run` to the handlers of `@EventPattern`. Retries, dead letters and commits are left to the run. */
 import type { ClientEvents, Consumer, Health, HealthOptions, MessageProcessing, Producer, RunOptions } from '@millrace/client';
 import type { Timer } from '@millrace/platform';
-import { Server, type CustomTransportStrategy, type MessageHandler } from '@nestjs/microservices';
+import { KafkaParser, Server, type CustomTransportStrategy, type MessageHandler } from '@nestjs/microservices';
+import { CloseTimer } from './close-timer.js';
 import { MillraceContext } from './context.js';
-import { callHandler } from './handler-errors.js';
+import { callHandler, type Call } from './handler-errors.js';
 import { MILLRACE_TRANSPORT, type HandlerProblem } from './handlers.js';
-import { nodePlatform, warn } from './millrace.js';
-import { kafkaOf, nestLogger, type MillraceModuleOptions } from './options.js';
+import { numberOption, runOptionTable, warn } from './millrace.js';
+import { kafkaOf, nestLogger, platformOf, type MillraceModuleOptions } from './options.js';
 import { readPayload } from './payloads.js';
 
 const START_WARNING_MS = 30_000;
+const FILTER_VALUE =
+  'an exception filter returned a value, so the failed record is committed without a retry or a dead letter. Return throwError(() => error) to keep the failure, or EMPTY if this is intended';
 
 /** `MillraceModule` provides it. Pass it to NestJS as the `strategy` of a microservice. */
 export class MillraceServer extends Server implements CustomTransportStrategy {
@@ -17,6 +20,8 @@ export class MillraceServer extends Server implements CustomTransportStrategy {
   readonly #options: MillraceModuleOptions;
   readonly #producer: Producer;
   readonly #consumer: Consumer | null;
+  readonly #parser: KafkaParser;
+  readonly #closeTimer: CloseTimer | null;
   readonly #problems: readonly HandlerProblem[];
   readonly #handlers = new Map<string, MessageHandler[]>();
   #isListening = false;
@@ -32,6 +37,9 @@ export class MillraceServer extends Server implements CustomTransportStrategy {
     this.#options = options;
     this.#producer = producer;
     this.#problems = problems;
+    this.#parser = new KafkaParser(options.parser);
+    const { closeTimeoutMs } = options;
+    this.#closeTimer = closeTimeoutMs === undefined ? null : new CloseTimer(platformOf(options).timers, closeTimeoutMs);
     this.#consumer = options.consumer === undefined ? null : kafkaOf(options).consumer(options.consumer);
   }
 
@@ -55,9 +63,7 @@ export class MillraceServer extends Server implements CustomTransportStrategy {
   async close(): Promise<void> {
     this.#isClosing = true;
     this.#startWarning?.cancel();
-    // The timeout of `close` must not shorten `stopTimeoutMs`.
-    await this.#consumer?.stop();
-    await this.#consumer?.close();
+    if (this.#consumer !== null) await this.#closeConsumer(this.#consumer);
     this._status$.next('disconnected');
   }
 
@@ -106,14 +112,29 @@ export class MillraceServer extends Server implements CustomTransportStrategy {
     void running.catch((error: unknown) => this.#fail(error));
   }
 
+  async #closeConsumer(consumer: Consumer): Promise<void> {
+    if (this.#closeTimer !== null) {
+      // Only a run that has started has checked its options.
+      const stopTimeoutMs = this.#hasStarted ? numberOption(runOptionTable, this.#runOptions(), 'stopTimeoutMs') : 0;
+      return this.#closeTimer.close(consumer, stopTimeoutMs);
+    }
+    // The timeout of `close` must not shorten `stopTimeoutMs`.
+    await consumer.stop();
+    await consumer.close();
+  }
+
   #warnLater(remedy: string): void {
-    const { timers } = this.#options.client.platform ?? nodePlatform();
+    const { timers } = platformOf(this.#options);
     this.#startWarning = timers.schedule(START_WARNING_MS, () => warnOfIdleServer(remedy), { keepAlive: false });
   }
 
   #runOptions(): RunOptions {
     const { deadLetter, ...others } = this.#options.run ?? {};
-    const options: RunOptions = { ...others, eachMessage: (processing) => this.#process(processing) };
+    const eachMessage = (processing: MessageProcessing): Promise<void> => {
+      const call = this.#process(processing);
+      return this.#closeTimer?.pauseDuring(call) ?? call;
+    };
+    const options: RunOptions = { ...others, eachMessage };
     if (deadLetter === undefined) return options;
     return { ...options, deadLetter: { ...deadLetter, producer: deadLetter?.producer ?? this.#producer } };
   }
@@ -124,22 +145,30 @@ export class MillraceServer extends Server implements CustomTransportStrategy {
     // A retry topic can have records of a handler that was removed.
     if (handlers === undefined) throw Object.assign(new Error(`no handler has @EventPattern('${topic}')`), { retriable: false });
     const typed = this.#options.topics?.find(({ name }) => name === topic);
-    const { payload, message } = await readPayload(processing, typed);
+    const { payload, message } = await readPayload(processing, typed, this.#parser);
     const context = new MillraceContext([message, processing, this.unwrap(), this.#producer]);
     // A retry or a shutdown must not begin while another handler of the record still runs.
     const results = await this.#withHooks(context, () => Promise.allSettled(handlers.map((one) => callHandler(one, payload, context))));
-    for (const result of results) if (result.status === 'rejected') throw result.reason;
+    const calls: Call[] = [];
+    for (const result of results) {
+      if (result.status === 'rejected') throw result.reason;
+      calls.push(result.value);
+    }
+    const dropped = calls.find(({ hasFilterValue }) => hasFilterValue)?.failure;
+    if (dropped === undefined) return;
+    const fields = { topic, partition: message.partition, offset: processing.origin.offset, error: dropped.error };
+    warn(nestLogger, 'MLR_FILTER_VALUE', FILTER_VALUE, { oncePer: this, fields });
   }
 
   /** Tracers set these hooks, which early versions of NestJS 11 lack. A hook need not return the promise of its work. */
-  async #withHooks<T>(context: MillraceContext, work: () => Promise<T>): Promise<T> {
+  #withHooks<T>(context: MillraceContext, work: () => Promise<T>): Promise<T> {
     if (this.onProcessingStartHook === undefined) return work();
-    const result = await new Promise<T>((resolve, reject) => {
-      const hooked: unknown = this.onProcessingStartHook(this.transportId, context, () => work().then(resolve));
+    // A tracer finds its trace through the async context that its start hook has entered, so the end hook runs in there too.
+    const workAndEnd = (): Promise<T> => work().finally(() => void this.onProcessingEndHook?.(this.transportId, context));
+    return new Promise<T>((resolve, reject) => {
+      const hooked: unknown = this.onProcessingStartHook(this.transportId, context, () => workAndEnd().then(resolve, reject));
       Promise.resolve(hooked).catch(reject);
     });
-    this.onProcessingEndHook?.(this.transportId, context);
-    return result;
   }
 
   /** Its rejection is left unhandled on purpose: a service that consumes nothing must not look alive. */

@@ -1,7 +1,13 @@
 /** Starts NestJS applications on the Millrace transport. */
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { Module, type ModuleMetadata } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { MillraceModule, MillraceServer, type MillraceModuleOptions } from '../src/index.js';
+
+const coreFile = createRequire(import.meta.url).resolve('@nestjs/core');
+/** The major version. nestjs-12.long.test.ts runs copies of these files next to NestJS 12. */
+export const nestVersion = Number.parseInt(JSON.parse(readFileSync(coreFile.replace(/index\.js$/, 'package.json'), 'utf8')).version, 10);
 
 /** The warnings and errors that NestJS's logger has got. */
 export const logged: string[] = [];

@@ -309,8 +309,8 @@ test('a failed run calls onRunError after it has committed and left its group, a
   await expect(broker.waitForConsumed({ groupId: 'billing', topic: 'orders', timeoutMs: 500 })).rejects.toThrow('up to offset 1 ');
 });
 
-function startService(kind: string) {
-  const args = ['--conditions=@millrace/source', '--import', 'tsx', 'pool-service.ts', broker.bootstrapServers, 'orders', kind];
+function startService(kind: string, file = 'pool-service.ts') {
+  const args = ['--conditions=@millrace/source', '--import', 'tsx', file, broker.bootstrapServers, 'orders', kind];
   const env = { ...process.env, TSX_TSCONFIG_PATH: join(import.meta.dirname, 'tsconfig.json') };
   const child = spawn(process.execPath, args, { cwd: import.meta.dirname, env });
   closedLater({ close: () => child.kill('SIGKILL') });
@@ -329,6 +329,20 @@ test.each(['microservice', 'hybrid'])('SIGTERM lets the handler of a %s finish b
   expect(await valuesOf('orders.out')).toEqual(['lamp', 'farewell']);
   expect(await membersOf('orders')).toEqual([]);
   await expect(broker.waitForConsumed({ groupId: 'orders', topic: 'orders', timeoutMs: 500 })).rejects.toThrow('up to offset 1 ');
+});
+
+test('an event after close holds the process until it is acknowledged, and no longer', async () => {
+  broker.faults.inject({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', times: 4 });
+  const { output, ended } = startService('reachable', 'late-event.ts');
+  expect(await ended).toEqual([0, null]);
+  expect(output()).toBe('');
+  expect(await valuesOf('orders')).toEqual(['late']);
+});
+
+test('an event after close holds the process until its failure is logged', async () => {
+  const { output, ended } = startService('unreachable', 'late-event.ts');
+  expect(await ended).toEqual([0, null]);
+  expect(output()).toMatch(/an event could not be written topic="orders"/);
 });
 
 test('a failed run ends the process, although its HTTP server listens', async () => {

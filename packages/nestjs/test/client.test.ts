@@ -1,5 +1,7 @@
 import { startBroker } from '@millrace/broker';
-import { Logger } from '@nestjs/common';
+import { Logger, Module } from '@nestjs/common';
+import { NestFactory } from '@nestjs/core';
+import { ClientsModule } from '@nestjs/microservices';
 import { lastValueFrom } from 'rxjs';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { MillraceClient } from '../src/index.js';
@@ -44,7 +46,44 @@ test('close waits for events without a subscriber, which keep their order while 
   expect(await broker.readRecords({ topic: 'slow' })).toMatchObject([{ valueText: 'lamp' }, { valueText: null }]);
 });
 
-test('refuses send, and a producer without acknowledgements', () => {
+test('each application of a module can use the client that they share', async () => {
+  const options = { client: { bootstrapServers: broker.bootstrapServers } };
+  @Module({ imports: [ClientsModule.register([{ name: 'events', customClass: MillraceClient, options }])] })
+  class Shop {}
+  const uses = {
+    first: (client, value) => void client.emit('shared', value),
+    emit: (client, value) => void client.emit('shared', value),
+    connect: async (client, value) => (await client.connect()).send({ topic: 'shared', value }),
+    unwrap: (client, value) => client.unwrap().send({ topic: 'shared', value }),
+  };
+  logged.length = 0;
+  for (const [name, use] of Object.entries(uses)) {
+    const app = await NestFactory.createApplicationContext(Shop, settings);
+    const client = app.get('events');
+    await use(client, name);
+    const producer = client.unwrap();
+    await app.close();
+    expect(await producer.health()).toMatchObject({ problemCodes: ['CLIENT_CLOSED'] });
+  }
+  expect((await broker.readRecords({ topic: 'shared' })).map(({ valueText }) => valueText)).toEqual(Object.keys(uses));
+  expect(logged).toEqual([]);
+});
+
+test('close also writes an event that is emitted while it waits, and only a later one gets the warning after a signal', async () => {
+  const client = newClient();
+  logged.length = 0;
+  client.emit('closing', 'before');
+  const closed = client.close('SIGTERM');
+  client.emit('closing', 'during');
+  await closed;
+  expect(await broker.readRecords({ topic: 'closing' })).toMatchObject([{ valueText: 'before' }, { valueText: 'during' }]);
+  expect(logged).toEqual([]);
+  expect(await lastValueFrom(client.emit('closing', 'after'))).toMatchObject([{ offset: 2 }]);
+  expect(logged).toEqual([expect.stringMatching(/^an event was emitted after a signal.* topic="closing" code="MLR_LATE_EVENT"/)]);
+});
+
+test('refuses send, a producer without acknowledgements, and a wrong closeTimeoutMs', () => {
   expect(() => newClient().send('total', 1)).toThrow('MillraceClient.send is not supported: use emit');
   expect(() => newClient({ producer: { acks: 0 } })).toThrow('producer.acks=0');
+  expect(() => newClient({ closeTimeoutMs: '5s' })).toThrow(/^MillraceClient: closeTimeoutMs=.5s.: expected a whole number/);
 });

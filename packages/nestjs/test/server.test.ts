@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { startBroker } from '@millrace/broker';
 import {
   applyDecorators,
@@ -14,10 +15,10 @@ import {
 } from '@nestjs/common';
 import { APP_FILTER, APP_INTERCEPTOR } from '@nestjs/core';
 import { BaseRpcExceptionFilter, EventPattern, MessagePattern, Payload, RpcException, Transport } from '@nestjs/microservices';
-import { EMPTY, map, of, Subject, throwError } from 'rxjs';
+import { concatWith, EMPTY, map, of, Subject, throwError } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
-import { MILLRACE_TRANSPORT, MillraceModule, Producer } from '../src/index.js';
-import { failureOf, logged, microservice, rootModule } from './application.js';
+import { MILLRACE_TRANSPORT, MillraceModule, MillraceServer, Producer } from '../src/index.js';
+import { failureOf, logged, microservice, nestVersion, rootModule } from './application.js';
 
 let broker;
 beforeAll(async () => {
@@ -149,6 +150,73 @@ describe('the error of a handler', () => {
   });
 });
 
+/** Starts an application whose only handler gets these values, and closes it when they are committed. Returns its dead letters. */
+async function consume(topic: string, values, handler, { decorator = null, prepare = null, ...options } = {}) {
+  @Controller()
+  class One {
+    @EventPattern(topic)
+    handle(...parts) {
+      return handler(...parts);
+    }
+  }
+  decorator?.(One.prototype, 'handle', { value: One.prototype.handle });
+  const run = { retries: 1, retryBackoffMs: 1, deadLetter: { topic: 'dead' } };
+  const app = await microservice(rootModule(broker, topic, { controllers: [One] }, { run, ...options }));
+  onTestFinished(() => app.close());
+  prepare?.(app.get(MillraceServer));
+  await Promise.all(values.map((value) => app.get(Producer).send({ topic, value })));
+  logged.length = 0;
+  await app.listen();
+  await broker.waitForConsumed({ groupId: topic, topic });
+  return (await broker.readRecords({ topic: 'dead' })).map(failureOf).filter((failure) => failure.topic === topic);
+}
+
+test.each([
+  ['empty', () => EMPTY, 'committed'],
+  ['async-empty', async () => EMPTY, 'committed'],
+  ['nothing', () => {}, 'dead'],
+  ['object', () => ({ status: 'error' }), nestVersion === 11 ? 'dead' : 'warned'],
+  ['null', () => null, nestVersion === 11 ? 'dead' : 'warned'],
+  ['async-object', async () => ({ status: 'error' }), 'warned'],
+  ['observable', () => of(null), 'warned'],
+  ['async-observable', async () => of(null), 'warned'],
+  ['value-and-error', (error) => of(1).pipe(concatWith(throwError(() => error))), 'dead'],
+])('warns once if the value of a filter commits failed records: %s', async (name, handle, outcome) => {
+  const letters = await consume(`filter-${name}`, ['lamp', 'desk'], fail(bad('no price')), { decorator: filter(handle) });
+  expect(letters).toHaveLength(outcome === 'dead' ? 2 : 0);
+  const warning = new RegExp(
+    `^an exception filter returned a value.* topic="filter-${name}" partition=0 offset=0 error=RangeError: no price`,
+  );
+  expect(logged.filter((line) => line.includes('MLR_FILTER_VALUE'))).toEqual(outcome === 'warned' ? [expect.stringMatching(warning)] : []);
+});
+
+test('a tracer gets the topic as the pattern, and its end hook runs in the context of its start hook, also after a failure', async () => {
+  const traces = new AsyncLocalStorage<string>();
+  const ended = [];
+  const prepare = (server) => {
+    server.setOnProcessingStartHook((_id, context, done) => traces.run(`${context.getPattern()} ${context.getMessage().offset}`, done));
+    server.setOnProcessingEndHook(() => ended.push(traces.getStore()));
+  };
+  await consume('traced', ['lamp', 'poison'], (order) => order === 'poison' && fail(bad('poison'))(), { prepare });
+  expect(ended).toEqual(['traced 0', 'traced 1']);
+});
+
+describe('parser', () => {
+  test('with keepBinary gives handlers the bytes', async () => {
+    const values = [Buffer.from([255, 254, 1]), Buffer.from('{"a":1}')];
+    const received = [];
+    await consume('binary', values, (value) => received.push(value), { parser: { keepBinary: true } });
+    expect(received).toEqual(values);
+  });
+
+  test('makes a dead letter of a record above maxMessageSize, without retries', async () => {
+    const received = [];
+    const letters = await consume('sized', ['wardrobe', 'lamp'], (value) => received.push(value), { parser: { maxMessageSize: 4 } });
+    expect(letters).toMatchObject([{ message: expect.stringContaining('exceeds'), attempts: 1 }]);
+    expect(received).toEqual(['lamp']);
+  });
+});
+
 describe('startup', () => {
   @Controller()
   class Events {
@@ -204,6 +272,10 @@ describe('startup', () => {
     [{ run: { deadLetter: 'dead' } }, 'deadLetter: expected { topic'],
     [{ producer: { valueSerializer: {} } }, 'producer.valueSerializer is not supported'],
     [{ topics: ['orders'] }, 'topics[0]: expected a result of defineTopic'],
+    [{ closeTimeoutMs: -1 }, 'MillraceModule: closeTimeoutMs=-1: expected a whole number'],
+    [{ closeTimeoutMs: 1_000, run: { stopTimeoutMs: -1 } }, 'stopTimeoutMs=-1'],
+    [{ parser: { keepbinary: true } }, "parser: unknown option 'keepbinary'"],
+    [{ parser: { keepBinary: 'false' } }, 'expected true or false'],
     [{ onRunError: 'exit' }, 'onRunError: expected a function'],
   ])('fails for wrong options: %j, %s', async (options, message) => {
     await expect(start({ controllers: [Events] }, options)).rejects.toThrow(message);

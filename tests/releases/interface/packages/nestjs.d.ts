@@ -29,7 +29,7 @@ declare class MillraceClient extends ClientProxy {
   connect(): Promise<Producer>;
   emit<Result = RecordMetadata[], Input = unknown>(pattern: unknown, data: Input): Observable<Result>;
   send(): never;
-  close(): Promise<void>;
+  close(signal?: string): Promise<void>;
   unwrap<T = Producer>(): T;
   protected publish(): never;
   protected dispatchEvent<T>({ pattern, data, metadata }: ReadPacket & {
@@ -40,10 +40,12 @@ interface MillraceClientOptions {
   client: ClientOptions;
   producer?: Omit<ProducerOptions, Address | 'keySerializer' | 'valueSerializer' | 'transactionalId'> | undefined;
   topics?: readonly TypedTopic[] | undefined;
+  closeTimeoutMs?: number | undefined;
 }
 declare class MillraceContext extends BaseRpcContext<Parts> {
   getMessage(): MillraceMessage;
   getTopic(): string;
+  getPattern(): string;
   getPartition(): number;
   getRecord(): ConsumerRecord;
   getAttempt(): number;
@@ -73,7 +75,12 @@ interface MillraceModuleOptions extends MillraceClientOptions {
     groupId: string;
   }) | undefined;
   run?: MillraceRunOptions | undefined;
+  parser?: MillraceParserOptions | undefined;
   onRunError?: ((error: unknown) => unknown) | undefined;
+}
+interface MillraceParserOptions {
+  keepBinary?: boolean;
+  maxMessageSize?: number;
 }
 interface MillraceRunOptions extends Omit<RunOptions, 'eachMessage' | 'eachBatch' | 'transaction' | 'stopAtEnd' | 'signal' | 'deadLetter'> {
   deadLetter?: Pick<DeadLetterOptions, 'topic'> & Partial<DeadLetterOptions>;
@@ -109,6 +116,7 @@ export type { MillraceMessage };
 export { MillraceModule };
 export type { MillraceModuleAsyncOptions };
 export type { MillraceModuleOptions };
+export type { MillraceParserOptions };
 export type { MillraceRunOptions };
 export { MillraceServer };
 export { Producer };
