@@ -1,3 +1,3 @@
 import { startShop } from './shop';
 
-void startShop(process.env['KAFKA_BROKERS'] ?? 'localhost:9092', Number(process.env['PORT'] ?? 3000));
+void startShop(Number(process.env['PORT'] ?? 3000));

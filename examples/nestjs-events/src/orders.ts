@@ -1,12 +1,14 @@
 import { MILLRACE_TRANSPORT, MillraceClient, MillraceContext } from '@millrace/nestjs';
-import { Body, Controller, Inject, Post } from '@nestjs/common';
+import { Body, Controller, Inject, Post, UseGuards } from '@nestjs/common';
 import { Ctx, EventPattern, Payload } from '@nestjs/microservices';
-import { lastValueFrom } from 'rxjs';
+import { IsPositive, IsString } from 'class-validator';
+import { lastValueFrom, timeout } from 'rxjs';
+import { SourceGuard } from './checks';
 import { Ledger } from './ledger';
 
-interface Order {
-  customer: string;
-  price: number;
+class Order {
+  @IsString() customer!: string;
+  @IsPositive() price!: number;
 }
 
 @Controller()
@@ -18,12 +20,14 @@ export class OrdersController {
 
   @Post('orders')
   async place(@Body() order: Order): Promise<void> {
-    await lastValueFrom(this.events.emit('order.placed', { key: order.customer, value: order }));
+    const event = { key: order.customer, value: order, headers: { source: 'shop' } };
+    // A shutdown waits for open requests, so they must not wait long for a broker.
+    await lastValueFrom(this.events.emit('order.placed', event).pipe(timeout(5_000)));
   }
 
   @EventPattern<string>('order.placed', MILLRACE_TRANSPORT)
+  @UseGuards(SourceGuard)
   async bill(@Payload() order: Order, @Ctx() context: MillraceContext): Promise<void> {
-    if (!(order.price > 0)) throw Object.assign(new Error(`invalid price: ${order.price}`), { retriable: false });
     // A record can be redelivered, so its position is the idempotency key.
     await this.ledger.charge(`${context.getPartition()}-${context.getMessage().offset}`, order.price);
   }

@@ -1,28 +1,36 @@
 import { MillraceClient, MillraceModule, MillraceServer } from '@millrace/nestjs';
 import { type INestApplication, Module } from '@nestjs/common';
-import { NestFactory } from '@nestjs/core';
+import { APP_PIPE, NestFactory } from '@nestjs/core';
 import { ClientsModule } from '@nestjs/microservices';
 import { TerminusModule } from '@nestjs/terminus';
+import { validation } from './checks';
 import { HealthController } from './health';
 import { Ledger } from './ledger';
 import { OrdersController } from './orders';
 
-export async function startShop(bootstrapServers: string, port: number): Promise<INestApplication> {
-  @Module({
-    imports: [
-      MillraceModule.forRoot({
-        client: { bootstrapServers },
-        consumer: { groupId: 'billing', autoOffsetReset: 'earliest' },
-        run: { retries: 3, handlerTimeoutMs: 30_000, deadLetter: { topic: 'billing.dead' } },
-      }),
-      ClientsModule.register([{ name: 'EVENTS', customClass: MillraceClient, options: { client: { bootstrapServers } } }]),
-      TerminusModule,
-    ],
-    controllers: [OrdersController, HealthController],
-    providers: [Ledger],
-  })
-  class ShopModule {}
+const kafka = { client: { bootstrapServers: process.env['KAFKA_BROKERS'] ?? 'localhost:9092' }, closeTimeoutMs: 3_000 };
 
+@Module({
+  imports: [
+    MillraceModule.forRoot({
+      ...kafka,
+      consumer: { groupId: 'billing', autoOffsetReset: 'earliest' },
+      run: {
+        retries: 1000, // outlasts an outage of about 8 hours
+        handlerTimeoutMs: 30_000,
+        stopTimeoutMs: 8_000,
+        deadLetter: { topic: 'billing.dead' },
+      },
+    }),
+    ClientsModule.register([{ name: 'EVENTS', customClass: MillraceClient, options: kafka }]),
+    TerminusModule,
+  ],
+  controllers: [OrdersController, HealthController],
+  providers: [Ledger, { provide: APP_PIPE, useValue: validation }],
+})
+export class ShopModule {}
+
+export async function startShop(port: number): Promise<INestApplication> {
   const app = await NestFactory.create(ShopModule);
   app.connectMicroservice({ strategy: app.get(MillraceServer) }, { inheritAppConfig: true });
   app.enableShutdownHooks();

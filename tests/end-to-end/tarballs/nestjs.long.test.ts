@@ -4,9 +4,10 @@ import { cpSync, mkdtempSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
-import { blocksOf, blockWith } from '../samples/page-samples.js';
+import { blocksOf, blockWith, edited } from '../samples/page-samples.js';
 import { INSTALLATION_MS } from './installation.js';
 import { Project, tarballOf } from './project.js';
 
@@ -37,17 +38,35 @@ async function installed(name: string, libraries: object): Promise<Project> {
   return project;
 }
 
+/** Expects the example's own tests to pass, and the promises of the guide about outages to hold. */
+async function checkExample(project: Project): Promise<void> {
+  expect(await project.run('npm', 'test')).toMatch(/^\S+ pass 2$/m);
+  cpSync(join(import.meta.dirname, 'nestjs-outages.mjs'), join(project.directory, 'outages.mjs'));
+  expect(JSON.parse(await project.node('outages.mjs', pathToFileURL(join(root, '/')).href))).toEqual({
+    duringOutage: 0,
+    charges: [1, 2, 3, 4],
+    letters: [...[1, 3, 4, 5].map((offset) => [offset, 'BadRequestException', 1]), [7, 'ForbiddenException', 1]],
+    // This is `stopTimeoutMs`, and `closeTimeoutMs` for the consumer and two producers.
+    closeSeconds: 17,
+    abandoned: [expect.stringContaining('topic="order.placed" events=1')],
+  });
+}
+
 test('the guide shows the files of the examples', () => {
   const shown = blocksOf('docs/guides/nestjs.md').filter(({ language, code }) => language === 'typescript' && code.startsWith('import'));
-  const files = ['orders', 'shop', 'health', 'shop.test'].map((name) => `nestjs-events/src/${name}.ts`);
+  const files = ['orders', 'shop', 'checks', 'health', 'shop.test'].map((name) => `nestjs-events/src/${name}.ts`);
   expect(shown.map(({ code }) => code)).toEqual([...files, 'nestjs/src/orders.ts'].map(read));
 });
 
 test('the example passes with NestJS 11, also in the sandbox of Jest', async () => {
   const project = await installed('eleven', { jest: '29.7.0' });
-  expect(await project.run('npm', 'test')).toMatch(/^\S+ pass 1$/m);
+  await checkExample(project);
   const compiled = readFileSync(join(project.directory, 'dist/shop.test.js'), 'utf8');
-  project.write('dist/shop.spec.js', compiled.replace('require("node:test")', '{ test }'));
+  const forJest = {
+    'require("node:test")': '{ test, before: beforeAll, beforeEach, afterEach, after: afterAll }',
+    "await import('./shop.js')": "require('./shop.js')",
+  };
+  project.write('dist/shop.spec.js', edited(compiled, forJest));
   const report = await project.node(
     'node_modules/jest/bin/jest.js',
     '--no-cache',
@@ -57,11 +76,11 @@ test('the example passes with NestJS 11, also in the sandbox of Jest', async () 
     '--testTimeout=400000',
     'shop.spec',
   );
-  expect(JSON.parse(readFileSync(join(project.directory, 'report.json'), 'utf8')), report).toMatchObject({ numPassedTests: 1 });
+  expect(JSON.parse(readFileSync(join(project.directory, 'report.json'), 'utf8')), report).toMatchObject({ numPassedTests: 2 });
 });
 
 test('the example passes with NestJS 12, which is made of ES modules', async () => {
   const nest = ['common', 'core', 'microservices', 'platform-express'].map((name) => [`@nestjs/${name}`, '12.6.3']);
   const project = await installed('twelve', { ...Object.fromEntries(nest), '@nestjs/terminus': '12.2.0' });
-  expect(await project.run('npm', 'test')).toMatch(/^\S+ pass 1$/m);
+  await checkExample(project);
 });

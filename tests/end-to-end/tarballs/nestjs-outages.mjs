@@ -1,0 +1,67 @@
+/**
+ * Runs the compiled service of examples/nestjs-events through an outage of its database, and then shuts it down without a broker.
+ * Only the platform of its clients is replaced, so that time is virtual. The argument is the URL of the checkout. It prints JSON.
+ */
+import { createRequire } from 'node:module';
+
+const fromCheckout = (path) => import(new URL(`packages/${path}`, process.argv[2]));
+const { apiTable, startBroker } = await fromCheckout('broker/dist/index.js');
+const { Simulation } = await fromCheckout('platform/dist/simulated/index.js');
+const require = createRequire(import.meta.url);
+const { MillraceModule, Producer } = require('@millrace/nestjs');
+const { Logger } = require('@nestjs/common');
+const { ClientsModule } = require('@nestjs/microservices');
+
+// Virtual time would pass while a module loads.
+for (const api of apiTable) await api.load();
+const simulation = new Simulation(1);
+const wait = (delayMs) => new Promise((resolve) => simulation.after(delayMs, resolve));
+const properties = { 'offsets.topic.num.partitions': 1 };
+const broker = await simulation.complete(startBroker({ platform: simulation.node('broker').platform, host: 'broker', properties }));
+process.env.KAFKA_BROKERS = broker.bootstrapServers;
+
+const simulated = (options) => ({ ...options, client: { ...options.client, platform: simulation.node('shop').platform } });
+const forRoot = MillraceModule.forRoot.bind(MillraceModule);
+const register = ClientsModule.register.bind(ClientsModule);
+MillraceModule.forRoot = (options) => forRoot(simulated(options));
+ClientsModule.register = (clients) => register(clients.map((client) => ({ ...client, options: simulated(client.options) })));
+const errors = [];
+Logger.overrideLogger({ log() {}, warn() {}, error: (message) => errors.push(String(message)) });
+
+const app = await require('./dist/shop.js').startShop(0);
+// The pipe of NestJS 12 loads its libraries in the background.
+await require('./dist/checks.js').validation.transform({}, { type: 'body', metatype: class Empty {} });
+const ledger = app.get(require('./dist/ledger.js').Ledger);
+const emit = (value, source = 'shop') => app.get('EVENTS').emit('order.placed', { key: 'a', value, headers: { source } });
+const order = (price) => ({ customer: 'a', price });
+
+async function story() {
+  ledger.charge = () => Promise.reject(new Error('the database is down'));
+  for (const value of [order(1), order(-1), order(2), 'no JSON', null, [], order(3)]) emit(value);
+  emit(order(99), 'elsewhere');
+  emit(order(4));
+  await wait(600_000);
+  const duringOutage = ledger.charges.size;
+  delete ledger.charge;
+  await wait(60_000);
+  const letters = (await broker.readRecords({ topic: 'billing.dead' })).map(({ headers }) => {
+    const text = (name) => Buffer.from(headers.find(({ key }) => key === `__consumer.errors.${name}`).value).toString();
+    return [Number(text('offset')), text('exception'), Number(text('attempts'))];
+  });
+
+  ledger.charge = () => new Promise(() => {});
+  emit(order(5));
+  await wait(1_000);
+  simulation.network.partition('shop', 'broker');
+  emit(order(6));
+  void app.get(Producer).send({ topic: 'audit', value: 'closing' });
+  const beganMs = simulation.timeMs;
+  await app.close();
+  const closeSeconds = Math.round((simulation.timeMs - beganMs) / 1_000);
+  const abandoned = errors.filter((line) => line.includes('closeTimeoutMs'));
+  return { duringOutage, charges: [...ledger.charges.values()], letters, closeSeconds, abandoned };
+}
+
+// The HTTP server is real, and must not close in virtual time.
+await new Promise((resolve) => app.getHttpServer().close(resolve));
+console.log(JSON.stringify(await simulation.complete(story(), { maxTimeMs: 3_600_000 })));
