@@ -126,7 +126,7 @@ test('a rebalance listener can commit while the consumer closes', async () => {
   });
 });
 
-test.each([25, 110])('loses its partitions after error %i and joins again', async (error) => {
+test.each([25, 69, 110])('loses its partitions after error %i and joins again', async (error) => {
   const world = new CoordinatorWorld(3, 2);
   const calls: string[] = [];
   const consumer = world.member({ rebalanceListener: { onLost: ({ length }) => void calls.push(`lost ${length}`) } });

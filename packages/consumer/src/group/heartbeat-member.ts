@@ -187,10 +187,13 @@ export class HeartbeatMember<Assignment> {
     }
     this.stop();
     this.#isReplaced = code === ErrorCode.FENCED_INSTANCE_ID;
-    if (this.#isReplaced || code === ErrorCode.FENCED_MEMBER_EPOCH || code === ErrorCode.UNKNOWN_MEMBER_ID) this.#lose();
+    // A group without offsets is deleted some minutes after its last member has expired. A join creates it again.
+    const isDeleted = code === ErrorCode.GROUP_ID_NOT_FOUND && this.#epoch !== JOINING;
+    const isRemoved = isDeleted || code === ErrorCode.FENCED_MEMBER_EPOCH || code === ErrorCode.UNKNOWN_MEMBER_ID;
+    if (this.#isReplaced || isRemoved) this.#lose();
     if (this.#isReplaced)
       this.#failure = new KafkaError(code, `group '${groupId}': another member has taken over the groupInstanceId '${groupInstanceId}'`);
-    else if (code !== ErrorCode.FENCED_MEMBER_EPOCH && code !== ErrorCode.UNKNOWN_MEMBER_ID)
+    else if (!isRemoved)
       this.#failure = error instanceof KafkaError ? new KafkaError(code, `group '${groupId}': ${error.message}`, { cause: error }) : error;
     this.#options.onChange();
   }
