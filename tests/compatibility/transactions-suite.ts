@@ -3,6 +3,7 @@ import { Admin } from '@millrace/admin';
 import { Consumer, type ConsumerOptions } from '@millrace/consumer';
 import { Producer, TransactionError, type ProducerOptions, type Transaction } from '@millrace/producer';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
+import { expectLoggedErrors } from '../settings/logged-errors.js';
 import type { BrokerOfSuite } from './our-clients-suite.js';
 
 /** Registers the tests inside a `describe`. Calls `start` once before them. */
@@ -221,6 +222,27 @@ export function testTransactions(start: () => Promise<BrokerOfSuite>): void {
         await aborting.transaction((txn) => txn.send({ topic, value: '2' }));
       }
       expect(await committedValues(topic)).toEqual(version === 1 ? [] : ['2']);
+    });
+
+    test('lets a run continue after its transaction has expired, but only in version 2', async () => {
+      const [input, output] = [named('expiring-in'), named('expiring-out')];
+      for (const topic of [input, output]) await createTopic(topic);
+      await producer(input).transaction((txn) => txn.send({ topic: input, value: '1' }));
+      const reader = consumer({ groupId: input });
+      reader.subscribe(input);
+      let calls = 0;
+      const running = reader.run({
+        transaction: producer(output, { transactionTimeoutMs: 5_000 }),
+        retries: 0,
+        stopAtEnd: true,
+        eachMessage: async ({ message, transaction }) => {
+          await transaction.send({ topic: output, value: message.value });
+          if (++calls === 1) await expect.poll(async () => (await admin.describeTransactions([output]))[0]?.state).toBe('CompleteAbort');
+        },
+      });
+      if (version === 1) expectLoggedErrors('a record could not be processed');
+      expect(await running.catch(({ name }) => name)).toBe(version === 1 ? 'PRODUCER_FENCED' : undefined);
+      expect(await committedValues(output)).toEqual(version === 1 ? [] : ['1']);
     });
   });
 }

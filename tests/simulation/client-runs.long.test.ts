@@ -1,4 +1,5 @@
 /** The life of `run` on a broker in virtual time: its end, what works after it, and the commits of its handlers. */
+import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { describe, expect, test } from 'vitest';
 import { knownBug } from '../settings/known-bug.js';
 import { protocols } from './recipes/deployment.js';
@@ -468,13 +469,46 @@ describe('the option transaction', () => {
       expect([sizes, await scene.values('out')]).toEqual([[20, 2, 4, 8, 6], twenty]);
     }));
 
-  test('names the remedy if a timeout has ended the producer', () =>
+  test('names the remedy if even the transactions of one record expire', () =>
     inScene(committedOnly, async (scene) => {
       const running = scene.consumer().run({
         transaction: scene.kafka.producer({ transactionalId: 'p', transactionTimeoutMs: 5_000 }),
         eachBatch: ({ transaction }) => transaction.send({ topic: 'out', value: 'x' }).then(() => scene.wait(20_000)),
       });
-      await expect(running).rejects.toThrow('longer than transactionTimeoutMs=5000: raise it, or lower maxPollRecords to 2');
+      await expect(running).rejects.toThrow(/longer than transactionTimeoutMs=5000: raise it$/);
+    }));
+
+  test.each([
+    ['a timeout of the handler itself', 1, () => Promise.reject(new KafkaError(ErrorCode.REQUEST_TIMED_OUT))],
+    ['a missing partition', 1, (transaction) => transaction.send({ topic: 'out', partition: 7, value: 'x' })],
+    ['the second timeout of a send', 2, (transaction) => transaction.send({ topic: 'refusing', value: 'x' })],
+  ])('counts %s against its record', (_, expectedCalls, fail) =>
+    inScene(committedOnly, async (scene) => {
+      await scene.kafka.admin().createTopics([{ topic: 'refusing', partitions: 1 }]);
+      scene.broker.faults.inject({ api: 'Produce', topic: 'refusing', error: 'NOT_ENOUGH_REPLICAS' });
+      const producer = scene.kafka.producer({ transactionalId: 'p' });
+      let calls = 0;
+      void scene.consumer().run({
+        transaction: producer,
+        retries: 0,
+        deadLetter: { topic: 'dead', producer },
+        eachMessage: ({ message, transaction }) => message.offset === 3 && ++calls && fail(transaction),
+      });
+      await scene.wait(260_000);
+      expect([calls, await scene.values('dead'), await scene.committed()]).toEqual([expectedCalls, ['3'], 20]);
+    }),
+  );
+
+  test('reports a record that has waited for the coordinator for minutes as stuck', () =>
+    inScene(committedOnly, async (scene) => {
+      const fault = scene.broker.faults.inject({ api: 'InitProducerId', error: 'COORDINATOR_NOT_AVAILABLE' });
+      const consumer = scene.consumer();
+      void consumer.run({ transaction: scene.kafka.producer({ transactionalId: 'p', maxBlockMs: 5_000 }), eachBatch() {} });
+      await scene.wait(120_000);
+      expect((await consumer.health()).problemCodes).toEqual(['RECORD_STUCK']);
+      fault.clear();
+      await scene.wait(3_000);
+      expect([(await consumer.health()).problemCodes, await scene.committed()]).toEqual([[], 20]);
     }));
 
   test('ends the run without a dead letter when the producer is fenced', () =>

@@ -101,6 +101,16 @@ test('ends the run with a fatal error of the producer, without a retry', async (
   expect(producer.committed.flatMap(({ offsets }) => offsets).filter((offset) => offset > 0)).toEqual([]);
 });
 
+test('repeats a commit without a response, and not its call', async () => {
+  const producer = new RecordingProducer();
+  const cause = new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+  for (let count = 0; count < 3; count++)
+    producer.failures.push(Object.assign(new KafkaError(cause.code, '', { cause }), { isFatal: true }));
+  let calls = 0;
+  await ran(producer, () => ({ retries: 0, eachMessage: (processing) => ++calls && copy.eachMessage(processing) }));
+  expect([producer.results, calls]).toEqual([eachInItsOwn, 3]);
+});
+
 test('ends the run if the producer cannot begin a transaction', async () => {
   const producer = new RecordingProducer();
   producer.transaction = () => Promise.reject(new TypeError('the option transactionalId is required'));

@@ -5,7 +5,7 @@
 import type { OffsetToCommit } from '@millrace/network-client';
 import { ErrorCode, isRetriable, KafkaError } from '@millrace/protocol';
 import type { PartitionQueue } from './partition-queue.js';
-import { contentFailure, coordinatorFailure, fatal, TransactionError } from './transaction-error.js';
+import { abortable, contentFailure, coordinatorFailure, fatal, TransactionError } from './transaction-error.js';
 import type { ConsumerGroupMetadata, TransactionRequests } from './transaction-requests.js';
 
 /** What a transaction needs from its producer. */
@@ -30,6 +30,8 @@ export type AsMember = (
 type State = 'open' | 'committing' | 'aborting' | 'ended';
 
 export class OpenTransaction {
+  /** A request to a coordinator got no response, so that a failure of this transaction may be due to an outage. */
+  wasUnanswered = false;
   readonly #requests: TransactionRequests;
   readonly #records: TransactionRecords;
   readonly #partitions = new Set<PartitionQueue>();
@@ -38,6 +40,7 @@ export class OpenTransaction {
   #failure: TransactionError | null = null;
   /** The coordinator may know of this transaction, and so must learn of its end. */
   #isStarted = false;
+  #isExpiryAbortable = false;
   #lastRequest: Promise<unknown> = Promise.resolve();
   #ending: Promise<void> | null = null;
   /** The last commit got no response: it can only be repeated. */
@@ -62,6 +65,10 @@ export class OpenTransaction {
 
   get hasEnded(): boolean {
     return this.#state === 'ended';
+  }
+
+  get failure(): TransactionError | null {
+    return this.#failure;
   }
 
   get isEnding(): boolean {
@@ -111,6 +118,15 @@ export class OpenTransaction {
     return false;
   }
 
+  /**
+   * Leaves it to the abort to tell an expired transaction from a fenced producer, which get the same errors. In version 2, the coordinator
+   * responds to the abort of an expired transaction with the next epoch, and refuses that of a fenced producer. InitProducerId must not be
+   * used for this: it aborts the open transaction of a successor before it compares the epochs.
+   */
+  abortAfterExpiry(): void {
+    this.#isExpiryAbortable = this.usesVersion2;
+  }
+
   /** A record or offsets are missing in the transaction. */
   fail(cause: Error): void {
     this.#fail(contentFailure(cause, this.transactionalId));
@@ -128,7 +144,7 @@ export class OpenTransaction {
         else await asMember((member, sent = offsets) => this.#requests.commitOffsets({ ...member, groupId: group.groupId }, sent));
       } catch (error) {
         this.#noteStart(error);
-        throw this.#fail(coordinatorFailure(error as Error, this.transactionalId));
+        throw this.#failAtCoordinator(error);
       }
     });
   }
@@ -191,13 +207,14 @@ export class OpenTransaction {
       if (this.#isStarted) await this.#requests.end(true);
     } catch (error) {
       if (isUnanswered(error)) {
+        this.wasUnanswered = true;
         const { code } = coordinatorFailure(error as Error, this.transactionalId);
         const message = `the outcome of the commit is not known: ${(error as Error).message}; call commit again, or`;
         this.#unknownOutcome = new TransactionError(code, `${message} close this producer`, true, error);
         throw this.#unknownOutcome;
       }
       this.#unknownOutcome = null;
-      const failure = this.#fail(coordinatorFailure(error as Error, this.transactionalId));
+      const failure = this.#failAtCoordinator(error);
       if (!failure.isFatal) this.#state = 'open';
       throw failure;
     }
@@ -212,8 +229,12 @@ export class OpenTransaction {
       const failure = coordinatorFailure(error as Error, this.transactionalId);
       // `abort` can be called again.
       if (isUnanswered(error)) throw failure;
+      // Version 1 refuses to abort a transaction whose first request has not arrived. It checks the epoch first, so that is still valid.
+      const isUnknown = this.wasUnanswered && !this.usesVersion2 && failure.code === ErrorCode.INVALID_TXN_STATE;
       // Nothing is left to try if the coordinator refuses even the abort.
-      throw this.#fail(failure.isFatal ? failure : fatal(failure.code, (error as Error).message, error));
+      if (!isUnknown) throw this.#fail(failure.isFatal ? failure : fatal(failure.code, (error as Error).message, error));
+      // That request may still be on its way.
+      this.#requests.needNewEpoch();
     }
     this.#end();
   }
@@ -228,13 +249,17 @@ export class OpenTransaction {
       this.#records.wake();
     } catch (error) {
       this.#noteStart(error);
-      this.#fail(coordinatorFailure(error as Error, this.transactionalId));
+      this.#failAtCoordinator(error);
     }
   }
 
   /** Without a response, the coordinator may have started the transaction. */
   #noteStart(error: unknown): void {
-    if (isUnanswered(error)) this.#isStarted = true;
+    if (isUnanswered(error)) this.#isStarted = this.wasUnanswered = true;
+  }
+
+  #failAtCoordinator(error: unknown): TransactionError {
+    return this.#fail(coordinatorFailure(error as Error, this.transactionalId, this.#isExpiryAbortable ? abortable : fatal));
   }
 
   #fail(failure: TransactionError): TransactionError {

@@ -46,13 +46,13 @@ const groupCodes: ReadonlySet<number> = new Set([
   ErrorCode.STALE_MEMBER_EPOCH,
 ]);
 
-/** The failure of a request to a coordinator. */
-export function coordinatorFailure(cause: Error, transactionalId: string): TransactionError {
+/** The failure of a request to a coordinator. `ifExpired` makes the errors that an expired transaction gets. */
+export function coordinatorFailure(cause: Error, transactionalId: string, ifExpired: typeof fatal = fatal): TransactionError {
   if (cause instanceof TransactionError) return cause;
   const code = cause instanceof KafkaError ? cause.code : ErrorCode.REQUEST_TIMED_OUT;
-  if (code === ErrorCode.PRODUCER_FENCED || code === ErrorCode.INVALID_PRODUCER_EPOCH) return fenced(transactionalId, cause);
+  if (code === ErrorCode.PRODUCER_FENCED || code === ErrorCode.INVALID_PRODUCER_EPOCH) return fenced(transactionalId, cause, ifExpired);
   if (code === ErrorCode.INVALID_TXN_STATE)
-    return fatal(code, `${withoutPeriod(cause.message)}, perhaps because it took longer than transactionTimeoutMs`, cause);
+    return ifExpired(code, `${withoutPeriod(cause.message)}, perhaps because it took longer than transactionTimeoutMs`, cause);
   if (groupCodes.has(code))
     return abortable(code, `${withoutPeriod(cause.message)}, so its partitions may belong to another consumer`, cause);
   return abortableCodes.has(code) || isRetriable(code) ? abortable(code, cause.message, cause) : fatal(code, cause.message, cause);
@@ -70,7 +70,7 @@ export function fatal(code: number, message: string, cause?: unknown): Transacti
   return new TransactionError(code, `${withoutPeriod(message)}; close this producer`, true, cause);
 }
 
-function abortable(code: number, message: string, cause: unknown): TransactionError {
+export function abortable(code: number, message: string, cause?: unknown): TransactionError {
   return new TransactionError(code, `${withoutPeriod(message)}; the transaction can only be aborted`, false, cause);
 }
 
@@ -78,7 +78,7 @@ function withoutPeriod(message: string): string {
   return message.replace(/\.$/, '');
 }
 
-function fenced(transactionalId: string, cause: unknown): TransactionError {
+function fenced(transactionalId: string, cause: unknown, make: typeof fatal = fatal): TransactionError {
   const message = `another producer with transactionalId='${transactionalId}' has started, or the transaction took longer than transactionTimeoutMs`;
-  return fatal(ErrorCode.PRODUCER_FENCED, message, cause);
+  return make(ErrorCode.PRODUCER_FENCED, message, cause);
 }

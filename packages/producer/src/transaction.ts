@@ -79,6 +79,12 @@ export class Transaction<K = Data, V = Data> {
     return withSignal('abort', options, () => this.#open.abort());
   }
 
+  /** @internal For `consumer.run`, which continues after a transaction has expired, and needs to know why one has failed. */
+  supervise(): Pick<OpenTransaction, 'failure' | 'wasUnanswered'> {
+    this.#open.abortAfterExpiry();
+    return this.#open;
+  }
+
   /** Aborts the transaction if it is neither committed nor aborted. */
   async [Symbol.asyncDispose](): Promise<void> {
     await this.#open.abandon();

@@ -152,6 +152,32 @@ test.each<[string, Trouble[], boolean]>([
   }),
 );
 
+test.each([
+  [1, 'TxnOffsetCommit', ErrorCode.INVALID_PRODUCER_EPOCH, true],
+  [2, 'TxnOffsetCommit', ErrorCode.INVALID_PRODUCER_EPOCH, false],
+  [2, 'EndTxn', ErrorCode.INVALID_TXN_STATE, false],
+] as const)('for a run, version %i takes an expiry at %s (code %i) as fatal: %s', (version, api, code, isFatal) =>
+  inTransaction(version, async ({ txn, world, producer }) => {
+    txn.supervise();
+    world.trouble[api] = [code];
+    await expect(txn.sendOffsets(group, offsets).then(() => txn.commit())).rejects.toMatchObject({ isFatal });
+    if (isFatal) return;
+    await txn.abort();
+    await producer.beginTransaction();
+    expect(world.calls.filter((call) => call.startsWith('InitProducerId'))).toEqual(['InitProducerId v5 id=-1']);
+  }),
+);
+
+test('version 1 continues in a new epoch if the coordinator has not heard of the aborted transaction', () =>
+  inTransaction(1, async ({ txn, world, producer }) => {
+    world.trouble['AddPartitionsToTxn'] = Array<Trouble>(100).fill('lost request');
+    await expect(txn.send(record)).rejects.toThrow('not done within 1000 ms');
+    world.trouble['EndTxn'] = [ErrorCode.INVALID_TXN_STATE];
+    await txn.abort();
+    await producer.beginTransaction();
+    expect(world.calls.slice(-2)).toEqual(['EndTxn v4 abort', 'InitProducerId v5 id=7']);
+  }));
+
 test('says that a transaction in the wrong state may have timed out', () =>
   inTransaction(2, async ({ txn, world }) => {
     await txn.send(record);

@@ -1,5 +1,7 @@
 /** What the error of a handler says about its record, for `run` of consumers and of share consumers. */
+import { isRetriableFailure } from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { isUnknownTopic } from '../topic-ids.js';
 
 /**
  * - `retry`: the record may be fine, and gets another attempt after a backoff.
@@ -57,6 +59,35 @@ export function verdictOn(error: unknown, failures: number = 1, group: 'consumer
 
 export function hasTimeoutCode(error: unknown): error is KafkaError {
   return error instanceof KafkaError && causes.get(error.code) === 'timeout';
+}
+
+/**
+ * Why a transaction has failed, if that says nothing about its records.
+ * - `outage`: a coordinator did not respond.
+ * - `timeout`: a record was not written in time, or the transaction has expired. A call that is too slow fails in the same way each time.
+ */
+export type Interruption = 'outage' | 'timeout';
+
+/** What the producer knows about a transaction. */
+export interface TransactionStatus {
+  readonly failure: KafkaError | null;
+  readonly wasUnanswered: boolean;
+}
+
+export function interruptionOf({ failure, wasUnanswered }: TransactionStatus): Interruption | null {
+  if (failure === null || verdictOn(failure) !== 'retry' || isUnknownTopic(failure as unknown)) return null;
+  if (!isRetriableFailure(failure.cause) && !hasTimeoutCode(failure)) return null;
+  return wasUnanswered ? 'outage' : 'timeout';
+}
+
+/** For the error with which a transaction has failed to begin. */
+export function isOutage(error: unknown): boolean {
+  return isRetriableFailure(error) && verdictOn(error) !== 'fatal';
+}
+
+/** Of the fatal errors of a commit, only the lack of a response has a temporary cause. */
+export function isOutcomeUnknown(error: unknown): boolean {
+  return verdictOn(error) === 'fatal' && isRetriableFailure((error as Error).cause);
 }
 
 /** Applications throw `KafkaJSNonRetriableError` themselves, to mark a record. */

@@ -9,13 +9,13 @@ import type { PartitionState } from '../partition-state.js';
 import type { ProcessSpans } from '../process-spans.js';
 import { failureFields, historyOf, moveFailedRecord, sendLetter, type DeadLetterRecord } from './dead-letter.js';
 import type { Departure } from './departure.js';
-import { verdictOn } from './failure-policy.js';
+import { verdictOn, type Interruption } from './failure-policy.js';
 import { Scope } from './handler-calls.js';
-import { timedOutCall, type HandlerCall, type HandlerOffsets } from './handler-offsets.js';
+import { timedOutCall, type HandlerOffsets } from './handler-offsets.js';
 import { withHandlerTimeout } from './handler-timeout.js';
 import { handlerRetries, Lane, stuckProblem, type HandlerRetries, type Task } from './lane.js';
 import type { BatchProcessing, RunSettings } from './run-options.js';
-import type { HandlerTransaction, RunTransactions } from './run-transactions.js';
+import type { HandlerTransaction, RunTransactions, TransactionCall } from './run-transactions.js';
 import type { Runner } from './runner.js';
 import type { SlowCalls, WatchedCall } from './slow-calls.js';
 
@@ -38,13 +38,14 @@ export interface RunParts {
 }
 
 /** The calls that one task makes, one after the other. */
-export class LaneCall implements HandlerCall, WatchedCall {
+export class LaneCall implements TransactionCall, WatchedCall {
   readonly state: PartitionState;
   readonly member: Committer;
   readonly signal: AbortSignal;
   readonly scope: Scope = new Scope();
   watchedOffset = -1;
   checks = 0;
+  interruption: Interruption | null = null;
   readonly #lane: Lane;
 
   constructor(lane: Lane, member: Committer, signal: AbortSignal) {
@@ -65,6 +66,8 @@ export abstract class RecordLane extends Lane {
   readonly #stage: number;
   readonly #member: Committer;
   #stuck: { readonly offset: number; readonly problem: HealthProblem | null } | null = null;
+  /** The failures of transactions for this offset that have not counted as attempts. */
+  #interrupted = { offset: -1, count: 0, hasTimedOut: false };
   protected readonly pause: () => () => void;
 
   constructor(run: RunParts, state: PartitionState) {
@@ -115,7 +118,11 @@ export abstract class RecordLane extends Lane {
     // To await `undefined` would make a promise for each record, and promises are slow in an asynchronous context.
     if (transactions === null) return this.#attempt(call, first, handler, given) ?? resolved;
     // The time limit leaves out the commit: a retry after a commit with an unknown outcome could write the results twice.
-    return transactions.around(call, [records].flat(), (transaction) => this.#attempt(call, first, handler, { ...given, transaction }));
+    return transactions.around(call, [records].flat(), async (transaction) => {
+      await this.#attempt(call, first, handler, { ...given, transaction });
+      // A commit that waits for the end of an outage is not a slow handler.
+      this.run.slowCalls.end(call);
+    });
   }
 
   #attempt<Given extends Partial<BatchProcessing>>(
@@ -176,7 +183,7 @@ export abstract class RecordLane extends Lane {
     const { offset } = record;
     this.run.slowCalls.end(call);
     const isEnding = (): boolean => this.isStopping || this.run.offsets.isLost(call) || this.run.offsets.isTopicGone(call, error);
-    if (!isEnding()) {
+    if (!isEnding() && !(await this.#waitIfInterrupted(record, retries, error, call))) {
       const waitMs = retries.fail(offset);
       const failures = retries.failuresAt(offset);
       if (waitMs === null || verdictOn(error, failures) !== 'retry') {
@@ -184,6 +191,7 @@ export abstract class RecordLane extends Lane {
           await this.#giveUp(record, error, failures, call);
           return true;
         } catch (failure) {
+          if (await this.#waitIfInterrupted(record, retries, failure, call)) return false;
           // The next owner of a lost partition gets the record again.
           const isLost = this.run.offsets.isLost(call) || this.run.offsets.isTopicGone(call, failure);
           this.runner.stop(this, offset);
@@ -198,6 +206,23 @@ export abstract class RecordLane extends Lane {
     // The failed record stays unprocessed, so the commit ends there anyway.
     if (isEnding()) this.runner.stop(this, offset);
     return false;
+  }
+
+  /** Returns true, after a backoff, if the failure of a transaction does not count against its record. */
+  async #waitIfInterrupted(record: ConsumerRecord, retries: HandlerRetries, error: unknown, call: LaneCall): Promise<boolean> {
+    const { offset } = record;
+    const { interruption } = call;
+    if (interruption === null) return false;
+    call.interruption = null;
+    if (this.#interrupted.offset !== offset) this.#interrupted = { offset, count: 0, hasTimedOut: false };
+    // An outage causes one timeout, because the next transaction cannot begin before its end. More show that the call is too slow.
+    if (interruption === 'timeout' && this.#interrupted.hasTimedOut) return false;
+    this.#interrupted.hasTimedOut ||= interruption === 'timeout';
+    const failures = retries.failuresAt(offset);
+    this.#stuck = { offset, problem: stuckProblem(record, failures + ++this.#interrupted.count) };
+    this.run.platform.logger.warn('a transaction was interrupted, trying again', failureFields(record, error, failures));
+    await this.runner.stopped.until(() => this.isStopping, this.run.transactions!.outageBackoffMs);
+    return true;
   }
 
   #dueInMs(record: ConsumerRecord): number {

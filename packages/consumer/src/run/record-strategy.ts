@@ -21,17 +21,19 @@ export function recordStrategy(
   const runner = new Runner(parts.platform, isByKey ? recordsConcurrentlyProcessed : partitionsConcurrentlyProcessed, stopTimeoutMs);
   if (isByKey) runner.heldByKey = new HeldMemory();
   const { slice, spans, commits, departure, handlerOffsets: offsets } = core;
+  const isEnding = (): boolean => core.runs.runner !== runner || core.runs.isEnding;
   const onFatal = (error: unknown): void => {
     // A shutdown may have closed the producer.
-    if (core.runs.runner !== runner || core.runs.isEnding) return;
+    if (isEnding()) return;
     runner.failure = { error };
     runner.onProgress();
   };
   const { groupId } = parts.consumerSettings;
-  const transactions = producer === undefined ? null : new RunTransactions({ producer, core, client, groupId, stopTimeoutMs, onFatal });
+  const transactions =
+    producer === undefined ? null : new RunTransactions({ producer, core, client, groupId, stopTimeoutMs, isEnding, onFatal });
   commits.transactions = transactions;
   commits.isInUse ||= commits.isTransactional;
-  transactions?.fencePredecessor();
+  transactions?.prepare();
   const ends = parts.settings.stopAtEnd ? new EndOffsets(core, client, parts.consumerSettings, onFatal) : null;
   const { clock } = parts.platform;
   const begunMs = clock.monotonic();

@@ -3,13 +3,24 @@
  * also move without a call: at the start, and past markers and aborted records. The automatic commits send those in transactions too.
  */
 import type { Committer, NetworkClient, OffsetToCommit, SignalOptions } from '@millrace/network-client';
-import { waitForFarewell } from '@millrace/network-client/internal';
+import { onAbort, waitForFarewell } from '@millrace/network-client/internal';
+import { sleep } from '@millrace/platform/internal/waiting';
+import { KafkaError } from '@millrace/protocol';
 import type { ConsumerCore } from '../consumer-core.js';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
 import { isMissing, isRecreated } from '../topic-ids.js';
 import { BatchLimit } from './batch-limit.js';
-import { verdictOn } from './failure-policy.js';
+import { errorText } from './dead-letter.js';
+import {
+  hasTimeoutCode,
+  interruptionOf,
+  isOutage,
+  isOutcomeUnknown,
+  verdictOn,
+  type Interruption,
+  type TransactionStatus,
+} from './failure-policy.js';
 import type { AsMember, HandlerCall } from './handler-offsets.js';
 
 /** What `run` needs of a transaction. Those of `@millrace/producer` have it. */
@@ -19,6 +30,8 @@ export interface RunTransaction {
   sendBatch(topic: string, records: never, options?: SignalOptions): Promise<unknown>;
   sendOffsets(source: never): Promise<void>;
   commit(): Promise<void>;
+  /** @internal Lets the producer continue if this transaction expires. */
+  supervise?(): TransactionStatus;
 }
 
 /** A `Producer` with a `transactionalId`. */
@@ -32,7 +45,11 @@ export type HandlerTransaction<Transaction extends RunTransaction = RunTransacti
 /** A short `stopTimeoutMs` must still leave time for the requests of a commit. */
 const MIN_COMMIT_WAIT_MS = 3_000;
 
-type TransactionCall = HandlerCall & { readonly signal: AbortSignal };
+export interface TransactionCall extends HandlerCall {
+  readonly signal: AbortSignal;
+  /** Set at each failure of the call's transaction. */
+  interruption: Interruption | null;
+}
 
 interface OffsetSource {
   groupMetadata(): Committer & { readonly groupId: string | null };
@@ -46,6 +63,7 @@ export interface TransactionParts {
   readonly client: NetworkClient;
   readonly groupId: string | null;
   readonly stopTimeoutMs: number;
+  isEnding(): boolean;
   /** The producer cannot run transactions. */
   onFatal(error: unknown): void;
 }
@@ -57,40 +75,72 @@ export class RunTransactions {
   #last: Promise<unknown> = Promise.resolve();
   /** The commit of positions that waits for its turn. */
   #waiting: Promise<void> | null = null;
+  #isPreparing = false;
 
   constructor(parts: TransactionParts) {
     this.#parts = parts;
   }
 
-  /**
-   * Aborts the transaction that a crashed instance with the same transactional ID has left open. Its pending offsets would keep the group
-   * from reading until it times out.
-   */
-  fencePredecessor(): void {
-    this.#inTurn(() => this.#parts.producer.transaction(async () => {})).catch((error: unknown) => {
-      // After other errors, the first record tries again.
-      if (error instanceof TypeError || verdictOn(error) === 'fatal') this.#parts.onFatal(error);
-    });
+  /** The wait between two attempts during an outage. It does not grow, so that the run continues soon after the cluster has returned. */
+  get outageBackoffMs(): number {
+    return this.#parts.client.settings.retryBackoffMaxMs;
   }
 
-  /** The signal aborts the transaction of an abandoned call, which would block the producer. */
+  /**
+   * Begins an empty transaction, which first aborts what is left open: by a crashed instance with the same transactional ID, or by an abort
+   * without a response. Its pending offsets would keep the group from reading until it times out.
+   */
+  prepare(): void {
+    if (this.#isPreparing) return;
+    this.#isPreparing = true;
+    this.#repeatWhile(isOutage, () => this.#inTurn(() => this.#parts.producer.transaction(async () => {})))
+      .catch((error: unknown) => {
+        // After other errors, the first record tries again.
+        if (error instanceof TypeError || verdictOn(error) === 'fatal') this.#parts.onFatal(error);
+      })
+      .finally(() => {
+        this.#isPreparing = false;
+      });
+  }
+
+  /** Runs one call in a transaction of its own. */
   around(call: TransactionCall, records: readonly ConsumerRecord[], work: (transaction: HandlerTransaction) => unknown): Promise<void> {
     const { producer, client } = this.#parts;
     const { clock } = client.platform;
     const { topic, partition, offset, leaderEpoch } = records.at(-1)!;
-    const transact = async (transaction: RunTransaction): Promise<void> => {
-      const { timeoutMs = Infinity } = transaction;
-      const begunMs = clock.monotonic();
-      try {
+    return this.#inTurn(async () => {
+      const abandon = new AbortController();
+      let begun: { readonly atMs: number; readonly timeoutMs: number; readonly status: TransactionStatus | undefined } | undefined;
+      let isCommitting = false;
+      // The transaction of an abandoned call would block the producer. A commit must get its outcome, or no other transaction can begin.
+      const forget = onAbort(call.signal, () => {
+        if (!isCommitting || this.#parts.isEnding()) abandon.abort(call.signal.reason);
+      });
+      const transact = async (transaction: RunTransaction): Promise<void> => {
+        begun = { atMs: clock.monotonic(), timeoutMs: transaction.timeoutMs ?? Infinity, status: transaction.supervise?.() };
         await work({ send: transaction.send.bind(transaction), sendBatch: transaction.sendBatch.bind(transaction) });
-        await this.#commit(transaction, call, [call.state], [{ topic, partition, offset: offset + 1, leaderEpoch }]);
-        this.batchLimit.onCommitted(records.length, clock.monotonic() - begunMs, timeoutMs);
-      } catch (error) {
-        this.batchLimit.onFailed(error, records.length, clock.monotonic() - begunMs, timeoutMs);
+        const offsets = [{ topic, partition, offset: offset + 1, leaderEpoch }];
+        await this.#sendOffsets(transaction, call, offsets);
+        isCommitting = true;
+        await this.#commit(transaction, [call.state], offsets);
+        this.batchLimit.onCommitted(records.length, clock.monotonic() - begun.atMs, begun.timeoutMs);
+      };
+      try {
+        await producer.transaction(transact, { signal: abandon.signal });
+      } catch (thrown) {
+        const status = begun?.status;
+        // Only the abort has shown whether the producer can continue.
+        const error = hasTimeoutCode(thrown) && verdictOn(status?.failure) === 'fatal' ? status!.failure : thrown;
+        if (begun === undefined) call.interruption = isOutage(error) ? 'outage' : null;
+        else call.interruption = status === undefined ? null : interruptionOf(status);
+        if (begun !== undefined && status?.wasUnanswered !== true)
+          this.batchLimit.onFailed(error, records.length, clock.monotonic() - begun.atMs, begun.timeoutMs);
+        this.#afterFailure();
         throw error;
+      } finally {
+        forget();
       }
-    };
-    return this.#inTurn(() => producer.transaction(transact, { signal: call.signal }));
+    });
   }
 
   /** The handler of another partition may have the producer. A rebalance waits for that no longer than for its own handlers. */
@@ -101,11 +151,17 @@ export class RunTransactions {
       this.#waiting = null;
       return producer.transaction((transaction) => this.#commitMoved(transaction));
     }).catch((error: unknown) => {
+      this.#afterFailure();
       if (verdictOn(error) !== 'fatal') throw error;
       // That ends the run. If a shutdown has closed the producer, no record is repeated: each was committed with its results.
       this.#parts.onFatal(error);
     });
     await waitForFarewell(client.platform.timers, this.#waiting, Math.max(stopTimeoutMs, MIN_COMMIT_WAIT_MS));
+  }
+
+  /** After the loss of the partitions, no further call would finish the abort, or show that the producer is fenced. */
+  #afterFailure(): void {
+    if (!this.#parts.isEnding()) this.prepare();
   }
 
   /** A position lags behind a transaction whose call has not returned or was abandoned. To commit it would repeat the results. */
@@ -129,16 +185,13 @@ export class RunTransactions {
         return states.some((state) => !state.isAssigned);
       },
     };
-    await this.#commit(transaction, call, states, core.consumed(states));
+    const offsets = core.consumed(states);
+    transaction.supervise?.();
+    await this.#sendOffsets(transaction, call, offsets);
+    await this.#commit(transaction, states, offsets);
   }
 
-  /** `offsets` has one entry for each of `states`. */
-  async #commit(
-    transaction: RunTransaction,
-    call: HandlerCall,
-    states: readonly PartitionState[],
-    offsets: OffsetToCommit[],
-  ): Promise<void> {
+  #sendOffsets(transaction: RunTransaction, call: HandlerCall, offsets: OffsetToCommit[]): Promise<void> {
     const { core, groupId } = this.#parts;
     const source: OffsetSource = {
       groupMetadata: () => ({ groupId, ...call.member }),
@@ -146,15 +199,36 @@ export class RunTransactions {
       asHandlerMember: () => core.handlerOffsets.asMember(offsets, call),
     };
     // This package does not depend on the producer's types.
-    await transaction.sendOffsets(source as never);
+    return transaction.sendOffsets(source as never);
+  }
+
+  /** `offsets` has one entry for each of `states`. */
+  async #commit(transaction: RunTransaction, states: readonly PartitionState[], offsets: readonly OffsetToCommit[]): Promise<void> {
     const before = states.map((state) => state.committedOffset);
     for (const [index, state] of states.entries()) state.committedOffset = offsets[index]!.offset;
     try {
-      await transaction.commit();
+      await this.#repeatWhile(isOutcomeUnknown, () => transaction.commit());
     } catch (error) {
       // After a fatal error, the outcome may be unknown.
       if (verdictOn(error) !== 'fatal') for (const [index, state] of states.entries()) state.committedOffset = before[index]!;
       throw error;
+    }
+  }
+
+  /** Only the end of the run limits the attempts. Each of them has tried for the producer's `maxBlockMs`. */
+  async #repeatWhile(isTemporary: (error: unknown) => boolean, attempt: () => Promise<void>): Promise<void> {
+    const { timers, logger } = this.#parts.client.platform;
+    for (;;) {
+      try {
+        return await attempt();
+      } catch (error) {
+        if (!isTemporary(error) || this.#parts.isEnding()) throw error;
+        // The error of a transaction has advice for its owner, which the application is not.
+        const reason = error instanceof KafkaError && 'isFatal' in error ? error.cause : error;
+        logger.warn('the transaction coordinator does not respond, trying again', { error: errorText(reason) });
+        await sleep(timers, this.outageBackoffMs);
+        if (this.#parts.isEnding()) throw error;
+      }
     }
   }
 
