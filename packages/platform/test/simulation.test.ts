@@ -328,3 +328,25 @@ test('a paused process runs nothing until the pause is over, and then everything
     ['after', 500],
   ]);
 });
+
+test.each([
+  ['the uplink of the writer', (network) => network.setBandwidth('a', 100_000, Infinity), 2_000],
+  ['the downlink of the reader', (network) => network.setBandwidth('b', Infinity, 50_000), 4_000],
+  ['no link in the other direction', (network) => network.setBandwidth('a', Infinity, 1_000), 0],
+])('two connections share %s', async (_link, narrow, expectedMs) => {
+  const simulation = new Simulation(1);
+  simulation.network.faults.delayMs = [0, 0];
+  narrow(simulation.network);
+  let received = 0;
+  let lastMs = 0;
+  const onBytes = (view) => {
+    received += view.length;
+    lastMs = simulation.timeMs;
+  };
+  const handler = { onBytes, onDrain() {}, onClose() {} };
+  await simulation.complete(simulation.node('b').platform.network.listen({ host: 'b', port: 1 }, (far) => far.start(handler)));
+  const connect = () => simulation.node('a').platform.network.connect({ host: 'b', port: 1 });
+  for (const near of await simulation.complete(Promise.all([connect(), connect()]))) near.write(new Uint8Array(100_000));
+  await simulation.run();
+  expect([received, Math.round(lastMs)]).toEqual([200_000, expectedMs]);
+});

@@ -14,6 +14,13 @@ interface Host {
   readonly listeners: Map<number, (connection: Connection) => void>;
 }
 
+/** One direction of a host's link. All connections of the host share it. */
+interface NarrowLink {
+  readonly bytesPerMs: number;
+  /** When the last parcel has passed. */
+  freeAtMs: number;
+}
+
 const ownNames: ReadonlySet<string> = new Set(['', 'localhost', '127.0.0.1', '::1', '0.0.0.0', '::']);
 const FIRST_FREE_PORT = 32_768;
 const RETRY_MS = 200;
@@ -32,6 +39,8 @@ export class SimulatedNetwork implements Carrier {
   readonly #blocked: Set<string> = new Set();
   readonly #refusing: Set<string> = new Set();
   readonly #linkDelaysMs: Map<string, number> = new Map();
+  readonly #uplinks: Map<string, NarrowLink> = new Map();
+  readonly #downlinks: Map<string, NarrowLink> = new Map();
   #nextPort = FIRST_FREE_PORT;
 
   constructor(queue: EventQueue, random: Random, trace: Trace, counts: Faults) {
@@ -56,6 +65,17 @@ export class SimulatedNetwork implements Carrier {
   /** Adds this time to `faults.delayMs` in each direction between two hosts, as their distance would. */
   setDistance(one: string, other: string, delayMs: number): void {
     this.#linkDelaysMs.set(`${one}>${other}`, delayMs).set(`${other}>${one}`, delayMs);
+  }
+
+  /**
+   * Limits the bytes that a host can send and receive, on all its connections together. Infinity ends a limit. Nothing is dropped: parcels
+   * queue for the link, up to `faults.windowBytes` for each connection.
+   */
+  setBandwidth(host: string, upBytesPerSecond: number, downBytesPerSecond: number = upBytesPerSecond): void {
+    if (!(upBytesPerSecond > 0 && downBytesPerSecond > 0))
+      throw new RangeError(`setBandwidth of ${host}: expected bytes per second above 0, got ${upBytesPerSecond} and ${downBytesPerSecond}`);
+    this.#uplinks.set(host, { bytesPerMs: upBytesPerSecond / 1000, freeAtMs: this.#uplinks.get(host)?.freeAtMs ?? 0 });
+    this.#downlinks.set(host, { bytesPerMs: downBytesPerSecond / 1000, freeAtMs: this.#downlinks.get(host)?.freeAtMs ?? 0 });
   }
 
   /** Ends all blocks. */
@@ -128,7 +148,10 @@ export class SimulatedNetwork implements Carrier {
     if (typeof parcel === 'string') this.#trace.text(parcel);
     else this.#trace.bytes(parcel.subarray(0, TRACED_BYTES));
     from.travelling.push(parcel);
-    from.lastArrivalMs = Math.max(from.lastArrivalMs, this.queue.localMs(from.life) + this.#delayMs(from.localHost, from.remoteHost));
+    const bytes = typeof parcel === 'string' ? 0 : parcel.length;
+    const leftMs = pass(this.#uplinks.get(from.localHost), this.queue.localMs(from.life), bytes);
+    const passedMs = pass(this.#downlinks.get(from.remoteHost), leftMs, bytes);
+    from.lastArrivalMs = Math.max(from.lastArrivalMs, passedMs + this.#delayMs(from.localHost, from.remoteHost));
     this.#arriveAt(from.lastArrivalMs, from);
     if (!from.peer.life.alive) this.#missPeer(from);
   }
@@ -254,4 +277,11 @@ export class SimulatedNetwork implements Carrier {
     });
     resolve(near);
   }
+}
+
+/** Returns when bytes that reach the link at `timeMs` have passed it. */
+function pass(link: NarrowLink | undefined, timeMs: number, bytes: number): number {
+  if (link === undefined || link.bytesPerMs === Infinity) return timeMs;
+  link.freeAtMs = Math.max(link.freeAtMs, timeMs) + bytes / link.bytesPerMs;
+  return link.freeAtMs;
 }
