@@ -1,5 +1,6 @@
 /** What a consumer fetches from one broker. A partition stays here until something changes, so an idle one costs a request nothing. */
 import { FetchSession, ZERO_TOPIC_ID, type BrokerNode, type FetchTarget, type SessionRequest } from '@millrace/network-client';
+import { FetchTimeouts } from './fetch-timeouts.js';
 
 interface Target extends FetchTarget {
   /** See `PartitionState`. */
@@ -11,6 +12,7 @@ interface Target extends FetchTarget {
 export class BrokerFetches {
   node: BrokerNode;
   readonly session: FetchSession = new FetchSession();
+  readonly timeouts: FetchTimeouts = new FetchTimeouts();
   /** Whether a request is in flight. */
   isBusy = false;
   /** If memory is short, the broker that has waited longest comes first. */

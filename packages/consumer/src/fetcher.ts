@@ -254,11 +254,11 @@ export class Fetcher {
       if (broker.targets.size === 0) return;
       const request = broker.nextRequest();
       const hasIds = !broker.topicNames.has(ZERO_TOPIC_ID);
-      const timeoutMs = this.#client.settings.requestTimeoutMs + this.#settings.fetchMaxWaitMs;
-      const response = await connection.send(fetchApi, fetchRequestOf(request, this.#settings, this.#maxWaitMs(), maxBytes), {
-        timeoutMs,
+      const fetching = connection.send(fetchApi, fetchRequestOf(request, this.#settings, this.#maxWaitMs(), maxBytes), {
+        maxWaitMs: this.#settings.fetchMaxWaitMs,
         ...(hasIds ? {} : { maxVersion: LAST_VERSION_BY_NAME }),
       });
+      const response = await broker.timeouts.count(this.#client, connection.where, fetching);
       if (session.onResponse(response.errorCode, response.sessionId)) this.#take(response, broker);
       else this.#onSessionOver(response.errorCode, this.#statesAt(broker));
     } catch (error) {

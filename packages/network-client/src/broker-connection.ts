@@ -19,7 +19,7 @@ export interface ConnectionSettings {
   platform: Platform;
   /** Sent with every request, unless it is null. */
   clientId: string | null;
-  /** How long a response may take, unless the call has a `timeoutMs` of its own. */
+  /** How long the broker may be silent while it owes a response, unless the call has a `timeoutMs` of its own. */
   requestTimeoutMs: number;
   connectTimeoutMs: number;
   /** A shorter limit for the broker's first sign of life: the TLS handshake, and the response to ApiVersions. */
@@ -39,8 +39,10 @@ export interface ConnectionSettings {
 }
 
 export interface SendOptions {
-  /** How long the response may take, counted from now. */
+  /** How long the whole response may take, counted from now. */
   timeoutMs?: number;
+  /** How long the request allows the broker to wait for data, as a fetch does. It is added to `requestTimeoutMs`. */
+  maxWaitMs?: number;
   /** Use no version above this one. */
   maxVersion?: number;
   /** Part of a login, so `holdWhile` does not hold it back. */
@@ -67,6 +69,9 @@ interface Call {
   deadlineMs: number;
   /** Without a timeout of its own, the time behind requests that get their responses does not count. */
   readonly isPatient: boolean;
+  readonly maxWaitMs: number | undefined;
+  /** It would have timed out, but the broker keeps sending. */
+  isOverdue: boolean;
   readonly memory: SendOptions['memory'];
   correlationId: number;
   readonly resolve: (response: unknown) => void;
@@ -85,6 +90,10 @@ export class BrokerConnection {
   readonly #onClose: ((error: Error) => void)[] = [];
   readonly #onDrain: (() => void)[] = [];
   readonly #traffic: ConnectionTraffic | undefined;
+  /** Nodes rely on a fixed limit to replace a slow peer, and kafkajs promises one. */
+  readonly #waitsForTransfers: boolean;
+  /** When the last bytes arrived. */
+  #heardMs = -Infinity;
   #supported: SupportedVersions | null = null;
   #correlationId = 0;
   #hasSentOneWay = false;
@@ -110,6 +119,7 @@ export class BrokerConnection {
     this.where = addressText(address);
     this.#settings = settings;
     this.#socket = socket;
+    this.#waitsForTransfers = settings.usesTls !== undefined && hooksOf(settings) === undefined;
     this.#traffic = settings.traffic?.open((address as Partial<BrokerNode>).nodeId ?? null);
     this.#frames = new FrameReader(
       settings.maxResponseBytes,
@@ -148,6 +158,11 @@ export class BrokerConnection {
   /** Requests that were sent and have no response yet. */
   get inFlightCount(): number {
     return this.#inFlight.length;
+  }
+
+  /** @internal Whether a request has outlasted its timeout, because bytes keep arriving. Fetches belong to no call, and do not count. */
+  get isOverdue(): boolean {
+    return this.#inFlight.some((call) => call.isOverdue && call.maxWaitMs === undefined);
   }
 
   /** The versions that the broker supports; `openConnection` sets them. */
@@ -190,8 +205,10 @@ export class BrokerConnection {
         version,
         message,
         startedMs,
-        deadlineMs: startedMs + this.throttledMs + (options.timeoutMs ?? this.#settings.requestTimeoutMs),
+        deadlineMs: startedMs + this.throttledMs + (options.timeoutMs ?? this.#settings.requestTimeoutMs + (options.maxWaitMs ?? 0)),
         isPatient: options.timeoutMs === undefined,
+        maxWaitMs: options.maxWaitMs,
+        isOverdue: false,
         memory: options.memory,
         correlationId: -1,
         resolve: resolve as (response: unknown) => void,
@@ -335,13 +352,15 @@ export class BrokerConnection {
   }
 
   #extended(call: Call): Call {
+    const progressMs = this.#waitsForTransfers ? Math.max(this.#lastUsedMs, this.#heardMs) : this.#lastUsedMs;
     if (call.isPatient)
-      call.deadlineMs = Math.max(call.deadlineMs, Math.max(this.#lastUsedMs, this.#throttledUntilMs) + this.#settings.requestTimeoutMs);
+      call.deadlineMs = Math.max(call.deadlineMs, Math.max(progressMs, this.#throttledUntilMs) + this.#settings.requestTimeoutMs);
     return call;
   }
 
   #onBytes(view: Uint8Array): void {
     if (this.#closed !== null) return;
+    this.#heardMs = this.#settings.platform.clock.monotonic();
     try {
       this.#frames.push(view);
     } catch (error) {
@@ -438,6 +457,11 @@ export class BrokerConnection {
     const nowMs = this.#settings.platform.clock.monotonic();
     let earliestMs = Infinity;
     for (const call of this.#inFlight) {
+      // Behind a narrow link, a large response would otherwise be cut off and requested again for ever.
+      if (call.deadlineMs <= nowMs && call.isPatient && this.#waitsForTransfers) {
+        call.deadlineMs = this.#heardMs + this.#settings.requestTimeoutMs;
+        call.isOverdue = true;
+      }
       if (call.deadlineMs > nowMs) earliestMs = Math.min(earliestMs, call.deadlineMs);
       else return this.close(new NetworkError('ETIMEDOUT', `no response to ${call.api.name} v${call.version} in time`));
     }

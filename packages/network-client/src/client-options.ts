@@ -146,7 +146,12 @@ export const clientOptionTable: OptionTable<ClientOptions> = {
     about:
       'SASL authentication, such as `{ mechanism, username, password }`: see [security](../../docs/security.md#authentication-with-sasl).',
   },
-  requestTimeoutMs: { type: 'number', default: 30_000, min: 1, about: 'The timeout for the response to a request.' },
+  requestTimeoutMs: {
+    type: 'number',
+    default: 30_000,
+    min: 1,
+    about: 'How long a broker may be silent while it owes a response. A response whose bytes keep arriving does not time out.',
+  },
   connectTimeoutMs: {
     type: 'number',
     default: 10_000,

@@ -115,6 +115,11 @@ export class ConnectionPool {
     return this.#hasConnected || this.#firstAttemptMs === null ? 0 : this.#settings.platform.clock.monotonic() - this.#firstAttemptMs;
   }
 
+  /** @internal Whether a request has outlasted its timeout, because bytes keep arriving. */
+  get isOverdue(): boolean {
+    return [...this.#entries.values()].some(({ connection }) => connection?.isOverdue === true);
+  }
+
   /** The level of a feature that the cluster has finalized, such as `transaction.version`; 0 if it has none. */
   finalizedLevel(feature: string): number {
     return this.#newest?.finalizedFeatures.get(feature)?.max ?? 0;

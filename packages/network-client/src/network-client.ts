@@ -16,6 +16,7 @@ import { Coordinators, type CoordinatorKeyType } from './coordinators.js';
 
 /** A broker knows of a new topic a moment late. After this long, a topic or partition that it does not know does not exist. */
 const UNKNOWN_TOPIC_MS = 5_000;
+const OVERDUE_CHECK_MS = 250;
 
 export interface ChannelOptions extends SendOptions {
   /** Requests on different channels use different connections, and so do not wait for each other. */
@@ -177,7 +178,20 @@ export class NetworkClient {
       else if (nextMs - (unknownSinceMs ??= clock.monotonic()) >= UNKNOWN_TOPIC_MS) throw error;
       return beforeRetry?.(error);
     };
-    return this.retryPolicy.run(() => attempt(deadlineMs - clock.monotonic()), beforeWait, this.#signal);
+    return this.retryPolicy.run(() => this.#within(deadlineMs, attempt(deadlineMs - clock.monotonic())), beforeWait, this.#signal);
+  }
+
+  /** An attempt may end after its call's deadline, because each request has a timeout. A response that keeps arriving has none. */
+  #within<T>(deadlineMs: number, attempt: Promise<T>): Promise<T> {
+    const { clock, timers } = this.platform;
+    return new Promise((resolve, reject) => {
+      const check = (): void => {
+        if (this.pool.isOverdue) reject(new NetworkError('ETIMEDOUT', 'a response is still arriving'));
+        else timer = timers.schedule(OVERDUE_CHECK_MS, check, { keepAlive: false });
+      };
+      let timer = timers.schedule(deadlineMs - clock.monotonic(), check, { keepAlive: false });
+      attempt.finally(() => timer.cancel()).then(resolve, reject);
+    });
   }
 
   close(): void {

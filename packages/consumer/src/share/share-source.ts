@@ -11,6 +11,7 @@ import {
   type ShareAcknowledgeResponse,
 } from '@millrace/protocol/messages/share-acknowledge';
 import { shareFetchApi, type ShareFetchRequest, type ShareFetchResponse } from '@millrace/protocol/messages/share-fetch';
+import { FetchTimeouts } from '../fetch-timeouts.js';
 import { AcquiredRecords, type AcknowledgementBatch } from './acquired-records.js';
 import type { ShareConsumerSettings } from './share-consumer-options.js';
 import { ShareSession, type SharePartition } from './share-session.js';
@@ -68,6 +69,7 @@ export class ShareSource {
   readonly #settings: ShareConsumerSettings;
   readonly #owner: SourceOwner;
   readonly #session: ShareSession = new ShareSession();
+  readonly #timeouts = new FetchTimeouts();
   #requests = 0;
   #last: Promise<void> = Promise.resolve();
   #notBeforeMs = 0;
@@ -158,8 +160,8 @@ export class ShareSource {
     };
     const { clock } = this.#client.platform;
     const sentMs = clock.monotonic();
-    const response = await connection
-      .send(shareFetchApi, request, { timeoutMs: this.#client.settings.requestTimeoutMs + maxWaitMs })
+    const response = await this.#timeouts
+      .count(this.#client, connection.where, connection.send(shareFetchApi, request, { maxWaitMs }))
       .catch((error: Error) => this.#onNoResponse(sent, error));
     if (!this.#continues(response)) {
       this.#report(sent, () => ({ code: response.errorCode, message: response.errorMessage }));
