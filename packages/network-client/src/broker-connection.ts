@@ -94,6 +94,7 @@ export class BrokerConnection {
   readonly #waitsForTransfers: boolean;
   /** When the last bytes arrived. */
   #heardMs = -Infinity;
+  #roundTripMs = Infinity;
   #supported: SupportedVersions | null = null;
   #correlationId = 0;
   #hasSentOneWay = false;
@@ -158,6 +159,11 @@ export class BrokerConnection {
   /** Requests that were sent and have no response yet. */
   get inFlightCount(): number {
     return this.#inFlight.length;
+  }
+
+  /** @internal The time of the fastest response, such as that to ApiVersions. */
+  get roundTripMs(): number {
+    return this.#roundTripMs;
   }
 
   /** @internal Whether a request has outlasted its timeout, because bytes keep arriving. Fetches belong to no call, and do not count. */
@@ -411,6 +417,7 @@ export class BrokerConnection {
     if (error !== null) return call.reject(error);
     const { throttleTimeMs = 0 } = response as { throttleTimeMs?: number };
     this.#lastUsedMs = platform.clock.monotonic();
+    this.#roundTripMs = Math.min(this.#roundTripMs, this.#lastUsedMs - startedMs);
     this.#traffic?.responded(api.name, this.#lastUsedMs - startedMs, throttleTimeMs);
     if (throttleTimeMs > 0 && clientWaits(api.name, version)) this.#holdBack(this.#lastUsedMs, throttleTimeMs);
     if (throttleTimeMs > 0 && events?.isObserved('throttle') === true)

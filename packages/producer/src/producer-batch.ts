@@ -266,7 +266,8 @@ export class ProducerBatch {
     const parts: BatchPart[] = [];
     for (let firstIndex = 0; firstIndex < this.recordCount; firstIndex += half) {
       const order = this.order + (parts.length === 0 ? 0 : 0.5 ** (this.#depth + 1));
-      const buffer = new Uint8Array(this.#buffer.length);
+      // The halves together reserve what the whole has reserved. One that needs more gets it from its builder.
+      const buffer = new Uint8Array(this.#buffer.length >> 1);
       const batch = new ProducerBatch({ ...this.format, maxBytes: Infinity }, order, this.createdMs, buffer);
       batch.#depth = this.#depth + 1;
       batch.#whole = { batch: this, firstIndex };

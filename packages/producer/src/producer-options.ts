@@ -17,7 +17,7 @@ export interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
   enableIdempotence?: boolean | undefined;
   /** How long a batch waits for more records. By default at most 5, and only while waiting gains records. */
   lingerMs?: number | undefined;
-  /** The size of a batch before compression, in bytes. A larger record gets a batch of its own. Default 16384. */
+  /** The size of a batch before compression, in bytes. By default 16384, and with idempotence up to 262144 while round trips are the limit. */
   batchSize?: number | undefined;
   /** The largest request, and so the largest record, in bytes. Default 1048576. */
   maxRequestSize?: number | undefined;
@@ -84,7 +84,7 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
     default: 16_384,
     isAutomatic: true,
     about:
-      'The size of a batch before compression, in bytes. A larger record gets a batch of its own. If you leave the option out, it begins at 16384.',
+      'The size of a batch before compression, in bytes. A larger record gets a batch of its own. If you leave the option out, batches have 16384, and those of an idempotent producer grow up to 262144 while a backlog waits for round trips. A number that you give always applies.',
   },
   maxRequestSize: {
     type: 'number',
@@ -193,6 +193,8 @@ export interface ProducerSettings {
   /** `lingerMs` is not given, so it is only the longest wait. */
   isLingerAdaptive: boolean;
   batchSize: number;
+  /** `batchSize` is not given, so it is only the smallest size. Without idempotence, the split of a grown batch could reorder records. */
+  growsBatches: boolean;
   maxRequestSize: number;
   compression: CodecName;
   compressionLevel: number | undefined;
@@ -256,6 +258,7 @@ export function producerSettings<K, V>(given: ProducerOptions<K, V>): ProducerSe
     requestTimeoutMs,
     deliveryTimeoutMs,
     batchSize: number('batchSize'),
+    growsBatches: isIdempotent && (options.batchSize ?? null) === null,
     maxRequestSize: number('maxRequestSize'),
     compression: options.compression ?? 'none',
     compressionLevel: options.compressionLevel,

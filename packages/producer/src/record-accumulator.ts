@@ -1,14 +1,13 @@
 /** Collects records in batches per partition, within `bufferMemory`. A record is encoded only once, into the bytes that are sent. */
 import type { Clock, Random } from '@millrace/platform';
 import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millrace/protocol';
+import { BatchSizes, type SizeSettings } from './batch-sizes.js';
 import { PartitionQueue } from './partition-queue.js';
 import { StickyPartition } from './partitioner.js';
 import { ProducerBatch, type BatchFormat } from './producer-batch.js';
 import type { ProducerIdentity } from './producer-identity.js';
 
-export interface AccumulatorSettings {
-  batchSize: number;
-  bufferMemory: number;
+export interface AccumulatorSettings extends SizeSettings {
   codec: number;
   compressionLevel: number | undefined;
 }
@@ -37,7 +36,10 @@ export class RecordAccumulator {
   readonly #random: Random;
   readonly #clock: Clock;
   readonly #topics = new Map<string, TopicQueues>();
-  readonly #spare: Uint8Array[] = [];
+  /** By the sizes that batches have had, of which there are at most five. */
+  readonly #spare = new Map<number, Uint8Array[]>();
+  #spareBytes = 0;
+  readonly sizes: BatchSizes;
   /** Partitions that have batches. Those sent to least recently come first. */
   readonly active: Set<PartitionQueue> = new Set();
   /** The application keeps the promises of its records and awaits them together, so native ones are cheaper than lazy ones. */
@@ -52,6 +54,7 @@ export class RecordAccumulator {
     this.#identity = identity;
     this.#random = random;
     this.#clock = clock;
+    this.sizes = new BatchSizes(settings, clock);
   }
 
   get usedBytes(): number {
@@ -99,10 +102,11 @@ export class RecordAccumulator {
       const index = open.append(timestamp, key, value, headers);
       if (index >= 0) return open;
     }
-    const size = Math.max(this.#settings.batchSize, BATCH_HEADER_BYTES + encodeRecordSize(key, value, headers));
+    const maxBytes = this.sizes.of(queue);
+    const size = Math.max(maxBytes, BATCH_HEADER_BYTES + encodeRecordSize(key, value, headers));
     // One batch is always allowed, or a record larger than `bufferMemory` could never be sent.
     if (this.#usedBytes > 0 && this.#usedBytes + size > this.#settings.bufferMemory) return null;
-    const batch = this.#newBatch(queue, size);
+    const batch = this.#newBatch(queue, size === maxBytes ? this.#buffer(size) : new Uint8Array(size), maxBytes);
     batch.append(timestamp, key, value, headers);
     return batch;
   }
@@ -123,8 +127,10 @@ export class RecordAccumulator {
     this.#usedBytes -= batch.reservedBytes;
     this.collectsPromises ||= batch.collectedPromises >= Math.max(MIN_COLLECTED_PROMISES, batch.recordCount / 2);
     const { buffer } = batch;
-    const hasRoom = (this.#spare.length + 1) * buffer.length <= Math.min(MAX_SPARE_BYTES, this.#settings.bufferMemory - this.#usedBytes);
-    if (isBufferFree && buffer.length === this.#settings.batchSize && hasRoom) this.#spare.push(buffer);
+    const spare = this.#spare.get(buffer.length);
+    if (!isBufferFree || spare === undefined || !this.#hasRoomForSpare(buffer.length)) return;
+    spare.push(buffer);
+    this.#spareBytes += buffer.length;
   }
 
   /** Counts the memory of one half of a batch that was split. */
@@ -132,15 +138,33 @@ export class RecordAccumulator {
     this.#usedBytes += batch.reservedBytes;
   }
 
-  #newBatch(queue: PartitionQueue, size: number): ProducerBatch {
-    const buffer = size === this.#settings.batchSize ? (this.#spare.pop() ?? new Uint8Array(size)) : new Uint8Array(size);
+  #hasRoomForSpare(bytes: number): boolean {
+    return this.#spareBytes + bytes <= Math.min(MAX_SPARE_BYTES, this.#settings.bufferMemory - this.#usedBytes);
+  }
+
+  #buffer(size: number): Uint8Array {
+    const spare = this.#spare.get(size)?.pop();
+    if (spare !== undefined) {
+      this.#spareBytes -= size;
+      return spare;
+    }
+    // Buffers of other sizes must not take the room of the one that is needed now.
+    if (!this.#hasRoomForSpare(size)) {
+      for (const buffers of this.#spare.values()) buffers.length = 0;
+      this.#spareBytes = 0;
+    }
+    if (!this.#spare.has(size)) this.#spare.set(size, []);
+    return new Uint8Array(size);
+  }
+
+  #newBatch(queue: PartitionQueue, buffer: Uint8Array, maxBytes: number): ProducerBatch {
     const { codec, compressionLevel } = this.#settings;
     const format = {
       topic: queue.topic,
       partition: queue.partition,
       codec,
       compressionLevel,
-      maxBytes: this.#settings.batchSize,
+      maxBytes,
       isTransactional: this.#identity?.isTransactional === true,
     };
     const batch = this.create(format, buffer);

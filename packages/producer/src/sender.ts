@@ -13,6 +13,7 @@ import { pacedRefresh } from '@millrace/network-client/internal';
 import type { Timer } from '@millrace/platform';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
 import { produceApi, type ProduceResponse } from '@millrace/protocol/messages/produce';
+import type { ResponseTimes } from './batch-sizes.js';
 import { Compressor } from './compressor.js';
 import { firstLingerState, lingerAfterRequest, type LingerState } from './linger.js';
 import { abortedRecord, type OpenTransaction } from './open-transaction.js';
@@ -315,6 +316,7 @@ export class Sender {
   #dueBatches(queues: PartitionQueue[], nowMs: number): OutgoingBatch[] {
     const due: OutgoingBatch[] = [];
     for (const queue of queues) {
+      this.#splitIfTooLarge(queue);
       const batch = queue.next();
       if (batch === undefined) continue;
       const dueInMs = this.#dueInMs(queue, nowMs);
@@ -367,8 +369,10 @@ export class Sender {
         for (const { queue, batch } of batches) this.#succeed(queue, batch, -1, -1);
         return;
       }
+      const sentMs = this.#client.platform.clock.monotonic();
       const response = await connection.send(produceApi, request, { maxVersion });
-      this.#settle(batches, response, topicNames);
+      const responseMs = this.#client.platform.clock.monotonic() - sentMs + response.throttleTimeMs;
+      this.#settle(batches, response, topicNames, { responseMs, roundTripMs: connection.roundTripMs });
     } catch (error) {
       this.#settleFailedRequest(batches, error as Error);
     } finally {
@@ -377,13 +381,19 @@ export class Sender {
     }
   }
 
-  #settle(batches: OutgoingBatch[], response: Decoded<ProduceResponse>, topicNames: ReadonlyMap<string, string>): void {
+  #settle(
+    batches: OutgoingBatch[],
+    response: Decoded<ProduceResponse>,
+    topicNames: ReadonlyMap<string, string>,
+    times: ResponseTimes,
+  ): void {
     const byPartition = new Map<string, PartitionResponse>();
     for (const topic of response.responses) {
       const name = topic.name === '' ? topicNames.get(topic.topicId) : topic.name;
       for (const partition of topic.partitionResponses) byPartition.set(`${partition.index} ${name}`, partition);
     }
     const nodes = response.nodeEndpoints;
+    const requestBytes = batches.reduce((sum, { batch }) => sum + batch.encodedBytes, 0);
     for (const { queue, batch } of batches) {
       const partition = byPartition.get(`${queue.partition} ${queue.topic}`);
       if (partition === undefined) {
@@ -392,6 +402,7 @@ export class Sender {
       }
       const { leaderId, leaderEpoch } = partition.currentLeader;
       if (leaderId >= 0) this.#client.metadata.learnLeader(queue.topic, queue.partition, leaderId, leaderEpoch, nodes);
+      if (partition.errorCode === ErrorCode.NONE) this.#accumulator.sizes.onAcknowledged(queue, batch, requestBytes, times);
       this.#settleBatch(queue, batch, partition);
     }
   }
@@ -399,12 +410,15 @@ export class Sender {
   #settleBatch(queue: PartitionQueue, batch: ProducerBatch, response: PartitionResponse): void {
     const { errorCode } = response;
     const isFirst = errorCode !== ErrorCode.NONE && queue.isFirst(batch);
-    const outcome = batchOutcome(errorCode, this.#identity, isFirst, batch.format.call === undefined ? batch.recordCount : 1);
+    // A grown batch can also exceed `segment.bytes`.
+    const exceedsSegment = errorCode === ErrorCode.RECORD_LIST_TOO_LARGE && this.#accumulator.sizes.isGrown(batch);
+    const recordCount = batch.format.call === undefined ? batch.recordCount : 1;
+    const outcome = exceedsSegment ? 'split' : batchOutcome(errorCode, this.#identity, isFirst, recordCount);
     batch.logStartOffset = response.logStartOffset;
     if (outcome === 'acknowledged')
       return this.#succeed(queue, batch, errorCode === ErrorCode.NONE ? response.baseOffset : -1, response.logAppendTimeMs);
     if (outcome === 'split')
-      return batch.isExpired ? this.#fail(queue, batch, this.#timeoutFailure(queue, null)) : this.#split(queue, batch);
+      return batch.isExpired ? this.#fail(queue, batch, this.#timeoutFailure(queue, null)) : this.#splitRefused(queue, batch);
     const failure = produceFailure(queue, errorCode, response.errorMessage);
     queue.seeksLeader = mayHaveMoved(errorCode);
     if (queue.seeksLeader) this.#refreshMetadata();
@@ -467,8 +481,23 @@ export class Sender {
     if (this.#countsAttempts) this.#failSome(queue, ({ createdMs, order }) => order > batch.order && createdMs <= untilMs, failure);
   }
 
-  #split(queue: PartitionQueue, batch: ProducerBatch): void {
+  #splitRefused(queue: PartitionQueue, batch: ProducerBatch): void {
     this.#metrics?.split();
+    if (this.#accumulator.sizes.isGrown(batch)) {
+      this.#accumulator.sizes.onRefused(batch);
+      // The broker also refuses the batches behind it, for the gap. The user did not ask for this size, so that uses up no `retries`.
+      for (const other of queue.inFlight) if (other.order >= batch.order) other.attempts--;
+    }
+    this.#split(queue, batch);
+  }
+
+  /** A batch that may have been written must stay whole, or the broker would not recognize it as a duplicate. */
+  #splitIfTooLarge(queue: PartitionQueue): void {
+    while (queue.waiting[0]?.attempts === 0 && this.#accumulator.sizes.isTooLarge(queue.waiting[0]))
+      this.#split(queue, queue.waiting.shift()!);
+  }
+
+  #split(queue: PartitionQueue, batch: ProducerBatch): void {
     const parts = batch.split().map((part) => part.batch);
     queue.replace(batch, parts);
     for (const part of parts) this.#accumulator.reserve(part);

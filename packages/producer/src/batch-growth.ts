@@ -1,0 +1,37 @@
+/**
+ * Decides how large the next batches of a partition are, for an idempotent producer without `batchSize`. Only five batches can be in flight,
+ * so small ones limit a partition to a few kilobytes for each round trip. Large ones help only if round trips are the limit: on a narrow link
+ * they cause timeouts, and a share worker downloads a whole batch for each part of it.
+ */
+export interface GrowthLimits {
+  readonly minBatchBytes: number;
+  readonly maxBatchBytes: number;
+  /** Requests of this size fill a distant link, however small their batches are. */
+  readonly maxRequestBytes: number;
+  /** A response that takes longer shows that the link, the broker or a quota is the limit. */
+  readonly maxTransferMs: number;
+}
+
+/** What the acknowledgement of a batch shows. */
+export interface BatchResponse {
+  /** Before compression. It can be far below the current size, because older batches are sent first. */
+  readonly batchBytes: number;
+  readonly requestBytes: number;
+  /** How much longer than a bare round trip the response took, with the time for which it throttles the client. */
+  readonly transferMs: number;
+  /** The partition's batches that are not sent yet. The last one is still being filled. */
+  readonly waitingBatches: number;
+}
+
+export function batchSizeAfterResponse(sizeBytes: number, response: BatchResponse, limits: GrowthLimits): number {
+  const { batchBytes, requestBytes, transferMs, waitingBatches } = response;
+  const hasBacklog = waitingBatches > 1;
+  const isUnderused = !hasBacklog && batchBytes < sizeBytes / 4;
+  if (isUnderused || transferMs > limits.maxTransferMs) return Math.max(limits.minBatchBytes, sizeBytes / 2);
+  const doubled = 2 * sizeBytes;
+  // A batch is sent long after its size was chosen, so the limits apply to the request that batches of the new size would make.
+  const factor = doubled / batchBytes;
+  const isWithinLimits =
+    doubled <= limits.maxBatchBytes && factor * requestBytes <= limits.maxRequestBytes && factor * transferMs <= limits.maxTransferMs;
+  return hasBacklog && isWithinLimits ? doubled : sizeBytes;
+}
