@@ -121,14 +121,25 @@ export class Fetcher {
     const unvalidated: PartitionState[] = [];
     for (const state of changed) {
       if (!state.isAssigned) this.#place(state, null);
-      else if (!this.#needsRecords(state)) state.fetchingFrom?.delete(state.key);
-      else {
+      else if (!this.#needsRecords(state)) {
+        state.fetchingFrom?.delete(state.key);
+        if (!state.hasPosition && !state.isPaused) this.#connectAhead(state);
+      } else {
         this.#place(state, this.#sourceOf(state, nowMs, unvalidated));
         if (state.fetchingFrom === null) continue;
       }
       changed.delete(state);
     }
     if (unvalidated.length > 0) this.#validator.validate(unvalidated);
+  }
+
+  /** While the coordinator looks up the committed offset, the connections open that will find or check the position, and fetch from it. */
+  #connectAhead({ topic, partition }: PartitionState): void {
+    const { metadata, pool } = this.#client;
+    const leader = metadata.view.leader(topic, partition);
+    if (leader === undefined) return;
+    pool.connectAhead(leader);
+    pool.connectAhead(leader, CHANNEL);
   }
 
   /** Returns null if the partition has to wait. */

@@ -136,7 +136,8 @@ test('a partition that gets another leader while the connection opens is not fet
       expect(former.seen.get('ApiVersions')).toBe(handshakes + 1);
       expect(world.fetches(former)).toBe(0);
     },
-    { clientRack: '', metadataMaxAgeMs: 100 },
+    // Below the shortest pause between refreshes, so that one follows the other while the connection opens.
+    { clientRack: '', metadataMaxAgeMs: 50 },
   );
 });
 

@@ -13,6 +13,8 @@ import type { BrokerConnection } from './broker-connection.js';
 import type { ConnectionPool } from './connection-pool.js';
 
 const CONTROLLERS = 2;
+/** A consumer sends up to this many before its first fetch. More of them suggest that the bootstrap broker has stale metadata. */
+const STARTUP_REQUESTS = 4;
 
 export interface MetadataQuestion {
   /** Null asks for all topics. */
@@ -31,6 +33,7 @@ export class ClusterMetadata {
   #allowAutoTopicCreation = true;
   #view: ClusterView = ClusterView.empty;
   #updatedAtMs = -Infinity;
+  #responses = 0;
   #refreshing: Promise<ClusterView> | null = null;
   #again: Promise<ClusterView> | null = null;
 
@@ -142,6 +145,7 @@ export class ClusterMetadata {
         const connection = await this.#pool.connection(node);
         const response = this.#settings.usesControllers ? await controllersOf(connection) : await connection.send(metadataApi, request);
         if (response.errorCode !== ErrorCode.NONE) throw new KafkaError(response.errorCode, `Metadata from ${connection.where}`);
+        this.#responses++;
         return response;
       } catch (error) {
         if (!(error instanceof NetworkError || error instanceof KafkaError)) throw error;
@@ -185,12 +189,15 @@ export class ClusterMetadata {
 
   /**
    * The known brokers, then the bootstrap addresses, each beginning with a random one, so that many clients do not all ask the same broker.
+   * A client that starts begins with the connection that it has.
    * Those with the most failures come last: an attempt waits out their backoff, while another broker knows already who leads instead of them.
    */
   #candidates(): BrokerNode[] {
     const known = [...this.#view.brokers.values()];
     const bootstrap = this.#settings.bootstrap.map((address, index) => ({ ...address, nodeId: -1 - index, rack: null }));
-    const all = [...this.#fromRandom(known), ...this.#fromRandom(bootstrap)];
+    const first = this.#responses < STARTUP_REQUESTS ? this.#pool.bootstrapConnection : null;
+    const isFirst = (node: BrokerNode): number => Number(first !== null && this.#pool.openedConnection(node) === first);
+    const all = [...this.#fromRandom(known), ...this.#fromRandom(bootstrap)].toSorted((one, other) => isFirst(other) - isFirst(one));
     const throttledMs = (node: BrokerNode): number => this.#pool.openedConnection(node)?.throttledMs ?? 0;
     return all.toSorted((one, other) => this.#pool.failures(one) - this.#pool.failures(other) || throttledMs(one) - throttledMs(other));
   }

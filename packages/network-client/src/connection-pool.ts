@@ -34,6 +34,8 @@ const UNSERVED_UNTIL_WARNING = 3;
 const ATTEMPTS_BETWEEN_WARNINGS = 60;
 /** How long a bootstrap address may stay silent while another one has not been tried. */
 const FIRST_RESPONSE_MS = 2_000;
+/** How long the first connection is preferred. Later it may lead to a broker that has left the cluster. */
+const STARTUP_MS = 5_000;
 
 interface Entry {
   connection: BrokerConnection | null;
@@ -62,6 +64,7 @@ export class ConnectionPool {
   readonly #reached = new Set<string>();
   #firstAttemptMs: number | null = null;
   #hasConnected = false;
+  #first: { readonly connection: BrokerConnection; readonly untilMs: number } | null = null;
   /** From the connection that knew the latest features of the cluster. */
   #newest: SupportedVersions | null = null;
   #maxIdleMs: number | null = null;
@@ -102,6 +105,18 @@ export class ConnectionPool {
   /** The open connection, without opening one. */
   openedConnection(node: BrokerNode, channel: string = ''): BrokerConnection | null {
     return this.#entries.get(`${node.nodeId} ${addressText(node)} ${channel}`)?.connection ?? null;
+  }
+
+  /** @internal Opens a connection that will be needed soon. A failure is left to the request that needs it. */
+  connectAhead(node: BrokerNode, channel: string = ''): void {
+    this.connection(node, channel).catch(() => {});
+  }
+
+  /** @internal The connection to the bootstrap address, while the client starts. Quick requests use it instead of waiting for another one. */
+  get bootstrapConnection(): BrokerConnection | null {
+    if (this.#first === null || this.#settings.platform.clock.monotonic() >= this.#first.untilMs) return null;
+    const { connection } = this.#first;
+    return connection.isOpen && connection.throttledMs === 0 ? connection : null;
   }
 
   /** How often in a row connections to this address ended or could not be opened. The next attempt waits longer with each failure. */
@@ -168,6 +183,7 @@ export class ConnectionPool {
       if (this.#maxIdleMs !== null) connection.limitIdleTime(this.#maxIdleMs);
       if (connection.supported.finalizedFeaturesEpoch >= (this.#newest?.finalizedFeaturesEpoch ?? -1)) this.#newest = connection.supported;
       const isFirst = !this.#hasConnected;
+      if (isFirst) this.#first = { connection, untilMs: clock.monotonic() + STARTUP_MS };
       this.#onConnected(connection.where);
       if (isFirst) this.onReady?.(connection.supported);
       connection.onClose((error) => {

@@ -49,7 +49,7 @@ export class NetworkClient {
     this.pool =
       view?.of.pool ?? new ConnectionPool({ ...settings, maxInFlightRequests, events: this.events, trafficOf: () => this.traffic });
     this.metadata = view?.of.metadata ?? new ClusterMetadata(settings, this.pool);
-    this.coordinators = view?.of.coordinators ?? new Coordinators((api, message) => this.sendToAny(api, message));
+    this.coordinators = view?.of.coordinators ?? new Coordinators((api, message) => this.sendSoon(api, message));
     const rule = hooksOf(settings)?.retryRule ?? new Backoff(this.platform.random, settings.retryBackoffMs, settings.retryBackoffMaxMs);
     this.retryPolicy = view?.of.retryPolicy ?? new RetryPolicy(this.platform, rule);
   }
@@ -122,6 +122,25 @@ export class NetworkClient {
     const failures = brokers.map((node) => this.pool.failures(node));
     const best = brokers.filter((_, index) => failures[index] === Math.min(...failures));
     return this.send(best[this.platform.random.below(best.length)]!, api, message, options);
+  }
+
+  /** @internal As `sendToAny`, but a client that starts uses its bootstrap connection. Only for requests that a broker does not hold. */
+  async sendSoon<Request, Response>(
+    api: Api<Request, Response>,
+    message: Versioned<Request>,
+    options: SendOptions = {},
+  ): Promise<Decoded<Response>> {
+    if (this.metadata.view.brokers.size === 0) await this.#bootstrap();
+    const connection = this.pool.bootstrapConnection;
+    return connection === null ? this.sendToAny(api, message, options) : connection.send(api, message, options);
+  }
+
+  /** Resolves as soon as a connection has opened, so that a request can follow the first Metadata without waiting for its response. */
+  #bootstrap(): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      const stopListening = this.events.on('connect', resolve);
+      this.metadata.refresh().finally(stopListening).then(resolve, reject);
+    });
   }
 
   /** Sends to the controller that Metadata names. With KRaft this is any broker, which forwards the request, so another one does as well. */

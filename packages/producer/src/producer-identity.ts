@@ -64,7 +64,7 @@ export class ProducerIdentity {
   async #requestId(timeoutMs: number): Promise<void> {
     const attempt = async (): Promise<void> => {
       const message = { transactionalId: null, transactionTimeoutMs: 0x7fff_ffff };
-      const response = await this.#client.sendToAny(initProducerIdApi, message, { maxVersion: INIT_PRODUCER_ID_MAX_VERSION });
+      const response = await this.#client.sendSoon(initProducerIdApi, message, { maxVersion: INIT_PRODUCER_ID_MAX_VERSION });
       if (response.errorCode !== ErrorCode.NONE) throw idFailure(response.errorCode);
       this.producerId = response.producerId;
       this.epoch = response.producerEpoch;

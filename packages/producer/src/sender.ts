@@ -566,6 +566,10 @@ export class Sender {
   async #obtainIdentity(identity: ProducerIdentity): Promise<void> {
     if (this.#isObtainingIdentity) return;
     this.#isObtainingIdentity = true;
+    for (const { topic, partition } of this.#accumulator.active) {
+      const leader = this.#client.metadata.view.leader(topic, partition);
+      if (leader !== undefined) this.#client.pool.connectAhead(leader, CHANNEL);
+    }
     try {
       await identity.obtain(this.#settings.deliveryTimeoutMs);
     } catch (error) {
