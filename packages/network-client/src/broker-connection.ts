@@ -36,6 +36,8 @@ export interface ConnectionSettings {
   traffic?: Traffic;
   /** Closes the connection after this long without a request. Undefined or -1: never. */
   connectionsMaxIdleMs?: number;
+  /** @internal Called when the broker begins to owe a connection or a response. */
+  onOwed?: () => void;
 }
 
 export interface SendOptions {
@@ -92,7 +94,6 @@ export class BrokerConnection {
   readonly #traffic: ConnectionTraffic | undefined;
   /** Nodes rely on a fixed limit to replace a slow peer, and kafkajs promises one. */
   readonly #waitsForTransfers: boolean;
-  /** When the last bytes arrived. */
   #heardMs = -Infinity;
   #roundTripMs = Infinity;
   #supported: SupportedVersions | null = null;
@@ -159,6 +160,17 @@ export class BrokerConnection {
   /** Requests that were sent and have no response yet. */
   get inFlightCount(): number {
     return this.#inFlight.length;
+  }
+
+  /** @internal When the last bytes arrived. */
+  get heardMs(): number {
+    return this.#heardMs;
+  }
+
+  /** @internal When the broker could have begun the next response at the latest; Infinity if it owes none. */
+  get owedMs(): number {
+    const [call] = this.#inFlight;
+    return call === undefined ? Infinity : Math.max(call.startedMs, this.#heardMs, this.#throttledUntilMs) + (call.maxWaitMs ?? 0);
   }
 
   /** @internal The time of the fastest response, such as that to ApiVersions. */
@@ -346,6 +358,7 @@ export class BrokerConnection {
     this.#socket.writeAll(frame);
     this.#traffic?.sent(sizeOf(frame));
     this.#watch(call.deadlineMs);
+    this.#settings.onOwed?.();
     hooksOf(this.#settings)?.onSent(this, call);
   }
 

@@ -38,8 +38,11 @@ const FIRST_RESPONSE_MS = 2_000;
 const STARTUP_MS = 5_000;
 
 interface Entry {
+  readonly address: string;
   connection: BrokerConnection | null;
   opening: Promise<BrokerConnection> | null;
+  /** The attempt to connect that is under way, after its backoff. */
+  attempt: { readonly sinceMs: number; readonly abort: (reason: Error) => void } | null;
   failures: number;
   /** How many attempts in a row timed out. */
   timeouts: number;
@@ -86,8 +89,10 @@ export class ConnectionPool {
     let entry = this.#entries.get(key);
     if (entry === undefined) {
       entry = {
+        address: addressText(node),
         connection: null,
         opening: null,
+        attempt: null,
         failures: 0,
         timeouts: 0,
         unserved: 0,
@@ -135,6 +140,31 @@ export class ConnectionPool {
     return [...this.#entries.values()].some(({ connection }) => connection?.isOverdue === true);
   }
 
+  /** @internal By address: since when a broker that owes a response or a connection has sent nothing, on any connection. */
+  silentSinceMs(): Map<string, number> {
+    const sinceMs = new Map<string, number>();
+    for (const { address, connection, attempt } of this.#entries.values()) {
+      const owedMs = connection?.owedMs ?? attempt?.sinceMs ?? Infinity;
+      if (owedMs < (sinceMs.get(address) ?? Infinity)) sinceMs.set(address, owedMs);
+    }
+    for (const { address, connection } of this.#entries.values())
+      if (connection !== null && connection.heardMs > (sinceMs.get(address) ?? Infinity)) sinceMs.set(address, connection.heardMs);
+    return sinceMs;
+  }
+
+  /** @internal Ends the connections to an address, and the attempts to open one. */
+  disconnect(address: string, reason: NetworkError): void {
+    if (!this.#unreachable.has(address)) {
+      this.#settings.platform.logger.warn(`closing the connections to ${address}`, { error: reason.message });
+      this.#unreachable.set(address, 'failed');
+    }
+    for (const entry of this.#entries.values()) {
+      if (entry.address !== address) continue;
+      entry.attempt?.abort(reason);
+      entry.connection?.close(reason);
+    }
+  }
+
   /** The level of a feature that the cluster has finalized, such as `transaction.version`; 0 if it has none. */
   finalizedLevel(feature: string): number {
     return this.#newest?.finalizedFeatures.get(feature)?.max ?? 0;
@@ -167,12 +197,13 @@ export class ConnectionPool {
       const traffic = this.#settings.trafficOf?.(channel);
       const { connectTimeoutMs: firstMs, connectTimeoutMaxMs = firstMs } = this.#settings;
       const connectTimeoutMs = backoffMs(entry.timeouts + 1, firstMs, connectTimeoutMaxMs);
-      const connection = await openLike(this.#newest, node, {
+      const opening = openLike(this.#newest, node, {
         ...this.#settings,
         connectTimeoutMs,
         ...this.#hurryFor(node),
         ...(traffic !== undefined && { traffic }),
       });
+      const connection = await this.#attempt(entry, opening);
       if (this.#closed) {
         connection.close();
         throw new NetworkError('ECONNABORTED', `connecting to ${addressText(node)}: this client is closed`);
@@ -202,7 +233,20 @@ export class ConnectionPool {
       throw failure;
     } finally {
       entry.opening = null;
+      entry.attempt = null;
     }
+  }
+
+  #attempt(entry: Entry, opening: Promise<BrokerConnection>): Promise<BrokerConnection> {
+    return new Promise((resolve, reject) => {
+      const abort = (reason: Error): void => {
+        reject(reason);
+        opening.then((connection) => connection.close(reason), reject);
+      };
+      entry.attempt = { sinceMs: this.#settings.platform.clock.monotonic(), abort };
+      this.#settings.onOwed?.();
+      opening.then(resolve, reject);
+    });
   }
 
   /**

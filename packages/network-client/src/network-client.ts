@@ -11,6 +11,7 @@ import type { ClientSettings } from './client-options.js';
 import { ClusterMetadata } from './cluster-metadata.js';
 import { hooksOf } from './connection-hooks.js';
 import { ConnectionPool } from './connection-pool.js';
+import { SilentBrokers } from './silent-brokers.js';
 import { Traffic } from './traffic.js';
 import { Coordinators, type CoordinatorKeyType } from './coordinators.js';
 
@@ -32,6 +33,7 @@ export class NetworkClient {
   readonly events: EventEmitter;
   readonly traffic: Traffic;
   readonly retryPolicy: RetryPolicy;
+  readonly #silent: SilentBrokers;
   readonly #signal: AbortSignal | undefined;
 
   /** A client with events of its own passes an emitter that knows their names. `view` is for `withSignal`. */
@@ -46,9 +48,10 @@ export class NetworkClient {
     this.platform = settings.platform;
     this.events = events ?? new EventEmitter(settings.clientId, settings.platform.logger, clientEventNames);
     this.traffic = view?.of.traffic ?? new Traffic(settings.platform.clock);
-    this.pool =
-      view?.of.pool ?? new ConnectionPool({ ...settings, maxInFlightRequests, events: this.events, trafficOf: () => this.traffic });
+    const observers = { events: this.events, trafficOf: (): Traffic => this.traffic, onOwed: (): void => this.#silent.watch() };
+    this.pool = view?.of.pool ?? new ConnectionPool({ ...settings, maxInFlightRequests, ...observers });
     this.metadata = view?.of.metadata ?? new ClusterMetadata(settings, this.pool);
+    this.#silent = view === undefined ? new SilentBrokers(settings, this.pool, this.metadata) : view.of.#silent;
     this.coordinators = view?.of.coordinators ?? new Coordinators((api, message) => this.sendSoon(api, message));
     const rule = hooksOf(settings)?.retryRule ?? new Backoff(this.platform.random, settings.retryBackoffMs, settings.retryBackoffMaxMs);
     this.retryPolicy = view?.of.retryPolicy ?? new RetryPolicy(this.platform, rule);
@@ -216,6 +219,7 @@ export class NetworkClient {
   close(): void {
     this.retryPolicy.end();
     this.pool.close();
+    this.#silent.stop();
   }
 
   [Symbol.dispose](): void {
