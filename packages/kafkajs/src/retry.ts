@@ -3,6 +3,7 @@ import type { RetryRule } from '@millrace/network-client/internal';
 import type { Platform } from '@millrace/platform';
 import { MAX_INT32, refuse } from './arguments.js';
 import { KafkaJSNumberOfRetriesExceeded } from './errors.js';
+import type { SilentOutage } from './silent-outage.js';
 import type { RetryOptions } from './types/client.js';
 
 type Numbers = Required<Omit<RetryOptions, 'restartOnFailure'>>;
@@ -16,6 +17,8 @@ const GROWING_WAITS = 64;
 
 export class Retry implements RetryRule {
   readonly numbers: Numbers;
+  /** Set for a producer that has connected. */
+  outage: SilentOutage | null = null;
   readonly #platform: Platform;
 
   constructor(platform: Platform, options: RetryOptions) {
@@ -42,6 +45,10 @@ export class Retry implements RetryRule {
   afterFailures(failures: number): number {
     const { factor, maxRetryTime } = this.numbers;
     return Math.ceil(Math.min(maxRetryTime, this.#plainMs(failures - 1) * (1 + factor * (2 * this.#platform.random.float() - 1))));
+  }
+
+  isExcused(failure: Error, ageMs: number): boolean {
+    return this.outage?.isExcused(failure, ageMs) === true;
   }
 
   exceeded(last: Error): KafkaJSNumberOfRetriesExceeded {

@@ -140,7 +140,8 @@ export class ClusterMetadata {
     };
     let failure: Error | null = null;
     let refusal: KafkaError | null = null;
-    for (const node of this.#candidates()) {
+    const left = this.#candidates();
+    for (let node = left.shift(); node !== undefined; node = left.shift()) {
       try {
         const connection = await this.#pool.connection(node);
         const response = this.#settings.usesControllers ? await controllersOf(connection) : await connection.send(metadataApi, request);
@@ -150,6 +151,8 @@ export class ClusterMetadata {
       } catch (error) {
         if (!(error instanceof NetworkError || error instanceof KafkaError)) throw error;
         failure = error;
+        // An address can be in the list twice, as that of a broker and for the bootstrap.
+        left.sort((one, other) => this.#pool.failures(one) - this.#pool.failures(other));
         if (error instanceof KafkaError && permanent.has(error.code)) refusal ??= error;
       }
     }

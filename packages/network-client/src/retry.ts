@@ -14,6 +14,8 @@ export interface RetryRule {
   readonly retries?: number;
   /** The wait after this many failures in a row. */
   afterFailures(failures: number): number;
+  /** Whether this failure of a call of this age does not count against `retries`. */
+  isExcused?(failure: Error, ageMs: number): boolean;
 }
 
 /** All retries of one client follow its policy, so that closing the client reaches each of them. */
@@ -50,7 +52,7 @@ export class RetryPolicy {
     const begunMs = clock.monotonic();
     const isOverIn = (waitMs: number): boolean =>
       this.#ending !== null && clock.monotonic() + waitMs >= Math.max(begunMs, this.#ending.sinceMs) + this.#ending.graceMs;
-    for (let retryCount = 0; ; retryCount++) {
+    for (let retryCount = 0; ;) {
       try {
         signal?.throwIfAborted();
         return await attempt(retryCount);
@@ -58,7 +60,9 @@ export class RetryPolicy {
         signal?.throwIfAborted();
         const waitMs = rule.afterFailures(retryCount + 1);
         if (isOverIn(waitMs)) this.end();
-        if (retryCount >= (rule.retries ?? Infinity) || isOverIn(0)) throw error;
+        const counts = rule.isExcused?.(error as Error, clock.monotonic() - begunMs) !== true;
+        if ((counts && retryCount >= (rule.retries ?? Infinity)) || isOverIn(0)) throw error;
+        if (counts) retryCount++;
         await beforeWait?.(error as Error, waitMs);
         if (!isOverIn(waitMs)) await this.#ended.wait(waitMs, signal);
         if (isOverIn(0)) throw error;

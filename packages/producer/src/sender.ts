@@ -299,11 +299,17 @@ export class Sender {
     } catch (error) {
       const { metadata } = this.#client;
       const ledThere = queues.filter(({ topic, partition }) => metadata.view.leader(topic, partition)?.nodeId === node.nodeId);
-      this.#failAttempt(ledThere, error as Error);
+      const failed = ledThere.filter(({ waiting }) => waiting[0] === undefined || !this.#isExcused(waiting[0], error as Error));
+      this.#failAttempt(failed, error as Error);
     } finally {
       this.#connecting.delete(node.nodeId);
       this.wake();
     }
+  }
+
+  #isExcused({ createdMs }: ProducerBatch, failure: Error): boolean {
+    const { retryPolicy, platform } = this.#client;
+    return !retryPolicy.isEnding && retryPolicy.rule.isExcused?.(failure, platform.clock.monotonic() - createdMs) === true;
   }
 
   #failAttempt(queues: PartitionQueue[], failure: Error): void {
@@ -478,7 +484,8 @@ export class Sender {
   #giveUp(queue: PartitionQueue, batch: ProducerBatch, failure: Error): void {
     const untilMs = this.#client.retryPolicy.isEnding ? Infinity : batch.failedMs;
     this.#fail(queue, batch, failure);
-    if (this.#countsAttempts) this.#failSome(queue, ({ createdMs, order }) => order > batch.order && createdMs <= untilMs, failure);
+    const hasWaited = (other: ProducerBatch): boolean => other.order > batch.order && other.createdMs <= untilMs;
+    if (this.#countsAttempts) this.#failSome(queue, (other) => hasWaited(other) && !this.#isExcused(other, failure), failure);
   }
 
   #splitRefused(queue: PartitionQueue, batch: ProducerBatch): void {

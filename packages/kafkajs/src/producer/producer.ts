@@ -5,6 +5,7 @@ import { amount, checkFunction, checkName, MAX_INT32, refuse } from '../argument
 import { ClusterLink, type Shared } from '../cluster-link.js';
 import { KafkaJSError, KafkaJSNonRetriableError } from '../errors.js';
 import { Events, producerEvents } from '../events.js';
+import { SilentOutage } from '../silent-outage.js';
 import type { Producer, ProducerConfig, Transaction } from '../types/producer.js';
 import { Partitioners } from './partitioners.js';
 import { checkedBatch, send, type SendParts } from './send.js';
@@ -60,7 +61,10 @@ export function createProducer(shared: Shared, config: ProducerConfig): Producer
 
   const join = async (): Promise<Connected> => {
     const client = await link.connect();
-    if (connected?.client !== client) connected = { link, client, partitioner, core: coreOf(client, null) };
+    if (connected?.client !== client) {
+      connected = { link, client, partitioner, core: coreOf(client, null) };
+      link.retry.outage = new SilentOutage(client, link.retry.retries);
+    }
     client.metadata.isUnused = (topic) => cores().every((core) => core.isUnused(topic));
     return connected;
   };
