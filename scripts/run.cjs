@@ -26,7 +26,7 @@ var stopping = [];
 var doubtful = [];
 if (script === 'bench' && npmScript.startsWith('bench')) {
   stopping = keptByNpm(
-    'quick cluster rounds seconds loads chart compare compare-pid broker broker-pid warm-pages bootstrap-server command-config ' +
+    'quick cluster rounds round-trip seconds loads chart compare compare-pid broker broker-pid warm-pages bootstrap-server command-config ' +
       'workload rate replication-factor max-gigabytes record-size partitions compression client-processes kafkajs',
   );
   doubtful = keptByNpm('json directory source report');

@@ -8,16 +8,18 @@ import { ratioChart } from '../chart.js';
 import { ChildModule } from '../load/child-process.js';
 import { describeMachine, machineLine } from '../machine.js';
 import { createTopic } from '../macro/broker-calls.js';
-import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
+import { brokerCommand, freePorts, HOST, startMillrace } from '../macro/millrace-process.js';
 import { inTurns, type Outcome } from '../macro/target.js';
 import { formatNumber, formatTable } from '../table.js';
 import { workDirectory } from '../work-directory.js';
 import type { ClientJob, Library, Rates } from './client-process.js';
+import { openDistantLink, type DistantLink } from './distant-link.js';
 import { measureServices, serviceTable } from './services.js';
 
 const USAGE = `npm run bench:clients -- [options]
 
   --broker HOST:PORT      use this running broker in place of starting one
+  --round-trip MS         put this delay between the clients and the broker, and run the services' jobs for a distance
   --rounds N              how often each job is measured (default: 5)
   --quick                 one round with a tenth of the records
   --kafkajs               only kafkajs and @millrace/kafkajs
@@ -29,6 +31,8 @@ const USAGE = `npm run bench:clients -- [options]
 const processFile = fileURLToPath(new URL('client-process.ts', import.meta.url));
 /** Otherwise a round of ours with small records would last half a second, much of it before V8 has compiled the code. The others take 2 to 15 s. */
 const MORE_SMALL_RECORDS = 4;
+/** Beyond it, the connection timeout of kafkajs ends its jobs. */
+const MAX_ROUND_TRIP_MS = 500;
 // The consumers read what the producers wrote, so the order matters.
 const jobs = [
   { work: 'produce', valueBytes: 100, records: 500_000 },
@@ -41,6 +45,7 @@ const jobs = [
 const { values } = parseArgs({
   options: {
     broker: { type: 'string' },
+    'round-trip': { type: 'string' },
     rounds: { type: 'string', default: '5' },
     quick: { type: 'boolean', default: false },
     kafkajs: { type: 'boolean', default: false },
@@ -62,6 +67,14 @@ if (values.only !== undefined && !['services', 'throughput'].includes(values.onl
 if (values.only === 'services' && (values.kafkajs || values.chart !== undefined))
   throw new TypeError('--kafkajs and --chart apply to the throughput, which --only services leaves out');
 if (!Number.isSafeInteger(rounds) || rounds < 1) throw new RangeError(`--rounds: ${values.rounds} is not a number from 1`);
+const roundTripMs = values['round-trip'] === undefined ? null : Number(values['round-trip']);
+if (roundTripMs !== null && (!/^\d+$/.test(values['round-trip']!) || roundTripMs > MAX_ROUND_TRIP_MS))
+  throw new RangeError(`--round-trip ${values['round-trip']}: expected whole milliseconds from 0 to ${MAX_ROUND_TRIP_MS}`);
+if (roundTripMs !== null && values.broker !== undefined)
+  throw new TypeError('--round-trip needs a broker that announces the delayed address, so it cannot be combined with --broker');
+/** At a distance, the other libraries need minutes for the throughput's records, so that part runs only on request. */
+const hasThroughput =
+  values.only === 'throughput' || values.kafkajs || values.chart !== undefined || (values.only === undefined && roundTripMs === null);
 
 async function measure(job: ClientJob): Promise<Rates> {
   const child = new ChildModule(processFile, [], { source: false });
@@ -84,16 +97,20 @@ interface ThroughputResult {
   readonly aliasProcessorRatio: number;
 }
 
-async function run(broker: string): Promise<void> {
+/** @param near the broker's address without the delay, for creating topics */
+async function run(broker: string, near: string = broker): Promise<void> {
   const machine = describeMachine();
-  console.log(`Machine: ${machineLine(machine)}\nOn ${broker}, medians of ${rounds} round(s), lowest–highest in brackets.\n`);
-  const address = remoteAddressOf(broker);
+  const distance = roundTripMs === null ? '' : ` with a round trip of ${roundTripMs} ms`;
+  console.log(`Machine: ${machineLine(machine)}\nOn ${broker}${distance}, medians of ${rounds} round(s), lowest–highest in brackets.\n`);
+  const address = remoteAddressOf(near);
   if (address === null) throw new Error(`${broker} is not an address (host:port)`);
   const hasServices = values.only !== 'throughput' && !values.kafkajs;
-  const services = hasServices ? await measureServices(address, names, { rounds, isQuick: values.quick }) : [];
+  const services = hasServices
+    ? await measureServices(address, names, { broker, rounds, isQuick: values.quick, isDistant: roundTripMs !== null })
+    : [];
   if (hasServices) console.log(`${serviceTable(names, services)}\n`);
-  const results = values.only === 'services' ? [] : await compareThroughput(broker, address);
-  const report = { takenAt: new Date().toISOString(), machine, rounds, results, services };
+  const results = hasThroughput ? await compareThroughput(broker, address) : [];
+  const report = { takenAt: new Date().toISOString(), machine, rounds, roundTripMs, results, services };
   if (values.json !== undefined) writeFileSync(values.json, `${JSON.stringify(report, null, 2)}\n`);
   if (values.chart !== undefined) writeFileSync(values.chart, ratioChart('Rate of @millrace over the better of the two others', results));
 }
@@ -144,10 +161,15 @@ if (values.help) console.log(USAGE);
 else if (values.broker !== undefined) await run(values.broker);
 else {
   const directory = workDirectory(null);
-  const broker = await startMillrace(brokerCommand(false), directory);
+  const distant = { host: HOST, port: (await freePorts(1))[0]! };
+  const settings = roundTripMs === null ? [] : [`advertised.listeners=PLAINTEXT://${addressText(distant)}`];
+  const broker = await startMillrace(brokerCommand(false), directory, settings);
+  let link: DistantLink | null = null;
   try {
-    await run(addressText(broker.address));
+    if (roundTripMs !== null) link = await openDistantLink(distant, broker.address, roundTripMs);
+    await run(addressText(link === null ? broker.address : distant), addressText(broker.address));
   } finally {
+    link?.close();
     await broker.stop();
     rmSync(directory, { recursive: true, force: true });
   }

@@ -49,6 +49,11 @@ const works = {
     await connectedProducer(job);
     return measurement.figures(1);
   },
+  async join(job: ServiceJob): Promise<ServiceFigures> {
+    const measurement = new Measurement();
+    await handle({ ...job, seconds: Infinity }, 0, 1);
+    return measurement.figures(1);
+  },
   serial: (job: ServiceJob): Promise<ServiceFigures> => callers(job, 1, (send) => send([newRecord()])),
   callers: (job: ServiceJob): Promise<ServiceFigures> => callers(job, 100, workAndSend),
   batches: (job: ServiceJob): Promise<ServiceFigures> => callers(job, 5, sendBatch),

@@ -1,5 +1,4 @@
 /** Compares the client libraries in the programs that users write, with default options. */
-import { addressText } from '@millrace/text/internal/address';
 import type { Address } from '../arguments.js';
 import { ChildModule } from '../load/child-process.js';
 import { createTopic, deleteTopic } from '../macro/broker-calls.js';
@@ -14,6 +13,8 @@ interface ServiceRow {
   readonly name: string;
   readonly work: ServiceJob['work'];
   readonly figure: keyof ServiceFigures;
+  /** Default: `PARTITIONS`. */
+  readonly partitions?: number;
 }
 
 export interface ServiceResult extends ServiceRow {
@@ -23,24 +24,49 @@ export interface ServiceResult extends ServiceRow {
 
 const PARTITIONS = 12;
 
-const rows: readonly ServiceRow[] = [
+const onePartition: ServiceRow = {
+  name: 'sends of 1,000 records to one partition, a second',
+  work: 'batches',
+  figure: 'perSecond',
+  partitions: 1,
+};
+
+const nearRows: readonly ServiceRow[] = [
   { name: 'one awaited send after another, a second', work: 'serial', figure: 'perSecond' },
   { name: 'a handler that awaits a send, a second', work: 'relay', figure: 'perSecond' },
   { name: '100 callers that each await, a second', work: 'callers', figure: 'perSecond' },
   { name: 'time to the first record, ms', work: 'first', figure: 'ms' },
+  onePartition,
   { name: 'sends of 1,000 records, µs of CPU', work: 'batches', figure: 'cpuMicroseconds' },
   { name: '2,000 single sends a second, µs of CPU', work: 'steady', figure: 'cpuMicroseconds' },
   { name: 'eachMessage on a backlog, µs of CPU', work: 'backlog', figure: 'cpuMicroseconds' },
   { name: 'eachMessage at the end of a log, µs of CPU', work: 'tail', figure: 'cpuMicroseconds' },
 ];
 
+/** At a distance, round trips are the limit and not the CPU. The other libraries cannot reach the steady rate of 2,000 sends there. */
+const distantRows: readonly ServiceRow[] = [
+  ...nearRows.filter(({ work }) => ['serial', 'callers', 'first'].includes(work)),
+  { name: 'time to the first record of a new group, ms', work: 'join', figure: 'ms' },
+  { name: 'sends of 1,000 records, a second', work: 'batches', figure: 'perSecond' },
+  onePartition,
+  { name: 'eachMessage on a backlog, a second', work: 'backlog', figure: 'perSecond' },
+];
+
+export interface ServiceOptions {
+  /** The address for the clients. */
+  readonly broker: string;
+  readonly rounds: number;
+  readonly isQuick: boolean;
+  readonly isDistant: boolean;
+}
+
 export async function measureServices(
   address: Address,
   libraries: readonly Library[],
-  { rounds, isQuick }: { readonly rounds: number; readonly isQuick: boolean },
+  { broker, rounds, isQuick, isDistant }: ServiceOptions,
 ): Promise<ServiceResult[]> {
   const program = packedService();
-  const common = { broker: addressText(address), seconds: isQuick ? 0.5 : 2, records: isQuick ? 50_000 : 500_000 };
+  const common = { broker, seconds: isQuick ? 0.5 : 2, records: isQuick ? 50_000 : 500_000 };
   const run = async (job: ServiceJob): Promise<ServiceFigures> => (await new ChildModule(program).request(job)) as ServiceFigures;
 
   async function measure(library: Library, work: ServiceJob['work'], backlog: string, fresh: string): Promise<ServiceFigures> {
@@ -59,18 +85,20 @@ export async function measureServices(
     await run({ ...common, library: '@millrace', work: 'fill', input: backlog, output: backlog });
     const targets = libraries.map((name) => ({ name }));
     const results: ServiceResult[] = [];
-    for (const row of rows) {
+    for (const row of isDistant ? distantRows : nearRows) {
       console.error(row.name);
-      const outcomes = await inTurns(targets, rounds, ({ name }) => withTopic(address, (fresh) => measure(name, row.work, backlog, fresh)));
+      const outcomes = await inTurns(targets, rounds, ({ name }) =>
+        withTopic(address, (fresh) => measure(name, row.work, backlog, fresh), row.partitions),
+      );
       results.push({ ...row, outcomes });
     }
     return results;
   });
 }
 
-async function withTopic<T>(address: Address, use: (topic: string) => Promise<T>): Promise<T> {
+async function withTopic<T>(address: Address, use: (topic: string) => Promise<T>, partitions: number = PARTITIONS): Promise<T> {
   const topic = `bench-${crypto.randomUUID()}`;
-  await createTopic(address, topic, PARTITIONS);
+  await createTopic(address, topic, partitions);
   try {
     return await use(topic);
   } finally {

@@ -79,11 +79,11 @@ export abstract class Lane {
 
 /** Counts the failures of a handler at one record. A handler that gets further has all its retries again. */
 export class HandlerRetries {
-  readonly #rule: Required<RetryRule>;
+  readonly #rule: RetryRule & { readonly retries: number };
   #offset = -1;
   #failures = 0;
 
-  constructor(rule: Required<RetryRule>) {
+  constructor(rule: RetryRule & { readonly retries: number }) {
     this.#rule = rule;
   }
 
