@@ -111,6 +111,7 @@ export class Clients {
 
   producer(side: 'source' | 'target'): Producer {
     return new Producer({
+      batchSize: 16_384,
       lingerMs: 5,
       ...clientOptionsOf<ProducerOptions>(producerOptionTable, clientProperties(this.#config, side, 'producer')),
       platform: this.#platform,

@@ -95,7 +95,7 @@ export class HistoryTopic {
   async append(texts: readonly string[]): Promise<void> {
     const { platform, signal } = this.#context;
     this.#isEmpty = false;
-    this.#producer ??= new Producer({ lingerMs: 5, ...this.#clients.producer, platform, acks: 'all' });
+    this.#producer ??= new Producer({ batchSize: 16_384, lingerMs: 5, ...this.#clients.producer, platform, acks: 'all' });
     await this.#producer.sendBatch(
       this.name,
       texts.map((value) => ({ partition: 0, value })),

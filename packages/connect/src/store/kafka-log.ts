@@ -57,7 +57,7 @@ export class KafkaLog implements ConnectLog {
       enableAutoCommit: false,
       isolationLevel: options.hasTransactions ? 'read_committed' : 'read_uncommitted',
     });
-    this.#producer = new Producer({ ...options.client, lingerMs: 0 });
+    this.#producer = new Producer({ batchSize: 16_384, ...options.client, lingerMs: 0 });
   }
 
   /** Can be called again after a failure. @throws ConfigError if the topic would lose records */

@@ -31,7 +31,7 @@ export class LeaderWriter {
     if (!isNew && this.#producer !== null) return;
     const { client, groupId } = this.#options;
     void this.close();
-    this.#producer = new Producer({ ...client, lingerMs: 0, transactionalId: `connect-cluster-${groupId}` });
+    this.#producer = new Producer({ batchSize: 16_384, ...client, lingerMs: 0, transactionalId: `connect-cluster-${groupId}` });
     // A failure leads to a join, and with it to the next claim.
     this.write([]).catch(() => {});
   }

@@ -35,6 +35,7 @@ export class DeadLetters {
 
   private constructor(options: OptionsOf<typeof sinkOptions>, config: Config, id: TaskId, services: TaskServices, signal: AbortSignal) {
     this.#producer = new Producer({
+      batchSize: 16_384,
       lingerMs: 5,
       ...connectorClientOptions<ProducerOptions>('producer', producerOptionTable, config, services),
     });
