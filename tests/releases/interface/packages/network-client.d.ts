@@ -324,6 +324,7 @@ declare class GroupMember {
   onError(errorCode: number): void;
   join(protocols: readonly GroupProtocol[], assign: Assign): Promise<JoinResult | undefined>;
   beatDuringJoin(): Promise<void>;
+  confirm(): Promise<boolean>;
   leave(reason: string, timeoutMs?: number, isForGood?: boolean): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
   stop(): void;
@@ -521,11 +522,13 @@ declare class RetryPolicy {
 interface RetryRule {
   readonly retries?: number;
   afterFailures(failures: number): number;
+  isExcused?(failure: Error, ageMs: number): boolean;
 }
 type SaslOptions = PasswordLogin | TokenLogin | OAuthLogin | UnsecuredLogin;
 type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SSL';
 interface SendOptions {
   timeoutMs?: number;
+  maxWaitMs?: number;
   maxVersion?: number;
   isLogin?: boolean;
   memory?: (size: number) => Uint8Array;

@@ -468,6 +468,7 @@ declare class SimulatedNetwork implements Carrier {
   partition(one: string, other: string): void;
   block(from: string, to: string): void;
   setDistance(one: string, other: string, delayMs: number): void;
+  setBandwidth(host: string, upBytesPerSecond: number, downBytesPerSecond?: number): void;
   heal(): void;
   reset(one: string, other: string): number;
   refuse(host: string, refused: boolean): void;

@@ -62,11 +62,13 @@ interface OffsetSource {
 }
 type OnError = (error: Error, failed: FailedRecords) => unknown;
 declare class OpenTransaction {
+  wasUnanswered: boolean;
   constructor(requests: TransactionRequests, records: TransactionRecords);
   get transactionalId(): string;
   get timeoutMs(): number;
   get usesVersion2(): boolean;
   get hasEnded(): boolean;
+  get failure(): TransactionError | null;
   get isEnding(): boolean;
   get isAborting(): boolean;
   get isFatal(): boolean;
@@ -74,6 +76,7 @@ declare class OpenTransaction {
   get refusal(): Error | null;
   get obstacle(): Error;
   admits(queue: PartitionQueue): boolean;
+  abortAfterExpiry(): void;
   fail(cause: Error): void;
   sendOffsets(group: ConsumerGroupMetadata, offsets: readonly OffsetToCommit[], asMember?: AsMember | null): Promise<void>;
   commit(): Promise<void>;
@@ -295,6 +298,7 @@ declare const warningCodes: readonly [
   'MLR_SLOW_CLOSE',
   'MLR_SLOW_ON_ERROR',
   'MLR_TOPIC_NOT_CREATED',
+  'MLR_FETCH_TIMEOUTS',
   'MLR_LOOP_RESUMED',
   'MLR_LOOP_UNCOMMITTED',
   'MLR_MISSING_TOPIC',
@@ -310,7 +314,9 @@ declare const warningCodes: readonly [
   'MLR_NO_HANDLER',
   'MLR_SECOND_RUN',
   'MLR_UNSUBSCRIBED_TOPICS',
+  'MLR_FILTER_VALUE',
   'MLR_IDLE_SERVER',
+  'MLR_LATE_EVENT',
   'MLR_UNSERVED_HANDLER',
   'MLR_AVSC_DECIMAL',
   'MLR_AVSC_NO_TAGS',
