@@ -12,9 +12,10 @@ import {
 import { referencesWithin } from '@millrace/schema/internal';
 import { parseRegistered } from '@millrace/serde/internal';
 import { RegistryError, type SchemaRegistryClient, type SubjectVersion } from '@millrace/serde/registry';
+import { inLayers, nested, readConcurrently } from '../schema/read-concurrently.js';
 import { evidentSchemaType, readSchemaFile } from '../schema/schema-type.js';
 import { schemaText } from '../schema/subject-actions.js';
-import type { Entry, Plan, Section, Target } from './section.js';
+import type { Entry, Plan, Section, Step, Target } from './section.js';
 import { belongsToProgram } from './topics-section.js';
 
 interface WantedSchema extends Entry {
@@ -24,6 +25,12 @@ interface WantedSchema extends Entry {
   readonly schemaType: SchemaType;
   readonly references: readonly SchemaReference[];
   readonly compatibility: CompatibilityLevel | undefined;
+}
+
+interface SubjectPlan {
+  readonly steps: readonly Step[];
+  readonly note?: string;
+  readonly error?: unknown;
 }
 
 /** The version of a reference without a number, and of a schema that is not registered yet. */
@@ -57,17 +64,26 @@ export const schemasSection: Section<WantedSchema> = {
     const subjects = await registry.subjects();
     const wanted = new Map(entries.map((entry) => [entry.subject, entry]));
     const planned = new Map<string, SubjectVersion>();
-    for (const subject of referencedFirst(wanted.keys(), (name) => referencedBy(wanted.get(name)))) {
-      const entry = wanted.get(subject);
-      if (entry !== undefined) await plan.attempt(entry.at, () => planSubject(entry, registry, planned, plan));
+    const ordered = referencedFirst(wanted.keys(), (name) => referencedBy(wanted.get(name))).flatMap((name) => wanted.get(name) ?? []);
+    const plans = new Map<WantedSchema, SubjectPlan>();
+    for (const layer of inLayers(ordered, ({ subject }) => subject, referencedBy))
+      await readConcurrently(layer, (entry) => planSubject(entry, registry, planned), {
+        onError: (error) => ({ steps: [], error }),
+        onResult: (own, entry) => plans.set(entry, own),
+      });
+    for (const entry of ordered) {
+      const { steps, note, error } = plans.get(entry)!;
+      plan.steps.push(...steps);
+      if (note !== undefined) plan.notes.push(note);
+      if (error !== undefined) await plan.attempt(entry.at, () => Promise.reject(error));
     }
     await planDeletions(subjects, wanted, registry, target, plan);
   },
 
   async export({ registry }) {
     if (registry === null) return null;
-    const entries = [];
-    for (const subject of (await registry.subjects()).filter((name) => !isOfProgram(name)).toSorted()) {
+    const subjects = (await registry.subjects()).filter((name) => !isOfProgram(name)).toSorted();
+    return readConcurrently(subjects, async (subject) => {
       const latest = await registry.latestVersion(subject);
       const references = [];
       for (const { version, ...reference } of latest.references ?? []) {
@@ -77,9 +93,8 @@ export const schemasSection: Section<WantedSchema> = {
       }
       const compatibility = (await registry.config(subject).catch(nullIfMissing))?.compatibilityLevel;
       const schema = `${schemaText(latest)}\n`;
-      entries.push({ subject, type: latest.schemaType, compatibility, ...(references.length > 0 && { references }), schema });
-    }
-    return entries;
+      return { subject, type: latest.schemaType, compatibility, ...(references.length > 0 && { references }), schema };
+    });
   },
 };
 
@@ -88,8 +103,7 @@ async function planSubject(
   wanted: WantedSchema,
   registry: SchemaRegistryClient,
   planned: Map<string, SubjectVersion>,
-  plan: Plan,
-): Promise<void> {
+): Promise<SubjectPlan> {
   const { resource, subject, schema, schemaType, compatibility } = wanted;
   const latestVersion = async (name: string): Promise<SubjectVersion> => planned.get(name) ?? registry.latestVersion(name);
   const references: SchemaReference[] = [];
@@ -102,9 +116,10 @@ async function planSubject(
   const versions = { latestVersion, version: registry.version.bind(registry) };
   const parsed = await parseRegistered(versions, { ...content, subject });
 
+  const steps: Step[] = [];
   const level = compatibility && (await registry.config(subject).catch(nullIfMissing))?.compatibilityLevel;
   if (compatibility !== undefined && compatibility !== level)
-    plan.steps.push({
+    steps.push({
       phase: 'write',
       changes: [{ action: 'update', resource, detail: `compatibility ${level ?? '(default)'} -> ${compatibility}` }],
       run: () => registry.updateConfig({ compatibility }, subject),
@@ -117,9 +132,8 @@ async function planSubject(
   const found = latest === null || awaitsReference ? null : ((await lookup(inherited)) ?? (await lookup({})));
   planned.set(subject, found ?? { ...content, subject, id: -1, version: LATEST });
   if (found !== null) {
-    if (found.version !== latest?.version)
-      plan.notes.push(`The file has version ${found.version} of ${resource}. Version ${latest?.version} stays the latest.`);
-    return;
+    if (found.version === latest?.version) return { steps };
+    return { steps, note: `The file has version ${found.version} of ${resource}. Version ${latest?.version} stays the latest.` };
   }
 
   await parseRegistered(versions, { ...content, subject }, true);
@@ -132,11 +146,12 @@ async function planSubject(
             .then((result) => (result.is_compatible ? null : (result.messages ?? [])));
     if (problems !== null) throw new Error(`${resource}: the schema is incompatible with an earlier version. ${problems.join(' ')}`);
   }
-  plan.steps.push({
+  steps.push({
     phase: 'write',
     changes: [latest === null ? { action: 'create', resource, detail: schemaType } : { action: 'update', resource, detail: 'new version' }],
     run: () => registry.register(subject, content),
   });
+  return { steps };
 }
 
 /** The registry cannot check with a level or a reference that it does not have yet. Null if the schema is compatible. */
@@ -147,9 +162,11 @@ async function incompatibilities(
 ): Promise<string[] | null> {
   const config = { ...(await registry.config()), ...(await registry.config(subject, { defaultToGlobal: true })) };
   const level = compatibility ?? compatibilityLevel(config.compatibilityLevel ?? '') ?? 'BACKWARD';
-  const previous = [];
-  for (const version of (await registry.versions(subject)).slice(level.endsWith('_TRANSITIVE') ? 0 : -1))
-    previous.push({ version, schema: await parseRegistered(registry, await registry.version(subject, version)) });
+  const previous = await readConcurrently(
+    (await registry.versions(subject)).slice(level.endsWith('_TRANSITIVE') ? 0 : -1),
+    async (version) => ({ version, schema: await parseRegistered(registry, await registry.version(subject, version)) }),
+    nested,
+  );
   const policy = config.compatibilityPolicy === 'LENIENT' ? 'LENIENT' : 'STRICT';
   const { isCompatible, differences } = checkCompatibility(parsed, previous, level, { policy });
   return isCompatible ? null : differences.map(({ text }) => text);
@@ -165,9 +182,14 @@ async function planDeletions(
 ): Promise<void> {
   const surplus = new Set(subjects.filter((subject) => !wanted.has(subject) && !isOfProgram(subject)));
   const stored = new Map(subjects.map((subject): [string, string[]] => [subject, []]));
-  if (target.prunes && surplus.size > 0)
-    for (const [subject, names] of stored)
-      for (const version of await registry.versions(subject)) names.push(...referencedBy(await registry.version(subject, version)));
+  if (target.prunes && surplus.size > 0) {
+    const listed = await readConcurrently(subjects, async (subject) =>
+      (await registry.versions(subject)).map((version) => ({ subject, version })),
+    );
+    await readConcurrently(listed.flat(), async ({ subject, version }) => referencedBy(await registry.version(subject, version)), {
+      onResult: (names, { subject }) => stored.get(subject)!.push(...names),
+    });
+  }
   const referencesOf = (subject: string): string[] => [...(stored.get(subject) ?? []), ...referencedBy(wanted.get(subject))];
   for (const subject of referencedFirst([...wanted.keys(), ...subjects.filter(isOfProgram)], referencesOf))
     if (surplus.delete(subject) && target.prunes) plan.notes.push(`The subject ${subject} is kept, because another one references it.`);

@@ -6,6 +6,7 @@ import { ToolError } from '../../cli/tool.js';
 import { checkSubject, compared, uncompared, withFormatChanges, type Verdict } from './check-subject.js';
 import { exportAdvice } from './export-advice.js';
 import { isOfTopic, localSchemas, stemOf, subjectNames, type LocalSchema } from './local-schemas.js';
+import { readConcurrently } from './read-concurrently.js';
 import { argument, naming, schemaOfFile, type SchemaCall } from './schema-call.js';
 
 type FileVerdict = Verdict & { readonly file: string; readonly subject?: string };
@@ -64,17 +65,28 @@ export function withImports({ io, flags }: SchemaCall, file: string): AnySchema 
 
 async function againstRegistry(call: SchemaCall, schemas: readonly LocalSchema[]): Promise<FileVerdict[]> {
   const known = new Set(await call.client.subjects());
+  const checked = await readConcurrently(
+    schemas,
+    async (local) => {
+      const warnings: string[] = [];
+      const io = { ...call.io, err: (line: string): void => void warnings.push(line) };
+      return { verdicts: await checkLocal({ ...call, io }, local, known), warnings };
+    },
+    { onResult: ({ warnings }) => warnings.forEach((line) => call.io.err(line)) },
+  );
+  return checked.flatMap(({ verdicts }) => verdicts);
+}
+
+async function checkLocal(call: SchemaCall, local: LocalSchema, known: ReadonlySet<string>): Promise<FileVerdict[]> {
+  const { label, parsed, isPart } = local;
+  const names = subjectNames(local);
+  const subjects = names.filter((name) => known.has(name));
+  // The file of a topic needs its subject even if another file imports it.
+  if (subjects.length === 0 && (!isPart || isOfTopic(local)))
+    return [{ file: label, ...uncompared(`the registry has no subject ${names.join(' or ')}`) }];
+  const schema = { schemaType: parsed.schemaType, schema: parsed.canonicalString };
   const verdicts: FileVerdict[] = [];
-  for (const local of schemas) {
-    const { label, parsed, isPart } = local;
-    const names = subjectNames(local);
-    const subjects = names.filter((name) => known.has(name));
-    // The file of a topic needs its subject even if another file imports it.
-    if (subjects.length === 0 && (!isPart || isOfTopic(local)))
-      verdicts.push({ file: label, ...uncompared(`the registry has no subject ${names.join(' or ')}`) });
-    const schema = { schemaType: parsed.schemaType, schema: parsed.canonicalString };
-    for (const subject of subjects) verdicts.push({ file: label, subject, ...(await checkSubject(call, subject, schema, parsed)) });
-  }
+  for (const subject of subjects) verdicts.push({ file: label, subject, ...(await checkSubject(call, subject, schema, parsed)) });
   return verdicts;
 }
 

@@ -1,8 +1,9 @@
 /** Compares a schema with the versions of a subject. A registry also responds "compatible" if it had nothing to compare. */
 import { checkCompatibility, compatibilityLevel, type AnySchema, type CompatibilityResult } from '@millrace/schema';
 import { formatChanges, parseRegistered } from '@millrace/serde/internal';
-import { RegistryError, type SchemaToRegister } from '@millrace/serde/registry';
+import { RegistryError, type SchemaToRegister, type SubjectVersion } from '@millrace/serde/registry';
 import { ToolError } from '../../cli/tool.js';
+import { nested, readConcurrently } from './read-concurrently.js';
 import { versionOf, type SchemaCall } from './schema-call.js';
 
 export interface Verdict {
@@ -60,12 +61,17 @@ export async function checkSubject(
   const needsVersions = isCheckedHere || group !== undefined;
   if (!needsVersions && given.schemaType !== 'JSON') return accepted;
   const previous = [];
-  for (const number of version === 'all' ? all.toReversed() : [version === 'latest' ? all.at(-1)! : version]) {
-    const stored = await client.version(subject, number).catch(needsVersions ? undefined : unless(403));
+  const numbers = version === 'all' ? all.toReversed() : [version === 'latest' ? all.at(-1)! : version];
+  const read = (number: number): Promise<SubjectVersion | null> =>
+    client.version(subject, number).catch(needsVersions ? undefined : unless(403));
+  const isTransitive = level?.endsWith('_TRANSITIVE') === true;
+  const readAhead = isTransitive ? await readConcurrently(numbers, read, nested) : undefined;
+  for (const [index, number] of numbers.entries()) {
+    const stored = readAhead === undefined ? await read(number) : readAhead[index]!;
     if (stored === null) return accepted;
     if (group !== undefined && stored.metadata?.properties?.[group] !== undefined) continue;
     previous.unshift({ schema: await parseRegistered(client, stored), version: number });
-    if (level?.endsWith('_TRANSITIVE') !== true) break;
+    if (!isTransitive) break;
   }
   if (previous.length === 0) return uncompared(`all versions belong to a compatibility group (${group}), and a file does not`);
   const json =

@@ -4,6 +4,7 @@ import { httpOf } from '@millrace/serde/internal';
 import { RegistryError, type SubjectVersion } from '@millrace/serde/registry';
 import type { Change } from '../apply/section.js';
 import { unless } from './check-subject.js';
+import { nested, readConcurrently } from './read-concurrently.js';
 import { contextScopeOf, versionKey, type CopiedVersion } from './registry-contents.js';
 import type { SchemaCall } from './schema-call.js';
 
@@ -27,18 +28,16 @@ export async function planVersions(
   const differs = (one: CopiedVersion): boolean => !isSameSchema(one, kept.get(versionKey(one)) ?? one);
   const replaced = new Set(versions.filter((one) => differs(one) && !live.has(one.subject) && !one.deleted).map(({ subject }) => subject));
   for (const old of present) if (replaced.has(old.subject)) kept.delete(versionKey(old));
-  const conflicts: string[] = [];
-  for (const one of isEmpty ? [] : versions) {
+  const conflictsOf = async (one: CopiedVersion): Promise<string[]> => {
     const old = kept.get(versionKey(one));
     // Mode IMPORT lets a version overwrite another one, whose records would become unreadable.
-    if (old !== undefined && old.id !== one.id) {
-      conflicts.push(`${versionKey(one)} has the ID ${old.id} in the registry, and ${one.id} in the file`);
-      continue;
-    }
+    if (old !== undefined && old.id !== one.id)
+      return [`${versionKey(one)} has the ID ${old.id} in the registry, and ${one.id} in the file`];
     const holders = old === undefined ? await holdersOfId(call, one, replaced) : [old];
-    if (holders[0] !== undefined && (await isOtherSchema(call, one, holders[0])))
-      conflicts.push(`${versionKey(one)} needs the ID ${one.id}, which has another schema in ${holders.map(versionKey).join(', ')}`);
-  }
+    if (holders[0] === undefined || !(await isOtherSchema(call, one, holders[0]))) return [];
+    return [`${versionKey(one)} needs the ID ${one.id}, which has another schema in ${holders.map(versionKey).join(', ')}`];
+  };
+  const conflicts = (await readConcurrently(isEmpty ? [] : versions, conflictsOf)).flat();
   // A version cannot be deleted while a live one refers to it, so referrers go first here, and new versions are deleted at once.
   const known = versions.toReversed().filter((one) => kept.has(versionKey(one)));
   const missing = versions.filter((one) => !kept.has(versionKey(one)));
@@ -60,13 +59,10 @@ async function holdersOfId(
   const listed = ((await httpOf(client)
     .call(request)
     .catch(unless(401, 403, 404, 405))) ?? []) as SubjectVersion[];
-  const holders: SubjectVersion[] = [];
   // A registry searches other contexts for an ID too, and follows the alias of a subject.
-  for (const one of listed.filter(({ subject: owner }) => contextScopeOf(owner) === context && !replaced.has(owner))) {
-    const holder = await client.version(one.subject, one.version).catch(unless(401, 403, 404));
-    if (holder?.id === id) holders.push(holder);
-  }
-  return holders;
+  const own = listed.filter(({ subject: owner }) => contextScopeOf(owner) === context && !replaced.has(owner));
+  const holders = await readConcurrently(own, (one) => client.version(one.subject, one.version).catch(unless(401, 403, 404)), nested);
+  return holders.filter((holder): holder is SubjectVersion => holder?.id === id);
 }
 
 /** The registry accepts another spelling of the schema that has an ID, and only a lookup shows what it takes for one. */

@@ -4,6 +4,7 @@ import { httpOf } from '@millrace/serde/internal';
 import type { SchemaRegistryClient, SubjectVersion } from '@millrace/serde/registry';
 import { progressPace, shareText } from '../../cli/progress.js';
 import { unless } from './check-subject.js';
+import { readConcurrently } from './read-concurrently.js';
 import type { SchemaCall } from './schema-call.js';
 
 export type CopiedVersion = SubjectVersion & { readonly deleted?: boolean };
@@ -36,25 +37,58 @@ export function allSubjects(client: SchemaRegistryClient, subjectPrefix?: string
 }
 
 export async function versionsOf({ client, io }: SchemaCall, subjects: readonly string[]): Promise<CopiedVersion[]> {
-  const versions: CopiedVersion[] = [];
   const isDue = progressPace(io);
-  for (const [index, subject] of subjects.entries()) {
-    if (isDue()) io.progress(`Reading ${subject}: ${shareText(index, subjects.length, 'subjects')}`);
-    const path = `/subjects/${encodeURIComponent(subject)}/versions`;
-    // In this order, a version that is registered meanwhile does not look deleted.
-    const all = (await wholeList<number>(client, path, { deleted: true }).catch(unless(404))) ?? [];
-    const live = new Set(await wholeList<number>(client, path, {}).catch(unless(404)));
-    const count = versions.length;
-    for (const version of all) {
-      const { subject: owner, id, schemaType, references, metadata, ruleSet, schema } = await client.version(subject, version);
-      if (owner !== subject && owner !== contextScopeOf(owner) + subject) break;
-      const contract = { ...(references && { references }), ...(metadata && { metadata }), ...(ruleSet && { ruleSet }) };
-      versions.push({ subject: owner, version, id, schemaType, ...contract, schema, ...(!live.has(version) && { deleted: true }) });
-    }
-    if (versions.length === count)
-      io.err(`Warning: the versions of ${subject} are left out, because an alias hides them, or they were just removed.`);
-  }
-  return versions;
+  const progress = (total: number, unit: string): ((subject: string) => void) => {
+    let done = 0;
+    return (subject) => {
+      if (isDue()) io.progress(`Reading ${subject}: ${shareText(done, total, unit)}`);
+      done++;
+    };
+  };
+  const onSubject = progress(subjects.length, 'subjects');
+  const lists = await readConcurrently(subjects, (subject) => listedVersions(client, subject), {
+    onResult(listed, subject) {
+      onSubject(subject);
+      if (listed.length === 0)
+        io.err(`Warning: the versions of ${subject} are left out, because an alias hides them, or they were just removed.`);
+    },
+  });
+  // One subject may have most of the versions, so they are not read subject by subject.
+  const all = lists.flat();
+  const onVersion = progress(all.length, 'versions');
+  const versions = await readConcurrently(all, async (one) => one.copied ?? copiedVersion(client, one), {
+    onResult: (_, { subject }) => onVersion(subject),
+  });
+  return versions.filter((one) => one !== undefined);
+}
+
+interface ListedVersion {
+  readonly subject: string;
+  readonly version: number;
+  readonly isLive: boolean;
+  readonly copied?: CopiedVersion;
+}
+
+/** Reads the first version too, because it shows whether an alias hides the subject. */
+async function listedVersions(client: SchemaRegistryClient, subject: string): Promise<ListedVersion[]> {
+  const path = `/subjects/${encodeURIComponent(subject)}/versions`;
+  // In this order, a version that is registered meanwhile does not look deleted.
+  const all = (await wholeList<number>(client, path, { deleted: true }).catch(unless(404))) ?? [];
+  const live = new Set(await wholeList<number>(client, path, {}).catch(unless(404)));
+  const [first, ...later] = all.map((version) => ({ subject, version, isLive: live.has(version) }));
+  const copied = first && (await copiedVersion(client, first));
+  return first && copied ? [{ ...first, copied }, ...later] : [];
+}
+
+/** Undefined if the registry responds with a version of another subject. */
+async function copiedVersion(
+  client: SchemaRegistryClient,
+  { subject, version, isLive }: ListedVersion,
+): Promise<CopiedVersion | undefined> {
+  const { subject: owner, id, schemaType, references, metadata, ruleSet, schema } = await client.version(subject, version);
+  if (owner !== subject && owner !== contextScopeOf(owner) + subject) return undefined;
+  const contract = { ...(references && { references }), ...(metadata && { metadata }), ...(ruleSet && { ruleSet }) };
+  return { subject: owner, version, id, schemaType, ...contract, schema, ...(!isLive && { deleted: true }) };
 }
 
 /** Has an entry for each of `scopes` that the caller may read. `isComplete` says that it also has all others with a setting. */
@@ -78,12 +112,13 @@ export async function settingsOf(
     return { scope, config, mode, maxId };
   };
   const settings = new Map<string, ScopeSettings>();
-  for (const scope of new Set(scopes)) {
-    const one = await read(scope).catch(unless(401, 403, 422));
-    if (one === null)
-      io.err(`Warning: the config and mode of ${scopeName(scope)} are not copied, because the registry refuses to show them.`);
-    else settings.set(scope, one);
-  }
+  await readConcurrently(new Set(scopes), (scope) => read(scope).catch(unless(401, 403, 422)), {
+    onResult(one, scope) {
+      if (one === null)
+        io.err(`Warning: the config and mode of ${scopeName(scope)} are not copied, because the registry refuses to show them.`);
+      else settings.set(scope, one);
+    },
+  });
   return { settings, isComplete: false };
 }
 

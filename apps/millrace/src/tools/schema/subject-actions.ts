@@ -3,6 +3,7 @@ import type { RegisteredSchema } from '@millrace/serde/registry';
 import { formatJson } from '@millrace/text';
 import { cell, columnWidth, printHeading, printJson } from '../../cli/output.js';
 import { ToolError } from '../../cli/tool.js';
+import { readConcurrently } from './read-concurrently.js';
 import { argument, versionOf, type SchemaCall } from './schema-call.js';
 
 export async function getSchema(call: SchemaCall): Promise<number> {
@@ -44,7 +45,7 @@ export async function listSubjects({ client, flags, args, io }: SchemaCall): Pro
     return 0;
   }
   const versions = await client.versions(subject, { deleted });
-  const schemas = await Promise.all(versions.map((version) => client.version(subject, version)));
+  const schemas = await readConcurrently(versions, (version) => client.version(subject, version));
   if (flags.json) {
     printJson(
       io,
