@@ -210,6 +210,11 @@ describe('a registry', () => {
     expect(Object.keys(response.json as object)).toEqual(['error_code', 'message']);
   });
 
+  test.each(['*', 'text/plain, *;q=0.5'])('Accept: %s stands for any type', async (accept) => {
+    const { status, type } = await registry.request('GET', '/schemas/types', undefined, { accept });
+    expect([status, type]).toEqual([200, 'application/vnd.schemaregistry.v1+json']);
+  });
+
   test('unknown members are ignored', async () => {
     expect((await registry.request('POST', '/subjects/tolerant/versions', { schema: '"long"', unknown: { deep: [1] } })).status).toBe(200);
   });

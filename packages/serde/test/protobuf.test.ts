@@ -323,3 +323,20 @@ test('messages nested too deep are refused, as by other libraries', async () => 
 function lengthBytes(length: number): number[] {
   return length < 128 ? [length] : [(length & 0x7f) | 0x80, length >> 7];
 }
+
+test('writes and reads a schema whose imports have no reference, or one with another name', async () => {
+  const fake = new FakeRegistry();
+  const register = (subject, text, ...names) =>
+    fake.register(subject, {
+      schemaType: 'PROTOBUF',
+      schema: `syntax = "proto3"; import "validate/validate.proto"; ${text}`,
+      references: names.map((name) => ({ name: `${name}.proto`, subject: name, version: 1 })),
+    });
+  register('unit', 'message Unit { string code = 1 [(validate.rules).string.len = 3]; }');
+  register('price', 'import public "common/unit.proto"; message Price { int32 cents = 1; Unit unit = 2; }', 'unit');
+  register('offers-value', 'import "price.proto"; message Offer { Price price = 1; }', 'price');
+  const registry = fake.client();
+  const offer = { price: { cents: 250, unit: { code: 'EUR' } } };
+  const bytes = await protobufSerializer({ registry, useLatestVersion: true }).serialize('offers', offer);
+  expect(await protobufDeserializer({ registry }).deserialize('offers', bytes)).toMatchObject(offer);
+});

@@ -1,5 +1,6 @@
 /** Finds the version of a subject that has a given schema. */
 import type { AnySchema } from '@millrace/schema';
+import { textWithoutDefaultJsonNames } from '@millrace/schema/internal';
 import { canonicalSchema, knownGuid, type CanonicalSchema } from './canonical-schema.js';
 import { populatedContract } from './populated-draft.js';
 import { confluentVersionOf, isSameContract, withoutConfluentVersion } from './data-contract.js';
@@ -18,6 +19,8 @@ export interface LookupOptions {
   /** Compares with the latest version only. */
   readonly latestOnly?: boolean;
   readonly mayRead?: MayRead;
+  /** Only for a second search, because a version with exactly the requested text must win over any other. */
+  readonly ignoresDefaultJsonNames?: boolean;
 }
 
 /**
@@ -25,7 +28,9 @@ export interface LookupOptions {
  * 40401, 40403, 42201
  */
 export function lookupSchema(registry: Registry, subject: string, request: SchemaRequest, options: LookupOptions = {}): StoredVersion {
-  const found = lookupInSubject(registry, subject, request, options) ?? lookupInOtherContexts(registry, subject, request, options);
+  const search = (how: LookupOptions): StoredVersion | undefined =>
+    lookupInSubject(registry, subject, request, how) ?? lookupInOtherContexts(registry, subject, request, how);
+  const found = search(options) ?? (request.schemaType === 'PROTOBUF' ? search({ ...options, ignoresDefaultJsonNames: true }) : undefined);
   if (found !== undefined) return found;
   if (!registry.state.versions(subject).some((stored) => options.deleted === true || !stored.deleted)) throw subjectNotFound(subject);
   throw schemaNotFound();
@@ -52,7 +57,7 @@ export function lookupDraft(
   registry: Registry,
   subject: string,
   draft: SchemaDraft,
-  { normalize = false, deleted = false, latestOnly = false }: LookupOptions,
+  { normalize = false, deleted = false, latestOnly = false, ignoresDefaultJsonNames = false }: LookupOptions,
 ): StoredVersion | undefined {
   const normalizes = normalize || configOf(registry, subject).normalize === true;
   const visible = registry.state.versions(subject).filter((stored) => deleted || !stored.deleted);
@@ -62,6 +67,7 @@ export function lookupDraft(
   const known = guid === undefined ? undefined : withGuid(guid);
   if (known !== undefined) return known;
   const canonical = canonicalSchema(registry, subject, draft, { isNew: false, normalize: normalizes });
+  if (ignoresDefaultJsonNames) return withOtherJsonNames(registry, canonical, versions);
   return withGuid(canonical.content.guid) ?? versions.findLast((stored) => meansTheSame(registry, canonical, stored));
 }
 
@@ -70,12 +76,35 @@ export function lookupDraft(
  * request contains the full text of the referenced types.
  */
 export function meansTheSame(registry: Registry, { parsed, content }: CanonicalSchema, stored: StoredVersion): boolean {
-  if (stored.content.schemaType !== content.schemaType) return false;
-  if (!isSameContract(stored.content.ruleSet, content.ruleSet) || !isSameMetadata(content.metadata, stored)) return false;
-  if (JSON.stringify(stored.content.references) === JSON.stringify(parsed.references)) {
+  if (!hasSameTypeAndContract(content, stored)) return false;
+  if (hasSameReferences(parsed, stored)) {
     return stored.content.schema === content.schema || registry.parsed.ofStored(stored).canonicalString === content.schema;
   }
   return parsed.references.length === 0 && stored.content.references.length > 0 && isResolved(parsed, registry.parsed.ofStored(stored));
+}
+
+/** The latest of `versions` that differs from a Protobuf schema at most in JSON names that are the default. */
+export function withOtherJsonNames(
+  registry: Registry,
+  { parsed, content }: CanonicalSchema,
+  versions: readonly StoredVersion[],
+): StoredVersion | undefined {
+  if (parsed.schemaType !== 'PROTOBUF') return undefined;
+  const text = textWithoutDefaultJsonNames(parsed.file);
+  return versions.findLast((stored) => {
+    if (![content, stored.content].some(({ schema }) => schema.includes('json_name'))) return false;
+    if (!hasSameTypeAndContract(content, stored) || !hasSameReferences(parsed, stored)) return false;
+    const other = registry.parsed.ofStored(stored);
+    return other.schemaType === 'PROTOBUF' && textWithoutDefaultJsonNames(other.file) === text;
+  });
+}
+
+function hasSameTypeAndContract({ schemaType, ruleSet, metadata }: CanonicalSchema['content'], stored: StoredVersion): boolean {
+  return stored.content.schemaType === schemaType && isSameContract(stored.content.ruleSet, ruleSet) && isSameMetadata(metadata, stored);
+}
+
+function hasSameReferences({ references }: AnySchema, stored: StoredVersion): boolean {
+  return JSON.stringify(stored.content.references) === JSON.stringify(references);
 }
 
 /** If only one side has `confluent:version`, it is ignored, but must match the actual version of the other. */

@@ -3,7 +3,7 @@ import { findAssociations } from './association.js';
 import { canonicalSchema, type CanonicalSchema } from './canonical-schema.js';
 import { incompatibilityMessages } from './check-compatibility.js';
 import { checkRuleSet } from './data-contract.js';
-import { lookupDraft, meansTheSame } from './lookup-schema.js';
+import { lookupDraft, lookupInSubject, meansTheSame, withOtherJsonNames } from './lookup-schema.js';
 import { isImport, isReadOnly, type Mode } from './mode.js';
 import { populatedContract, populatedSchema } from './populated-draft.js';
 import { contextOf, contextPrefix, DEFAULT_CONTEXT, isValidSubject, qualifiedWithin } from './qualified-subject.js';
@@ -90,12 +90,21 @@ export function registeredAlready(
   if (hasDefaultsOrOverrides(configOf(registry, subject))) return undefined;
   const { id = -1, version = 0 } = request;
   if (version > 0 && id < 0) return undefined;
-  const found = lookupDraft(registry, subject, draftOf(request), { normalize, latestOnly: version === LATEST_VERSION });
+  const found =
+    lookupDraft(registry, subject, draftOf(request), { normalize, latestOnly: version === LATEST_VERSION }) ??
+    (id < 0 && version === 0 ? respelledAlready(registry, subject, request, normalize) : undefined);
   if (found === undefined || (id >= 0 && found.id !== id)) return undefined;
   if (version <= 0 || version === found.version) return registered(found);
   // An import may have given the same schema several versions.
   const named = registry.state.version(subject, version);
   return named !== undefined && !named.deleted && named.content === found.content ? registered(named) : undefined;
+}
+
+/** Finds a Protobuf schema with other default JSON names, unless registering would return a version that has exactly this text. */
+function respelledAlready(registry: Registry, subject: string, request: SchemaRequest, normalize: boolean): StoredVersion | undefined {
+  if (request.schemaType !== 'PROTOBUF') return undefined;
+  const found = lookupDraft(registry, subject, draftOf(request), { normalize, ignoresDefaultJsonNames: true });
+  return found !== undefined && lookupInSubject(registry, subject, request, { normalize }) === undefined ? found : undefined;
 }
 
 /** Finds the schema as it would be with the tags of the previous version. */
@@ -162,7 +171,9 @@ function ownVersion(
   const undeleted = versions.filter((stored) => !stored.deleted && (id < 0 || stored.id === id));
   return (
     undeleted.findLast((stored) => stored.content.guid === canonical.content.guid) ??
-    undeleted.findLast((stored) => meansTheSame(registry, canonical, stored))
+    undeleted.findLast((stored) => meansTheSame(registry, canonical, stored)) ??
+    // An import keeps its text.
+    (id < 0 ? withOtherJsonNames(registry, canonical, undeleted) : undefined)
   );
 }
 

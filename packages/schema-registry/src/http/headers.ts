@@ -39,7 +39,8 @@ export function requestId(header: string | string[] | undefined): string {
 }
 
 function matches(range: string, type: string): boolean {
-  return range === type || range === '*/*' || range === 'application/*';
+  // A lone `*` is not standard, but Confluent's registry accepts it.
+  return range === type || range === '*/*' || range === '*' || range === 'application/*';
 }
 
 function qualityOf(parameters: readonly string[]): number {

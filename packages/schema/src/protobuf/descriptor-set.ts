@@ -1,5 +1,5 @@
 import { create, createFileRegistry, type FileRegistry } from '@bufbuild/protobuf';
-import { type FileDescriptorSet, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
+import { type FileDescriptorProto, type FileDescriptorSet, FileDescriptorSetSchema } from '@bufbuild/protobuf/wkt';
 import { builtInDescriptor } from './built-in-imports.js';
 import { fileDescriptor } from './file-descriptor.js';
 import { SchemaError } from '../schema-error.js';
@@ -12,12 +12,19 @@ import type { ProtoFile } from './proto-file.js';
  * @throws SchemaError if a stored schema has a name without a definition
  */
 export function descriptorSetOf(schema: ProtobufSchema): FileDescriptorSet {
-  const needed = neededImports(schema);
-  const files = [...schema.imported].filter(([name]) => needed.has(name));
+  const { imported, table } = schema;
+  const known = (names: readonly string[]): string[] => names.filter((name) => imported.has(name));
+  // A set must have every file that it names, and an import needs no reference if it supplies no type.
+  const described = (name: string, file: ProtoFile): FileDescriptorProto =>
+    fileDescriptor(
+      name,
+      { ...file, imports: known(file.imports), publicImports: known(file.publicImports), weakImports: known(file.weakImports) },
+      table,
+    );
   return create(FileDescriptorSetSchema, {
     file: [
-      ...files.map(([name, file]) => builtInDescriptor(name)?.proto ?? fileDescriptor(name, file, schema.table)),
-      fileDescriptor(SCHEMA_FILE_NAME, schema.file, schema.table),
+      ...neededImports(schema).map((name) => builtInDescriptor(name)?.proto ?? described(name, imported.get(name)!)),
+      described(SCHEMA_FILE_NAME, schema.file),
     ],
   });
 }
@@ -51,16 +58,20 @@ function builtRegistry(set: FileDescriptorSet): FileRegistry {
   }
 }
 
-function neededImports(schema: ProtobufSchema): ReadonlySet<string> {
-  const needed = new Set<string>();
-  const add = (file: ProtoFile) => {
-    for (const name of importsOf(file)) {
-      const imported = schema.imported.get(name);
-      if (imported === undefined || needed.has(name)) continue;
-      needed.add(name);
-      add(imported);
-    }
+/** Each name comes after those that its file needs. */
+function neededImports({ file, imported, referenced }: ProtobufSchema): string[] {
+  const isIncomplete = [file, ...imported.values()].some((one) => importsOf(one).some((name) => !imported.has(name)));
+  const seen = new Set<string>();
+  const needed: string[] = [];
+  const add = (name: string): void => {
+    const other = imported.get(name);
+    if (other === undefined || seen.has(name)) return;
+    seen.add(name);
+    importsOf(other).forEach(add);
+    needed.push(name);
   };
-  add(schema.file);
+  // The types of a missing import may be in a reference with another name.
+  if (isIncomplete) [...referenced.keys()].forEach(add);
+  importsOf(file).forEach(add);
   return needed;
 }

@@ -47,12 +47,7 @@ export function parseProtobuf(input: ProtobufSchemaInput): ProtobufSchema {
   ensureWritable(file);
   const imported = importedFiles(file, referenced);
   const schema = protobufSchema(file, imported, input.resolved.references, input);
-  if (input.isNew) {
-    checkImports(file, imported);
-    validateFile(file);
-    // A schema without a valid descriptor is invalid.
-    fileDescriptor(SCHEMA_FILE_NAME, file, schema.table);
-  }
+  if (input.isNew) checkNewSchema(schema);
   return schema;
 }
 
@@ -146,23 +141,39 @@ function passedOnFile(file: ProtoFile, imported: ReadonlyMap<string, ProtoFile>)
   return current === file ? undefined : current;
 }
 
+/** As in Confluent's registry, an import needs a reference only for its types. Files are often imported just for their options. */
+function checkNewSchema({ file, imported, table }: ProtobufSchema): void {
+  const missing = firstMissingImport(file, imported);
+  validateFile(file);
+  try {
+    // A schema without a valid descriptor is invalid.
+    fileDescriptor(SCHEMA_FILE_NAME, file, table);
+    if (missing !== undefined) for (const [name, other] of imported) fileDescriptor(name, other, table);
+  } catch (error) {
+    if (missing === undefined || !(error instanceof SchemaError) || error.code !== 'INVALID_REFERENCE') throw error;
+    throw new SchemaError('INVALID_REFERENCE', missing.place, `No dependency found for import "${missing.name}". ${error.message}`);
+  }
+}
+
 /**
- * Checks that every import is a reference or built in, and that there is no cycle.
+ * The first import, direct or not, that is neither a reference nor built in.
  *
- * @throws SchemaError `INVALID_REFERENCE` with line and column of the import
+ * @throws SchemaError `INVALID_REFERENCE` with line and column of an import that leads to a cycle
  */
-function checkImports(file: ProtoFile, imported: ReadonlyMap<string, ProtoFile>): void {
+function firstMissingImport(file: ProtoFile, imported: ReadonlyMap<string, ProtoFile>): { name: string; place: string } | undefined {
   const done = new Set<string>();
+  let missing: { name: string; place: string } | undefined;
   const check = (of: ProtoFile, path: readonly string[], place: string | undefined) => {
     for (const name of [...of.imports, ...of.publicImports, ...of.weakImports]) {
       const at = place ?? of.importPlaces.get(name) ?? '1:1';
       if (path.includes(name)) throw new SchemaError('INVALID_REFERENCE', at, `Imports form a cycle: ${[...path, name].join(' -> ')}`);
       if (done.has(name)) continue;
       const target = imported.get(name);
-      if (target === undefined) throw new SchemaError('INVALID_REFERENCE', at, `No dependency found for import "${name}"`);
-      check(target, [...path, name], at);
+      if (target === undefined) missing ??= { name, place: at };
+      else check(target, [...path, name], at);
       done.add(name);
     }
   };
   check(file, [], undefined);
+  return missing;
 }

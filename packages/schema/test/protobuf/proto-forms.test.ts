@@ -163,12 +163,28 @@ test.each<[string, string, RegExp]>([
 });
 
 test.each([
-  ['syntax = "proto3";\nimport "x.proto";', '2:1', 'No dependency found for import "x.proto"'],
+  [
+    'syntax = "proto3";\nimport "x.proto";\nmessage M { N n = 1; }',
+    '2:1',
+    'No dependency found for import "x.proto". Could not resolve type: N at 3:13',
+  ],
   ['syntax = "proto3";\nmessage M { N n = 1; }', '2:13', 'Could not resolve type: N'],
   ['syntax = "proto3";\nservice S { rpc R (M) returns (M); }', '2:13', 'Could not resolve message type: M'],
   ['extend Nothing { optional int32 a = 1; }', '1:1', 'Could not resolve extended message: Nothing'],
 ])('refuses the unresolved name in %s', (schema, place, detail) => {
   expect(() => proto(schema)).toThrow(new SchemaError('INVALID_REFERENCE', place, detail));
+});
+
+test('accepts an import without a reference only if all types resolve, also in referenced files', () => {
+  const parse = (price: string) =>
+    parseSchema('PROTOBUF', {
+      schema: 'syntax = "proto3"; import "price.proto"; message Offer { Price price = 1; }',
+      references: [{ name: 'price.proto', subject: 'price', version: 1 }],
+      resolve: () => ({ schema: `syntax = "proto3"; import "x.proto"; message Price { ${price} cents = 1 [(x.rule).min = 1]; }` }),
+      isNew: true,
+    });
+  expect(parse('int32').name).toBe('Offer');
+  expect(() => parse('x.Cents')).toThrow('No dependency found for import "x.proto". Could not resolve type: x.Cents');
 });
 
 test('accepts unresolved names in stored schemas', () => {
