@@ -36,3 +36,10 @@ export function qualifiedWithin(parent: string, subject: string): string {
   const own = parseSubject(subject);
   return own.context === DEFAULT_CONTEXT ? contextPrefix(contextOf(parent)) + own.name : subjectText(own);
 }
+
+/** Accepts `orders`, `.orders` and `:.orders:` for the same context. Returns undefined if the name contains a colon. */
+export function contextNamed(text: string): string | undefined {
+  const bare = text.replace(/^:/, '').replace(/:$/, '');
+  if (bare.includes(':')) return undefined;
+  return bare.startsWith('.') ? bare : `.${bare}`;
+}

@@ -1,7 +1,7 @@
 /** The registry's rules for subjects and contexts. Their syntax is shared with the clients. */
 import { contextOf, contextPrefix, parseSubject, subjectText, WILDCARD_CONTEXT, type QualifiedSubject } from '@millrace/schema/internal';
 
-export { DEFAULT_CONTEXT, qualifiedWithin } from '@millrace/schema/internal';
+export { contextNamed, DEFAULT_CONTEXT, qualifiedWithin } from '@millrace/schema/internal';
 export { contextOf, contextPrefix, parseSubject, subjectText, type QualifiedSubject };
 
 /** Holds config and mode for all contexts. It has no schemas. */
@@ -45,11 +45,4 @@ export function isValidSubject(text: string, { allowsGlobal = false, rejectsEmpt
   if (reservedNames.has(name)) return false;
   if (context === GLOBAL_CONTEXT && !allowsGlobal) return false;
   return !(rejectsEmpty && (name === '' || name === '*'));
-}
-
-/** Accepts `orders`, `.orders` and `:.orders:` for the same context. Returns undefined if the name contains a colon. */
-export function contextNamed(text: string): string | undefined {
-  const bare = text.replace(/^:/, '').replace(/:$/, '');
-  if (bare.includes(':')) return undefined;
-  return bare.startsWith('.') ? bare : `.${bare}`;
 }

@@ -60,6 +60,11 @@ export class RegistryHttp {
     this.#silentUntilMs = new BoundedMap(settings.cacheSize);
   }
 
+  /** Without credentials. @internal */
+  get urls(): readonly string[] {
+    return this.#settings.urls;
+  }
+
   /** Returns the JSON of the response; undefined if it has no content. */
   async call(request: RegistryRequest): Promise<unknown> {
     const { maxRetries, maxElectionRetries = maxRetries, timers } = this.#settings;

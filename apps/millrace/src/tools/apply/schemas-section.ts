@@ -13,6 +13,7 @@ import { referencesWithin } from '@millrace/schema/internal';
 import { parseRegistered } from '@millrace/serde/internal';
 import { RegistryError, type SchemaRegistryClient, type SubjectVersion } from '@millrace/serde/registry';
 import { inLayers, nested, readConcurrently } from '../schema/read-concurrently.js';
+import { qualifiedByUrl } from '../schema/registry-contents.js';
 import { evidentSchemaType, readSchemaFile } from '../schema/schema-type.js';
 import { schemaText } from '../schema/subject-actions.js';
 import type { Entry, Plan, Section, Step, Target } from './section.js';
@@ -77,7 +78,9 @@ export const schemasSection: Section<WantedSchema> = {
       if (note !== undefined) plan.notes.push(note);
       if (error !== undefined) await plan.attempt(entry.at, () => Promise.reject(error));
     }
-    await planDeletions(subjects, wanted, registry, target, plan);
+    // With a context in the URL, the registry lists other names than the file has, and --prune would delete the file's subjects.
+    const listed = entries.map((entry) => ({ ...entry, subject: qualifiedByUrl(registry, entry.subject) }));
+    await planDeletions(subjects, new Map([...entries, ...listed].map((entry) => [entry.subject, entry])), registry, target, plan);
   },
 
   async export({ registry }) {

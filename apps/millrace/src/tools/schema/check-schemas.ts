@@ -5,8 +5,9 @@ import { printJson } from '../../cli/output.js';
 import { ToolError } from '../../cli/tool.js';
 import { checkSubject, compared, uncompared, withFormatChanges, type Verdict } from './check-subject.js';
 import { exportAdvice } from './export-advice.js';
-import { isOfTopic, localSchemas, stemOf, subjectNames, type LocalSchema } from './local-schemas.js';
+import { isOfTopic, localSchemas, mismatchAdvice, stemOf, subjectNames, type LocalSchema } from './local-schemas.js';
 import { readConcurrently } from './read-concurrently.js';
+import { subjectsOfUrl } from './registry-contents.js';
 import { argument, naming, schemaOfFile, type SchemaCall } from './schema-call.js';
 
 type FileVerdict = Verdict & { readonly file: string; readonly subject?: string };
@@ -36,7 +37,18 @@ export async function checkSchemas(call: SchemaCall): Promise<number> {
   const verdicts = all.filter((one) => !invalid.some(({ file }) => file === one.file));
   if (flags.json) printJson(io, [...verdicts, ...invalid]);
   else for (const one of verdicts) print(call, one.subject === undefined ? one.file : `${one.file} (${one.subject})`, one);
-  for (const one of verdicts) if (one.subject !== undefined) advise(call, one.subject, one);
+  for (const one of verdicts) {
+    if (one.subject === undefined || one.isCompatible) continue;
+    advise(
+      call,
+      one.subject,
+      one,
+      mismatchAdvice(
+        schemas.find(({ label }) => label === one.file)!,
+        one.subject,
+      ),
+    );
+  }
   for (const { messages } of invalid) io.err(messages[0]!);
   if (invalid.length > 0 || verdicts.some((verdict) => fails(call, verdict))) return 1;
   const lacksSubject = flags.against === undefined && verdicts.some(({ subject }) => subject === undefined);
@@ -64,7 +76,7 @@ export function withImports({ io, flags }: SchemaCall, file: string): AnySchema 
 }
 
 async function againstRegistry(call: SchemaCall, schemas: readonly LocalSchema[]): Promise<FileVerdict[]> {
-  const known = new Set(await call.client.subjects());
+  const known = await subjectsOfUrl(call.client);
   const checked = await readConcurrently(
     schemas,
     async (local) => {
@@ -129,8 +141,8 @@ function fails({ flags }: SchemaCall, { isCompatible, isCompared }: Verdict): bo
   return !isCompatible || (!isCompared && flags.strict === true);
 }
 
-function advise({ io }: SchemaCall, subject: string, { isCompatible, messages }: Verdict): void {
-  const advice = isCompatible ? undefined : exportAdvice(subject, messages);
+function advise({ io }: SchemaCall, subject: string, { isCompatible, messages }: Verdict, otherwise?: string): void {
+  const advice = isCompatible ? undefined : (exportAdvice(subject, messages) ?? otherwise);
   if (advice !== undefined) io.err(advice);
 }
 

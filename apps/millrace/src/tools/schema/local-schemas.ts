@@ -1,7 +1,7 @@
 /** Schemas in files, with their imports resolved from the files around them instead of a registry. */
 import { basename, dirname, isAbsolute, join, normalize, posix, relative } from 'node:path';
 import { builtInImports, parseSchema, type AnySchema, type SchemaType } from '@millrace/schema';
-import { readJson, writeJson, type Json } from '@millrace/text';
+import { readJson, shellWord, writeJson, type Json } from '@millrace/text';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
 import { chosenType, readIdl } from './avro-idl.js';
@@ -55,8 +55,12 @@ export function localSchemas(
     if (excluded.some((pattern) => pattern.test(name))) continue;
     try {
       if (directory.isSchema(file)) schemas.push(...directory.schemasOf(file, undefined));
-    } catch (error) {
-      if (onInvalid === undefined || !(error instanceof ToolError)) throw error;
+    } catch (failure) {
+      if (!(failure instanceof ToolError)) throw failure;
+      // Settings and samples are kept in .json files too, and not all of them can be told from an invalid schema.
+      const remedy = `If ${name} is not a schema, skip it with --exclude ${shellWord(name)}`;
+      const error = /\.json$/i.test(file) ? new ToolError(`${failure.message.replace(/\.$/, '')}. ${remedy}`) : failure;
+      if (onInvalid === undefined) throw error;
       hasInvalid = true;
       onInvalid(name, error);
     }
@@ -90,6 +94,12 @@ export function subjectNames(schema: LocalSchema): string[] {
   const stem = stemOf(file);
   const byFile = isWholeFile ? [stem, ...(isOfTopic(schema) ? [] : [`${stem}-value`]), file] : [];
   return [...new Set([...byFile, ...(parsed.name === undefined ? [] : [parsed.name])])];
+}
+
+/** The remedy for an incompatible file that only shares a name such as `events` with its subject, as files of other teams may do. */
+export function mismatchAdvice(schema: LocalSchema, subject: string): string | undefined {
+  if (/-(?:key|value)$/.test(subject) || subject === schema.parsed.name) return undefined;
+  return `If subject ${subject} belongs to another schema than ${schema.label}, rename the file. Or skip it with --exclude, and give it a subject of its own with \`schema register <subject> <file>\`.`;
 }
 
 class SchemaDirectory {

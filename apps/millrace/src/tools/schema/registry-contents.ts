@@ -1,5 +1,6 @@
 /** Reads what `schema export` copies: all versions, and the settings of subjects and contexts. */
-import { contextOf, contextPrefix } from '@millrace/schema/internal';
+import { unescape } from 'node:querystring';
+import { contextNamed, contextOf, contextPrefix, qualifiedWithin } from '@millrace/schema/internal';
 import { httpOf } from '@millrace/serde/internal';
 import type { SchemaRegistryClient, SubjectVersion } from '@millrace/serde/registry';
 import { progressPace, shareText } from '../../cli/progress.js';
@@ -34,6 +35,20 @@ export function versionKey({ subject, version }: Pick<SubjectVersion, 'subject' 
 
 export function allSubjects(client: SchemaRegistryClient, subjectPrefix?: string): Promise<string[]> {
   return wholeList(client, '/subjects', { subjectPrefix, deleted: true });
+}
+
+/** A URL that ends in `/contexts/.shop` makes `orders` stand for `:.shop:orders`, which is the name that the registry returns. */
+export function qualifiedByUrl(client: SchemaRegistryClient, subject: string): string {
+  const name = /\/contexts\/([^/]+)$/.exec(httpOf(client).urls[0]!)?.[1];
+  const context = name && contextNamed(unescape(name));
+  return context ? qualifiedWithin(contextPrefix(context), subject) : subject;
+}
+
+/** The subjects without the context of the URL. Those of other contexts keep theirs. */
+export async function subjectsOfUrl(client: SchemaRegistryClient): Promise<Set<string>> {
+  const prefix = qualifiedByUrl(client, '');
+  const subjects = await wholeList<string>(client, '/subjects', {});
+  return new Set(subjects.map((subject) => (subject.startsWith(prefix) ? subject.slice(prefix.length) : subject)));
 }
 
 export async function versionsOf({ client, io }: SchemaCall, subjects: readonly string[]): Promise<CopiedVersion[]> {

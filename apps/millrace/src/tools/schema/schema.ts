@@ -40,6 +40,7 @@ const actions: Readonly<Record<string, Action>> = {
         .addOption(referenceOption())
         .addOption(recordOption())
         .addOption(excludeOption())
+        .option('--dry-run', 'print what each file would change, and register nothing')
         .option('--normalize', 'register the normalized form of the schema')
         .option('--json', 'print JSON'),
     load: async () => (await import('./register-schemas.js')).registerSchemas,
