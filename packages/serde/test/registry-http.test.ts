@@ -9,6 +9,7 @@ const schema = { schema: '"int"' };
 const responses = {
   ok: [200, { ...schema, id: 7, subject: 's', version: 1 }],
   busy: [503, {}],
+  noLeader: [500, { error_code: 50003 }],
   noSubject: [404, { error_code: 40401 }],
   noId: [404, { error_code: 40403 }],
   noRegistry: [404, '<html>'],
@@ -53,7 +54,7 @@ function registryOf(instances: Instance[], options = {}) {
     return [outcome, seconds() - startSeconds];
   };
   const wait = (ms) => simulation.complete(new Promise((resolve) => timers.schedule(ms, resolve)));
-  return { run, wait, sent, warnings, open };
+  return { timers, run, wait, sent, warnings, open };
 }
 
 const byId = (client) => client.schemaById(7);
@@ -134,6 +135,21 @@ test('stays with the URL that has refused a request for a silent one', async () 
   ]);
 });
 
+test.each([
+  [{}, ['ok', 15]],
+  [{ maxRetries: 0 }, [50003, 60]],
+])('registers at the new leader while the request to the vanished one still runs, with %j', async (options, expected) => {
+  const instances: Instance[] = [silent, [0, 'noLeader']];
+  const { run, timers } = registryOf(instances, options);
+  timers.schedule(13_000, () => (instances[1] = ok));
+  expect(await run(register)).toEqual(expected);
+});
+
+test('does not use up its retries while a URL is silent', async () => {
+  const [outcome, seconds] = await registryOf([silent, [0, 'busy']], { retryWaitMs: 0 }).run(byId);
+  expect([outcome, seconds]).toEqual([503, 240]);
+});
+
 test('tries each URL once in each round, for the whole timeout', async () => {
   const { run, sent } = registryOf([silent, silent], { maxRetries: 1, retryWaitMs: 0 });
   expect(await run(byId)).toEqual([0, 126]);
@@ -145,8 +161,8 @@ test('reads a schema at least whenever a client that waits for each URL in turn 
     fc.constantFrom(0, 1, 4, 7, 20, 59, Infinity),
     fc.constantFrom('ok', 'ok', 'busy', 'noId', 'noRegistry', 'unauthorized'),
   );
-  const property = fc.asyncProperty(fc.array(instance, { minLength: 1, maxLength: 4 }), async (instances) => {
-    const { run, open } = registryOf(instances as Instance[], { maxRetries: 0 });
+  const property = fc.asyncProperty(fc.array(instance, { minLength: 1, maxLength: 4 }), fc.nat(1), async (instances, maxRetries) => {
+    const { run, open } = registryOf(instances as Instance[], { maxRetries });
     const [outcome, seconds] = await run(byId);
     expect(open.size).toBe(0);
     const decisive = instances.findIndex(([delay, name]) => delay < 60 && name !== 'busy');

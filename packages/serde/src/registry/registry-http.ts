@@ -83,34 +83,42 @@ export class RegistryHttp {
     }
   }
 
-  /** Sends the request to each URL at most once. Returns the response, or the failures of all URLs if another round may succeed. */
+  /** Sends the request to the URLs in turn. Returns the response, or the failures of all URLs if another round may succeed. */
   async #round(request: RegistryRequest, troubles: Troubles): Promise<{ json: unknown } | RegistryError[]> {
-    const { urls, timers } = this.#settings;
+    const { urls, timers, maxRetries, retryWaitMs } = this.#settings;
     const first = this.#first;
     const indexOf = (turn: number): number => (first + turn) % urls.length;
     const mayOverlap = request.mayOverlap ?? request.method === 'GET';
     const running = new Map<number, { abort: AbortController; ended: Promise<[turn: number, Outcome]> }>();
+    const failures = new Map<number, RegistryError>();
     const start = (turn: number): void => {
+      failures.delete(turn);
       const base = urls[indexOf(turn)]!;
       const abort = new AbortController();
       if (!troubles.has(base)) troubles.set(base, NO_RESPONSE);
       running.set(turn, { abort, ended: this.#attempt(base, request, { abort }).then((outcome) => [turn, outcome]) });
     };
     const runningBefore = (turn: number): number[] => [...running.keys()].filter((other) => other < turn);
-    const failures: RegistryError[] = [];
+    // If the silent URL was the leader, the others fail a write until they have elected one. Their retry must not wait for its timeout.
+    const retriable = (): number[] => (maxRetries === 0 ? [] : [...failures.keys()].filter((turn) => runningBefore(turn).length > 0));
     let refusal: { turn: number; error: RegistryError } | undefined;
     try {
       for (let started = 0; refusal === undefined || runningBefore(refusal.turn).length > 0;) {
         if (started < urls.length) start(started++);
-        if (running.size === 0) return failures;
+        if (running.size === 0) return urls.map((_, turn) => failures.get(turn)!);
         const next = Promise.race(Array.from(running.values(), ({ ended }) => ended));
-        const ended = await (mayOverlap && started < urls.length ? withTimeout(timers, NEXT_URL_MS, next, () => undefined) : next);
-        if (ended === undefined) continue;
+        const waitMs = started < urls.length ? NEXT_URL_MS : Math.max(NEXT_URL_MS, retryWaitMs);
+        const hasMore = started < urls.length || retriable().length > 0;
+        const ended = await (mayOverlap && hasMore ? withTimeout(timers, waitMs, next, () => undefined) : next);
+        if (ended === undefined) {
+          if (started === urls.length) retriable().forEach(start);
+          continue;
+        }
         const [turn, outcome] = ended;
         const base = urls[indexOf(turn)]!;
         running.delete(turn);
         if (outcome instanceof RegistryError && (outcome.status === 0 || retried.has(outcome.status))) {
-          failures[turn] = outcome;
+          failures.set(turn, outcome);
           troubles.set(base, outcome.message);
           continue;
         }
