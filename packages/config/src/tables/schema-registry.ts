@@ -51,7 +51,7 @@ export const schemaRegistrySettingGroups: readonly (readonly [title: string, set
   ['Schemas', [
     { name: 'schema.compatibility.level', type: 'STRING', default: 'backward', check: '(case insensitive) [NONE, BACKWARD, BACKWARD_TRANSITIVE, FORWARD, FORWARD_TRANSITIVE, FULL, FULL_TRANSITIVE]', importance: 'HIGH', doc: 'The default compatibility level of subjects. `avro.compatibility.level` is an older name.' },
     { name: 'schema.validate.fields', type: 'BOOLEAN', default: 'false', importance: 'LOW', doc: 'Whether reserved fields are checked.' },
-    { name: 'schema.validate.new.schemas', type: 'BOOLEAN', default: 'true', importance: 'LOW', doc: 'Whether names and defaults of new Avro schemas are checked strictly.' },
+    { name: 'schema.validate.new.schemas', type: 'BOOLEAN', default: 'true', importance: 'LOW', doc: 'Whether new schemas are checked strictly: names and defaults in Avro, and names, numbers and types in Protobuf.' },
     { name: 'schema.reject.empty.subject', type: 'BOOLEAN', default: 'false', importance: 'LOW', doc: 'Whether subjects without a name are refused.' },
     { name: 'schema.cache.size', type: 'INT', default: '1000', check: '[1,...]', importance: 'LOW', doc: 'The number of parsed schemas in the cache.' },
     { name: 'associations.enable', type: 'BOOLEAN', default: 'true', importance: 'LOW', doc: 'Whether the API for associations between subjects and topics is enabled. Without it, serializers name subjects after topics.' },
