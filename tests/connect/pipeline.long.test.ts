@@ -11,6 +11,7 @@ import { titled } from '../compatibility/foreign-programs.js';
 import { isCiList, seeds } from '../settings/seeds.js';
 import { missingServer } from './binlog-server.js';
 import { startMysql, startPostgres } from './pipeline/databases.js';
+import { followGapRemedy } from './pipeline/gap-remedies.js';
 import { missRename } from './pipeline/missed-rename.js';
 import { readers, Shop } from './pipeline/other-readers.js';
 import { notingSetups, Pipeline, startServices } from './pipeline/pipeline.js';
@@ -48,6 +49,11 @@ describe.skipIf(missing !== null)(titled('a copy stays equal through migrations'
   test.each(['postgres', 'mariadb'])('shows a renamed table of %s while a sink misses it', (source) =>
     missRename(services, servers[source], `${source}_renamed`),
   );
+
+  for (const source of ['postgres', 'mariadb'])
+    test.each([0, 1])(`remedy %i for a gap in the log of ${source} ends with a right copy`, (choice) =>
+      followGapRemedy(services, servers[source], servers.postgres, `gap_${source}_${choice}`, choice),
+    );
 
   test('copies the tables of Prisma and Drizzle with the recipe of the guide', () =>
     followRecipe(services, servers.postgres, servers.mariadb));

@@ -107,6 +107,15 @@ export function migrations(stack: Stack): void {
     expect(capture.events.filter((event) => event.startsWith('t '))).toEqual(['t r1']);
   });
 
+  test.each([
+    ['RENAME COLUMN n TO m', /Copies are out of date until/],
+    ['MODIFY n decimal(20, 2)', /Copies may be out of date.* To tell, compare/],
+  ])('the note after %s says what the source knows', async (clause, text) => {
+    const capture = await stack.capture('CREATE TABLE t (id int PRIMARY KEY, n int)');
+    await stack.settle(capture, `ALTER TABLE t ${clause}`);
+    expect([...capture.reasons]).toEqual([['values in shop.t', expect.stringMatching(text)]]);
+  });
+
   test('truncates unasked only if the key has other columns', async () => {
     const definition =
       'CREATE TABLE t (id int PRIMARY KEY, n int) PARTITION BY LIST (id) (PARTITION p VALUES IN (1), PARTITION q VALUES IN (2))';

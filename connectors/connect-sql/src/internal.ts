@@ -3,6 +3,7 @@ export { describeChange, fieldChanges, type FieldChange } from '@millrace/connec
 export * from './capture/captured-table.js';
 export * from './capture/choices.js';
 export * from './capture/chunks.js';
+export * from './capture/advice.js';
 export * from './capture/columns.js';
 export * from './capture/envelope.js';
 export * from './capture/filters.js';

@@ -9,6 +9,8 @@ export class RunningCapture {
   readonly warnings: string[] = [];
   /** The subjects of the notes. */
   readonly notes = new Set<string>();
+  /** The last text of each note, by subject. */
+  readonly reasons = new Map<string, string | null>();
   readonly config: Record<string, string>;
   offset: SourcePosition | null = null;
   /** The last offset that the source had stored at once. A crash can lose all later ones. */
@@ -40,7 +42,11 @@ export class RunningCapture {
       sleep: (ms) => wait(Math.min(ms, 20)),
       offsetOf: () => this.offset,
       onWritten() {},
-      reportDamage: async (subject, reason) => void (reason === null ? this.notes.delete(subject) : this.notes.add(subject)),
+      reportDamage: async (subject, reason) => {
+        this.reasons.set(subject, reason);
+        if (reason === null) this.notes.delete(subject);
+        else this.notes.add(subject);
+      },
     });
     const run = async () => {
       for await (const batch of batches) {

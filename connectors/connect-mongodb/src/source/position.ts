@@ -22,7 +22,7 @@ export interface Position {
 }
 
 export const RESTART_ADVICE =
-  'To begin again, stop the connector, delete its offsets (DELETE /connectors/<name>/offsets) and resume it with startup.mode=copy_existing.';
+  'To begin again, stop the connector, empty any copies when they have caught up, delete its offsets (DELETE /connectors/<name>/offsets) and resume it with startup.mode=copy_existing.';
 
 export function partitionOf(options: SourceOptions): SourcePosition {
   const { scheme, hosts } = uriOf(options);

@@ -1,6 +1,14 @@
 /** Finds the DDL after which a topic no longer gives its table, because the log has no rows for what the statement did. */
 import type { TableName } from '@millrace/connect-sql';
-import { fullName, handleReusedName, refreshTable, reportOldKeys, wantsTruncate, warnOfRename } from '@millrace/connect-sql/internal';
+import {
+  fullName,
+  handleReusedName,
+  refreshTable,
+  reportOldKeys,
+  wantsTruncate,
+  warnOfRename,
+  type Cause,
+} from '@millrace/connect-sql/internal';
 import type { Catalog, ColumnSource, TableChange } from '../ddl/catalog.js';
 import type { Effect } from '../ddl/statements.js';
 import { isSameCharset, isUnsigned, kindOf, labelsOf, typesByName, type Column, type Table } from '../ddl/table.js';
@@ -34,9 +42,11 @@ export function trackMigration(session: Session, { database, tables, movesRows, 
     if (isReused && isInDoubt) handleReusedName(session, fullName(name));
     if (type !== 'ALTER') continue;
     const hasKey = table === null || table.primaryKeyColumnNames.length > 0 || setup.filters.choosesKey(name);
-    const causes = [...new Set([...unloggedChanges(session, change), ...(setup.keepsCopiesEqual ? [...moves, ...lostKeys] : [])])];
+    const changes = unloggedChanges(session, change);
+    const isCertain = changes.some((cause) => cause.isCertain);
+    const causes = [...new Set([...changes.map(({ text }) => text), ...(setup.keepsCopiesEqual ? [...moves, ...lostKeys] : [])])];
     if (lostKeys.length > 0) reportOldKeys(session, fullName(name), causes);
-    refreshTable(session, { table: fullName(name), causes, hasKey, truncates: lostKeys.length > 0 });
+    refreshTable(session, { table: fullName(name), causes, isCertain, hasKey, truncates: lostKeys.length > 0 });
   }
   if (receiver !== undefined && isFollowed(session, receiver)) {
     const causes = ['it has got the rows of a partition'];
@@ -68,24 +78,26 @@ export function isFollowed({ setup }: Session, name: TableName): boolean {
   return setup.captures(name) && originalsOf(name).length === 0;
 }
 
-function unloggedChanges({ setup, catalog }: Session, { name, previous = name, table, sources }: TableChange): string[] {
+function unloggedChanges({ setup, catalog }: Session, { name, previous = name, table, sources }: TableChange): Cause[] {
   const earlier = catalog.tableOf(name);
   const isRenamed = fullName(previous) !== fullName(name);
   const isSwap = originalsOf(previous).some((original) => fullName(original) === fullName(name));
   // The rows of an excluded table are published only on request.
   if (isRenamed && !isSwap)
-    return setup.captures(previous) || setup.keepsCopiesEqual ? [`the table was renamed from ${fullName(previous)}`] : [];
-  if (earlier === null || table === null) return [UNKNOWN_CHANGE];
+    return setup.captures(previous) || setup.keepsCopiesEqual ? [known(`the table was renamed from ${fullName(previous)}`)] : [];
+  if (earlier === null || table === null) return [suspected(UNKNOWN_CHANGE)];
   const origins = isSwap ? sourcesByName(earlier, table) : (sources ?? []);
   const causes = origins.flatMap((source, index) => {
     const column = table.columns[index]!;
     if (!setup.filters.columns.has(`${fullName(name)}.${column.name}`)) return [];
-    return causeOf(catalog, name, column, source) ?? [];
+    const cause = causeOf(catalog, name, column, source);
+    // The values of a shadow table are only inferred from its definition.
+    return cause === null ? [] : isSwap ? suspected(cause.text) : cause;
   });
   // A table often loses its key for one statement of a migration, and would need a blocking snapshot then.
   const key = table.primaryKeyColumnNames.join(', ');
   const hasNewKey = key !== '' && key !== earlier.primaryKeyColumnNames.join(', ') && !setup.filters.choosesKey(name);
-  return hasNewKey ? [...causes, `its key has changed to (${key})`] : causes;
+  return hasNewKey ? [...causes, known(`its key has changed to (${key})`)] : causes;
 }
 
 /** Says why the topic needs a truncate event. Without a key, all columns identify a row. */
@@ -107,9 +119,9 @@ function unloggedDeletes(session: Session, { name, previous = name, table, sourc
     const column = table.columns[index]!;
     const cause = key.length === 0 || key.includes(column.name) ? causeOf(catalog, name, column, source) : null;
     if (cause === null) continue;
-    if (source.oldName !== column.name) return [cause];
+    if (source.oldName !== column.name) return [cause.text];
     const old = earlier.columns.find((one) => one.name === column.name)!;
-    if (source.isComputed || !keepsKeys(old, column)) doubts.push(cause);
+    if (source.isComputed || !keepsKeys(old, column)) doubts.push(cause.text);
   }
   return ifWanted(doubts);
 }
@@ -125,15 +137,23 @@ function sourcesByName(earlier: Table, table: Table): ColumnSource[] {
   );
 }
 
-function causeOf(catalog: Catalog, table: TableName, column: Column, { oldName, isComputed }: ColumnSource): string | null {
+function causeOf(catalog: Catalog, table: TableName, column: Column, { oldName, isComputed }: ColumnSource): Cause | null {
   const { name } = column;
   if (oldName === null) {
-    if (isComputed || !column.optional) return `the column ${name} was added with values`;
-    return catalog.hasHadColumn(table, name) ? `the column ${name} was added in place of another one` : null;
+    if (isComputed || !column.optional) return known(`the column ${name} was added with values`);
+    return catalog.hasHadColumn(table, name) ? suspected(`the column ${name} was added in place of another one`) : null;
   }
-  if (oldName !== name) return `the column ${oldName} was renamed to ${name}`;
+  if (oldName !== name) return known(`the column ${oldName} was renamed to ${name}`);
   const old = catalog.tableOf(table)!.columns.find((one) => one.name === name)!;
-  return isComputed || !keepsValues(old, column) ? `the values of the column ${name} were converted` : null;
+  return isComputed || !keepsValues(old, column) ? suspected(`the values of the column ${name} were converted`) : null;
+}
+
+function known(text: string): Cause {
+  return { text, isCertain: true };
+}
+
+function suspected(text: string): Cause {
+  return { text, isCertain: false };
 }
 
 /** Only a session without the strict SQL mode could change a value by giving it another sign or character set. */

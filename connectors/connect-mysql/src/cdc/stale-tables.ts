@@ -3,7 +3,7 @@
  * they are read again. Otherwise the status only names them.
  */
 import type { TableName } from '@millrace/connect-sql';
-import { fullName, OLD_ROWS_REMEDY, refreshTable, reportUndelivered } from '@millrace/connect-sql/internal';
+import { fullName, refreshTable, refillRemedy, reportUndelivered, VALUES_CHECK } from '@millrace/connect-sql/internal';
 import { quoted } from '../wire/client.js';
 import { ServerError } from '../wire/packets.js';
 import type { ForeignKey } from './foreign-keys.js';
@@ -54,9 +54,12 @@ export class StaleTables {
 
   /** The rows stay wrong when the foreign key is dropped, and when a later task repairs only what it sees itself. */
   #noteDamage(table: string, cause: string): void {
+    const { setup, context } = this.#session;
+    if (setup.isOnlyOutbox) return;
     const problem = `${table}: ${cause} may have changed rows, which the server does not log`;
-    const reason = `${problem}. ${OLD_ROWS_REMEDY}. If they have the same foreign key, or there are none, set ${NOTES}=false.`;
-    void this.#session.context.reportDamage?.(`cascaded rows in ${table}`, reason, { option: NOTES });
+    const remedy = refillRemedy(setup, table, VALUES_CHECK);
+    const reason = `${problem}. ${remedy} If the copies have the same foreign key, or there are none, set ${NOTES}=false.`;
+    void context.reportDamage?.(`cascaded rows in ${table}`, reason, { option: NOTES });
   }
 
   #warn({ child, columns }: ForeignKey, action: string): void {
@@ -80,7 +83,7 @@ export class StaleTables {
     for (const stale of progress.work.stale ?? []) {
       const table = fullName(stale.name);
       if (this.#pausedUntilMs.get(table) === Infinity) continue;
-      const reason = `${table}: ${stale.cause} may have changed rows. Its copies are out of date or incomplete until a snapshot has read it.`;
+      const reason = `${table}: ${stale.cause} may have changed rows. Its copies may be out of date or incomplete until a snapshot has read it.`;
       this.#report(table, reason);
       if (!this.#session.setup.repairsCascades) this.#noteDamage(table, stale.cause);
       // A snapshot that started again for each delete would never end.
@@ -103,7 +106,7 @@ export class StaleTables {
     if (rows === null) return true;
     const causes = [`${cause} may have changed rows`];
     if (isOnce !== true && rows > setup.options[LIMIT]!) {
-      const message = `${table}: ${causes[0]}, which the server does not log. Its copies are out of date, because ${rows} rows are too many to read each time. Remedy: set ${LIMIT}=${2 * rows} to read it again. To end these snapshots, let the application change the rows, or use MySQL 9.6 or later.`;
+      const message = `${table}: ${causes[0]}, which the server does not log. Its copies may be out of date, because ${rows} rows are too many to read each time. Remedy: set ${LIMIT}=${2 * rows} to read it again. To end these snapshots, let the application change the rows, or use MySQL 9.6 or later.`;
       setup.warn(message);
       this.#report(table, message);
       this.#pausedUntilMs.set(table, Infinity);

@@ -1,5 +1,13 @@
 /** Compares captured tables with their last known shapes, and has those read again whose values DDL has changed. */
-import { fullName, refreshTable, reportOldKeys, reportStaleValues, wantsTruncate } from '@millrace/connect-sql/internal';
+import {
+  fullName,
+  refreshTable,
+  reportOldKeys,
+  reportStaleValues,
+  reportToCopies,
+  signalAdvice,
+  wantsTruncate,
+} from '@millrace/connect-sql/internal';
 import { endOfLog, findKeys, select, type Table } from './catalog.js';
 import { generatedRemedy, readsGenerated } from './generated-columns.js';
 import type { Relation } from './pgoutput.js';
@@ -7,6 +15,7 @@ import { awaitsAllRows, forgetShapes } from './reused-names.js';
 import { checkReadable } from './row-security.js';
 import type { Session } from './session.js';
 import {
+  addedGenerated,
   hasWiderKey,
   keyNamesOf,
   misnamedColumn,
@@ -84,7 +93,10 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
     const earlier = last?.name === name ? last : found;
     const today = successorOf(earlier, found);
     const isCaptured = (column: string): boolean => setup.filters.columns.has(`${name}.${column}`);
-    const causes = [...unloggedChanges(earlier, today, isCaptured), ...unreadGenerated(earlier, today, isCaptured)];
+    const omitted = omitsGenerated(session) ? addedGenerated(earlier, today).filter(isCaptured) : [];
+    for (const column of omitted) reportOmittedColumn(session, `${name}.${column}`);
+    const changes = unloggedChanges(earlier, today, (column) => isCaptured(column) && !omitted.includes(column));
+    const causes = [...changes.map(({ text }) => text), ...unreadGenerated(earlier, today, isCaptured)];
     // A table often loses its key for one statement of a migration, and would need a blocking snapshot then.
     const hasNewKey = key.length > 0 && (earlier.key ?? key).join() !== key.join() && !setup.filters.choosesKey(table);
     if (hasNewKey) causes.push(`its key has changed to (${keyNamesOf(today, key).join(', ')})`);
@@ -95,13 +107,26 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
       reportStaleValues(
         session,
         name,
-        `${name}: ${ATTACHED}, and the log has no rows for that. Copies lack them until you signal a snapshot.`,
+        `${name}: ${ATTACHED}, and the log has no rows for that`,
+        `Copies lack them until you signal a snapshot. ${signalAdvice(setup, name, key.length > 0)}`,
       );
-    await refresh(session, table, [...new Set(causes)], lostKeys.length > 0);
+    await refresh(session, table, [...new Set(causes)], lostKeys.length > 0, hasNewKey || changes.some(({ isCertain }) => isCertain));
     shapes.set(oid, { ...today, formerKeys: await formerKeysOf(session, last, stamp) });
     stamps.set(oid, JSON.stringify(stamp));
     warnOfOmittedColumns(session, table, defined);
   }
+}
+
+/** Whether no snapshot can make a copy of a generated column right for good. Only Debezium's class has them in its snapshots. */
+function omitsGenerated({ setup, server }: Session): boolean {
+  return !setup.keepsCopiesEqual && (!setup.isDebezium || server.version < 180_000);
+}
+
+/** This note has a subject of its own, because a snapshot must not remove it. */
+function reportOmittedColumn(session: Session, column: string): void {
+  const problem = `The generated column ${column} was added, and records lack its values`;
+  const advice = `A snapshot alone does not repair that. ${generatedRemedy(session)} Then dismiss this note.`;
+  reportToCopies(session, `generated column ${column}`, problem, advice);
 }
 
 /** A row cannot be found by a value that the log lacks. */
@@ -236,7 +261,13 @@ async function formerKeysOf({ client, progress }: Session, earlier: Shape | unde
 }
 
 /** @param hasLostKeys whether keys are known or declared to be gone */
-async function refresh(session: Session, table: Table, causes: readonly string[], hasLostKeys: boolean): Promise<void> {
+async function refresh(
+  session: Session,
+  table: Table,
+  causes: readonly string[],
+  hasLostKeys: boolean,
+  isCertain: boolean = hasLostKeys,
+): Promise<void> {
   const { client, setup } = session;
   if (hasLostKeys) reportOldKeys(session, fullName(table), causes);
   const truncates = hasLostKeys && setup.keepsCopiesEqual;
@@ -244,7 +275,7 @@ async function refresh(session: Session, table: Table, causes: readonly string[]
   if (truncates) await checkReadable(session, table);
   const { primary, identity } = await findKeys(client, table.oid);
   const hasKey = primary.length > 0 || identity.length > 0 || setup.filters.choosesKey(table);
-  refreshTable(session, { table: fullName(table), causes, hasKey, truncates });
+  refreshTable(session, { table: fullName(table), causes, isCertain, hasKey, truncates });
 }
 
 /** Every change of a row of the catalog gives it a new `xmin`. */

@@ -1,6 +1,14 @@
 /** Keeps the publication and the states of tables in step with the catalog. */
 import { quoted, type TableName } from '@millrace/connect-sql';
-import { fullName, ofCopies, OLD_ROWS_REMEDY, reportDamage, reportStaleValues, reportUndelivered } from '@millrace/connect-sql/internal';
+import {
+  fullName,
+  missedDeletesAdvice,
+  ofCopies,
+  reportDamage,
+  reportStaleValues,
+  reportUndelivered,
+  signalAdvice,
+} from '@millrace/connect-sql/internal';
 import type { Table } from './catalog.js';
 import { trackProtectedColumns } from './former-names.js';
 import { noteCreation } from './migrations.js';
@@ -60,7 +68,7 @@ function leaveOut(session: Session, table: Table): void {
   progress.tables.set(table.oid, 'ignored');
   if (setup.keepsCopiesEqual || progress.shapes.of(table.oid) === undefined) return;
   const problem = `No record shows the rows of ${fullName(table)} that were deleted while the publication lacked it`;
-  reportDamage(session, `deletes in ${fullName(table)}`, `${problem}. ${OLD_ROWS_REMEDY}.`, ofCopies);
+  reportDamage(session, `deletes in ${fullName(table)}`, `${problem}. ${missedDeletesAdvice(setup, fullName(table))}`, ofCopies);
 }
 
 /** Only a publication of all tables is sure to have each change since the swap. With another one, leaving the snapshot out would lose rows. */
@@ -85,7 +93,7 @@ export function trackName(session: Session, table: TableName & { readonly oid: n
   if (!setup.declinesRepeats) return progress.tables.set(table.oid, 'pending');
   if (setup.options['snapshot.altered.tables'] === false) return;
   const problem = `${name} had another name, and its rows are not sent again without snapshot.altered.tables=true`;
-  reportStaleValues(session, name, `${problem}. If a copy needs them, signal a snapshot.`);
+  reportStaleValues(session, name, problem, `If a copy needs them, signal a snapshot. ${signalAdvice(setup, name)}`);
 }
 
 /**

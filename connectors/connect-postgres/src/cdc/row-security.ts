@@ -1,6 +1,6 @@
 /** Row-level security filters queries without an error, but not the log. */
 import { quoted, type TableName } from '@millrace/connect-sql';
-import { fullName, reportDamage } from '@millrace/connect-sql/internal';
+import { fullName, reportDamage, signalAdvice } from '@millrace/connect-sql/internal';
 import { select } from './catalog.js';
 import type { Session } from './session.js';
 
@@ -30,5 +30,5 @@ export async function checkReadable(
   if (access!.isFiltered && mayDestroy) throw new Error(`${problem}, and restart the task.`);
   if (!access!.isFiltered) return;
   setup.wholeSnapshots.delete(name);
-  reportDamage(session, `snapshot of ${name}`, `${problem}, and take a new snapshot.`);
+  reportDamage(session, `snapshot of ${name}`, `${problem}, and signal a snapshot. ${signalAdvice(setup, name)}`);
 }

@@ -7,7 +7,6 @@ import {
   NameFilter,
   patternsOf,
   reselectionsOf,
-  routesOutbox,
   type Matcher,
   type Reselection,
 } from '@millrace/connect-sql/internal';
@@ -54,7 +53,7 @@ export class Setup extends CaptureSetup<CdcOptions> {
       throw new ConfigError(`flush.lsn.source=${config['flush.lsn.source']}: expected true or false`);
     this.isDebezium = isDebezium;
     const repeats = options['snapshot.altered.tables'];
-    this.declinesRepeats = routesOutbox(config) ? repeats !== true : repeats === false && !this.keepsCopiesEqual;
+    this.declinesRepeats = this.routesOutbox ? repeats !== true : repeats === false && !this.keepsCopiesEqual;
     this.reselections = reselectionsOf(options['post.processors'], config);
     this.identities = options['replica.identity.autoset.values']
       .split(',')

@@ -3,7 +3,7 @@
  * also reveals the migrations that ran while the connector was stopped.
  */
 import { deflateRawSync, inflateRawSync } from 'node:zlib';
-import { VacatedNames, type VacatedName } from '@millrace/connect-sql/internal';
+import { VacatedNames, type Cause, type VacatedName } from '@millrace/connect-sql/internal';
 
 export interface ColumnShape {
   /** Null for a column that was dropped before anybody saw it. */
@@ -130,23 +130,39 @@ export function withFormerNames(shape: Shape, names: readonly string[]): Shape {
 }
 
 /** Says which values may differ from those that the log has shown. @param today a result of `successorOf` */
-export function unloggedChanges(earlier: Shape, today: Shape, isCaptured: (column: string) => boolean): string[] {
-  const isRewritten = today.files !== earlier.files && today.version !== earlier.version;
-  const causes: string[] = [];
+export function unloggedChanges(earlier: Shape, today: Shape, isCaptured: (column: string) => boolean): Cause[] {
+  const isRewritten = wasRewritten(earlier, today);
+  const causes: Cause[] = [];
+  const know = (text: string): number => causes.push({ text, isCertain: true });
+  // The catalog has neither the expression of USING, nor the values that rows use.
+  const suspect = (text: string): number => causes.push({ text, isCertain: false });
   let hasUnknownName = false;
   for (const [index, { name, type, labels = [], isFilled, isGenerated }] of today.columns.entries()) {
     const old = earlier.columns[index];
     hasUnknownName ||= old === undefined && name === null;
     if (name === null || type === null || !isCaptured(name)) continue;
     if (old === undefined) {
-      if (isFilled === true || isRewritten) causes.push(`the column ${name} was added with values`);
-      else if (today.former.includes(name) || hasUnknownName) causes.push(`the column ${name} was added in place of another one`);
-    } else if (old.name !== name) causes.push(`the column ${old.name} was renamed to ${name}`);
-    else if (isRewritten && old.type !== type) causes.push(`the column ${name} was converted from ${old.type} to ${type}`);
-    else if (old.isGenerated === true && isGenerated !== true) causes.push(`the column ${name} has stopped being generated`);
-    else if (old.labels?.some((label) => !labels.includes(label)) === true) causes.push(`a label of the column ${name} was renamed`);
+      if (isFilled === true) know(`the column ${name} was added with values`);
+      else if (isRewritten) suspect(`the column ${name} was added, and may have values`);
+      else if (today.former.includes(name) || hasUnknownName) suspect(`the column ${name} was added in place of another one`);
+    } else if (old.name !== name) know(`the column ${old.name} was renamed to ${name}`);
+    else if (isRewritten && old.type !== type) suspect(`the column ${name} was converted from ${old.type} to ${type}`);
+    else if (old.isGenerated === true && isGenerated !== true) suspect(`the column ${name} has stopped being generated`);
+    else if (old.labels?.some((label) => !labels.includes(label)) === true)
+      suspect(`a label of the column ${name} was ${isRewritten ? 'removed or renamed' : 'renamed'}`);
   }
-  return isRewritten && causes.length === 0 ? ['ALTER TABLE has rewritten its rows'] : causes;
+  if (isRewritten && causes.length === 0) suspect('ALTER TABLE has rewritten its rows');
+  return causes;
+}
+
+/** The generated columns that DDL has added to existing rows. */
+export function addedGenerated(earlier: Shape, today: Shape): string[] {
+  const added = wasRewritten(earlier, today) ? today.columns.slice(earlier.columns.length) : [];
+  return added.flatMap(({ name, isGenerated }) => (isGenerated === true ? name! : []));
+}
+
+function wasRewritten(earlier: Shape, today: Shape): boolean {
+  return today.files !== earlier.files && today.version !== earlier.version;
 }
 
 /** Says which generated values the topic lacks, although no row was rewritten. */
@@ -164,7 +180,7 @@ export function unloggedKeyChanges(earlier: Shape, today: Shape, identifiers: re
   // A wider type explains the new version of the key.
   const isWidened = hasWiderKey(earlier, today, identifiers);
   const forKey = (shape: Shape): Shape => ({ ...shape, version: isWidened ? '' : (shape.keyVersion ?? '') });
-  return unloggedChanges(forKey(earlier), forKey(today), (column) => identifiers.includes(column));
+  return unloggedChanges(forKey(earlier), forKey(today), (column) => identifiers.includes(column)).map(({ text }) => text);
 }
 
 /** Whether columns that identify rows have new types, and each holds all values of its old one. */

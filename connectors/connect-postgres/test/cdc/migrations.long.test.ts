@@ -37,8 +37,9 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
 
   test.each([
     [{}, /set keep.copies.equal=true/],
-    [outbox, /because consumers would get all rows again/],
-    [{ ...outbox, 'snapshot.added.tables': 'true' }, /because consumers would get all rows again/],
+    [outbox, /the log has no rows for that\.$/],
+    [{ ...outbox, 'snapshot.added.tables': 'true' }, /the log has no rows for that\.$/],
+    [{ ...outbox, 'transforms.outbox.predicate': 'p' }, /because consumers would get all rows again/],
     [{ 'snapshot.mode': 'no_data' }, /because snapshot.mode is no_data/],
   ])('only warns of DDL with %o', async (options, warning) => {
     const { migrate } = await started(TABLE, options);
@@ -123,6 +124,49 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     await sql(`INSERT INTO signals (type, data) VALUES ('execute-snapshot', '{"data-collections": ["public.t"]}')`);
     await capture.until(() => !capture.notes.has('values in public.t'));
     expect([...capture.notes]).toEqual(notes);
+  });
+
+  const MAY = /Copies may be out of date.* To tell, compare/;
+  const RECREATE = `ALTER TABLE t ALTER roles TYPE text[]; DROP TYPE role; CREATE TYPE role AS ENUM ('a');
+    ALTER TABLE t ALTER roles TYPE role[] USING roles::role[]`;
+  test.each([
+    ['ALTER TABLE t RENAME n TO m', { 'values in public.t': /Copies are out of date until.*"incremental"/ }],
+    ['ALTER TABLE t ADD vip bool DEFAULT false', { 'values in public.t': /Copies are out of date until/ }],
+    ['ALTER TABLE t ALTER n TYPE bigint', { 'values in public.t': MAY }],
+    [RECREATE, { 'values in public.t': /a label of the column roles was removed or renamed.* may be out of date/ }],
+    ['ALTER TABLE t ALTER id TYPE bigint', { 'old keys in public.t': /may have lost keys.* To tell, compare/, 'values in public.t': MAY }],
+    [
+      'ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, n)',
+      { 'old keys in public.t': /has other keys now.*\. When the copies/, 'values in public.t': /Copies are out of date/ },
+    ],
+  ])('the notes after %s say what the source knows', async (statement, texts) => {
+    const { capture, migrate } = await started(TABLE.replace("('a')", "('a', 'unused')"), {}, postgresCdcSource);
+    await migrate(statement);
+    const expected = Object.entries(texts).map(([subject, text]) => [subject, expect.stringMatching(text)]);
+    expect(Object.fromEntries(capture.reasons)).toEqual(Object.fromEntries(expected));
+  });
+
+  test('a snapshot leaves the note about a generated column, whose remedy brings its values', async () => {
+    const tables = `${TABLE}; CREATE TABLE signals (id serial PRIMARY KEY, type text, data text)`;
+    const { sql, capture, migrate } = await started(tables, { 'signal.data.collection': 'public.signals' }, postgresCdcSource);
+    await migrate('ALTER TABLE t ADD twice int GENERATED ALWAYS AS (2 * n) STORED');
+    const [, type, data] = /the type (\S+) and the data (\{.*\})/.exec(capture.reasons.get('values in public.t'));
+    await sql(`INSERT INTO signals (type, data) VALUES ('${type}', '${data}')`);
+    await capture.until(() => !capture.notes.has('values in public.t'));
+    expect([...capture.notes]).toEqual(['generated column public.t.twice']);
+    const [, option, value] = /Set (\S+)=(\w+)/.exec(capture.reasons.get('generated column public.t.twice'));
+    capture.config[option] = value;
+    await migrate();
+    await capture.until(() => capture.values.some(({ after }) => after?.twice === 2));
+  });
+
+  test.each([
+    [outbox, []],
+    [{ ...outbox, 'transforms.outbox.predicate': 'p' }, ['deletes in public.t', 'old keys in public.t', 'values in public.t']],
+  ])('a source with %j has the notes %j', async (options, notes) => {
+    const { capture, migrate } = await started(TABLE, options);
+    await migrate('ALTER TABLE t ADD vip bool DEFAULT false, ALTER id TYPE bigint', 'TRUNCATE t');
+    expect([...capture.notes].toSorted()).toEqual(notes);
   });
 
   const partitioned = 'CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id); CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1)';

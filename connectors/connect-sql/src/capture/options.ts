@@ -29,8 +29,17 @@ function keepsCopiesEqual(config: Config): boolean {
 
 /** Each row of an outbox is an event, which must not be sent again. */
 export function routesOutbox(config: Config): boolean {
-  const aliases = (config['transforms'] ?? '').split(',');
-  return aliases.some((alias) => config[`transforms.${alias.trim()}.type`]?.trim().endsWith('EventRouter'));
+  return eventRoutersOf(config).length > 0;
+}
+
+/** A router with a predicate can let the records of other tables pass, and consumers may keep copies of those. */
+export function routesOnlyOutbox(config: Config): boolean {
+  return eventRoutersOf(config).some((prefix) => !config[`${prefix}.predicate`]?.trim());
+}
+
+function eventRoutersOf(config: Config): string[] {
+  const prefixes = (config['transforms'] ?? '').split(',').map((alias) => `transforms.${alias.trim()}`);
+  return prefixes.filter((prefix) => config[`${prefix}.type`]?.trim().endsWith('EventRouter'));
 }
 
 function wantsTruncates(config: Config): boolean {

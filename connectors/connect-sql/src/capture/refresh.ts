@@ -5,20 +5,30 @@
  */
 import type { DamageOptions, OptionTable, SourceContext } from '@millrace/connect';
 import { isAuto, reportDamageTo } from '@millrace/connect/internal';
+import { oldRowsRemedy, signalAdvice, VALUES_CHECK } from './advice.js';
 import type { IncrementalSnapshot } from './incremental-snapshot.js';
 import { hasOlderCopyMode, type CaptureOptions } from './options.js';
 import type { CaptureSetup } from './setup.js';
 
 /** For damage that matters only to users who keep a copy. */
 export const ofCopies: DamageOptions = { option: 'snapshot.altered.tables' };
-/** A copy that lags would get the old rows again. */
-export const OLD_ROWS_REMEDY = 'When the copies have caught up, empty them and signal a snapshot';
+/** A note is cut at 2,000 characters, and must keep its advice. */
+const MAX_CAUSES_LENGTH = 600;
+
+/** What DDL did to a table. */
+export interface Cause {
+  readonly text: string;
+  /** False if the values may be the same as before, as after most changes of a type. */
+  readonly isCertain: boolean;
+}
 
 export interface Refresh {
   /** `schema.table` */
   readonly table: string;
   /** What the DDL did, such as `the column a was renamed to b`. */
   readonly causes: readonly string[];
+  /** Whether one of the causes is known to have changed values. */
+  readonly isCertain?: boolean;
   readonly hasKey: boolean;
   /** Whether keys are known or declared to be gone. It counts only with `keep.copies.equal=true`. */
   readonly truncates?: boolean;
@@ -29,7 +39,7 @@ export function refreshTable(reporter: Reporter, refresh: Refresh): void {
   const { setup, progress } = reporter;
   const { table, causes } = refresh;
   if (causes.length === 0) return;
-  const problem = `${table}: ${causes.join(', ')}, and the log has no rows for that`;
+  const problem = `${table}: ${textOf(causes)}, and the log has no rows for that`;
   const truncates = setup.keepsCopiesEqual && refresh.truncates === true;
   let obstacle = obstacleOf(setup, refresh);
   if (obstacle === null && !progress.incremental.restart(table, truncates)) obstacle = 'too many snapshots wait';
@@ -41,22 +51,37 @@ export function refreshTable(reporter: Reporter, refresh: Refresh): void {
     throw new Error(
       `${problem}. No snapshot can start, because ${obstacle}. Remedy: change that, or set keep.copies.equal=false to go on with copies that are out of date.`,
     );
-  const message = `${problem}. Copies are out of date until you signal ${snapshot}. None starts by itself, because ${obstacle}.`;
-  reportStaleValues(reporter, table, message);
+  const remedy =
+    refresh.isCertain === true
+      ? `Copies are out of date until you signal ${snapshot}`
+      : `Copies may be out of date, if a migration has changed values. ${VALUES_CHECK}. Otherwise signal ${snapshot}`;
+  reportStaleValues(
+    reporter,
+    table,
+    problem,
+    `${remedy}. ${signalAdvice(setup, table, refresh.hasKey)} No snapshot starts by itself, because ${obstacle}.`,
+  );
 }
 
 /** A snapshot that begins later removes this note. One that is under way has sent some rows with their old values. */
-export function reportStaleValues(reporter: Reporter, table: string, reason: string): void {
+export function reportStaleValues(reporter: Reporter, table: string, problem: string, advice: string): void {
   reporter.setup.wholeSnapshots.delete(table);
-  reportDamage(reporter, `values in ${table}`, reason, ofCopies);
+  reportToCopies(reporter, `values in ${table}`, problem, advice);
+}
+
+/** Stores a note about damage that only a copy can have. An outbox has none, and a snapshot would repeat its events, so it gets a warning. */
+export function reportToCopies(reporter: Omit<Reporter, 'progress'>, subject: string, problem: string, advice: string): void {
+  if (reporter.setup.isOnlyOutbox) reporter.setup.warn(`${problem}.`);
+  else reportDamage(reporter, subject, `${problem}. ${advice}`, ofCopies);
 }
 
 /** Only the copy mode sends truncate events, so any other task stores this note. A snapshot removes neither old keys nor the note. */
-export function reportOldKeys(reporter: Reporter, table: string, causes: readonly string[]): void {
-  if (reporter.setup.keepsCopiesEqual || causes.length === 0) return;
-  const problem = `${table} may have lost keys, and no record removes them: ${causes.join(', ')}`;
+export function reportOldKeys(reporter: Reporter, table: string, causes: readonly string[], isCertain: boolean = true): void {
+  const { context, setup } = reporter;
+  if (setup.keepsCopiesEqual || setup.isOnlyOutbox || causes.length === 0) return;
+  const problem = `${table} ${isCertain ? 'has other keys now' : 'may have lost keys'}, and no record removes the old ones: ${textOf(causes)}`;
   const otherwise = 'If no consumer keeps a copy, set snapshot.altered.tables=false';
-  void reportDamageTo(reporter.context, `old keys in ${table}`, `${problem}. ${OLD_ROWS_REMEDY}. ${otherwise}.`, ofCopies);
+  void reportDamageTo(context, `old keys in ${table}`, `${problem}. ${oldRowsRemedy(setup, table, isCertain)} ${otherwise}.`, ofCopies);
 }
 
 /**
@@ -70,13 +95,13 @@ export function wantsTruncate(
   isImplied: boolean = hasOlderCopyMode(reporter.context.config),
 ): boolean {
   const { setup, progress } = reporter;
-  reportOldKeys(reporter, table, causes);
+  reportOldKeys(reporter, table, causes, false);
   if (!setup.keepsCopiesEqual || causes.length === 0) return false;
   const declared = setup.options['truncate.rewritten.tables'];
   if (declared !== null) return declared;
   if (isImplied || setup.isOlderCopy || progress.incremental.awaitsTruncate(table)) return true;
-  const problem = `${table} may have lost keys, and gets no truncate event: ${causes.join(', ')}`;
-  const remedy = `${OLD_ROWS_REMEDY}, or delete their rows that the table lacks`;
+  const problem = `${table} may have lost keys, and gets no truncate event: ${textOf(causes)}`;
+  const remedy = `${oldRowsRemedy(setup, table, false)} You can also delete their rows that the table lacks`;
   const message = `${problem}. ${remedy}. Set truncate.rewritten.tables=true to empty and refill copies in later cases, or false to clear this message.`;
   reportDamage(reporter, `old keys in ${table}`, message, { option: 'truncate.rewritten.tables' });
   return false;
@@ -109,10 +134,10 @@ export function reportDamage(
 export function reportSkippedTruncate({ context, setup }: Omit<Reporter, 'progress'>, table: string): void {
   const problem = `${table} was truncated, and no record says so`;
   setup.warn(`${problem}. See skipped.operations.`);
-  if (!isAuto(context.config['skipped.operations'])) return;
+  if (setup.isOnlyOutbox || !isAuto(context.config['skipped.operations'])) return;
   const prevention =
     'Set skipped.operations to none to send truncate events, which a SQL sink applies with truncate.enabled=true, or to t to get no such note';
-  void reportDamageTo(context, `deletes in ${table}`, `${problem}. ${OLD_ROWS_REMEDY}. ${prevention}.`, ofCopies);
+  void reportDamageTo(context, `deletes in ${table}`, `${problem}. ${oldRowsRemedy(setup, table, true)} ${prevention}.`, ofCopies);
 }
 
 /** No record removes the rows of a table that is dropped or renamed, so a later table of that name shares its topic with them. */
@@ -124,26 +149,31 @@ export function handleReusedName(reporter: Reporter, table: string): void {
   }
   const problem = `${table} has the name of an earlier table, whose rows no record removes from the topic`;
   const prevention = 'With keep.copies.equal=true and truncate.rewritten.tables=true, the task repairs the next such case itself';
-  reportDamage(reporter, `deletes in ${table}`, `${problem}. ${OLD_ROWS_REMEDY}. ${prevention}.`, ofCopies);
+  const advice = `Copies may have rows that the new table lacks. ${oldRowsRemedy(reporter.setup, table, false)} ${prevention}.`;
+  reportToCopies(reporter, `deletes in ${table}`, problem, advice);
 }
 
-/** What to do if changes are lost for good. A connector without offsets cannot know that copies have rows, so it sends no truncate event. */
-export function gapRemedyOf(setup: CaptureSetup<CaptureOptions>): string {
-  if (setup.keepsCopiesEqual)
-    return 'Set snapshot.mode=when_needed to send all rows again, and truncate.rewritten.tables=true to empty copies first.';
-  return 'Stop the connector and delete its offsets to begin with a new snapshot, or set snapshot.mode=when_needed.';
+/** What follows if the source has not seen some deletes. An outbox can have lost events in that time, so it keeps its note. */
+export function missedDeletesAdvice(setup: CaptureSetup<CaptureOptions>, table: string | null): string {
+  if (setup.isOnlyOutbox) return 'Events that were both inserted and deleted in that time are lost.';
+  return `Copies may still have such rows. ${oldRowsRemedy(setup, table, false)}`;
 }
 
 /** The snapshot after a gap does not remove the rows that were deleted meanwhile. */
 export function truncateAfterGap(reporter: Reporter, tables: readonly string[]): void {
   if (!reporter.setup.keepsCopiesEqual) {
-    const reason = `No record shows the rows that were deleted during a gap in the log. ${OLD_ROWS_REMEDY}.`;
+    const reason = `No record shows the rows that were deleted during a gap in the log. ${missedDeletesAdvice(reporter.setup, null)}`;
     void reportDamageTo(reporter.context, 'deletes in all tables', reason, ofCopies);
     return;
   }
   const causes = ['it may have changed in a gap'];
   for (const table of tables)
     if (wantsTruncate(reporter, table, causes)) refreshTable(reporter, { table, causes, hasKey: true, truncates: true });
+}
+
+function textOf(causes: readonly string[]): string {
+  const text = causes.join(', ');
+  return text.length > MAX_CAUSES_LENGTH ? `${text.slice(0, MAX_CAUSES_LENGTH)}…` : text;
 }
 
 function obstacleOf(setup: CaptureSetup<CaptureOptions>, { table }: Refresh): string | null {

@@ -6,7 +6,7 @@ import type { ConsumerOptions } from '@millrace/consumer';
 import type { Logger } from '@millrace/platform';
 import { Filters, matcherOf, type Matcher } from './filters.js';
 import { Masks } from './masks.js';
-import { choiceIn, type CaptureOptions } from './options.js';
+import { choiceIn, routesOnlyOutbox, routesOutbox, type CaptureOptions } from './options.js';
 import { signalConsumerOptions } from './signal-topic.js';
 
 const MAX_REMEMBERED_WARNINGS = 10_000;
@@ -25,6 +25,9 @@ export class CaptureSetup<Options extends CaptureOptions> {
   readonly isInSnapshots: Matcher;
   /** Whether the task repairs what the log lacks with a truncate event and a snapshot, and fails if it cannot. */
   readonly keepsCopiesEqual: boolean;
+  readonly routesOutbox: boolean;
+  /** Whether all records become the events of an outbox, so that no consumer can keep a copy. */
+  readonly isOnlyOutbox: boolean;
   /** Whether keys are partitioned by their values. The task sets it at its start. */
   ordersKeys = false;
   /** Whether the connector ran in the copy mode of release 0.5, whose truncate events it may rely on. The task sets it at its start. @compat 0.5 */
@@ -63,6 +66,8 @@ export class CaptureSetup<Options extends CaptureOptions> {
     };
     demand('skipped.operations', /^(?:none|[cudt](?:,[cudt])*|)$/, 'none, or some of c, u, d and t');
     this.keepsCopiesEqual = options['keep.copies.equal'];
+    this.routesOutbox = routesOutbox(config);
+    this.isOnlyOutbox = routesOnlyOutbox(config) && !this.keepsCopiesEqual;
     if (this.keepsCopiesEqual) demand('skipped.operations', /^[^t]*$/, 'no t, because keep.copies.equal=true needs truncate events');
     demand('unavailable.value.placeholder', /^(?!hex:)|^hex:(?:[\da-fA-F]{2})+$/, 'pairs of hexadecimal digits after hex:');
     demand('signal.data.collection', /^$|.\../, `${level}.table`);

@@ -43,6 +43,10 @@ export function signalConsumerOptions(options: CaptureOptions, config: Config): 
   return clientOptionsOf<ConsumerOptions>(consumerOptionTable, properties);
 }
 
+export function signalTopicOf(options: CaptureOptions): string {
+  return options['signal.kafka.topic'] || `${options['topic.prefix']}-signal`;
+}
+
 export class SignalTopic {
   readonly #setup: SignalSetup;
   readonly #context: TaskContext<OptionTable>;
@@ -59,7 +63,7 @@ export class SignalTopic {
   constructor(setup: SignalSetup, context: TaskContext<OptionTable>, position: string | null, onSignals: () => void = () => {}) {
     this.#setup = setup;
     this.#context = context;
-    this.#topic = setup.options['signal.kafka.topic'] || `${setup.options['topic.prefix']}-signal`;
+    this.#topic = signalTopicOf(setup.options);
     this.#next = JSON.parse(position ?? '{}') as Record<string, number>;
     this.#onSignals = onSignals;
     if (setup.signalConsumer !== null) void this.#run();

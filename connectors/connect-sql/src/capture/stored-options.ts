@@ -1,7 +1,8 @@
 /** Some options are a part of the format of a topic, so offsets keep them. */
 import { isAuto } from '@millrace/connect/internal';
+import { signalAdvice } from './advice.js';
 import { hasOlderCopyMode } from './options.js';
-import { ofCopies, reportDamage, reportUndelivered } from './refresh.js';
+import { reportDamage, reportToCopies, reportUndelivered } from './refresh.js';
 import type { CaptureTask } from './sessions.js';
 
 /** Call it at the start of a task. @param wasCopyMode what an offset without `ordered_partitions` shows, if anything */
@@ -13,8 +14,8 @@ export function resumeOptions(task: CaptureTask, wasCopyMode: boolean | null): v
   setup.isOlderCopy = isOlder ? (wasCopyMode ?? hasOlderCopyMode(context.config)) : offset?.['truncates_rewritten'] === true;
   const filter = offset?.['column_filter'];
   if (filter === undefined || filter === setup.columnFilter?.['column_filter']) return;
-  const reason = 'The lists of columns have changed. Copies lack the values of newly captured ones until you signal a snapshot.';
-  reportDamage(task, 'older rows', reason, ofCopies);
+  const advice = 'If they capture more columns, copies lack those values until you signal a snapshot. Otherwise dismiss this note.';
+  reportToCopies(task, 'older rows', 'The lists of columns have changed', `${advice} ${signalAdvice(setup, null)}`);
 }
 
 /** Only `ordered.partitions` itself changes how the keys of a running connector are partitioned. */
