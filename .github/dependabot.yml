@@ -18,6 +18,10 @@ updates:
       # A release sets these versions.
       - dependency-name: '@millrace/*'
       - dependency-name: millrace
+      # The AWS SDK drops old versions of Node.js in minor releases, so the S3 packages pin all its parts.
+      - dependency-name: '@aws/*'
+      - dependency-name: '@aws-sdk/*'
+      - dependency-name: '@smithy/*'
       # The types must be those of the oldest Node.js that we support.
       - dependency-name: '@types/node'
         update-types: ['version-update:semver-major']
