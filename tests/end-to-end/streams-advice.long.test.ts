@@ -11,7 +11,7 @@ import { patiently, streamsSetup, upTo } from './streams-setup.js';
 // oxlint-disable-next-line no-explicit-any -- these programs are written as in JavaScript
 type Loose = any;
 
-const { admin, producer, scene } = await streamsSetup({
+const { admin, faults, producer, scene } = await streamsSetup({
   'group.streams.heartbeat.interval.ms': 100,
   'group.streams.min.heartbeat.interval.ms': 100,
   'group.streams.initial.rebalance.delay.ms': 0,
@@ -70,6 +70,25 @@ for (const groupProtocol of ['classic', 'streams'] as const)
     await run();
     expect(own.codes()).toEqual([code]);
   });
+
+test.each([
+  ['ILLEGAL_GENERATION', true],
+  ['UNKNOWN_MEMBER_ID', false],
+])('the warning after a commit that gets %s says that no action is needed: %s', async (error, isHarmless) => {
+  const { input, applicationId, application, send } = await scene();
+  const warnings: string[] = [];
+  const logger = { debug() {}, info() {}, warn: (message: string) => void warnings.push(message), error() {} };
+  faults.inject({ api: 'TxnOffsetCommit', groupId: applicationId, error, times: 1 });
+  const app = application((builder) => counted(builder.stream(input)), {
+    logger,
+    logLevel: undefined,
+    processingGuarantee: 'exactly_once_v2',
+  });
+  await app.start();
+  await send([1, 2]);
+  await total(app).toBe(2);
+  expect(warnings.filter((text) => text.includes('begin again')).map((text) => text.includes('no action is needed'))).toEqual([isHarmless]);
+});
 
 test('a second instance does not warn before the first commit', async () => {
   const { input, send, start, codes } = await watchedScene({ commitIntervalMs: 600_000, cacheMaxBytes: 0, producer: { lingerMs: 0 } });

@@ -81,7 +81,7 @@ export async function streamsSetup(properties = {}) {
   }
 
   const values = async (topic: string) => (await read(topic)).map(({ valueText }) => JSON.parse(valueText!) as unknown);
-  return { bootstrapServers, admin, producer, scene, read, values };
+  return { bootstrapServers, faults: broker.faults, admin, producer, scene, read, values };
 }
 
 export function headerText({ headers }: ConsumerRecord, name: string): string | undefined {

@@ -62,7 +62,7 @@ test.each(seeds({ ci: 8, short: 24, full: 400 }))('a source and a sink go on aft
 });
 
 test.each([1, 2])('a source whose transactions expire starts again, and its status shows that: transaction.version=%i', async (version) => {
-  const simulation = await simulatedBroker(1, new Map([['transaction.version', version]]));
+  const simulation = await simulatedBroker(1, { features: new Map([['transaction.version', version]]) });
   let isSlow = true;
   const source = defineSource({
     name: 'Rows',

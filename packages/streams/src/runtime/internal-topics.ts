@@ -203,8 +203,24 @@ export async function prepareTopics(
   );
   const missing = planned.filter(({ topic }) => !present.has(topic)).map((topic) => ({ ...topic, replicationFactor }));
   if (missing.length === 0) return { counts, created: [] };
-  for (const { error } of await admin.createTopics(missing))
-    // Another instance may have been faster.
-    if (error !== null && error.code !== ErrorCode.TOPIC_ALREADY_EXISTS) throw error;
+  await createTopics(admin, missing, logger);
   return { counts, created: missing.map(({ topic }) => topic) };
+}
+
+/**
+ * Managed services can protect `segment.bytes`, and refuse it with various errors. It only lets a purge free the disk sooner, so a refused
+ * repartition topic gets a second try without it. Every other setting protects records.
+ */
+async function createTopics(admin: Admin, topics: readonly NewTopic[], logger: Logger): Promise<void> {
+  const { 'segment.bytes': _segmentBytes, ...needed } = repartitionConfigs;
+  const again: NewTopic[] = [];
+  for (const { topic, error } of await admin.createTopics(topics)) {
+    // Another instance may have been faster.
+    if (error === null || error.code === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
+    const refused = topics.find((one) => one.topic === topic)!;
+    if (refused.configs !== repartitionConfigs) throw error;
+    logger.info('the cluster has refused a repartition topic, trying again without segment.bytes', { topic, error: error.message });
+    again.push({ ...refused, configs: needed });
+  }
+  if (again.length > 0) await createTopics(admin, again, logger);
 }

@@ -72,6 +72,9 @@ const groupCodes: ReadonlySet<number> = new Set([
   ErrorCode.GROUP_ID_NOT_FOUND,
 ]);
 
+/** The group has rebalanced between the processing of records and their commit. */
+const rebalanceCodes: ReadonlySet<number> = new Set([ErrorCode.ILLEGAL_GENERATION, ErrorCode.STALE_MEMBER_EPOCH]);
+
 /** Whether a new worker can succeed. */
 function isTransient(error: unknown): boolean {
   if (error instanceof TransactionError) return !isPermanent(error.cause);
@@ -429,7 +432,9 @@ export class KafkaStreams {
         if (signal.aborted || !isTransient(error)) throw error;
         if (this.#state === 'RUNNING') this.#setState('REBALANCING');
         const { message } = error as Error;
-        this.#platform.logger.warn('the tasks of this instance begin again after an error', { error: message });
+        const isRebalance = error instanceof KafkaError && rebalanceCodes.has(error.code);
+        const advice = isRebalance ? '. A rebalance has interrupted a commit: no record is lost, and no action is needed' : '';
+        this.#platform.logger.warn(`the tasks of this instance begin again after an error${advice}`, { error: message });
         await sleep(this.#platform.timers, 1_000);
       }
     }

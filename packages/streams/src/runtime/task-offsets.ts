@@ -1,7 +1,8 @@
 /** The offsets that a worker's tasks have committed, and what follows from a commit. */
 import type { Admin } from '@millrace/admin';
 import type { Consumer, TopicPartition } from '@millrace/consumer';
-import { partitionKey, type OffsetToCommit } from '@millrace/network-client';
+import { isRetriableFailure, partitionKey, type OffsetToCommit } from '@millrace/network-client';
+import { warn } from '@millrace/platform/internal/warnings';
 import { changelogName, topicName } from '../task/stream-task.js';
 import { encodeOffsetMetadata } from './offset-metadata.js';
 import type { TaskInstance } from './task-instance.js';
@@ -79,7 +80,7 @@ export class TaskOffsets {
 
   /** Deletes the records of repartition topics that were processed: nobody else reads them. */
   async purge(running: readonly TaskInstance[], admin: Admin): Promise<void> {
-    const { topology, settings } = this.#options;
+    const { topology, settings, platform } = this.#options;
     const internal = new Set([...topology.internalTopics.keys()].map((topic) => topicName(topology, settings.applicationId, topic)));
     const processed = running.flatMap(({ partitions }) =>
       partitions.flatMap((place) => {
@@ -87,6 +88,16 @@ export class TaskOffsets {
         return internal.has(place.topic) && beforeOffset !== undefined ? [{ ...place, beforeOffset }] : [];
       }),
     );
-    if (processed.length > 0) await admin.deleteRecords(processed);
+    if (processed.length === 0) return;
+    for (const { topic, error } of await admin.deleteRecords(processed)) {
+      // The next purge makes up for one that an outage has prevented.
+      if (error === null || isRetriableFailure(error)) continue;
+      warn(
+        platform.logger,
+        'MLR_PURGE_REFUSED',
+        'cannot delete the processed records of a repartition topic, so it grows without limit. Allow the application to Delete on it',
+        { fields: { topic, error: error.message }, oncePer: settings, name: topic },
+      );
+    }
   }
 }

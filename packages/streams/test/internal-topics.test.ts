@@ -1,0 +1,43 @@
+import { ErrorCode, KafkaError } from '@millrace/network-client';
+import { expect, test } from 'vitest';
+import { StreamsBuilder } from '../src/index.js';
+import { prepareTopics } from '../src/runtime/internal-topics.js';
+
+/** Prepares a repartition topic and the changelog of a versioned store on a cluster that refuses one setting. */
+function prepare(refused: string, code: number) {
+  const builder = new StreamsBuilder();
+  builder.stream('in').repartition({ name: 'moved' }).toTable({ store: 'history', historyRetention: '1h' });
+  const requests = [];
+  const admin = {
+    describeTopics: async (topics) =>
+      topics.map((topic) => ({ topic, partitions: [{}], error: topic === 'in' ? null : { code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION } })),
+    async createTopics(topics) {
+      requests.push(Object.fromEntries(topics.map(({ topic, configs }) => [topic, configs])));
+      return topics.map(({ topic, configs }) => ({
+        topic,
+        error: refused in configs ? new KafkaError(code, `${refused} is protected`) : null,
+      }));
+    },
+  };
+  return { requests, prepared: prepareTopics(admin, builder.build(), 'app', undefined, { info() {} }, '') };
+}
+
+test.each([ErrorCode.INVALID_CONFIG, ErrorCode.POLICY_VIOLATION, ErrorCode.INVALID_REQUEST])(
+  'creates a repartition topic without segment.bytes after the error %i',
+  async (code) => {
+    const { requests, prepared } = prepare('segment.bytes', code);
+    expect((await prepared).created).toEqual(['app-moved-repartition', 'app-history-changelog']);
+    expect(requests.slice(1)).toEqual([
+      { 'app-moved-repartition': { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'message.timestamp.type': 'CreateTime' } },
+    ]);
+  },
+);
+
+test.each([
+  ['min.compaction.lag.ms', 1],
+  ['retention.ms', 2],
+])('fails rather than leave out %s', async (setting, requestCount) => {
+  const { requests, prepared } = prepare(setting, ErrorCode.POLICY_VIOLATION);
+  await expect(prepared).rejects.toThrow(`${setting} is protected`);
+  expect(requests).toHaveLength(requestCount);
+});
