@@ -1,6 +1,7 @@
 /** Consumer groups, streams groups and share groups, and how far they are behind. */
 import type { Admin, GroupListing } from '@millrace/client';
 import type { Clock } from '@millrace/platform';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import type { GroupPartition, GroupRow, History } from './api.js';
 import type { BrokerWatch } from './broker-watch.js';
 import { type ClusterWatch, sum } from './cluster-watch.js';
@@ -23,8 +24,6 @@ interface GroupMeasurements {
   readonly partitions: Map<string, Measurements>;
 }
 
-/** Requests for offsets that run at the same time. */
-const CONCURRENCY = 16;
 /** The memory for histories has a limit. */
 const MAX_PARTITION_HISTORIES = 64;
 /** Charts show the partitions that are furthest behind. */
@@ -104,7 +103,7 @@ export class GroupWatch {
     const measured = new Map<string, GroupMeasurements>();
     const nowMs = this.#clock.now();
     const endOf = (topic: string, partition: number): number | null => topics.get(topic)?.partitionRows[partition]?.endOffset ?? null;
-    await inParallel(listings, async ({ coordinatorId, ...listing }) => {
+    await mapConcurrently(listings, async ({ coordinatorId, ...listing }) => {
       const partitions = await this.#brokers
         .unlessDown(coordinatorId, (signal) => this.#partitions(listing, endOf, signal))
         .catch(() => []);
@@ -176,13 +175,4 @@ function unknown({ listing, row }: WatchedGroup): WatchedGroup {
 
 function committedSum(partitions: readonly GroupPartition[]): number | null {
   return sum(partitions.map(({ committed }) => committed ?? 0));
-}
-
-async function inParallel<T>(items: readonly T[], work: (item: T) => Promise<void>): Promise<void> {
-  const waiting = items.values();
-  await Promise.all(
-    Array.from({ length: CONCURRENCY }, async () => {
-      for (const item of waiting) await work(item);
-    }),
-  );
 }

@@ -5,7 +5,7 @@ const DEFAULT_CONCURRENCY = 16;
 
 export interface ConcurrencyOptions<T, R> {
   /** How many calls of `work` may run at once. The default is 16. */
-  readonly concurrency?: number;
+  readonly concurrency?: number | undefined;
   /** Gets each result in the order of the items, as soon as those before it were handled. Use it for output, and for changes whose order matters. */
   readonly onResult?: (result: R, item: T) => unknown;
 }

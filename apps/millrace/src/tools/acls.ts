@@ -1,4 +1,5 @@
 /** `kafka-acls`: adds, removes and lists ACLs. */
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import { jsonText, parseJsonFile } from '@millrace/text';
 import type { Acl, AclFilter, Admin } from '@millrace/admin';
 import { isHostRange, whyHostNeverMatches } from '@millrace/metadata/authorizer';
@@ -203,16 +204,23 @@ async function addAcls(wanted: readonly Wanted[], admin: Admin, io: ToolIo): Pro
     const reason = whyHostNeverMatches(host);
     if (reason !== undefined) io.err(`Warning: ACLs for the host ${host} have no effect: ${reason}`);
   }
-  for (const { resource, entries } of wanted) {
-    const existing = new Set((await admin.describeAcls(resource)).map(entryText));
-    for (const entry of entries.filter((one) => existing.has(entryText(one))))
-      io.out(`Acl (pattern=${resourceText(resource)}, entry=${entryText(entry)}) already exists.`);
-    const missing = entries.filter((entry) => !existing.has(entryText(entry)));
-    if (missing.length === 0) continue;
-    io.out(`Adding ACLs for resource \`${resourceText(resource)}\`: \n ${entryLines(missing)}\n`);
-    const acls = missing.map((entry) => ({ ...resource, ...entry }) as Acl);
-    for (const { error } of await admin.createAcls(acls)) if (error !== null) throw error;
-  }
+  // The lookups run ahead of the changes, so they may lack what this command has added.
+  const added = new Set<string>();
+  await mapConcurrently(wanted, ({ resource }) => admin.describeAcls(resource), {
+    async onResult(found, { resource, entries }) {
+      const existing = new Set(found.map(entryText));
+      const keyOf = (entry: Entry): string => resourceText(resource) + entryText(entry);
+      const exists = (entry: Entry): boolean => existing.has(entryText(entry)) || added.has(keyOf(entry));
+      for (const entry of entries.filter(exists))
+        io.out(`Acl (pattern=${resourceText(resource)}, entry=${entryText(entry)}) already exists.`);
+      const missing = entries.filter((entry) => !exists(entry));
+      if (missing.length === 0) return;
+      io.out(`Adding ACLs for resource \`${resourceText(resource)}\`: \n ${entryLines(missing)}\n`);
+      const acls = missing.map((entry) => ({ ...resource, ...entry }) as Acl);
+      for (const { error } of await admin.createAcls(acls)) if (error !== null) throw error;
+      for (const entry of missing) added.add(keyOf(entry));
+    },
+  });
 }
 
 async function removeAcls(wanted: readonly Wanted[], { force }: AclsOptions, admin: Admin, io: ToolIo): Promise<void> {
@@ -235,8 +243,9 @@ async function removeAcls(wanted: readonly Wanted[], { force }: AclsOptions, adm
 
 async function listAcls(options: AclsOptions, admin: Admin, io: ToolIo): Promise<void> {
   const resources = resourcesOf(options);
-  const found: Acl[] = [];
-  for (const filter of resources.length === 0 ? [{}] : resources) found.push(...(await admin.describeAcls(filter)));
+  const found = (
+    await mapConcurrently<AclFilter, Acl[]>(resources.length === 0 ? [{}] : resources, (filter) => admin.describeAcls(filter))
+  ).flat();
   const principals = options.principal?.map(principalOf);
   if (options.json)
     return printJson(

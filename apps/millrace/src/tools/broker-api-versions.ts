@@ -1,5 +1,6 @@
 /** `kafka-broker-api-versions`: the API versions that each broker supports. */
 import type { Admin } from '@millrace/admin';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import { addressText } from '@millrace/text/internal/address';
 import type { Command } from 'commander';
 import { apiByKey, apis } from '@millrace/protocol';
@@ -32,22 +33,20 @@ type ApiVersionRange = Record<'apiKey' | 'minVersion' | 'maxVersion', number>;
 
 export async function printApiVersions(admin: Admin, io: ToolIo, isJson: boolean = false): Promise<void> {
   const { brokers: nodes } = await admin.describeCluster();
-  const described = [];
-  for (const node of nodes) {
-    try {
-      const versions = Array.from(await admin.apiVersions(node.nodeId), ([apiKey, { min, max }]) => ({
-        apiKey,
-        minVersion: min,
-        maxVersion: max,
-      }));
+  const described: object[] = [];
+  await mapConcurrently(nodes, ({ nodeId }) => admin.apiVersions(nodeId).catch(oneLine), {
+    onResult(found, node) {
+      if (typeof found === 'string') {
+        if (isJson) described.push({ ...nodeJson(node), error: found });
+        else io.out(`${nodeText(node)} -> ERROR: ${found}`);
+        return;
+      }
+      const versions = Array.from(found, ([apiKey, { min, max }]) => ({ apiKey, minVersion: min, maxVersion: max }));
       if (isJson)
         described.push({ ...nodeJson(node), apis: versions.map((range) => ({ name: apiByKey(range.apiKey)?.name ?? null, ...range })) });
       else io.out(`${nodeText(node)} -> (\n${versionLines(versions).join(',\n')}\n)`);
-    } catch (error) {
-      if (isJson) described.push({ ...nodeJson(node), error: oneLine(error) });
-      else io.out(`${nodeText(node)} -> ERROR: ${oneLine(error)}`);
-    }
-  }
+    },
+  });
   if (isJson) printJson(io, described);
 }
 

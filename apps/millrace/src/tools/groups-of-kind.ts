@@ -1,5 +1,6 @@
 /** What `kafka-share-groups` and `kafka-streams-groups` do alike: listing and deleting groups. */
 import type { Admin } from '@millrace/admin';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import { succeeded, withPrintedType } from '../cli/admin-results.js';
 import type { ToolIo } from '../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../cli/output.js';
@@ -59,19 +60,11 @@ export async function deleteGroupsOfKind(
   io: ToolIo,
 ): Promise<string[]> {
   const known = new Map((await admin.listGroups({ types: [type] })).map((group) => [group.groupId, group.state]));
-  const deleted: string[] = [];
-  const failures: string[] = [];
-  for (const groupId of groupIds) {
+  const { deleted, failures } = await deleteEachGroup(groupIds, admin, (groupId) => {
     const state = known.get(groupId);
-    const problem =
-      state === undefined
-        ? `Group '${groupId}' ${unknown}.`
-        : state === 'Empty'
-          ? await problemOf(async () => void succeeded(await admin.deleteConsumerGroups([groupId])))
-          : `${type === 'share' ? 'Share' : 'Streams'} group '${groupId}' is not EMPTY.`;
-    if (problem === null) deleted.push(groupId);
-    else failures.push(`* Group '${groupId}' could not be deleted due to: ${problem}`);
-  }
+    if (state === undefined) return `Group '${groupId}' ${unknown}.`;
+    return state === 'Empty' ? null : `${type === 'share' ? 'Share' : 'Streams'} group '${groupId}' is not EMPTY.`;
+  });
   const names = `'${deleted.join("', '")}'`;
   if (failures.length === 0) io.out(`Deletion of requested ${type} groups (${names}) was successful.`);
   else {
@@ -80,6 +73,27 @@ export async function deleteGroupsOfKind(
     if (deleted.length > 0) io.out(`\nThese ${type} groups were deleted successfully: ${names}`);
   }
   return deleted;
+}
+
+/**
+ * The failure of one group does not stop the others. Returns the deleted groups, and a line for each other one.
+ * @param refusalOf why a group must stay, or null
+ */
+export async function deleteEachGroup(
+  groupIds: readonly string[],
+  admin: Admin,
+  refusalOf: (groupId: string) => string | null = () => null,
+): Promise<{ deleted: string[]; failures: string[] }> {
+  const problems = await mapConcurrently(
+    groupIds,
+    async (groupId) => refusalOf(groupId) ?? (await problemOf(async () => void succeeded(await admin.deleteConsumerGroups([groupId])))),
+  );
+  return {
+    deleted: groupIds.filter((_, index) => problems[index] === null),
+    failures: problems.flatMap((problem, index) =>
+      problem === null ? [] : `* Group '${groupIds[index]}' could not be deleted due to: ${problem}`,
+    ),
+  };
 }
 
 /** Returns the message of the error, or null. */

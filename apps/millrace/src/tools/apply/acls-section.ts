@@ -3,8 +3,9 @@ import type { Acl, AclAction, AclResource, Admin } from '@millrace/admin';
 import { isHostRange, whyHostNeverMatches } from '@millrace/metadata/authorizer';
 import { AclOperation, CLUSTER_RESOURCE } from '@millrace/protocol';
 import { succeeded } from '../../cli/admin-results.js';
+import { inBatches } from '../batches.js';
 import { lockoutRefusal } from '../node-access.js';
-import { type Entry, inBatches, type Section, sortedBy } from './section.js';
+import { type Entry, type Section, sortedBy } from './section.js';
 import { oneOf } from './yaml-field.js';
 
 interface WantedAcls extends Entry {

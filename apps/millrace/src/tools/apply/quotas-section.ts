@@ -30,24 +30,24 @@ export const quotasSection: Section<WantedQuotas> = {
   async plan(entries, target, plan) {
     const { admin } = target;
     const existing = new Map((await admin.describeClientQuotas([])).map((one) => [entityText(one.entity), one]));
-    for (const { at, resource, entity, quotas } of entries) {
+    await plan.attemptEach(entries, async ({ resource, entity, quotas }, own) => {
       const before = existing.get(resource)?.quotas ?? new Map<string, number>();
       existing.delete(resource);
       const values: [string, number | null][] = [...quotas].filter(([name, value]) => before.get(name) !== value);
       for (const name of [...before.keys()].filter((one) => !quotas.has(one))) {
         if (target.prunes) values.push([name, null]);
-        else plan.kept.push(`${name} in the ${resource}`);
+        else own.kept.push(`${name} in the ${resource}`);
       }
-      if (values.length === 0) continue;
+      if (values.length === 0) return;
       const changes = values.map(([name, value]): Change => {
         if (!before.has(name)) return { action: 'create', resource, detail: `${name}=${value}` };
         return { action: 'update', resource, detail: `${name} ${before.get(name)} -> ${value ?? '(default)'}` };
       });
       const send = (validateOnly: boolean): Promise<unknown> =>
         admin.alterClientQuotas([{ entity, quotas: Object.fromEntries(values) }], { validateOnly }).then(succeeded);
-      await plan.attempt(at, () => send(true));
-      plan.steps.push({ phase: 'write', changes, run: () => send(false) });
-    }
+      await send(true);
+      own.steps.push({ phase: 'write', changes, run: () => send(false) });
+    });
     for (const [resource, { entity, quotas }] of sortedBy(existing, ([key]) => key)) {
       const removed = Object.fromEntries(Array.from(quotas.keys(), (name) => [name, null]));
       const run = (): Promise<unknown> => admin.alterClientQuotas([{ entity, quotas: removed }]).then(succeeded);

@@ -1,6 +1,7 @@
 /** What the sections of a cluster file have in common: each reads its entries, compares them with the cluster, and exports them. */
 import type { Admin } from '@millrace/admin';
 import type { Lockouts } from '@millrace/doctor/lockouts';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import type { SchemaRegistryClient } from '@millrace/serde/registry';
 import type { ToolIo } from '../../cli/io.js';
 import { oneLine } from '../../cli/one-line.js';
@@ -72,6 +73,26 @@ export class Plan {
     }
   }
 
+  /** As `attempt` for each entry, but side by side. Each fills a plan of its own, so that this one keeps the order of the file. */
+  async attemptEach<Item extends Pick<Entry, 'at'>>(
+    entries: readonly Item[],
+    work: (entry: Item, own: Plan) => unknown,
+    concurrency?: number,
+  ): Promise<void> {
+    const planOf = async (entry: Item): Promise<Plan> => {
+      const own = new Plan();
+      await own.attempt(entry.at, () => work(entry, own));
+      return own;
+    };
+    for (const { steps, notes, kept, errors, races } of await mapConcurrently(entries, planOf, { concurrency })) {
+      this.steps.push(...steps);
+      this.notes.push(...notes);
+      this.kept.push(...kept);
+      this.errors.push(...errors);
+      this.races.push(...races);
+    }
+  }
+
   /** Every deletion of a resource passes through here. */
   prune({ prunes }: Target, step: Step): void {
     if (prunes) this.steps.push(step);
@@ -97,10 +118,6 @@ export interface Section<Wanted extends Entry> {
 
 function isUnavailable(error: unknown): boolean {
   return error instanceof Error && ['NetworkError', 'REQUEST_TIMED_OUT', 'NOT_CONTROLLER'].includes(error.name);
-}
-
-export function inBatches<Item>(items: readonly Item[], size: number): Item[][] {
-  return Array.from({ length: Math.ceil(items.length / size) }, (_, index) => items.slice(index * size, (index + 1) * size));
 }
 
 /** The order does not depend on the locale, so that two exports can be compared. */

@@ -6,7 +6,8 @@ import { replicationFactors } from '@millrace/console/replication-factors';
 import { succeeded } from '../../cli/admin-results.js';
 import { oneLine } from '../../cli/one-line.js';
 import { bytesText, runGoal } from '../balance/run-goal.js';
-import { type Change, type Entry, inBatches, type Plan, type Section, sortedBy, type Step, type Target } from './section.js';
+import { describeEachConfig } from '../batches.js';
+import { type Change, type Entry, type Plan, type Section, sortedBy, type Step, type Target } from './section.js';
 import { dataLossOf, hasValue } from './topic-settings.js';
 import { MIN_IN_SYNC_REPLICAS, PlannedRisks } from './planned-risks.js';
 import type { Field } from './yaml-field.js';
@@ -24,8 +25,6 @@ interface ExistingTopic extends TopicDescription {
   /** The distinct replication factors of its partitions, after and before the running reassignments. */
   readonly factors: readonly number[];
 }
-
-const TOPICS_AT_ONCE = 200;
 
 export const topicsSection: Section<WantedTopic> = {
   read(at) {
@@ -54,17 +53,16 @@ export const topicsSection: Section<WantedTopic> = {
     if (entries.some(isCapped)) plan.notes.push(`Replication factors are limited to ${maxFactor}, the number of brokers.`);
     const risks = new PlannedRisks(admin);
     const newNames = new Map<string, string>();
-    for (const entry of entries)
-      await plan.attempt(entry.at, async () => {
-        const wanted = isCapped(entry) ? { ...entry, replicationFactor: maxFactor } : entry;
-        const found = existing.get(wanted.topic);
-        if (found !== undefined) return planUpdate(wanted, found, target, plan, risks);
-        // The cluster validates each new topic alone, so it would notice this only after it has created the first.
-        const key = wanted.topic.replaceAll('.', '_');
-        if (newNames.has(key)) throw new Error(`${wanted.resource} collides with ${newNames.get(key)}: Kafka treats . and _ alike`);
-        newNames.set(key, wanted.topic);
-        plan.steps.push(await creation(wanted, admin, risks));
-      });
+    await plan.attemptEach(entries, async (entry, own) => {
+      const wanted = isCapped(entry) ? { ...entry, replicationFactor: maxFactor } : entry;
+      const found = existing.get(wanted.topic);
+      if (found !== undefined) return planUpdate(wanted, found, target, own, risks);
+      // The cluster validates each new topic alone, so it would notice this only after it has created the first.
+      const key = wanted.topic.replaceAll('.', '_');
+      if (newNames.has(key)) throw new Error(`${wanted.resource} collides with ${newNames.get(key)}: Kafka treats . and _ alike`);
+      newNames.set(key, wanted.topic);
+      own.steps.push(await creation(wanted, admin, risks));
+    });
     for (const { topic, topicId } of sortedBy(all, (one) => one.topic))
       if (!names.has(topic) && !belongsToProgram(topic))
         plan.prune(target, {
@@ -117,20 +115,17 @@ function exportedValue({ type, value }: ConfigEntry): unknown {
 async function withSettings(admin: Admin, topics: readonly TopicDescription[]): Promise<Map<string, ExistingTopic>> {
   const factorsOf = await replicationFactors(admin);
   const existing = new Map<string, ExistingTopic>();
-  for (const batch of inBatches(topics, TOPICS_AT_ONCE))
-    for (const { name, configs, error } of await admin.describeConfigs(
-      batch.map(({ topic }) => ({ type: 'topic', name: topic })),
-      { includeSynonyms: true },
-    )) {
-      if (error?.name === 'UNKNOWN_TOPIC_OR_PARTITION') continue;
-      if (error !== null) throw new Error(error.message);
-      const topic = batch.find((one) => one.topic === name)!;
-      const factors = topic.partitions.flatMap((partition) => {
-        const { current, target } = factorsOf(name, partition);
-        return [target, current];
-      });
-      existing.set(name, { ...topic, configs, factors: [...new Set(factors)] });
-    }
+  const byName = new Map(topics.map((one) => [one.topic, one]));
+  await describeEachConfig(admin, 'topic', [...byName.keys()], ({ name, configs, error }) => {
+    if (error?.name === 'UNKNOWN_TOPIC_OR_PARTITION') return;
+    if (error !== null) throw new Error(error.message);
+    const topic = byName.get(name)!;
+    const factors = topic.partitions.flatMap((partition) => {
+      const { current, target } = factorsOf(name, partition);
+      return [target, current];
+    });
+    existing.set(name, { ...topic, configs, factors: [...new Set(factors)] });
+  });
   return existing;
 }
 

@@ -20,6 +20,8 @@ interface WantedUser extends Entry, Credential {
 
 const MIN_ITERATIONS = 4096;
 const MAX_ITERATIONS = 16_384;
+/** Each comparison of a password opens connections, and brokers can limit those of one address. */
+const LOGINS_AT_ONCE = 4;
 
 export const usersSection: Section<WantedUser> = {
   permissions: 'Describe and Alter on the cluster',
@@ -42,10 +44,12 @@ export const usersSection: Section<WantedUser> = {
 
   async plan(entries, target, plan) {
     const existing = new Map((await existingCredentials(target.admin)).map((one) => [userText(one), one]));
-    for (const wanted of entries) {
-      await plan.attempt(wanted.secret ?? wanted.at, () => planUser(wanted, existing.get(wanted.resource), target, plan));
-      existing.delete(wanted.resource);
-    }
+    await plan.attemptEach(
+      entries.map((wanted) => ({ at: wanted.secret ?? wanted.at, wanted })),
+      ({ wanted }, own) => planUser(wanted, existing.get(wanted.resource), target, own),
+      LOGINS_AT_ONCE,
+    );
+    for (const { resource } of entries) existing.delete(resource);
     for (const [resource, { user, mechanism }] of existing) {
       if (target.prunes && user === target.ownUser)
         throw new Error(`--prune would delete ${resource}, as whom this tool runs. List it; it needs no password`);

@@ -7,6 +7,7 @@ import type { ToolIo } from '../../cli/io.js';
 import { printJson } from '../../cli/output.js';
 import { oneLine } from '../../cli/one-line.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
+import { describeEachConfig } from '../batches.js';
 import { runningProcessesOf } from '../node-ids.js';
 import { changesOf, type ConfigChange } from './config-changes.js';
 import { configsCommand, configsOptions, type ConfigsOptions, type EntityType } from './configs-options.js';
@@ -112,19 +113,21 @@ async function describeSettings(
   if (!all && wanted !== null && wanted !== '' && !(await exists(type, wanted, admin)))
     return json ? printJson(io, []) : io.out(`The ${singular[type]} '${wanted}' doesn't exist and doesn't have dynamic config.`);
   const described: object[] = [];
-  for (const name of wanted === null ? await namesOf(type, admin) : [wanted]) {
+  const names = wanted === null ? await namesOf(type, admin) : [wanted];
+  await describeEachConfig(admin, resourceTypes[type], names, ({ name, configs, error }) => {
+    if (error !== null) throw error;
     const resource = { type: resourceTypes[type], name };
-    const entries = (await describedConfigs(admin, resource)).toSorted((a, b) => (a.name < b.name ? -1 : 1));
+    const entries = configs.toSorted((a, b) => (a.name < b.name ? -1 : 1));
     const shown = entries.filter((entry) => all || isDynamic(entry, resource));
     described.push({ ...resource, configs: shown });
-    if (json) continue;
+    if (json) return;
     io.out(
       name === ''
         ? `Default configs for ${type} in the cluster are:`
         : `${all ? 'All' : 'Dynamic'} configs for ${singular[type]} ${name} are:`,
     );
     for (const entry of shown) io.out(entryLine(entry));
-  }
+  });
   if (json) printJson(io, described);
 }
 

@@ -1,25 +1,17 @@
 /** `kafka-consumer-groups --delete` and `--delete-offsets`. */
 import type { Admin, TopicPartition } from '@millrace/admin';
-import { succeeded } from '../../cli/admin-results.js';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading } from '../../cli/output.js';
 import { oneLine } from '../../cli/one-line.js';
+import { deleteEachGroup } from '../groups-of-kind.js';
 import { partitionsOfWholeTopics, splitScopes } from './topic-scope.js';
 
 type PartitionResult = TopicPartition & { error: Error | null };
 
 /** Returns the groups that were deleted. */
 export async function deleteGroups(groupIds: readonly string[], admin: Admin, io: ToolIo): Promise<string[]> {
-  const deleted: string[] = [];
-  const failures: string[] = [];
-  for (const groupId of groupIds) {
-    try {
-      succeeded(await admin.deleteConsumerGroups([groupId]));
-      deleted.push(groupId);
-    } catch (error) {
-      failures.push(`* Group '${groupId}' could not be deleted due to: ${oneLine(error)}`);
-    }
-  }
+  const { deleted, failures } = await deleteEachGroup(groupIds, admin);
   if (failures.length === 0) {
     io.out(`Deletion of requested consumer groups ('${deleted.join(', ')}') was successful.`);
     return deleted;
@@ -73,13 +65,10 @@ async function partitionsToDelete(
   const { named, whole } = splitScopes(topics);
   const partitions = [...named];
   const unknownTopics: Row[] = [];
-  for (const topic of whole) {
-    try {
-      partitions.push(...(await partitionsOfWholeTopics([topic], admin)));
-    } catch (error) {
-      unknownTopics.push({ topic, partition: null, error: error as Error });
-    }
-  }
+  await mapConcurrently(whole, (topic) => partitionsOfWholeTopics([topic], admin).catch((error: Error) => error), {
+    onResult: (found, topic) =>
+      found instanceof Error ? unknownTopics.push({ topic, partition: null, error: found }) : partitions.push(...found),
+  });
   return { partitions, unknownTopics };
 }
 

@@ -1,8 +1,10 @@
 /** `kafka-consumer-groups --describe [--offsets]`: committed offsets, log end offsets, lag, and the members that read. */
 import type { Admin, CommittedOffset, GroupDescription, MemberDescription, TopicPartition } from '@millrace/admin';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import type { ToolIo } from '../../cli/io.js';
 import { offsetsOrErrors } from '../../cli/log-offsets.js';
 import { cell, columnWidth, printHeading, printJson } from '../../cli/output.js';
+import { GROUPS_AT_ONCE } from '../batches.js';
 import { describedGroups, printStateMessage, type DescribeGroupsOptions } from './describe-states.js';
 
 interface OffsetRow {
@@ -25,11 +27,14 @@ export async function describeOffsets(
   io: ToolIo,
 ): Promise<number> {
   const described: object[] = [];
-  for (const group of await describedGroups(groupIds, admin)) {
-    const rows = group.state === 'Dead' ? [] : await offsetRows(group, admin);
-    if (printStateMessage(group.groupId, group.state, rows.length, io) && !json) printRows(rows, verbose === true, io);
-    described.push({ groupId: group.groupId, state: group.state, offsets: rows.map(({ group: _, ...row }) => row) });
-  }
+  const rowsOf = async (group: GroupDescription): Promise<OffsetRow[]> => (group.state === 'Dead' ? [] : await offsetRows(group, admin));
+  await mapConcurrently(await describedGroups(groupIds, admin), rowsOf, {
+    concurrency: GROUPS_AT_ONCE,
+    onResult(rows, group) {
+      if (printStateMessage(group.groupId, group.state, rows.length, io) && !json) printRows(rows, verbose === true, io);
+      described.push({ groupId: group.groupId, state: group.state, offsets: rows.map(({ group: _, ...row }) => row) });
+    },
+  });
   if (json) printJson(io, described);
   return 0;
 }

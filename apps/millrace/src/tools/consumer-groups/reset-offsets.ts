@@ -1,12 +1,21 @@
 /** `kafka-consumer-groups --reset-offsets`. */
 import type { Admin, TopicPartition } from '@millrace/admin';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import { describedConsumerGroups } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../../cli/output.js';
 import { printable } from '../../cli/printable.js';
+import { GROUPS_AT_ONCE } from '../batches.js';
 import type { GroupsOptions } from './groups-options.js';
 import { newOffsets, type NewOffset } from './new-offsets.js';
 import { partitionsOfTopics, requirePartitions } from './topic-scope.js';
+
+interface LookedUp {
+  /** For standard error. */
+  readonly messages: readonly string[];
+  /** Missing if the group is left out. */
+  readonly offsets?: NewOffset[];
+}
 
 export async function resetOffsets(groupIds: readonly string[], options: GroupsOptions, admin: Admin, io: ToolIo): Promise<number> {
   const groups = await describedConsumerGroups(admin, groupIds);
@@ -16,11 +25,11 @@ export async function resetOffsets(groupIds: readonly string[], options: GroupsO
 
 /**
  * Resets the groups without members, and returns them. Without `--execute` it only shows the new offsets.
- * @param partitionsOf the partitions to reset, unless a file names them
+ * @param partitionsOf the partitions to reset, unless a file names them. It prints to the `io` that it gets, which keeps the order of the groups.
  */
 export async function resetInactiveGroups(
   groups: readonly { readonly groupId: string; readonly state: string }[],
-  partitionsOf: (groupId: string) => Promise<readonly TopicPartition[]>,
+  partitionsOf: (groupId: string, io: ToolIo) => Promise<readonly TopicPartition[]>,
   options: GroupsOptions,
   admin: Admin,
   io: ToolIo,
@@ -30,24 +39,29 @@ export async function resetInactiveGroups(
   const { readResetPlan, resetPlanLine } = await import('./reset-plan.js');
   const plan = options.fromFile === undefined ? null : readResetPlan(options.fromFile, io, groupIds);
   const results = new Map<string, NewOffset[]>();
-  for (const group of groups) {
-    if (group.state !== 'Empty' && group.state !== 'Dead') {
-      io.err(
-        `\nError: Assignments can only be reset if the group '${group.groupId}' is inactive, but the current state is ${group.state}.`,
-      );
-      continue;
-    }
-    if (plan !== null && !plan.has(group.groupId)) {
-      io.err(`\nError: No reset plan for group ${group.groupId} found`);
-      continue;
-    }
-    const planned = plan?.get(group.groupId) ?? null;
+  const lookUp = async ({ groupId, state }: (typeof groups)[number]): Promise<LookedUp> => {
+    if (state !== 'Empty' && state !== 'Dead')
+      return {
+        messages: [`\nError: Assignments can only be reset if the group '${groupId}' is inactive, but the current state is ${state}.`],
+      };
+    if (plan !== null && !plan.has(groupId)) return { messages: [`\nError: No reset plan for group ${groupId} found`] };
+    const messages: string[] = [];
+    const deferred: ToolIo = { ...io, err: (line) => void messages.push(line) };
+    const planned = plan?.get(groupId) ?? null;
     await requirePartitions(planned ?? [], admin);
-    const partitions = planned ?? (await partitionsOf(group.groupId));
-    const offsets = await newOffsets(group.groupId, partitions, options, planned, admin, io);
-    if (options.execute && offsets.length > 0) await admin.alterConsumerGroupOffsets(group.groupId, offsets);
-    results.set(group.groupId, offsets);
-  }
+    const partitions = planned ?? (await partitionsOf(groupId, deferred));
+    return { messages, offsets: await newOffsets(groupId, partitions, options, planned, admin, deferred) };
+  };
+  await mapConcurrently(groups, lookUp, {
+    concurrency: GROUPS_AT_ONCE,
+    // The groups are changed in turn, so that a failure leaves all later ones as they are.
+    async onResult({ messages, offsets }, { groupId }) {
+      for (const line of messages) io.err(line);
+      if (offsets === undefined) return;
+      if (options.execute && offsets.length > 0) await admin.alterConsumerGroupOffsets(groupId, offsets);
+      results.set(groupId, offsets);
+    },
+  });
   if (results.size > 0 && !options.execute && !options.dryRun)
     io.err('WARN: No action will be performed as the --execute option is missing.');
   if (options.json)

@@ -1,5 +1,6 @@
 /** `kafka-share-groups --describe`. */
-import type { Admin, TopicPartition, ShareGroupDescription } from '@millrace/admin';
+import type { Admin, TopicPartition, ShareGroupDescription, ShareGroupOffset } from '@millrace/admin';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import { addressText } from '@millrace/text/internal/address';
 import type { ToolIo } from '../../cli/io.js';
 import { printColumns, printJson } from '../../cli/output.js';
@@ -17,37 +18,39 @@ export async function describeShareGroups(
   const groups = (await admin.describeShareGroups(groupIds)).toSorted((one, other) => (one.groupId < other.groupId ? -1 : 1));
   for (const { error } of groups) if (error !== null) throw error;
   const described: object[] = [];
-  for (const group of groups) {
-    const { groupId, state } = group;
-    if (options.members || options.state !== undefined) {
-      if (state === 'Empty') io.err(`\nShare group '${groupId}' has no active members.`);
-      if (!options.json && options.members) printMembers(group, options.verbose === true, io);
-      else if (!options.json) printState(group, options.verbose === true, io);
+  const verbose = options.verbose === true;
+  if (options.members || options.state !== undefined)
+    for (const group of groups) {
+      if (group.state === 'Empty') io.err(`\nShare group '${group.groupId}' has no active members.`);
+      if (!options.json && options.members) printMembers(group, verbose, io);
+      else if (!options.json) printState(group, verbose, io);
       const { members, ...rest } = group;
       described.push(options.members ? group : { ...rest, memberCount: members.length });
-      continue;
     }
-    const offsets = (await admin.listShareGroupOffsets(groupId)).toSorted(byTopicAndPartition);
-    described.push({ groupId, state, offsets });
-    if (options.json) continue;
-    if (offsets.length === 0) {
-      io.out(`\nShare group '${groupId}' has no offset information.`);
-      continue;
-    }
-    const verbose = options.verbose === true;
-    const rows = offsets.map(({ topic, partition, leaderEpoch, startOffset, lag }) => [
-      groupId,
-      topic,
-      partition,
-      ...(verbose ? [leaderEpoch] : []),
-      startOffset,
-      lag,
-    ]);
-    const heading = ['GROUP', 'TOPIC', 'PARTITION', ...(verbose ? ['LEADER-EPOCH'] : []), 'START-OFFSET', 'LAG'];
-    printColumns(io, heading, [15, 15, -10, ...(verbose ? [-13] : []), -13], rows);
-  }
+  else
+    await mapConcurrently(groups, ({ groupId }) => admin.listShareGroupOffsets(groupId), {
+      onResult(found, { groupId, state }) {
+        const offsets = found.toSorted(byTopicAndPartition);
+        described.push({ groupId, state, offsets });
+        if (!options.json) printOffsets(groupId, offsets, verbose, io);
+      },
+    });
   if (options.json) printJson(io, described);
   return 0;
+}
+
+function printOffsets(groupId: string, offsets: readonly ShareGroupOffset[], verbose: boolean, io: ToolIo): void {
+  if (offsets.length === 0) return io.out(`\nShare group '${groupId}' has no offset information.`);
+  const rows = offsets.map(({ topic, partition, leaderEpoch, startOffset, lag }) => [
+    groupId,
+    topic,
+    partition,
+    ...(verbose ? [leaderEpoch] : []),
+    startOffset,
+    lag,
+  ]);
+  const heading = ['GROUP', 'TOPIC', 'PARTITION', ...(verbose ? ['LEADER-EPOCH'] : []), 'START-OFFSET', 'LAG'];
+  printColumns(io, heading, [15, 15, -10, ...(verbose ? [-13] : []), -13], rows);
 }
 
 function printState({ groupId, coordinator, state, epoch, assignmentEpoch, members }: Described, verbose: boolean, io: ToolIo): void {

@@ -1,8 +1,10 @@
 /** `kafka-streams-groups --describe`. */
 import type { Admin, TopicPartition, StreamsGroupDescription } from '@millrace/admin';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import { addressText } from '@millrace/text/internal/address';
 import { topicNames } from '../../cli/admin-results.js';
 import { offsetsOrErrors } from '../../cli/log-offsets.js';
+import { GROUPS_AT_ONCE } from '../batches.js';
 import { partitionsOfWholeTopics } from '../consumer-groups/topic-scope.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printColumns, printJson } from '../../cli/output.js';
@@ -28,21 +30,30 @@ export async function describeStreamsGroups(
 ): Promise<number> {
   const verbose = isVerbose === true;
   const described: object[] = [];
-  for (const group of await describedGroups(groupIds, admin)) {
-    const { groupId, state, members, ...rest } = group;
-    if (state === 'Empty') io.err(`\nStreams group '${groupId}' has no active members.`);
-    if (showsMembers) {
-      described.push(group);
-      if (!json && members.length > 0) printMembers(group, verbose, io);
-    } else if (showsState !== undefined) {
-      described.push({ groupId, state, ...rest, memberCount: members.length });
-      if (!json) printState(group, verbose, io);
-    } else {
-      const offsets = await offsetRows(group, admin);
-      described.push({ groupId, state, offsets });
-      if (!json) printOffsetRows(groupId, offsets, verbose, io);
-    }
-  }
+  const groups = await describedGroups(groupIds, admin);
+  const showsOffsets = !showsMembers && showsState === undefined;
+  const existing = new Set(showsOffsets && groups.length > 0 ? await topicNames(admin) : []);
+  // The error of a group waits for the line about its state.
+  const rowsOf = async (group: StreamsGroup): Promise<OffsetRow[] | Error> =>
+    showsOffsets ? await offsetRows(group, existing, admin).catch((error: Error) => error) : [];
+  await mapConcurrently(groups, rowsOf, {
+    concurrency: GROUPS_AT_ONCE,
+    onResult(offsets, group) {
+      const { groupId, state, members, ...rest } = group;
+      if (state === 'Empty') io.err(`\nStreams group '${groupId}' has no active members.`);
+      if (!Array.isArray(offsets)) throw offsets;
+      if (showsMembers) {
+        described.push(group);
+        if (!json && members.length > 0) printMembers(group, verbose, io);
+      } else if (showsState !== undefined) {
+        described.push({ groupId, state, ...rest, memberCount: members.length });
+        if (!json) printState(group, verbose, io);
+      } else {
+        described.push({ groupId, state, offsets });
+        if (!json) printOffsetRows(groupId, offsets, verbose, io);
+      }
+    },
+  });
   if (json) printJson(io, described);
   return 0;
 }
@@ -55,8 +66,7 @@ export async function describedGroups(groupIds: readonly string[], admin: Admin)
 }
 
 /** One row for each partition that the application reads, apart from changelogs. */
-async function offsetRows({ groupId, subtopologies }: StreamsGroup, admin: Admin): Promise<OffsetRow[]> {
-  const existing = new Set(await topicNames(admin));
+async function offsetRows({ groupId, subtopologies }: StreamsGroup, existing: ReadonlySet<string>, admin: Admin): Promise<OffsetRow[]> {
   const read = new Set(subtopologies.flatMap(({ sourceTopics, repartitionSourceTopics }) => [...sourceTopics, ...repartitionSourceTopics]));
   const partitions = await partitionsOfWholeTopics(
     [...read].filter((topic) => existing.has(topic)),

@@ -20,9 +20,9 @@ export async function resetStreamsOffsets(
   const wanted = options.deleteAllInternalTopics ? internal : new Set(options.deleteInternalTopic);
   for (const topic of wanted)
     if (!internal.has(topic)) throw new ToolError(`--delete-internal-topic: '${topic}' is not an internal topic of these groups`);
-  const partitionsOf = async (groupId: string): Promise<TopicPartition[]> => {
+  const partitionsOf = async (groupId: string, ofGroup: ToolIo): Promise<TopicPartition[]> => {
     const group = groups.find((described) => described.groupId === groupId);
-    return group === undefined ? [] : partitionsToReset(group, options, admin, io);
+    return group === undefined ? [] : partitionsToReset(group, options, admin, ofGroup);
   };
   const reset = await resetInactiveGroups(groups, partitionsOf, options, admin, io);
   const ownTopics = groups.filter(({ groupId }) => reset.includes(groupId)).flatMap(internalTopicsOf);

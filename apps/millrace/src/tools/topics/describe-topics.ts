@@ -1,9 +1,10 @@
 /** `kafka-topics --describe`. */
 import type { Admin, ConfigEntry, PartitionDescription, TopicDescription, TopicListing } from '@millrace/admin';
 import { bestEffortFactors, type ReplicationFactors } from '@millrace/console/replication-factors';
-import { describedConfigs, describedTopics } from '../../cli/admin-results.js';
+import { describedTopics } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson } from '../../cli/output.js';
+import { describeEachConfig } from '../batches.js';
 import { requireTopics, selectTopics, type TopicSelection } from './select-topics.js';
 
 export interface DescribeTopicsOptions extends TopicSelection {
@@ -46,13 +47,15 @@ async function shownTopics(topics: readonly TopicListing[], options: DescribeTop
     admin,
     topics.map(({ topic }) => topic),
   );
-  const found: [TopicDescription, readonly ConfigEntry[]][] = [];
-  for (const topic of described.toSorted((a, b) => (a.topic < b.topic ? -1 : 1))) {
-    const configs = await describedConfigs(admin, { type: 'topic', name: topic.topic });
-    found.push([topic, configs]);
-  }
+  const sorted = described.toSorted((a, b) => (a.topic < b.topic ? -1 : 1));
+  const names = sorted.map(({ topic }) => topic);
+  const settings: (readonly ConfigEntry[])[] = [];
+  await describeEachConfig(admin, 'topic', names, ({ configs, error }) => {
+    if (error !== null) throw error;
+    settings.push(configs);
+  });
   const factorsOf = await bestEffortFactors(admin, described);
-  return found.map(([topic, configs]) => shownTopic(topic, configs, factorsOf, live, options));
+  return sorted.map((topic, index) => shownTopic(topic, settings[index]!, factorsOf, live, options));
 }
 
 function shownTopic(
