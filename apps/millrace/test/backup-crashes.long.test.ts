@@ -6,9 +6,11 @@ import { Consumer } from '@millrace/consumer';
 import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
 import { codecByName, ensureCodec } from '@millrace/protocol';
-import { expect, test } from 'vitest';
+import { seeds } from '@millrace/tests/settings/seeds.js';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { backup } from '../src/tools/backup/backup.js';
 import { readCompleteManifest } from '../src/tools/backup/manifest.js';
+import { partitionFiles, savedBatches } from '../src/tools/backup/partition-file.js';
 import { restore } from '../src/tools/backup/restore.js';
 import { fakeIo } from './fake-io.js';
 
@@ -180,5 +182,109 @@ test('saves whole transactions or says that it may not have, while a producer co
     state.isRunning = false;
     await producing;
     expect(consistent).toBeGreaterThan(3);
+  });
+});
+
+/** Runs a tool until it ends by itself. Its user presses Ctrl-C at a random line of progress, and later each time. */
+async function withInterruptions({ simulation }: Bank, run: (io) => Promise<void>): Promise<number> {
+  for (let runs = 1; ; runs++) {
+    let [nowMs, lines] = [0, 1 + simulation.random.below(30 * runs)];
+    const io = fakeIo({ nowMs: () => (nowMs += 60_000) });
+    try {
+      await run({ ...io, err: () => --lines === 0 && io.interrupt() });
+      return runs;
+    } catch (error) {
+      if (!error.message.startsWith('Interrupted')) throw error;
+    }
+  }
+}
+
+test.each(seeds({ short: 4, full: 100 }))('copies many partitions through interruptions and deletions (seed %i)', async (seed) => {
+  await inBank(seed, async (bank) => {
+    const { admin, simulation } = bank;
+    const { random } = simulation;
+    const { platform } = simulation.node('machine');
+    simulation.network.setDistance('machine', 'broker', random.below(30));
+    const places = ['a', 'a-1'].flatMap((topic) => Array.from({ length: 25 }, (_, partition) => ({ topic, partition, values: [] })));
+    await admin.createTopics(['a', 'a-1'].map((topic) => ({ topic, partitions: 25 })));
+    const client = { bootstrapServers: BROKER, platform: simulation.node('shop').platform };
+    await using producer = new Producer({ ...client, transactionalId: 'shop' });
+    let filled;
+    for (const end of ['commit', 'abort', 'commit']) {
+      const transaction = await producer.beginTransaction();
+      for (const { topic, partition, values } of places) {
+        const [count, bytes] = [
+          [0, 0],
+          [1, 0],
+          [3, 0],
+          [5, 0],
+          [600, 0],
+          [4, 150_000],
+        ][random.below(6)];
+        const sent = Array.from({ length: count }, () => `${random.uint32()}`.padEnd(bytes));
+        await transaction.sendBatch(
+          topic,
+          sent.map((value) => ({ partition, value })),
+        );
+        if (end === 'commit') values.push(...sent);
+      }
+      await transaction[end]();
+      filled ??= places.filter(({ values }) => values.length > 0);
+    }
+    await bank.wait(100);
+
+    // Two partitions lose their first record after the run has looked up their start.
+    const trimmed = [filled[0], filled.at(-1)];
+    const poll = vi.spyOn(Consumer.prototype, 'poll').mockImplementationOnce(async function (options) {
+      await admin.deleteRecords(trimmed.map(({ topic, partition }) => ({ topic, partition, beforeOffset: 1 })));
+      return this.poll(options);
+    });
+    onTestFinished(() => poll.mockRestore());
+    for (const { values } of trimmed) values.shift();
+
+    const options = { ...flags, include: 'a.*', compression: 'lz4', maxWaitMs: 10_000 } as const;
+    const disk = { files: platform.files, restrict: () => {} };
+    const savedValues = (directory: string) =>
+      partitionFiles(disk.files, directory, readCompleteManifest(disk.files, directory).topics).map((file) =>
+        [...savedBatches(file)].flat().map(({ value }) => Buffer.from(value).toString()),
+      );
+    const expected = places.map(({ values }) => values);
+    await backup({ ...options, directory: '/trimmed' }, fakeIo(), disk, platform);
+    expect(savedValues('/trimmed')).toEqual(expected);
+    const saved = readCompleteManifest(disk.files, '/trimmed').topics.flatMap(({ partitions }) => partitions);
+    expect(saved.map(({ lostOffsets = 0 }) => lostOffsets)).toEqual(places.map((place) => Number(trimmed.includes(place))));
+
+    expect(await withInterruptions(bank, (io) => backup(options, io, disk, platform))).toBeGreaterThan(1);
+    expect(savedValues(flags.directory)).toEqual(expected);
+    expect(readCompleteManifest(disk.files, flags.directory).doubts).toEqual([]);
+    expect(await withInterruptions(bank, (io) => restore({ ...options, prefix: 'copy.' }, io, platform))).toBeGreaterThan(1);
+    await backup({ ...options, include: 'copy.*', directory: '/copy' }, fakeIo(), disk, platform);
+    expect(savedValues('/copy')).toEqual(expected);
+  });
+});
+
+test('limits the bytes that a restore writes at once, and gives a large record a batch of its own', async () => {
+  await inBank(4, async ({ admin, simulation }) => {
+    const MIB = 1_048_576;
+    const { platform } = simulation.node('machine');
+    await admin.createTopics([{ topic: 'large', partitions: 12 }]);
+    await using producer = new Producer({ bootstrapServers: BROKER, platform, compression: 'lz4', maxRequestSize: 2 * MIB });
+    for (let partition = 0; partition < 12; partition++)
+      for (const bytes of [1, MIB]) await producer.send({ topic: 'large', partition, value: new Uint8Array(bytes) });
+    const options = { ...flags, include: 'large', compression: 'lz4', maxWaitMs: 0 } as const;
+    await backup(options, fakeIo(), { files: platform.files, restrict: () => {} }, platform);
+    const [file] = partitionFiles(platform.files, flags.directory, readCompleteManifest(platform.files, flags.directory).topics);
+    expect([...savedBatches(file)].map((batch) => batch.length)).toEqual([1, 1]);
+
+    const open = new Set<number>();
+    let most = 0;
+    const sendBatch = Reflect.get(Producer.prototype, 'sendBatch');
+    const spy = vi.spyOn(Producer.prototype, 'sendBatch').mockImplementation(function (topic, records) {
+      if (records[0].value.length > 1) most = Math.max(most, open.add(records[0].partition).size);
+      return sendBatch.call(this, topic, records).finally(() => open.delete(records[0].partition));
+    });
+    onTestFinished(() => spy.mockRestore());
+    await restore({ ...options, prefix: 'copy.', config: [`max.message.bytes=${2 * MIB}`] }, fakeIo(), platform);
+    expect(most).toBe(4);
   });
 });

@@ -1,5 +1,5 @@
 import { appendFileSync, chmodSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
-import { cp } from 'node:fs/promises';
+import { cp, mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin } from '@millrace/admin';
@@ -190,6 +190,15 @@ test('restores any record with the same bytes', async () => {
   await run('backup', 'random');
   expect(await run('restore', 'random')).toMatch(/^0 .*records: 300/);
   expect(await read('copy.random')).toEqual(await read('random'));
+});
+
+test('uses a directory that the Finder of macOS has shown, but none with other files', async () => {
+  await send('shown', 'a');
+  await mkdir(join(root, 'shown'));
+  for (const name of ['.DS_Store', 'notes.txt']) writeFileSync(join(root, 'shown', name), '');
+  expect(await run('backup', 'shown')).toMatch(/^1 .*contains notes.txt, but no backup/);
+  rmSync(join(root, 'shown', 'notes.txt'));
+  expect(await run('backup', 'shown')).toMatch(/^0 The backup .* records: 1,/);
 });
 
 function openToOthers(directory: string): string[] {

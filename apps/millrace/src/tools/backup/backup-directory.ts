@@ -34,9 +34,12 @@ export function makeDurableDirectory(files: Files, directory: string): void {
   files.syncDirectory(parent);
 }
 
+/** File systems and the Finder of macOS create these in a directory that looks empty. */
+const systemEntries: ReadonlySet<string> = new Set(['lost+found', '.DS_Store']);
+
 /** The directory could be a log directory of a broker, whose segments have the same names. */
 export function requireEmpty(files: Files, directory: string): void {
-  const other = files.list(directory).find((name) => !name.startsWith('backup.') && name !== 'lost+found');
+  const other = files.list(directory).find((name) => !name.startsWith('backup.') && !systemEntries.has(name));
   if (other !== undefined) throw new ToolError(`${directory} contains ${other}, but no backup. Use an empty directory.`);
 }
 

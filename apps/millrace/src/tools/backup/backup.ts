@@ -20,22 +20,11 @@ import {
   warningsOf,
   writeManifest,
   writeProgress,
-  type Manifest,
   type SavedTopic,
 } from './manifest.js';
-import { checkFiles, partitionFiles, PartitionWriter, type PartitionFile, separateByCase } from './partition-file.js';
-import {
-  newAdmin,
-  offsetsAt,
-  ownSettings,
-  PATTERN_ADVICE,
-  progressOf,
-  readRange,
-  requireAll,
-  sum,
-  withTransfer,
-  type Transfer,
-} from './transfer.js';
+import { checkFiles, partitionFiles, separateByCase } from './partition-file.js';
+import { saveRecords } from './save-records.js';
+import { newAdmin, ownSettings, PATTERN_ADVICE, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
 
 const LOCK_FILE = 'backup.lock';
 /** How often a run starts again because topics or partitions were added while it looked for its cut. */
@@ -225,45 +214,4 @@ async function topicsToSave(
     while (saved.partitions.length < partitions.length) saved.partitions.push({ ...emptyPartition });
     return saved;
   });
-}
-
-async function saveRecords(
-  transfer: Transfer,
-  partitions: readonly PartitionFile[],
-  ends: readonly number[],
-  last: Manifest | null,
-  codec: number,
-  store: () => void,
-): Promise<void> {
-  const firsts = await offsetsAt(transfer, partitions, 'earliest');
-  const known = new Set(last?.topics.map(({ topic }) => topic));
-  const ranges = partitions.map((file, index) => {
-    const end = ends[index]!;
-    return { file, start: Math.max(Math.min(firsts[index]!, end), file.saved.nextOffset), end };
-  });
-  const progress = progressOf(transfer, 'Saving', sum(ranges.map(({ start, end }) => end - start)));
-  for (const { file, start, end } of ranges) {
-    const { topic, partition, saved } = file;
-    if (end < saved.nextOffset)
-      throw new ToolError(`${topic}-${partition} ends at offset ${end}, but its backup at ${saved.nextOffset}. Use a new directory.`);
-    if ((saved.nextOffset > 0 || known.has(topic)) && start > saved.nextOffset) {
-      transfer.io.err(`Offsets ${saved.nextOffset} to ${start - 1} of ${topic}-${partition} were deleted before they could be saved.`);
-      saved.lostOffsets = (saved.lostOffsets ?? 0) + start - saved.nextOffset;
-    }
-    saved.nextOffset = start;
-    if (start >= end) continue;
-    const writer = new PartitionWriter(file, codec);
-    try {
-      let position = start;
-      for await (const { records, next, isDeleted } of readRange(transfer, file, start, end)) {
-        if (isDeleted) writer.countLost(next - position);
-        for (const record of records) writer.append(record);
-        if (progress(next - position, file)) await writer.sync(next).then(store);
-        position = next;
-      }
-      await writer.sync(end);
-    } finally {
-      writer.close();
-    }
-  }
 }

@@ -1,11 +1,13 @@
 /** Checks that the saved records of compacted partitions give the table that the cluster had at the cut. */
 import { createHash } from 'node:crypto';
 import { partitionKey } from '@millrace/network-client';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import type { RecordView } from '@millrace/protocol';
-import { hasGrown, mayBeCleaned, tombstoneLifeMs } from './compaction.js';
+import { CHECKS_AT_ONCE, type CopiedRange, hasGrown, mayBeCleaned, tombstoneLifeMs } from './compaction.js';
 import { emptyPartition, type Manifest, type SavedPartition } from './manifest.js';
 import { checkFiles, type PartitionFile, savedBatches } from './partition-file.js';
-import { progressOf, readRange, requireAll, type Transfer } from './transfer.js';
+import { readRanges } from './read-ranges.js';
+import { progressOf, requireAll, type Transfer } from './transfer.js';
 
 /** About 100 MB for one partition. */
 const MAX_TRACKED_KEYS = 2_000_000;
@@ -13,6 +15,12 @@ const MAX_TRACKED_KEYS = 2_000_000;
 const UNTRACKED = '';
 /** The clocks of brokers decide when a tombstone expires. */
 const CLOCK_MARGIN_MS = 60_000;
+
+interface CompactedRange extends CopiedRange {
+  readonly file: PartitionFile;
+  /** `delete.retention.ms`. */
+  readonly lifeMs: number;
+}
 
 export class CompactionCheck {
   readonly #transfer: Transfer;
@@ -37,22 +45,29 @@ export class CompactionCheck {
     const described = await this.#transfer.admin.describeConfigs(names.map((name) => ({ type: 'topic', name })));
     const settings = requireAll(described, ({ name }) => `read the settings of ${name}`);
     const lives = new Map(settings.map(({ name, configs }) => [name, tombstoneLifeMs(configs)]));
-    const overtaken = new Set<string>();
-    for (const file of files) {
+    const compacted = files.flatMap((file) => {
+      const { topic, partition, saved } = file;
       // A topic that was compacted at an earlier run may have been cleaned since.
-      const lifeMs = lives.get(file.topic) ?? (file.saved.staleKeys === undefined ? null : 0);
-      if (lifeMs !== null && (await this.#isOvertaken(file, lifeMs))) overtaken.add(file.topic);
-    }
+      const lifeMs = lives.get(topic) ?? (saved.staleKeys === undefined ? null : 0);
+      const { nextOffset: start, records } = this.#checked.get(partitionKey(topic, partition)) ?? emptyPartition;
+      return lifeMs === null ? [] : { file, lifeMs, topic, partition, start, end: saved.nextOffset, records: saved.records - records };
+    });
+    const overtaken = new Set<string>();
+    await mapConcurrently(compacted, (range) => mayBeCleaned(this.#transfer, range), {
+      concurrency: CHECKS_AT_ONCE,
+      // The search for stale keys has the memory for one partition at a time.
+      onResult: async (isCleaned, range) => {
+        if (await this.#isOvertaken(range, isCleaned)) overtaken.add(range.topic);
+      },
+    });
     return [...overtaken];
   }
 
-  async #isOvertaken(file: PartitionFile, lifeMs: number): Promise<boolean> {
+  async #isOvertaken(range: CompactedRange, isCleaned: boolean): Promise<boolean> {
     const transfer = this.#transfer;
+    const { file, lifeMs, start } = range;
     const { topic, partition, saved } = file;
     const name = partitionKey(topic, partition);
-    const { nextOffset: start, records } = this.#checked.get(name) ?? emptyPartition;
-    const range = { topic, partition, start, end: saved.nextOffset, records: saved.records - records };
-    const isCleaned = await mayBeCleaned(transfer, range);
     let stale = this.#staleKeys.get(name);
     // The tombstones of later rounds are younger than this run.
     const mayLackTombstones = stale === undefined || transfer.platform.clock.monotonic() - this.#beganMs + CLOCK_MARGIN_MS >= lifeMs;
@@ -74,14 +89,14 @@ async function findStaleKeys(transfer: Transfer, file: PartitionFile): Promise<S
   const progress = progressOf(transfer, 'Comparing', file.saved.nextOffset);
   const saved = savedRecords(file);
   try {
-    let [own, position] = [saved.next().value, 0];
+    let own = saved.next().value;
     const passTo = (end: number, isCleaned: boolean): void => {
       for (; own !== undefined && own.offset < end; own = saved.next().value) {
         if (isCleaned && own.value !== null && own.key !== null) add(own);
         else if (stale.size > 0) stale.delete(digestOf(own));
       }
     };
-    for await (const { records, next, isDeleted } of readRange(transfer, file, 0, file.saved.nextOffset)) {
+    for await (const { records, from, next, isDeleted } of readRanges(transfer, [{ ...file, start: 0, end: file.saved.nextOffset }])) {
       for (const record of records) {
         passTo(record.offset, true);
         // An earlier leader had removed this tombstone, and the current one still has it, perhaps with the value.
@@ -90,8 +105,7 @@ async function findStaleKeys(transfer: Transfer, file: PartitionFile): Promise<S
       }
       // A backup keeps what retention deletes.
       passTo(next, !isDeleted);
-      progress(next - position, file);
-      position = next;
+      progress(next - from, file);
     }
     return stale;
   } finally {

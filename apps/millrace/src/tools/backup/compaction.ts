@@ -3,23 +3,22 @@
  * after the end of the copy. It keeps a deleted key if the cleaner removed the tombstone before it was read.
  */
 import type { ConfigEntry } from '@millrace/admin';
-import { adminTable } from '@millrace/config';
 import { FetchedRecords } from '@millrace/consumer/internal';
-import { clientSettings as networkSettings, NetworkClient, type TopicPartition } from '@millrace/network-client';
+import type { NetworkClient, TopicPartition } from '@millrace/network-client';
 import { batchRecordCount, ErrorCode, errorMessage, KafkaError, RecordReader } from '@millrace/protocol';
 import { fetchApi } from '@millrace/protocol/messages/fetch';
-import { clientOptions, clientSettings } from '../../cli/client-settings.js';
+import type { Range } from './read-ranges.js';
 import { offsetsAt, type Transfer } from './transfer.js';
 
-export interface CopiedRange extends TopicPartition {
-  readonly start: number;
-  readonly end: number;
+export interface CopiedRange extends Range {
   /** How many the copy got. */
   readonly records: number;
 }
 
 /** A copy that the cleaner has overtaken continues to a later cut. Each round is shorter, until one reads only uncleaned segments. */
 export const MAX_ROUNDS = 5;
+/** How many partitions `mayBeCleaned` should read at a time. Each has a response of `FETCH_BYTES` on its way. */
+export const CHECKS_AT_ONCE = 4;
 const READ_COMMITTED = 1;
 /** Later versions name topics by ID only. */
 const LAST_VERSION_BY_NAME = 12;
@@ -38,24 +37,19 @@ export async function hasGrown(transfer: Transfer, range: CopiedRange): Promise<
 }
 
 /** False if the copy got every committed record that the range ever had. Transactions leave gaps too, so this looks at the batches. */
-export async function mayBeCleaned({ platform, properties, signal }: Transfer, range: CopiedRange): Promise<boolean> {
+export async function mayBeCleaned({ client, signal }: Transfer, range: CopiedRange): Promise<boolean> {
   if (range.records === range.end - range.start) return false;
-  const client = new NetworkClient(networkSettings({ ...clientOptions(clientSettings(adminTable, properties)), platform }, 'backup'));
-  try {
-    let records = 0;
-    for (let offset = range.start; offset < range.end;) {
-      signal.throwIfAborted();
-      const fetched = await fetchAt(client, range, offset);
-      const next = endOfUncleaned(fetched.bytes, offset);
-      if (next === offset) return true;
-      offset = Math.min(next, range.end);
-      while ((fetched.next()?.offset ?? Infinity) < offset) records++;
-    }
-    // The copy may have come from another leader, whose cleaner was ahead.
-    return records !== range.records;
-  } finally {
-    client.close();
+  let records = 0;
+  for (let offset = range.start; offset < range.end;) {
+    signal.throwIfAborted();
+    const fetched = await fetchAt(client, range, offset);
+    const next = endOfUncleaned(fetched.bytes, offset);
+    if (next === offset) return true;
+    offset = Math.min(next, range.end);
+    while ((fetched.next()?.offset ?? Infinity) < offset) records++;
   }
+  // The copy may have come from another leader, whose cleaner was ahead.
+  return records !== range.records;
 }
 
 /** Where the first offset without a record is, from `start` on. */
@@ -71,7 +65,7 @@ function fetchAt(client: NetworkClient, { topic, partition }: TopicPartition, fe
   const request = { maxWaitMs: 500, minBytes: 1, isolationLevel: READ_COMMITTED, topics };
   client.metadata.watch(topic);
   const attempt = async (): Promise<FetchedRecords> => {
-    const leader = (await client.metadata.current()).leader(topic, partition);
+    const leader = client.metadata.view.leader(topic, partition) ?? (await client.metadata.refresh()).leader(topic, partition);
     const response = leader && (await client.send(leader, fetchApi, request, { maxVersion: LAST_VERSION_BY_NAME }));
     // The response to a throttled client has no partitions.
     const found = response?.responses[0]?.partitions[0];

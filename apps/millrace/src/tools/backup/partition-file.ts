@@ -43,13 +43,15 @@ export function separateByCase(topics: readonly SavedTopic[]): void {
 
 /** Yields the records of each batch. Call `checkFiles` first. */
 export function* savedBatches(source: PartitionFile): Generator<RecordView[]> {
-  for (const bytes of batchesOf(source)) {
-    const reader = new RecordReader(bytes, { maxDecompressedBytes: MAX_INT32 });
-    reader.nextBatch();
-    const records: RecordView[] = [];
-    for (let record = reader.nextRecord(); record !== undefined; record = reader.nextRecord()) records.push(record);
-    yield records;
-  }
+  for (const bytes of batchesOf(source)) yield recordsOf(bytes);
+}
+
+export function recordsOf(batch: Uint8Array): RecordView[] {
+  const reader = new RecordReader(batch, { maxDecompressedBytes: MAX_INT32 });
+  reader.nextBatch();
+  const records: RecordView[] = [];
+  for (let record = reader.nextRecord(); record !== undefined; record = reader.nextRecord()) records.push(record);
+  return records;
 }
 
 /** @throws ToolError if a file is not what the manifest says */
@@ -92,12 +94,19 @@ export class PartitionWriter {
   }
 
   append({ offset, timestamp, key, value, headers }: ConsumerRecord): void {
-    if ((this.#batch?.estimatedSize ?? 0) >= BATCH_BYTES || offset - this.#baseOffset > MAX_INT32) this.#writeBatch();
+    // A large record gets a batch of its own, so that a restore does not hold one for each partition while it compares the records before it.
+    if ((value?.length ?? 0) >= BATCH_BYTES || offset - this.#baseOffset > MAX_INT32) this.#writeBatch();
     if (this.#batch === null) this.#baseOffset = offset;
     this.#batch ??= new RecordBatchBuilder({ codec: this.#codec, baseOffset: offset, maxBytes: MAX_INT32 });
     this.#batch.append(timestamp, key, value, headers, offset - this.#baseOffset);
     if (this.#written.records++ === 0) this.#written.firstOffset = offset;
     this.#written.lastOffset = offset;
+    if (this.#batch.estimatedSize >= BATCH_BYTES) this.#writeBatch();
+  }
+
+  /** The offsets before `nextOffset` are appended, or have no records. */
+  advance(nextOffset: number): void {
+    this.#written.nextOffset = nextOffset;
   }
 
   countLost(offsets: number): void {
@@ -105,10 +114,10 @@ export class PartitionWriter {
   }
 
   /** Makes the records durable, and only then updates the entry of the manifest. */
-  async sync(nextOffset: number): Promise<void> {
+  async sync(): Promise<void> {
     this.#writeBatch();
     await this.#file.sync();
-    Object.assign(this.#saved, this.#written, { nextOffset });
+    Object.assign(this.#saved, this.#written);
   }
 
   close(): void {
@@ -126,21 +135,26 @@ export class PartitionWriter {
 }
 
 function* batchesOf(source: PartitionFile): Generator<Uint8Array> {
-  const { files, path, saved } = source;
-  if (saved.bytes === 0) return;
-  requireSize(source);
+  if (source.saved.bytes > 0) requireSize(source);
+  for (let position = 0; position < source.saved.bytes;) {
+    const bytes = batchAt(source, position);
+    position += bytes.length;
+    yield bytes;
+  }
+}
+
+/** @param position in bytes */
+export function batchAt({ files, path, saved }: PartitionFile, position: number): Uint8Array {
   const file = files.open(path, 'read');
-  const prefix = Buffer.alloc(BATCH_LOG_OVERHEAD);
   try {
-    for (let position = 0; position < saved.bytes;) {
-      file.readSync(prefix, 0, BATCH_LOG_OVERHEAD, position);
-      const size = BATCH_LOG_OVERHEAD + prefix.readUInt32BE(8);
-      if (position + size > saved.bytes) throw new ToolError(`${path} is damaged: the batch at byte ${position} ends after the file.`);
-      const bytes = Buffer.allocUnsafe(size);
-      file.readSync(bytes, 0, size, position);
-      position += size;
-      yield bytes;
-    }
+    const prefix = Buffer.alloc(BATCH_LOG_OVERHEAD);
+    file.readSync(prefix, 0, BATCH_LOG_OVERHEAD, position);
+    const size = BATCH_LOG_OVERHEAD + prefix.readUInt32BE(8);
+    if (position + size > saved.bytes) throw new ToolError(`${path} is damaged: the batch at byte ${position} ends after the file.`);
+    const bytes = Buffer.allocUnsafe(size);
+    if (file.readSync(bytes, 0, size, position) < size)
+      throw new ToolError(`${path} is damaged: it ends within the batch at byte ${position}.`);
+    return bytes;
   } finally {
     file.close();
   }

@@ -29,14 +29,21 @@ const DEFAULT_MAX_MESSAGE_BYTES = 1_048_588;
 /** The most that a batch and the frame of a codec add to one record, and that the lengths add to a header. */
 const BATCH_OVERHEAD_BYTES = 128;
 const HEADER_OVERHEAD_BYTES = 10;
+/** Empty records count against the limit too. */
+const RECORD_OVERHEAD_BYTES = 16;
 /** Bytes that do not compress grow by less than this factor. */
 const MAX_GROWTH = 1.01;
+/** Enough to fill a fast link at a distance, and a narrow one still carries it within the timeouts of a producer. */
+const MAX_PENDING_BYTES = 4 * 1_048_576;
 
 export class RecordWriter {
   readonly #transfer: Transfer;
   readonly #compressions: readonly Properties[];
   readonly #producers = new Map<Properties, Producer>();
-  readonly #maxBytes = new Map<string, number>();
+  readonly #maxBytes = new Map<string, Promise<number>>();
+  /** The size of the batches that `writeNext` has taken and not written yet. */
+  #pendingBytes = 0;
+  readonly #waiting: (() => void)[] = [];
   /** Resolves when a producer has got all records so far. */
   #queued: Promise<unknown> = Promise.resolve();
   /** Resolves when the brokers have them. */
@@ -50,10 +57,29 @@ export class RecordWriter {
 
   /** The next call need not wait for this one. @throws ToolError */
   async write(target: TopicPartition, records: readonly Content[]): Promise<void> {
-    const queued = this.#queued.then(() => this.#queue(target, records));
+    // The lookup begins now, because in the queue each topic would cost a round trip.
+    const maxBytes = this.#maxBytesOf(target.topic);
+    const queued = this.#queued.then(async () => this.#queue(target, records, await maxBytes));
     this.#queued = queued;
     const { written } = await queued;
     await written;
+  }
+
+  /** Takes a batch only when the other calls leave room for it, and writes it. Returns the number of its records. @throws ToolError */
+  async writeNext(target: TopicPartition, batches: { next(): readonly Content[] }): Promise<number> {
+    while (this.#pendingBytes >= MAX_PENDING_BYTES) await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    this.#transfer.signal.throwIfAborted();
+    const records = batches.next();
+    if (records.length === 0) return 0;
+    const bytes = records.reduce((total, record) => total + contentSizeOf(record) + RECORD_OVERHEAD_BYTES, 0);
+    this.#pendingBytes += bytes;
+    try {
+      await this.write(target, records);
+      return records.length;
+    } finally {
+      this.#pendingBytes -= bytes;
+      for (const resume of this.#waiting.splice(0)) resume();
+    }
   }
 
   async close(options?: { readonly timeoutMs: number }): Promise<void> {
@@ -66,8 +92,7 @@ export class RecordWriter {
   }
 
   /** A record that the broker may refuse is sent alone, or later records would overtake it. */
-  async #queue(target: TopicPartition, records: readonly Content[]): Promise<{ readonly written: Promise<unknown> }> {
-    const maxBytes = await this.#maxBytesOf(target.topic);
+  async #queue(target: TopicPartition, records: readonly Content[], maxBytes: number): Promise<{ readonly written: Promise<unknown> }> {
     let start = 0;
     for (const [index, record] of records.entries()) {
       if (largestSizeOf(record) <= maxBytes) continue;
@@ -119,21 +144,28 @@ export class RecordWriter {
     return producer;
   }
 
-  async #maxBytesOf(topic: string): Promise<number> {
+  #maxBytesOf(topic: string): Promise<number> {
     const known = this.#maxBytes.get(topic);
     if (known !== undefined) return known;
-    const [found] = await this.#transfer.admin.describeConfigs([{ type: 'topic', name: topic }]);
-    const maxBytes = Number(found?.configs.find(({ name }) => name === 'max.message.bytes')?.value ?? DEFAULT_MAX_MESSAGE_BYTES);
+    const maxBytes = this.#transfer.admin
+      .describeConfigs([{ type: 'topic', name: topic }])
+      .then(([found]) => Number(found?.configs.find(({ name }) => name === 'max.message.bytes')?.value ?? DEFAULT_MAX_MESSAGE_BYTES));
+    // The queue reports a failure, and may get to it only later.
+    maxBytes.catch(() => {});
     this.#maxBytes.set(topic, maxBytes);
     return maxBytes;
   }
 }
 
-/** The most bytes that a batch with only this record has. */
-function largestSizeOf({ key, value, headers }: Content): number {
+function contentSizeOf({ key, value, headers }: Content): number {
   let bytes = (key?.length ?? 0) + (value?.length ?? 0);
   for (const header of headers) bytes += Buffer.byteLength(header.key) + (header.value?.length ?? 0) + HEADER_OVERHEAD_BYTES;
-  return bytes * MAX_GROWTH + BATCH_OVERHEAD_BYTES;
+  return bytes;
+}
+
+/** The most bytes that a batch with only this record has. */
+function largestSizeOf(record: Content): number {
+  return contentSizeOf(record) * MAX_GROWTH + BATCH_OVERHEAD_BYTES;
 }
 
 function isTooLarge({ code }: Error & { code?: unknown }): boolean {

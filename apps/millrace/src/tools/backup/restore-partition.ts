@@ -2,12 +2,12 @@
  * Writes the saved records of one partition, and compares a partition with them. The nth saved record gets the offset `base + n`. So the end
  * offset of the partition says where to continue, and a restore needs no state of its own.
  */
+import type { ConsumerRecord } from '@millrace/consumer';
 import type { TopicPartition } from '@millrace/network-client';
 import type { RecordView } from '@millrace/protocol';
 import { ToolError } from '../../cli/tool.js';
-import { savedBatches, type PartitionFile } from './partition-file.js';
-import type { Content, RecordWriter } from './record-writer.js';
-import { readRange, type Transfer } from './transfer.js';
+import { batchAt, recordsOf, savedBatches, type PartitionFile } from './partition-file.js';
+import type { Content } from './record-writer.js';
 
 export interface Target extends TopicPartition {
   readonly file: PartitionFile;
@@ -21,36 +21,73 @@ export interface Target extends TopicPartition {
 const filler: Content = { key: null, value: null, headers: [], timestamp: -1 };
 const FILLERS_AT_ONCE = 50_000;
 
-/** Writes the records from offset `start` on. Yields the number of records after each batch. */
-export async function* writePartition(writer: RecordWriter, target: Target, start: number): AsyncGenerator<number> {
-  for (const batch of contentsFrom(target, start)) {
-    await writer.write(target, batch);
-    yield batch.length;
+/** The records from an offset on, in batches. A generator would keep its last batch in memory while other partitions have their turn. */
+export class Contents {
+  readonly #target: Target;
+  /** Of the next record to return. */
+  #offset: number;
+  /** The next batch of the file: its position in bytes, and the offset that its first record gets. */
+  #position = 0;
+  #batchOffset: number;
+
+  constructor(target: Target, start: number) {
+    this.#target = target;
+    this.#offset = start;
+    this.#batchOffset = target.base;
+  }
+
+  /** Returns an empty batch at the end. */
+  next(): readonly Content[] {
+    const { base } = this.#target;
+    const batch =
+      this.#offset < base ? Array.from({ length: Math.min(FILLERS_AT_ONCE, base - this.#offset) }, () => filler) : this.#nextSaved();
+    this.#offset += batch.length;
+    return batch;
+  }
+
+  #nextSaved(): readonly Content[] {
+    const { file, offsetHeader } = this.#target;
+    while (this.#position < file.saved.bytes) {
+      const bytes = batchAt(file, this.#position);
+      const batch = recordsOf(bytes);
+      const wanted = batch.slice(this.#offset - this.#batchOffset);
+      this.#position += bytes.length;
+      this.#batchOffset += batch.length;
+      if (wanted.length > 0) return offsetHeader === null ? wanted : wanted.map((record) => withOffset(record, offsetHeader));
+    }
+    return [];
   }
 }
 
-/**
- * Yields the number of equal records after each poll. Retention and compaction may have removed others.
- * @throws ToolError at the first record that is not the one in the backup
- */
-export async function* comparePartition(transfer: Transfer, target: Target, start: number, end: number): AsyncGenerator<number> {
-  const batches = contentsFrom(target, start);
-  let batch: readonly Content[] | undefined = [];
-  let batchOffset = start;
-  try {
-    for await (const { records } of readRange(transfer, target, start, end)) {
-      for (const record of records) {
-        while (batch !== undefined && record.offset >= batchOffset + batch.length) {
-          batchOffset += batch.length;
-          batch = batches.next().value;
-        }
-        const expected = batch?.[record.offset - batchOffset];
-        if (expected === undefined || !isSame(expected, record)) throw foreignRecord(target, record.offset);
-      }
-      yield records.length;
+/** Compares the records of a partition with the saved ones, from offset `start` on. Retention and compaction may have removed some. */
+export class Comparison {
+  readonly #target: Target;
+  readonly #contents: Contents;
+  #batch: readonly Content[] = [];
+  /** The offset after the batch. */
+  #batchEnd: number;
+
+  constructor(target: Target, start: number) {
+    this.#target = target;
+    this.#contents = new Contents(target, start);
+    this.#batchEnd = start;
+  }
+
+  /** @throws ToolError unless it is the record in the backup */
+  check(record: ConsumerRecord): void {
+    while (record.offset >= this.#batchEnd) {
+      this.#batch = this.#contents.next();
+      if (this.#batch.length === 0) throw foreignRecord(this.#target, record.offset);
+      this.#batchEnd += this.#batch.length;
     }
-  } finally {
-    batches.return(undefined);
+    const expected = this.#batch.at(record.offset - this.#batchEnd);
+    if (expected === undefined || !isSame(expected, record)) throw foreignRecord(this.#target, record.offset);
+    if (record.offset === this.#batchEnd - 1) this.dropBatch();
+  }
+
+  /** Frees the memory for other partitions. */
+  dropBatch(): void {
+    this.#batch = [];
   }
 }
 
@@ -73,18 +110,6 @@ export function translateOffsets({ file, base, end }: Target, positions: readonl
     }
   }
   return translated;
-}
-
-function* contentsFrom({ file, base, end, offsetHeader }: Target, start: number): Generator<readonly Content[], undefined> {
-  if (start >= end) return;
-  for (let offset = start; offset < base; offset += FILLERS_AT_ONCE)
-    yield Array.from({ length: Math.min(FILLERS_AT_ONCE, base - offset) }, () => filler);
-  let offset = base;
-  for (const batch of savedBatches(file)) {
-    const wanted = batch.slice(Math.max(0, start - offset));
-    offset += batch.length;
-    if (wanted.length > 0) yield offsetHeader === null ? wanted : wanted.map((record) => withOffset(record, offsetHeader));
-  }
 }
 
 function withOffset({ key, value, timestamp, headers, offset }: RecordView, name: string): Content {

@@ -1,7 +1,12 @@
 /** Creates the topics of a backup, so that they accept its records unchanged. */
+import type { ConfigDescription } from '@millrace/admin';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import { ErrorCode } from '@millrace/protocol';
 import { ToolError } from '../../cli/tool.js';
+import { describeEachConfig } from '../batches.js';
 import type { SavedTopic } from './manifest.js';
+import { savedBatches } from './partition-file.js';
+import type { Target } from './restore-partition.js';
 import { requireAll, type Transfer } from './transfer.js';
 
 /** These settings would refuse old records or replace their timestamps, so topics get them after their records. */
@@ -18,8 +23,10 @@ const whileRestoring = Object.entries({
 /** Creates missing topics and partitions. Existing topics keep their settings. */
 export async function createTopics({ admin, io }: Transfer, topics: readonly SavedTopic[], replicas: number | undefined): Promise<void> {
   const { brokers } = await admin.describeCluster();
+  const described = await admin.describeTopics(topics.map(({ topic }) => topic));
+  // The topics are created in turn, so that a setting that the cluster refuses leaves the later ones to the next run.
   for (const { topic, partitions, configs, replicationFactor: before } of topics) {
-    const found = await admin.describeTopics([topic]);
+    const found = described.filter((one) => one.topic === topic);
     if (found[0]?.error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       if (requireAll(found, () => `describe ${topic}`)[0]!.partitions.length < partitions.length)
         requireAll(await admin.createPartitions([{ topic, totalCount: partitions.length }]), () => `add partitions to ${topic}`);
@@ -40,9 +47,16 @@ export async function createTopics({ admin, io }: Transfer, topics: readonly Sav
 }
 
 /** Warns if the cluster will delete records at once. @throws ToolError if it would replace their timestamps */
-export async function checkSettings({ admin, io, platform }: Transfer, topic: string, firstTimestamp: number): Promise<void> {
-  const [found] = await admin.describeConfigs([{ type: 'topic', name: topic }]);
-  const setting = (name: string): string => found?.configs.find((one) => one.name === name)?.value ?? '';
+export async function checkSettings(transfer: Transfer, targets: readonly Target[]): Promise<void> {
+  const firstFiles = new Map(targets.toReversed().map(({ topic, file }) => [topic, file]));
+  await describeEachConfig(transfer.admin, 'topic', [...new Set(targets.map(({ topic }) => topic))], (found) => {
+    const [first] = savedBatches(firstFiles.get(found.name)!);
+    checkTopic(transfer, found, first?.[0]?.timestamp ?? Infinity);
+  });
+}
+
+function checkTopic({ io, platform }: Transfer, { name: topic, configs }: ConfigDescription, firstTimestamp: number): void {
+  const setting = (name: string): string => configs.find((one) => one.name === name)?.value ?? '';
   if (setting('message.timestamp.type') === 'LogAppendTime')
     throw new ToolError(
       `${topic} would replace the timestamps of the backup. Set its message.timestamp.type to CreateTime with \`millrace configs\`.`,
@@ -55,9 +69,9 @@ export async function checkSettings({ admin, io, platform }: Transfer, topic: st
 }
 
 export async function applyLateSettings({ admin }: Transfer, topics: readonly SavedTopic[]): Promise<void> {
-  for (const { topic, configs } of topics) {
+  await mapConcurrently(topics, async ({ topic, configs }) => {
     const changes = Object.entries(configs).flatMap(([name, value]) => (lateSetting.test(name) ? [{ name, value }] : []));
     if (changes.length > 0)
       requireAll(await admin.alterConfigs([{ type: 'topic', name: topic, changes }]), () => `change the settings of ${topic}`);
-  }
+  });
 }

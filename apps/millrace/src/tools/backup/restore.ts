@@ -2,15 +2,17 @@
 import { join } from 'node:path';
 import { partitionKey } from '@millrace/network-client';
 import { nodeFiles, type Platform } from '@millrace/platform';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import { keyValues } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
 import { topicPattern } from '../../cli/topic-filter.js';
 import type { RestoreFlags } from './backup-tools.js';
 import { ACLS_FILE, readCompleteManifest, warningsOf, type Position, type SavedTopic } from './manifest.js';
-import { checkFiles, partitionFiles, savedBatches, type PartitionFile } from './partition-file.js';
+import { checkFiles, partitionFiles, type PartitionFile } from './partition-file.js';
+import { PARTITIONS_AT_ONCE, readRanges } from './read-ranges.js';
 import { RecordWriter } from './record-writer.js';
-import { comparePartition, foreignRecord, translateOffsets, writePartition, type Target } from './restore-partition.js';
+import { Comparison, Contents, foreignRecord, translateOffsets, type Target } from './restore-partition.js';
 import { applyLateSettings, checkSettings, createTopics } from './restore-topics.js';
 import { offsetsAt, PATTERN_ADVICE, progressOf, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
 
@@ -102,18 +104,18 @@ interface Compared {
 async function compare(transfer: Transfer, targets: readonly Target[]): Promise<Compared[]> {
   const [starts, ends] = [await offsetsAt(transfer, targets, 'earliest'), await offsetsAt(transfer, targets, 'latest')];
   const progress = progressOf(transfer, 'Comparing', sum(ends) - sum(starts));
-  const found: Compared[] = [];
-  for (const [index, target] of targets.entries()) {
-    const end = ends[index]!;
+  const ranges = targets.map((target, index) => {
+    const [start, end] = [starts[index]!, ends[index]!];
     if (end > target.end) throw foreignRecord(target, target.end);
-    let equal = 0;
-    for await (const count of comparePartition(transfer, target, starts[index]!, end)) {
-      equal += count;
-      progress(count, target);
-    }
-    found.push({ target, end, equal });
+    return { target, topic: target.topic, partition: target.partition, start, end, equal: 0, comparison: new Comparison(target, start) };
+  });
+  for await (const { range, records, next } of readRanges(transfer, ranges)) {
+    for (const record of records) range.comparison.check(record);
+    range.equal += records.length;
+    if (next === range.end) range.comparison.dropBatch();
+    progress(records.length, range);
   }
-  return found;
+  return ranges;
 }
 
 /** @throws ToolError if no record shows that an earlier restore has used the offsets so far */
@@ -125,19 +127,21 @@ function resumeOffset({ target, end, equal }: Compared): number {
 async function writeRecords(transfer: Transfer, targets: readonly Target[], starts: readonly number[]): Promise<void> {
   await using writer = new RecordWriter(transfer);
   const progress = progressOf(transfer, 'Restoring', sum(targets.map(({ end }) => end)) - sum(starts));
-  let checked = '';
-  for (const [index, target] of targets.entries()) {
-    if (starts[index] === target.end) continue;
-    if (checked !== target.topic) {
-      const [first] = savedBatches(target.file);
-      await checkSettings(transfer, target.topic, first?.[0]?.timestamp ?? Infinity);
-      checked = target.topic;
-    }
-    for await (const count of writePartition(writer, target, starts[index]!)) {
+  const unfinished = targets.flatMap((target, index) => (starts[index] === target.end ? [] : { target, start: starts[index]! }));
+  await checkSettings(
+    transfer,
+    unfinished.map(({ target }) => target),
+  );
+  const write = async ({ target, start }: (typeof unfinished)[number]): Promise<void> => {
+    const contents = new Contents(target, start);
+    // A batch waits for the one before it, because it would take the offsets of one that has failed.
+    for (;;) {
+      const count = await writer.writeNext(target, contents);
+      if (count === 0) return;
       progress(count, target);
-      transfer.signal.throwIfAborted();
     }
-  }
+  };
+  await mapConcurrently(unfinished, write, { concurrency: PARTITIONS_AT_ONCE });
 }
 
 async function deleteFillers({ admin }: Transfer, targets: readonly Target[]): Promise<void> {
@@ -156,14 +160,14 @@ async function commitPositions({ admin }: Transfer, targets: readonly Target[], 
     return own.map((position) => ({ ...position, topic: target.topic, offset: offsets.get(position.offset)! }));
   });
   const groups = new Set(positions.map(({ group }) => group));
-  for (const name of groups) {
+  await mapConcurrently(groups, async (name) => {
     const committed = new Map(
       (await admin.listConsumerGroupOffsets(name)).map((one) => [partitionKey(one.topic, one.partition), one.offset]),
     );
     const newer = positions.filter(
       ({ group, topic, partition, offset }) => group === name && offset > (committed.get(partitionKey(topic, partition)) ?? -1),
     );
-    if (newer.length === 0) continue;
+    if (newer.length === 0) return;
     await admin.alterConsumerGroupOffsets(name, newer).catch((error: Error) => {
       const isDenied = error.name.endsWith('_AUTHORIZATION_FAILED');
       const advice = isDenied ? 'Allow this user Read for the group and its topics' : 'Stop its members';
@@ -171,6 +175,6 @@ async function commitPositions({ admin }: Transfer, targets: readonly Target[], 
         `The records are restored, but not the positions of group ${name}: ${error.message} ${advice} or leave it out with --groups, and run the command again.`,
       );
     });
-  }
+  });
   return groups.size;
 }

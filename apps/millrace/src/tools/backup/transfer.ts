@@ -1,10 +1,10 @@
-/** What backup, restore and the fork of a topic share: the clients, reading a range of offsets, progress, and Ctrl-C. */
+/** What backup, restore and the fork of a topic share: the clients, offsets, progress, and Ctrl-C. */
 import { Admin, type ConfigEntry } from '@millrace/admin';
 import { adminTable, consumerTable } from '@millrace/config';
-import { Consumer, type ConsumerRecord } from '@millrace/consumer';
-import { partitionKey, type TopicPartition } from '@millrace/network-client';
+import { Consumer } from '@millrace/consumer';
+import { NetworkClient, clientSettings as networkSettings, partitionKey, type TopicPartition } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { ensureCodec, ErrorCode } from '@millrace/protocol';
+import { ensureCodec } from '@millrace/protocol';
 import { clientOptions, clientSettings } from '../../cli/client-settings.js';
 import { clusterAddress, CONNECT_LIMIT_MS } from '../../cli/cluster.js';
 import { propertiesFile, type CommonOptions } from '../../cli/command.js';
@@ -21,12 +21,14 @@ export interface Transfer {
   readonly properties: Readonly<Record<string, string>>;
   readonly admin: Admin;
   readonly consumer: Consumer;
+  /** For fetches that show whole batches. It connects on first use. */
+  readonly client: NetworkClient;
   /** Aborted by Ctrl-C. */
   readonly signal: AbortSignal;
 }
 
-const MAX_STALL_MS = 300_000;
-const POLL_TIMEOUT_MS = 50;
+/** For the responses of all partitions together. Half of it is on its way at a time, which a narrow link carries within the timeouts. */
+const FETCH_MAX_BYTES = 8 * 1_048_576;
 
 /** Runs `use` with clients, and closes them. @throws ToolError after seconds if no broker responds */
 export async function withTransfer(
@@ -52,11 +54,13 @@ export async function withTransfer(
     allowAutoCreateTopics: false,
     // The fetch at the end of one partition would delay the next partition.
     fetchMaxWaitMs: 10,
+    fetchMaxBytes: FETCH_MAX_BYTES,
   });
+  using client = new NetworkClient(networkSettings({ ...clientOptions(clientSettings(adminTable, properties)), platform }, 'backup'));
   const stopping = new AbortController();
   const removeHandler = io.onInterrupt(() => stopping.abort(new ToolError('Interrupted. Run the same command again to continue.')));
   try {
-    const transfer = { io, platform, properties, admin: watch.reportingSlowCalls(admin), consumer, signal: stopping.signal };
+    const transfer = { io, platform, properties, admin: watch.reportingSlowCalls(admin), consumer, client, signal: stopping.signal };
     await Promise.race([use(transfer), watch.unreachable]);
   } catch (error) {
     throw watch.explain(error);
@@ -90,50 +94,6 @@ export async function offsetsAt(
   );
   const offsets = new Map(found.map(({ topic, partition, offset }) => [partitionKey(topic, partition), offset]));
   return partitions.map(({ topic, partition }) => offsets.get(partitionKey(topic, partition))!);
-}
-
-export interface RangePart {
-  readonly records: readonly ConsumerRecord[];
-  /** The offset after the part. */
-  readonly next: number;
-  /** The cluster deleted these offsets before they were read. */
-  readonly isDeleted: boolean;
-}
-
-/** Yields the committed records from `start` up to before `end`, in parts. */
-export async function* readRange(
-  transfer: Transfer,
-  { topic, partition }: TopicPartition,
-  start: number,
-  end: number,
-): AsyncGenerator<RangePart> {
-  const { consumer, signal } = transfer;
-  const { clock } = transfer.platform;
-  consumer.assign([{ topic, partition }]);
-  consumer.seek({ topic, partition }, start);
-  for (let next = start, movedMs = clock.monotonic(); next < end;) {
-    signal.throwIfAborted();
-    const polled = await consumer.poll({ timeoutMs: POLL_TIMEOUT_MS }).catch((error: Error & { code?: unknown }) => {
-      if (error.code === ErrorCode.OFFSET_OUT_OF_RANGE) return null;
-      throw error;
-    });
-    if (polled === null) {
-      const [first = 0] = await offsetsAt(transfer, [{ topic, partition }], 'earliest');
-      if (first <= next) throw new ToolError(`${topic}-${partition} was truncated from offset ${next} while it was read.`);
-      next = Math.min(first, end);
-      consumer.seek({ topic, partition }, first);
-      yield { records: [], next, isDeleted: true };
-      continue;
-    }
-    const position = Math.min(end, await consumer.position({ topic, partition }));
-    if (position < next) throw new ToolError(`${topic}-${partition} was truncated from offset ${next} while it was read.`);
-    if (position > next) {
-      next = position;
-      yield { records: polled.records.filter(({ offset }) => offset < end), next, isDeleted: false };
-      movedMs = clock.monotonic();
-    } else if (clock.monotonic() - movedMs > MAX_STALL_MS)
-      throw new ToolError(`Cannot read ${topic}-${partition} at offset ${next}. Run the same command again when its leader is back.`);
-  }
 }
 
 /** Returns a function that adds to the work that is done. Every two seconds it prints a line and returns true. */

@@ -2,23 +2,20 @@
 import type { ConfigEntry } from '@millrace/admin';
 import type { ConsumerRecord } from '@millrace/consumer';
 import type { TopicPartition } from '@millrace/network-client';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import { ErrorCode } from '@millrace/protocol';
 import { replicationFactors } from '@millrace/console/replication-factors';
-import { type CopiedRange, hasGrown, MAX_ROUNDS, mayBeCleaned, tombstoneLifeMs } from '../backup/compaction.js';
+import { CHECKS_AT_ONCE, type CopiedRange, hasGrown, MAX_ROUNDS, mayBeCleaned, tombstoneLifeMs } from '../backup/compaction.js';
 import { consistentCut } from '../backup/consistent-cut.js';
+import { readRanges, type Range } from '../backup/read-ranges.js';
 import { RecordWriter } from '../backup/record-writer.js';
 import { lateSetting } from '../backup/restore-topics.js';
-import { offsetsAt, ownSettings, progressOf, readRange, requireAll, sum, withTransfer, type Transfer } from '../backup/transfer.js';
+import { offsetsAt, ownSettings, progressOf, requireAll, sum, withTransfer, type Transfer } from '../backup/transfer.js';
 import { keyValues } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
 import type { TopicsOptions } from './topics.js';
-
-interface Range extends TopicPartition {
-  readonly start: number;
-  readonly end: number;
-}
 
 interface Copied {
   readonly ranges: readonly CopiedRange[];
@@ -119,12 +116,10 @@ async function copyTable(transfer: Transfer, first: readonly Range[], to: string
   for (let ranges = first; ;) {
     const copied = await copyRecords(transfer, ranges, to, Infinity);
     rounds.push(copied);
-    let isOvertaken = false;
-    for (const range of copied.ranges) {
-      if (isOvertaken || !(await mayBeCleaned(transfer, range))) continue;
-      isCleaned = true;
-      isOvertaken = await hasGrown(transfer, range);
-    }
+    const verdicts = await mapConcurrently(copied.ranges, (range) => mayBeCleaned(transfer, range), { concurrency: CHECKS_AT_ONCE });
+    const cleaned = copied.ranges.filter((_, index) => verdicts[index]);
+    isCleaned ||= cleaned.length > 0;
+    const isOvertaken = (await mapConcurrently(cleaned, (range) => hasGrown(transfer, range))).includes(true);
     if (!isOvertaken) break;
     if (rounds.length === MAX_ROUNDS) {
       io.err(`${topic} was compacted faster than it was copied, so keys may be missing in ${to}. Raise its min.compaction.lag.ms.`);
@@ -148,29 +143,22 @@ async function copyRecords(transfer: Transfer, ranges: readonly Range[], to: str
       if (error !== null) throw error;
     }
   };
-  const copied: CopiedRange[] = [];
+  const copied = ranges.map((range) => ({ ...range, records: 0 }));
   let oldestTimestamp = Infinity;
   let readCount = 0;
   try {
-    for (const range of ranges) {
-      let [position, count] = [range.start, 0];
-      // Producers choose the timestamps, so an early record can follow a late one. That is why the whole range is read.
-      for await (const { records, next, isDeleted } of readRange(transfer, range, range.start, range.end)) {
-        if (isDeleted)
-          transfer.io.err(
-            `Offsets ${position} to ${next - 1} of ${range.topic}-${range.partition} were deleted before they could be copied.`,
-          );
-        const wanted = records.filter(({ timestamp }) => timestamp <= at);
-        for (const { timestamp } of wanted) if (timestamp >= 0) oldestTimestamp = Math.min(oldestTimestamp, timestamp);
-        count += wanted.length;
-        readCount += records.length;
-        if (wanted.length > 0) pending.push(write(writer, { topic: to, partition: range.partition }, wanted));
-        await settle(MAX_PENDING_POLLS);
-        progress(next - position, range);
-        position = next;
-        transfer.signal.throwIfAborted();
-      }
-      copied.push({ ...range, records: count });
+    // Producers choose the timestamps, so an early record can follow a late one. That is why the whole range is read.
+    for await (const { range, records, from, next, isDeleted } of readRanges(transfer, copied)) {
+      if (isDeleted)
+        transfer.io.err(`Offsets ${from} to ${next - 1} of ${range.topic}-${range.partition} were deleted before they could be copied.`);
+      const wanted = records.filter(({ timestamp }) => timestamp <= at);
+      for (const { timestamp } of wanted) if (timestamp >= 0) oldestTimestamp = Math.min(oldestTimestamp, timestamp);
+      range.records += wanted.length;
+      readCount += records.length;
+      if (wanted.length > 0) pending.push(write(writer, { topic: to, partition: range.partition }, wanted));
+      await settle(MAX_PENDING_POLLS);
+      progress(next - from, range);
+      transfer.signal.throwIfAborted();
     }
     await settle(0);
     const copiedCount = sum(copied.map(({ records }) => records));
