@@ -3,6 +3,7 @@ import type { Admin } from '@millrace/admin';
 import { defineSource, type SourceConnector, type SourceContext, type SourceRecord } from '@millrace/connect';
 import type { Consumer } from '@millrace/consumer';
 import { partitionKey } from '@millrace/network-client';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import { MirrorMetrics } from './metrics.js';
 import { OffsetTranslation } from './offset-syncs.js';
 import { Clients, clusterOptions, ensureCompactedTopic, nameFilter, topicFilterOptions } from './options.js';
@@ -206,11 +207,8 @@ class Checkpoints {
   async #commit(): Promise<void> {
     const groups = new Set(Array.from(this.#emitted.values(), ({ group }) => group));
     const known = new Map((await this.#target.listConsumerGroups()).map(({ groupId, state }) => [groupId, state]));
-    for (const group of groups) {
-      const state = known.get(group);
-      if (state !== undefined && state !== 'Empty' && state !== 'Dead') continue;
-      await this.#chores.attempt(`commit the offsets of group ${group}`, () => this.#commitGroup(group));
-    }
+    const idle = [...groups].filter((group) => ['Empty', 'Dead'].includes(known.get(group) ?? 'Dead'));
+    await mapConcurrently(idle, (group) => this.#chores.attempt(`commit the offsets of group ${group}`, () => this.#commitGroup(group)));
   }
 
   async #commitGroup(group: string): Promise<void> {

@@ -26,6 +26,17 @@ export class MissedTombstones {
     this.#copied.set(partitionKey(topic, partition), { offset, timestamp: -Infinity, sinceMs: -Infinity });
   }
 
+  /** Reads the settings of these topics with one request. If that fails, `check` reads those of each topic at its first record. */
+  async prepare(topics: readonly string[]): Promise<void> {
+    const unknown = [...new Set(topics)].filter((topic) => !this.#lives.has(topic));
+    if (unknown.length === 0) return;
+    const resources = unknown.map((name) => ({ type: 'topic', name, names: ['cleanup.policy', 'delete.retention.ms'] }) as const);
+    for (const { name, configs } of await this.#source.describeConfigs(resources).catch(() => [])) {
+      const valueOf = (setting: string): string => configs.find((entry) => entry.name === setting)?.value ?? '';
+      this.#lives.set(name, valueOf('cleanup.policy').includes('compact') ? Number(valueOf('delete.retention.ms')) : Infinity);
+    }
+  }
+
   /** Never rejects, because the records must be copied in any case. */
   async check(records: readonly Pick<ConsumerRecord, 'topic' | 'partition' | 'offset' | 'timestamp'>[], nowMs: number): Promise<void> {
     for (const { topic, partition, offset, timestamp } of records) {
@@ -49,9 +60,8 @@ export class MissedTombstones {
   }
 
   async #readLife(topic: string): Promise<number> {
-    const [found] = await this.#source.describeConfigs([{ type: 'topic', name: topic }]).catch(() => []);
-    const valueOf = (name: string): string => found?.configs.find((entry) => entry.name === name)?.value ?? '';
-    const lifeMs = valueOf('cleanup.policy').includes('compact') ? Number(valueOf('delete.retention.ms')) : Infinity;
+    await this.prepare([topic]);
+    const lifeMs = this.#lives.get(topic) ?? Infinity;
     this.#lives.set(topic, lifeMs);
     return lifeMs;
   }

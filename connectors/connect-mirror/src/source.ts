@@ -239,6 +239,7 @@ class Mirror {
       this.#consumer.seek(partition, copied + 1);
       this.#missed.resume(partition, copied);
     }
+    await this.#missed.prepare(added.map(({ topic }) => topic));
     logger.info('copying partitions', { partitions: own.length, added: added.length });
     return isComplete;
   }

@@ -11,7 +11,7 @@ test.each([
 ])('counts the warnings for %s', async (_name, policy, copied, offsets, timestamp, warnings) => {
   const configs = Object.entries({ 'cleanup.policy': policy, 'delete.retention.ms': '1000' }).map(([name, value]) => ({ name, value }));
   const warn = vi.fn();
-  const missed = new MissedTombstones({ describeConfigs: vi.fn().mockResolvedValue([{ configs }]) }, warn);
+  const missed = new MissedTombstones({ describeConfigs: vi.fn().mockResolvedValue([{ name: 'users', configs }]) }, warn);
   const place = { topic: 'users', partition: 0 };
   if (copied !== null) missed.resume(place, copied);
   const records = offsets.map((offset) => ({ ...place, offset, timestamp }));
