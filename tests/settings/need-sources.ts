@@ -5,6 +5,7 @@ export const needSources: string[] = [
   'apps/millrace/test/doctor-advice.long.test.ts',
   'apps/millrace/test/lockout-entrances.long.test.ts',
   'apps/millrace/test/mistakes.long.test.ts',
+  'apps/millrace/test/round-trips.long.test.ts',
   'packages/protocol/test/mutated-frames.long.test.ts',
   'tests/compatibility/our-streams-group.long.test.ts',
   'tests/end-to-end/http-settings.long.test.ts',
