@@ -5,16 +5,23 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Admin, adminOptionTable } from '@millrace/admin';
+import { consumerOptionTable, runOptionTable, shareConsumerOptionTable, shareRunOptionTable } from '@millrace/consumer';
+import { consumerSettings } from '@millrace/consumer/internal';
 import { clientOptionTable, clientSettings, optionsMarkdown } from '@millrace/network-client';
 import { optionsList, ownOptions } from '@millrace/network-client/internal';
 import { Simulation } from '@millrace/platform/simulated';
+import { producerOptionTable } from '@millrace/producer';
+import { producerSettings } from '@millrace/producer/internal';
+import { streamsOptionTable } from '@millrace/streams';
 import { expect, test } from 'vitest';
-import { consumerOptionTable, consumerSettings } from '../../packages/consumer/src/consumer-options.js';
-import { runOptionTable, runSettings } from '../../packages/consumer/src/run/run-options.js';
-import { shareConsumerOptionTable, shareConsumerSettings } from '../../packages/consumer/src/share/share-consumer-options.js';
-import { shareRunOptionTable, shareRunSettings } from '../../packages/consumer/src/share/share-run-options.js';
-import { producerOptionTable, producerSettings } from '../../packages/producer/src/producer-options.js';
-import { streamsOptionTable, streamsSettings } from '../../packages/streams/src/runtime/streams-options.js';
+// @boundaries-ignore No other package needs these settings, so they are not exported.
+import { runSettings } from '../../packages/consumer/src/run/run-options.js';
+// @boundaries-ignore No other package needs these settings, so they are not exported.
+import { shareConsumerSettings } from '../../packages/consumer/src/share/share-consumer-options.js';
+// @boundaries-ignore No other package needs these settings, so they are not exported.
+import { shareRunSettings } from '../../packages/consumer/src/share/share-run-options.js';
+// @boundaries-ignore No other package needs these settings, so they are not exported.
+import { streamsSettings } from '../../packages/streams/src/runtime/streams-options.js';
 
 const ignore = (): void => {};
 const address = { bootstrapServers: 'localhost:9092' };
