@@ -21,6 +21,7 @@ export const comparedReleases: readonly Release[] = [
   { version: '0.4', commit: '4be72aa1' },
   { version: '0.5', commit: '96d88131' },
   { version: '0.6', commit: 'a0cafbad' },
+  { version: '0.7', commit: 'fac1091a' },
 ];
 export const LAST_RELEASE: Release = comparedReleases.at(-1)!;
 

@@ -2,7 +2,8 @@
  * Lets a release write the files of data/. Build its commit in a directory of its own, then:
  *
  *     node --import tsx tests/releases/write-data.ts <directory> <commit> <node|cluster|processes|streams|stores|damage> <stopped|killed>
- *     node --import tsx tests/releases/write-data.ts <directory> <commit> <mysql|mariadb|mongodb|sink> stopped
+ *     node --import tsx tests/releases/write-data.ts <directory> <commit> <mysql|mariadb|mongodb|sink|profiles> stopped
+ *     node --import tsx tests/releases/write-data.ts <directory> <commit> notes-<standalone|distributed|exactly-once> stopped
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -29,8 +30,10 @@ import {
   startStreams,
   startWorker,
 } from './installation.js';
+import { notesAndOffsets, startNotingWorker, workerModes } from './noting-worker.js';
 import { startStores, STORE_EVENTS, storeEvent } from './processor-stores.js';
 import { events, EVENTS_IN_HALF, startOperators } from './stateful-operators.js';
+import { createProfiles, listProfiles } from './tool-profiles.js';
 
 const [clone = '', commit = '', kind, end] = process.argv.slice(2);
 const entryOf = (name: string): string => join(clone, name.startsWith('connect-') ? 'connectors' : 'packages', name, 'dist/index.js');
@@ -65,7 +68,9 @@ function write(): Promise<object> {
   if (kind === 'streams') return writeOperators();
   if (kind === 'stores') return writeStores();
   if (kind === 'damage') return writeDamage();
-  return writeCluster();
+  if (kind === 'profiles') return writeProfiles();
+  const mode = workerModes.find((one) => kind === `notes-${one}`);
+  return mode === undefined ? writeCluster() : writeNotes(mode);
 }
 
 async function writeCluster(): Promise<object> {
@@ -218,6 +223,21 @@ async function writeSink(): Promise<object> {
   } finally {
     await server.remove();
   }
+}
+
+async function writeNotes(mode: (typeof workerModes)[number]): Promise<object> {
+  const worker = await startNotingWorker(packages, mode, { servers: bootstrapServers, directory }, 'größer als erlaubt');
+  await until(async () => (await notesAndOffsets(worker.url)).every(({ notes, offsets }) => notes.length === 1 && offsets.length === 1));
+  const connectors = await notesAndOffsets(worker.url);
+  await worker.stop();
+  await stopNodes();
+  return { mode, connectors, files: readFiles(directory) };
+}
+
+async function writeProfiles(): Promise<object> {
+  const tool = join(clone, 'apps/millrace/dist/millrace.js');
+  await createProfiles(tool, directory);
+  return { profiles: await listProfiles(tool, directory), files: readFiles(directory, (path) => path.startsWith('config')) };
 }
 
 /** Otherwise the connector would start in a test with the ports of this run. */
