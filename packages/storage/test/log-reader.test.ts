@@ -35,6 +35,32 @@ test.each([
 );
 
 test.each([
+  [0, 1, 'highWatermark', true],
+  [3, 999, 'lastStable', true],
+  [6, 999, 'logEnd', true],
+  [7, 999, 'highWatermark', false],
+  [9, 1, 'highWatermark', false],
+  [13, 999, 'logEnd', false],
+] as const)('from %i, with a limit of %i, up to %s, the records are in an older segment: %s', (offset, limit, upTo, expected) => {
+  const { records, isInOlderSegment } = log.read(offset, limit, { upTo, minOneBatch: true });
+  records?.release();
+  expect(isInOlderSegment).toBe(expected);
+});
+
+test.each([
+  ['0:a 1:b |', true],
+  ['0:a 1:b@7 | 2:c', false],
+  ['0:a | 1:b@7 2:c', true],
+])('a read of committed records from the start of %s is in an older segment than its bound: %s', async (batches, expected) => {
+  const other = await newLog(undefined, lasting);
+  await fill(other, batches);
+  const { records, isInOlderSegment } = other.read(0, 999, { upTo: 'lastStable', minOneBatch: true });
+  records.release();
+  expect(isInOlderSegment).toBe(expected);
+  await other.close();
+});
+
+test.each([
   [0, 1, []],
   [0, 2, ['7 from 1']],
   [3, 4, ['8 from 2', '7 from 1']],

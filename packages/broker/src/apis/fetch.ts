@@ -266,6 +266,8 @@ function isEnough({ replicaSelector }: BrokerServices, reads: readonly Partition
   let bytes = 0;
   for (const read of reads) {
     if (read.errorCode !== ErrorCode.NONE || read.divergingEpoch !== null || read.preferredReadReplica >= 0) return true;
+    // As in Kafka, a backlog does not wait for `minBytes`, which its segment may never have.
+    if (read.isInOlderSegment) return true;
     // With a selector, consumers wait at followers for the high watermark.
     if (hasNewOffsets(read) && (replicaSelector !== null || read.source!.isHighWatermarkUrgent || hasNewStart(read))) return true;
     bytes += read.records?.byteLength ?? 0;

@@ -39,6 +39,8 @@ export interface PartitionRead {
   lastStableOffset: number;
   logStartOffset: number;
   records: RecordsSlice | null;
+  /** Whether `records` are in an older segment than the end of what the client may read. */
+  isInOlderSegment: boolean;
   abortedTransactions: { producerId: number; firstOffset: number }[] | null;
   divergingEpoch: { epoch: number; endOffset: number } | null;
   /** The follower of this partition that fetches; null for a consumer. */
@@ -231,6 +233,7 @@ function readLog(
     lastStableOffset: log.lastStableOffset,
     logStartOffset: log.logStartOffset,
     records: found.records,
+    isInOlderSegment: found.isInOlderSegment === true,
     abortedTransactions,
     divergingEpoch: null,
     followerId: limits.follower?.id ?? null,
@@ -276,6 +279,7 @@ function failed(requested: FetchPartition, source: Partition | null, errorCode: 
     lastStableOffset: -1,
     logStartOffset: -1,
     records: null,
+    isInOlderSegment: false,
     abortedTransactions: withEmptyList.has(errorCode) ? [] : null,
     divergingEpoch: null,
     followerId: null,

@@ -36,6 +36,8 @@ interface Readable {
   readonly fetchOffset: number;
   readonly slice: RecordsSlice;
   readonly upperBoundOffset: number;
+  /** No append can make this read larger, so it does not wait for `minBytes`. */
+  readonly isFull: boolean;
 }
 
 interface ShareFetchParts extends SharePartitionParts {
@@ -112,7 +114,8 @@ export class ShareFetch implements DataWaiter {
     const settings = this.#shared[0]!.settings;
     const readable = this.#findReadable(settings);
     const bytes = readable.reduce((sum, { slice }) => sum + slice.byteLength, 0);
-    const isEnough = bytes >= Math.min(this.#options.minBytes, this.#options.maxBytes) || this.#timeIsOver;
+    const hasMinBytes = bytes >= Math.min(this.#options.minBytes, this.#options.maxBytes);
+    const isEnough = hasMinBytes || readable.some(({ isFull }) => isFull) || this.#timeIsOver;
     if (readable.length > 0) this.#node.shareMetrics.fetched(this.#session.groupId, readable.length / this.#shared.length);
     const fetched: FetchedPartition[] = [];
     let records = 0;
@@ -145,7 +148,8 @@ export class ShareFetch implements DataWaiter {
       if (found.errorCode !== ErrorCode.NONE || found.records === null || found.records.byteLength === 0) continue;
       shared.isReading = true;
       bytesLeft -= found.records.byteLength;
-      readable.push({ shared, fetchOffset, slice: found.records, upperBoundOffset: found.upperBoundOffset });
+      const isFull = found.isInOlderSegment === true || found.records.byteLength >= MAX_BYTES_OF_PARTITION;
+      readable.push({ shared, fetchOffset, slice: found.records, upperBoundOffset: found.upperBoundOffset, isFull });
     }
     return readable;
   }

@@ -146,6 +146,33 @@ describe('Fetch', () => {
       expect(story.nowMs - before).toBeLessThan(600);
     }));
 
+  test.each([
+    ['without a session', -1],
+    ['in a session', 0],
+  ])('waits for min.bytes only in the last segment, and not beyond a roll: %s', (_, firstEpoch) =>
+    withBroker({}, async (story) => {
+      await story.createTopic('t', { 'internal.segment.bytes': '100' });
+      for (const value of ['a', 'b', 'c']) await story.produceTo('t', 0, batch([value]));
+      const reader = await story.connect();
+      let session = { sessionId: 0, sessionEpoch: firstEpoch };
+      const read = async (fetchOffset: number) => {
+        const begunMs = story.nowMs;
+        const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset }] }];
+        const response = await reader.sendVersion(fetch, request(topics, { maxWaitMs: 5_000, minBytes: 1000, ...session }), 12);
+        if (firstEpoch === 0) session = { sessionId: response.sessionId, sessionEpoch: session.sessionEpoch + 1 };
+        return `${valuesIn(response.responses[0].partitions[0].records).join()} after ${Math.round((story.nowMs - begunMs) / 1000)} s`;
+      };
+      expect([await read(0), await read(1), await read(2)]).toEqual(['0:a after 0 s', '1:b after 0 s', '2:c after 5 s']);
+      const waiting = read(3);
+      for (const value of ['d', 'e']) {
+        await story.wait(1_000);
+        await story.produceTo('t', 0, batch([value]));
+      }
+      expect(await waiting).toBe('3:d after 2 s');
+      reader.close();
+    }),
+  );
+
   test('returns as soon as there are enough bytes', () =>
     withBroker({}, async (story) => {
       await story.createTopic('t');

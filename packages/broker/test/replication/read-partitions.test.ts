@@ -231,3 +231,15 @@ test('a leader that stopped cleanly serves the committed records again before an
     await story.until(() => story.replica(leader, 't').isLeader);
     expect(valuesIn((await read(story, leader)).records)).toEqual(['0:a']);
   }));
+
+test('a follower with a high replica.fetch.min.bytes copies old segments without waiting for more', () =>
+  tellCluster(3, { 'replica.fetch.min.bytes': '1000', 'replica.fetch.wait.max.ms': '2000' }, async (story) => {
+    await story.createTopic('t', 1, 1, { 'internal.segment.bytes': '100' });
+    const { leader } = stateOf(story);
+    for (let count = 0; count < 10; count++) await story.produceTo(leader, 't', batch(['a']));
+    const follower = (leader % 3) + 1;
+    const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [leader, follower] }] }];
+    await story.ask(leader, alterPartitionReassignments, { timeoutMs: 5_000, topics });
+    await story.wait(1_500);
+    expect(story.replica(follower, 't').log.logEndOffset).toBe(9);
+  }));

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { findCoordinator } from '../apis.js';
 import { errorsIn } from '../outcomes.js';
 import { sharedBroker } from '../shared-broker.js';
-import { batch, type Story } from '../story.js';
+import { batch, type Story, withBroker } from '../story.js';
 
 const oneRecord = () => batch(['.'.repeat(400)]);
 const SIZE = oneRecord().length;
@@ -22,10 +22,11 @@ const onBroker = sharedBroker(settings, async (story) => {
 });
 
 /** Opens a session on both partitions in a new group. The result fetches, and returns `partition:first-last` of the acquired records. */
-async function newMember(story: Story) {
+async function newMember(story: Story, topicName = 't') {
+  const id = await story.topicId(topicName);
   const groupId = `g${groups++}`;
   const partitions = [0, 1].map((partitionIndex) => ({ partitionIndex, startOffset: 0, acknowledgementBatches: [] }));
-  expect(errorsIn(await story.request(alterShareGroupOffsetsApi, { groupId, topics: [{ topicName: 't', partitions }] }))).toEqual([]);
+  expect(errorsIn(await story.request(alterShareGroupOffsetsApi, { groupId, topics: [{ topicName, partitions }] }))).toEqual([]);
   let shareSessionEpoch = 0;
   const fetch = async (changes: object = {}): Promise<string[]> => {
     const limits = { maxWaitMs: 1_000, minBytes: 1, maxBytes: 2 ** 20, maxRecords: 10, batchSize: 10 };
@@ -38,7 +39,7 @@ async function newMember(story: Story) {
         acquiredRecords.map((one) => `${partitionIndex}:${one.firstOffset}-${one.lastOffset}`),
       );
   };
-  await fetch({ topics: [{ topicId, partitions }], maxRecords: 0 });
+  await fetch({ topics: [{ topicId: id, partitions }], maxRecords: 0 });
   // The broker loads the state of both partitions meanwhile.
   await story.wait(100);
   return fetch;
@@ -58,6 +59,22 @@ test.each<[string, object, string[], number]>([
     const begunMs = story.nowMs;
     expect(await fetch({ ...limits, forgottenTopicsData: [{ topicId, partitions: forgotten }] })).toEqual(acquired);
     expect(Math.round((story.nowMs - begunMs) / 1000)).toBe(seconds);
+  }),
+);
+
+test.each([
+  ['in an old segment', { 'internal.segment.bytes': '100' }, 1, '0:0-0'],
+  ['with more than the broker reads of a partition', {}, 400_000, '0:0-1'],
+])('ShareFetch does not wait for its minimum of bytes %s', (_, configs, valueBytes, acquired) =>
+  withBroker({ 'share.coordinator.state.topic.num.partitions': '1' }, async (story) => {
+    const id = await story.createTopic('backlog', configs, 2);
+    for (let count = 0; count < 3; count++) await story.produceTo('backlog', 0, batch(['.'.repeat(valueBytes)]));
+    for (const keyType of [0, 2]) await story.request(findCoordinator, { keyType, coordinatorKeys: [`g:${id}:0`] });
+    await story.wait(500);
+    const fetch = await newMember(story, 'backlog');
+    const begunMs = story.nowMs;
+    expect(await fetch({ minBytes: 1_100_000, maxBytes: 2 ** 22 })).toEqual([acquired]);
+    expect(Math.round((story.nowMs - begunMs) / 1000)).toBe(0);
   }),
 );
 

@@ -475,10 +475,25 @@ test('one fetch reads several partitions from remote storage, within its limit o
       const { responses } = await cluster.ask(1, fetch, { maxWaitMs: 5_000, minBytes: maxBytes, maxBytes, topics }, 12);
       return responses.map(({ partitions }) => Math.floor((partitions[0]!.records?.length ?? 0) / length));
     };
+    // A fetch returns with the first partition that is loaded. The other one is loaded meanwhile.
+    await batchesWithin(6 * length);
+    await cluster.wait(1_000);
     expect([await batchesWithin(6 * length), await batchesWithin(3 * length)]).toEqual([
       [3, 3],
       [3, 0],
     ]);
+  }));
+
+test('a fetch from remote storage waits for its records, but not for min.bytes', () =>
+  tellTiered(1, {}, async (story) => {
+    await story.create();
+    await story.produce(7);
+    await story.untilTiered();
+    const begunMs = story.nowMs;
+    const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 2 ** 20 }] }];
+    const { responses } = await story.cluster.ask(1, fetch, { maxWaitMs: 60_000, minBytes: 2 ** 20, maxBytes: 2 ** 20, topics }, 12);
+    expect(responses[0].partitions[0].records).toHaveLength(3 * batch(['0']).length);
+    expect(story.nowMs - begunMs).toBeLessThan(1_000);
   }));
 
 test('a new replica counts its failures to take its state from remote storage', () =>

@@ -33,6 +33,8 @@ export interface LogRead {
   logEndOffset: number;
   highWatermark: number;
   lastStableOffset: number;
+  /** The records are in an older segment than the bound. A read ends with its segment, so no append can make this one larger. */
+  isInOlderSegment?: boolean;
 }
 
 /** For one search at a time, which is synchronous. */
@@ -65,7 +67,10 @@ function readWhole(log: Log, offset: number, maxBytes: number, options: ReadOpti
   if (!Number.isSafeInteger(offset) || offset < log.logStartOffset || offset > log.logEndOffset)
     return readResult(log, ErrorCode.OFFSET_OUT_OF_RANGE, null, -1);
   const bound = upperOffset(log, options.upTo);
-  if (offset < log.localLogStartOffset) return { ...failedRead(log), ...readRemote(log, offset, bound, maxBytes, options) };
+  if (offset < log.localLogStartOffset) {
+    const remote = readRemote(log, offset, bound, maxBytes, options);
+    return { ...failedRead(log), ...remote, isInOlderSegment: remote.records !== null };
+  }
   if (offset >= bound) return readResult(log, 0, null, offset);
   const copies = readTail(log, offset, bound, maxBytes, options);
   if (copies !== null) return readResult(log, 0, copies, bound);
@@ -79,17 +84,11 @@ function readWhole(log: Log, offset: number, maxBytes: number, options: ReadOpti
   const length = Math.max(0, Math.min(Math.max(maxBytes, place.batchSize), end - position));
   if (length === 0) return readResult(log, 0, null, offset);
   if (options.isConsumer === true && segment === log.segments.active && length === end - position) log.tail.noteCaughtUp(bound, length);
+  const segmentEnd = log.segments.endOffsetOf(place.index, log.logEndOffset);
   // Only a search for aborted transactions gains from a close bound, which takes a second search in the index.
-  const upperBound =
-    length === end - position || options.upTo !== 'lastStable'
-      ? Math.min(bound, log.segments.endOffsetOf(place.index, log.logEndOffset))
-      : Math.min(bound, upperBoundOf(log, place, length));
-  return readResult(
-    log,
-    0,
-    new LogSlice(segment, position, length, log.readPace, options.upTo !== 'logEnd', log.damage, offset),
-    upperBound,
-  );
+  const upperBound = length === end - position || options.upTo !== 'lastStable' ? segmentEnd : upperBoundOf(log, place, length);
+  const slice = new LogSlice(segment, position, length, log.readPace, options.upTo !== 'logEnd', log.damage, offset);
+  return readResult(log, 0, slice, Math.min(bound, upperBound), segment !== log.segments.active && bound >= segmentEnd);
 }
 
 function readTail({ tail }: Log, offset: number, bound: number, maxBytes: number, options: ReadOptions): LogSlice | null {
@@ -102,7 +101,13 @@ export function failedRead(log: Log): LogRead {
   return readResult(log, ErrorCode.KAFKA_STORAGE_ERROR, null, -1);
 }
 
-function readResult(log: Log, errorCode: number, records: RecordsSlice | null, upperBoundOffset: number): LogRead {
+function readResult(
+  log: Log,
+  errorCode: number,
+  records: RecordsSlice | null,
+  upperBoundOffset: number,
+  isInOlderSegment = false,
+): LogRead {
   return {
     errorCode,
     records,
@@ -111,6 +116,7 @@ function readResult(log: Log, errorCode: number, records: RecordsSlice | null, u
     logEndOffset: log.logEndOffset,
     highWatermark: log.highWatermark,
     lastStableOffset: log.lastStableOffset,
+    isInOlderSegment,
   };
 }
 
