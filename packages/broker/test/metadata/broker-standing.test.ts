@@ -117,6 +117,31 @@ test('a broker that reaches no node serves its records, but does not claim that 
     story.simulation.network.heal();
   }));
 
+test.each([
+  ['reaches no node', 2, true],
+  ['reaches the controller, but not one follower', 1, false],
+  ['reaches no node, because they are down', 0, false],
+])('a write times out at a broker that %s (%i links cut), and that ends the connection: %s', (_, cuts, isEnded) =>
+  withVictim(async (story, victim, others) => {
+    await create(story, 'own', [victim]);
+    await story.wait(1_000);
+    const controllerId = story.node(victim).node.quorum.leaderId;
+    const unreachable = others.filter((id) => cuts === 2 || id !== controllerId);
+    if (cuts === 0) for (const id of others) story.crash(id, { powerLost: false });
+    else for (const id of unreachable) story.simulation.network.partition(`n${victim}`, `n${id}`);
+    await story.wait(1.5 * SESSION_MS);
+    const closings = () => story.member(victim).host.logger.lines.filter((line) => line.includes('closing the connection'));
+    expect(await story.produceTo(victim, 'own', batch(['a']))).toMatchObject({ errorCode: ErrorCode.NONE });
+    expect(await story.produceTo(victim, 't', batch(['b']), 1)).toMatchObject({ errorCode: ErrorCode.NONE });
+    expect(closings()).toEqual([]);
+    const written = await Promise.all(['t', 'own'].map((topic) => story.produceTo(victim, topic, batch(['c']))));
+    expect(written.map(({ errorCode }) => errorCode)).toEqual([ErrorCode.REQUEST_TIMED_OUT, ErrorCode.NONE]);
+    await story.wait(100);
+    expect(closings()).toEqual(isEnded ? [expect.stringContaining('may have a new leader')] : []);
+    story.simulation.network.heal();
+  }),
+);
+
 test.each(['are down', 'are full too'])('a broker serves reads to the end while the others %s', (state) =>
   withVictim(async (story, victim, others) => {
     if (state === 'are down') for (const id of others) story.crash(id, { powerLost: false });

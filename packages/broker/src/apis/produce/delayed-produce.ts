@@ -62,6 +62,17 @@ export class DelayedProduce {
     for (const { partitionResponses } of responses)
       for (const partition of partitionResponses) if (partition.errorCode === ErrorCode.REQUEST_TIMED_OUT) removeOffset(partition);
     this.#finish!();
+    if (this.#node.standing.state === 'cutOff') this.#disconnect();
+  }
+
+  /**
+   * After REQUEST_TIMED_OUT, librdkafka retries on the same connection, and does not look for a new leader. With Kafka, which runs one request
+   * of a connection at a time, the client's socket timeout ends that. Here each request gets its response before that timeout.
+   */
+  #disconnect(): void {
+    const reason = 'a write has timed out while this broker reaches no other node, so its partition may have a new leader';
+    // The response goes first, because it may acknowledge other partitions.
+    this.#node.platform.timers.soon(() => this.#context.connection.close(reason));
   }
 }
 
