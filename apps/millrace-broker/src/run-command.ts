@@ -1,11 +1,12 @@
 /** What a single node and a supervisor do alike: they read the arguments and the settings, and turn an error into one line and exit code 1. */
-import { logOptions, StartCancelledError } from '@millrace/broker';
+import { directoriesOf, logOptions, StartCancelledError } from '@millrace/broker';
 import { type BrokerConfig, problemText } from '@millrace/config';
 import { MILLRACE_VERSION } from '@millrace/config/internal/version';
 import { nodePlatform, type Platform } from '@millrace/platform';
 import { type BrokerArguments, parseArguments, usage } from './arguments.js';
 import { loadSettings } from './load-settings.js';
 import { type Machine, thisMachine } from './machine.js';
+import { withOwnerAdvice } from './owner-advice.js';
 
 export interface CommandProcess {
   environment: Readonly<Record<string, string | undefined>>;
@@ -63,5 +64,10 @@ async function loadAndServe(args: BrokerArguments, process: CommandProcess, serv
   }
   const platform = nodePlatform({ log: logOptions(config) });
   for (const warning of warnings) platform.logger.warn(warning);
-  return serve({ platform, config, machine, formatIfNew });
+  try {
+    return await serve({ platform, config, machine, formatIfNew });
+  } catch (error) {
+    if (error instanceof Error) error.message = withOwnerAdvice(error.message, directoriesOf(config));
+    throw error;
+  }
 }
