@@ -3,9 +3,10 @@
 FROM docker.io/library/node:22-bookworm-slim AS build
 WORKDIR /src
 COPY . .
-# The NestJS transport would bring NestJS into the image.
+# The NestJS transport would bring NestJS into the image. The source maps are large, and Node.js reads them only with a flag.
 RUN npm run pack -- /packages --thin && rm /packages/millrace-nestjs-*.tgz \
-  && npm install --omit=dev --no-audit --no-fund --prefix /opt/millrace /packages/*.tgz
+  && npm install --omit=dev --no-audit --no-fund --prefix /opt/millrace /packages/*.tgz \
+  && find /opt/millrace -type f \( -name '*js.map' -o -name '*ts.map' -o -name '*.css.map' \) -delete
 
 FROM docker.io/library/node:22-bookworm-slim
 COPY --from=build /opt/millrace /opt/millrace

@@ -1,5 +1,6 @@
 # Three nodes in containers: podman build --format docker -t millrace . && podman compose -f deploy/compose.yaml up
 # Other containers connect to kafka-1:9092,kafka-2:9092,kafka-3:9092, programs on this machine to localhost:29092,localhost:29093,localhost:29094.
+# Port 9092 is open on all addresses of a container, because the health check and `podman exec … millrace` connect to 127.0.0.1:9092.
 x-settings: &settings # Any 22 characters that `millrace storage random-uuid` prints; the same for all nodes.
   CLUSTER_ID: 4L6g3nShT-eMCtK--X86sw
   KAFKA_PROCESS_ROLES: broker,controller
@@ -22,9 +23,8 @@ services:
     environment:
       <<: *settings
       KAFKA_NODE_ID: 1
-      KAFKA_LISTENERS: PLAINTEXT://kafka-1:9092,HOST://0.0.0.0:29092,CONTROLLER://kafka-1:9093
+      KAFKA_LISTENERS: PLAINTEXT://0.0.0.0:9092,HOST://0.0.0.0:29092,CONTROLLER://kafka-1:9093
       KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-1:9092,HOST://localhost:29092
-      MILLRACE_HEALTH: kafka-1:9092
   kafka-2:
     image: millrace
     stop_grace_period: 60s
@@ -33,9 +33,8 @@ services:
     environment:
       <<: *settings
       KAFKA_NODE_ID: 2
-      KAFKA_LISTENERS: PLAINTEXT://kafka-2:9092,HOST://0.0.0.0:29093,CONTROLLER://kafka-2:9093
+      KAFKA_LISTENERS: PLAINTEXT://0.0.0.0:9092,HOST://0.0.0.0:29093,CONTROLLER://kafka-2:9093
       KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-2:9092,HOST://localhost:29093
-      MILLRACE_HEALTH: kafka-2:9092
   kafka-3:
     image: millrace
     stop_grace_period: 60s
@@ -44,9 +43,8 @@ services:
     environment:
       <<: *settings
       KAFKA_NODE_ID: 3
-      KAFKA_LISTENERS: PLAINTEXT://kafka-3:9092,HOST://0.0.0.0:29094,CONTROLLER://kafka-3:9093
+      KAFKA_LISTENERS: PLAINTEXT://0.0.0.0:9092,HOST://0.0.0.0:29094,CONTROLLER://kafka-3:9093
       KAFKA_ADVERTISED_LISTENERS: PLAINTEXT://kafka-3:9092,HOST://localhost:29094
-      MILLRACE_HEALTH: kafka-3:9092
 
 volumes:
   data-1:

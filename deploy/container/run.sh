@@ -1,5 +1,9 @@
 #!/usr/bin/env bash
 # Not sh: Debian's drops variables with a hyphen in their name, such as those of SCRAM-SHA-256.
+
+# Process 1 ignores a signal for which it has no handler.
+trap 'exit 143' TERM INT HUP
+
 for mounted in /mnt/shared/config/server.properties /bitnami/kafka/config/server.properties; do
   if [ -f "$mounted" ]; then
     set -- "$mounted" "$@"
@@ -28,7 +32,19 @@ if [ -n "${MILLRACE_APPLY:-}" ]; then
     exit 1
   fi
   touch /dev/shm/millrace-applying
-  apply_file &
+  # The subshell leaves the job to process 1, because the broker would never collect its exit status.
+  (apply_file &)
 fi
 
-exec millrace-broker --format-if-new "--image-defaults=${MILLRACE_PROPERTIES:-/etc/millrace/server.properties}" "$@"
+set -- millrace-broker --format-if-new "--image-defaults=${MILLRACE_PROPERTIES:-/etc/millrace/server.properties}" "$@"
+[ $$ = 1 ] || exec "$@"
+
+# Node.js needs some time before the broker has its handlers, so this script stays process 1 and passes the signals on.
+"$@" &
+broker=$!
+trap 'kill -TERM $broker 2>/dev/null' TERM INT HUP
+trap 'kill -USR1 $broker 2>/dev/null' USR1
+trap 'kill -USR2 $broker 2>/dev/null' USR2
+# Each signal interrupts `wait`, so only the last one returns the broker's exit code.
+while kill -0 $broker 2>/dev/null; do wait $broker; done
+wait $broker

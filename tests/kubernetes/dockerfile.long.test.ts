@@ -1,7 +1,7 @@
 /** The full form builds the image from the Dockerfile, and runs it with a network of its own. */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { chownSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFailed, onTestFinished, test } from 'vitest';
@@ -16,6 +16,11 @@ test('the image has a numeric user, which runAsNonRoot requires', () => {
   expect(instructions().filter(([name]) => name === 'USER')).toEqual([['USER', '1000:1000']]);
 });
 
+test('each node of the compose file listens where the tools and the health check connect by default', () => {
+  const file = readFileSync(join(import.meta.dirname, '../../deploy/compose.yaml'), 'utf8');
+  expect(file.match(/(?<=KAFKA_LISTENERS: )[^,]+/g)).toEqual(Array(3).fill('PLAINTEXT://0.0.0.0:9092'));
+});
+
 const skipReason = byForm({ short: 'needs --full', full: missing });
 
 test.skipIf(skipReason)(titled('the image applies a file, and keeps its records through a restart, as user 1000', skipReason), async () => {
@@ -24,6 +29,15 @@ test.skipIf(skipReason)(titled('the image applies a file, and keeps its records 
   const image = await buildImage(directory);
   const file = join(image.root, 'mnt/cluster.yaml');
   const healthCheck = image.config.HEALTHCHECK.split(' CMD ')[1];
+
+  expect(await output(['find', join(image.root, 'opt/millrace'), '-name', '*.map'])).toBe('');
+
+  const volume = join(image.root, image.config.VOLUME);
+  chownSync(volume, 0, 0);
+  await expect(output(['unshare', '--net', ...commandOf(image, {})])).rejects.toThrow(
+    'The broker runs as user 1000, but /var/lib/millrace belongs to user 0. Run `chown -R 1000:1000`',
+  );
+  chownSync(volume, 1000, 1000);
 
   writeFileSync(file, 'topics: [{ name: orders, partitons: 2 }]');
   const first = await start(image, { MILLRACE_APPLY: '/mnt/cluster.yaml', MILLRACE_APPLY_OPTIONS: '--dev' });
@@ -34,7 +48,7 @@ test.skipIf(skipReason)(titled('the image applies a file, and keeps its records 
   expect(first.log()).toContain('+ topic orders: partitions=2, replicationFactor=1');
   await first.exec('echo hello | millrace console-producer --topic orders --compression-codec zstd');
   expect(await first.stop()).toBe(0);
-  expect(statSync(join(image.root, image.config.VOLUME, 'data/meta.properties'))).toMatchObject({ uid: 1000, gid: 1000 });
+  expect(statSync(join(volume, 'data/meta.properties'))).toMatchObject({ uid: 1000, gid: 1000 });
 
   const second = await start(image, {});
   expect(await second.exec('id -u && millrace console-consumer --topic orders --from-beginning --max-messages 1')).toBe('1000\nhello\n');
@@ -43,9 +57,12 @@ test.skipIf(skipReason)(titled('the image applies a file, and keeps its records 
   expect(await second.stop()).toBe(0);
 });
 
+function commandOf(image: Stage, env: object): string[] {
+  return [...inside(image, {}), ...withEnvironment(image, env), ...JSON.parse(image.config.ENTRYPOINT)];
+}
+
 async function start(image: Stage, env: object) {
-  const command = [...inside(image, {}), ...withEnvironment(image, env), ...JSON.parse(image.config.ENTRYPOINT)];
-  const child = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...command]);
+  const child = spawn('unshare', ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', 'sh', ...commandOf(image, env)]);
   const closed = once(child, 'close');
   let log = '';
   for (const stream of [child.stdout, child.stderr]) stream.on('data', (text) => (log += text));
