@@ -31,7 +31,7 @@ export const allLoads = [
   'three-nodes',
 ] as const;
 export type LoadName = (typeof allLoads)[number];
-export const clusterParts = ['replication', 'catch-up', 'reassignment', 'controller'] as const;
+export const clusterParts = ['replication', 'catch-up', 'reassignment', 'controller', 'failover'] as const;
 export type ClusterPart = (typeof clusterParts)[number];
 export const allWorkloads = ['omb-16', 'omb-100', 'keys'] as const;
 export type WorkloadName = (typeof allWorkloads)[number];

@@ -70,7 +70,7 @@ describe('the command line', () => {
     [['--compare', 'a:1', '--compare-pid', 'x'], '--compare-pid: "x" is not a process ID'],
     [['--compare-pid', '1'], '--compare-pid needs --compare'],
     [['--broker-pid', '1'], '--broker-pid needs --broker'],
-    [['--cluster', '--only', 'produce'], '--only: "produce" is not one of replication, catch-up, reassignment, controller'],
+    [['--cluster', '--only', 'produce'], '--only: "produce" is not one of replication, catch-up, reassignment, controller, failover'],
     [['--cluster', '--rounds', '0'], '--rounds: "0" is not a number from 1'],
     [['--seconds', '0'], '--seconds: "0" is not a number from 0.1 to 3600'],
     [['--cluster', '--seconds=2'], '--seconds cannot be used with --cluster'],

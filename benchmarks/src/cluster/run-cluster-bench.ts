@@ -10,6 +10,7 @@ import { brokersTable, failures } from '../report.js';
 import type { Row } from '../rows.js';
 import { workDirectory } from '../work-directory.js';
 import { type ClusterBench, measureCatchUp, measureReassignment, measureReplication, warmUp } from './copying.js';
+import { measureFailover } from './failover.js';
 import { measureController } from './many-partitions.js';
 import { apacheProgram, type ClusterProgram, millraceProgram, type RunningCluster, startCluster } from './three-nodes.js';
 
@@ -36,9 +37,10 @@ export async function runClusterBench(
   const directory = workDirectory(options.directory);
   const generator = new LoadGenerator();
   try {
-    const copying = parts.filter((part) => part !== 'controller');
+    const copying = parts.filter((part) => part !== 'controller' && part !== 'failover');
     const rows = copying.length === 0 ? [] : await measureCopying(programs, directory, copying, { generator, profile, progress });
     if (parts.includes('controller')) rows.push(...(await measureController(programs, directory, profile, progress)));
+    if (parts.includes('failover')) rows.push(...(await measureFailover(programs, directory, profile.rounds, progress)));
     const targets = programs.map(({ name }) => name);
     print(`\n${brokersTable(targets, rows)}\n\n${note}`);
     const failed = failures(targets, rows);
