@@ -506,6 +506,7 @@ interface LogRead {
   logEndOffset: number;
   highWatermark: number;
   lastStableOffset: number;
+  isInOlderSegment?: boolean;
 }
 declare class LogRemovals extends RemovalQueue {
   readonly copies: LogCopies;
