@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { bootstrapServers, simulatedBroker } from './connect-broker.js';
 import { pause } from './world.js';
 
-const INTERNAL = ['create', 'read', 'write', 'describe-configs', 'alter-configs'];
+const onInternalTopics = ['create', 'read', 'write', 'describe-configs', 'alter-configs'];
 
 test.each([
   ['classic', true],
@@ -39,7 +39,7 @@ test.each([
       ...['topic', 'group', 'transactional-id'].map((type) => acl(type, '*', 'all', 'User:other')),
       acl('topic', 'in', 'read'),
       acl('topic', 'out', 'write'),
-      ...[...INTERNAL, ...(mayDelete ? ['delete'] : [])].map((operation) => acl('topic', 'app-', operation)),
+      ...[...onInternalTopics, ...(mayDelete ? ['delete'] : [])].map((operation) => acl('topic', 'app-', operation)),
       acl('group', 'app', 'read'),
       acl('transactional-id', 'app-', 'write'),
     ]),

@@ -13,7 +13,8 @@ async function loseLog(database: Database, slot: string): Promise<void> {
   }
   await database.query('FLUSH BINARY LOGS');
   const purge = async () => {
-    await database.query(`PURGE BINARY LOGS TO '${(await database.query('SHOW BINARY LOGS')).at(-1).Log_name}'`);
+    const newest = String((await database.query('SHOW BINARY LOGS')).at(-1).Log_name);
+    await database.query(`PURGE BINARY LOGS TO '${newest}'`);
     return database.query('SHOW BINARY LOGS');
   };
   await expect.poll(purge, patiently).toHaveLength(1);

@@ -126,15 +126,18 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect([...capture.notes]).toEqual(notes);
   });
 
-  const MAY = /Copies may be out of date.* To tell, compare/;
+  const suspicion = /Copies may be out of date.* To tell, compare/;
   const RECREATE = `ALTER TABLE t ALTER roles TYPE text[]; DROP TYPE role; CREATE TYPE role AS ENUM ('a');
     ALTER TABLE t ALTER roles TYPE role[] USING roles::role[]`;
   test.each([
     ['ALTER TABLE t RENAME n TO m', { 'values in public.t': /Copies are out of date until.*"incremental"/ }],
     ['ALTER TABLE t ADD vip bool DEFAULT false', { 'values in public.t': /Copies are out of date until/ }],
-    ['ALTER TABLE t ALTER n TYPE bigint', { 'values in public.t': MAY }],
+    ['ALTER TABLE t ALTER n TYPE bigint', { 'values in public.t': suspicion }],
     [RECREATE, { 'values in public.t': /a label of the column roles was removed or renamed.* may be out of date/ }],
-    ['ALTER TABLE t ALTER id TYPE bigint', { 'old keys in public.t': /may have lost keys.* To tell, compare/, 'values in public.t': MAY }],
+    [
+      'ALTER TABLE t ALTER id TYPE bigint',
+      { 'old keys in public.t': /may have lost keys.* To tell, compare/, 'values in public.t': suspicion },
+    ],
     [
       'ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, n)',
       { 'old keys in public.t': /has other keys now.*\. When the copies/, 'values in public.t': /Copies are out of date/ },
