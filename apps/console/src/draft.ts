@@ -19,7 +19,13 @@ export function editedRecord({ key, value, headers }: Draft): EditedRecord {
 }
 
 export function newRecord({ key, value, headers }: EditedRecord): NewRecord {
-  return { key: newPart(key), value: newPart(value), headers: headers.map(([name, part]) => [name, newPart(part)]) };
+  const filled = headers.filter((header) => !isUntouched(header));
+  return { key: newPart(key), value: newPart(value), headers: filled.map(([name, part]) => [name, newPart(part)]) };
+}
+
+/** A row as "Add a header" makes it. A header of the edited record stays, also if it has no name. */
+function isUntouched([name, { now, original }]: EditedRecord['headers'][number]): boolean {
+  return name === '' && original === null && now?.text === '';
 }
 
 function editedPart(original: DraftPart | null): EditedPart {

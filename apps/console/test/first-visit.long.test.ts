@@ -8,7 +8,7 @@ import { startConsole } from '../src/index.js';
 const executablePath = process.env['CHROMIUM'] ?? '/usr/bin/chromium';
 const args = ['--disable-background-networking', '--disable-component-update', '--disable-sync', '--disable-quic', '--no-first-run'];
 
-test('a topic is created, and lists the record that was just produced', async ({ skip }) => {
+test('a topic is created, written to, searched and changed', async ({ skip }) => {
   skip(!existsSync(executablePath), 'missing: chromium');
   const broker = await startBroker({ logLevel: 'silent' });
   onTestFinished(() => broker.stop());
@@ -29,7 +29,35 @@ test('a topic is created, and lists the record that was just produced', async ({
   await page.waitForURL('**/topics/greetings');
   await page.getByRole('button', { name: 'Produce' }).click();
   await page.getByRole('textbox', { name: 'Value' }).fill('<b>hello</b>');
+  await page.getByRole('button', { name: 'Add a header' }).click();
+  await page.keyboard.type('source');
+  await page.getByLabel('Content of header 1').fill('Hello shop');
+  await page.getByRole('button', { name: 'Add a header' }).click();
+  expect(await page.locator(':focus').getAttribute('aria-label')).toBe('Name of header 2');
   await page.getByRole('dialog').getByRole('button', { name: 'Produce' }).click();
   expect(await page.getByRole('row').getByText('hello').textContent()).toBe('<b>hello</b>');
+  expect(await (await fetch(`${running.url}/api/topics/greetings/export`)).json()).toMatchObject({ headers: [['source', 'Hello shop']] });
+
+  const marks = (within: string) => expect.poll(() => page.locator(`${within} mark`).allTextContents());
+  await page.getByLabel('Filter records').fill('<B>HEL');
+  await page.keyboard.press('Enter');
+  await marks('[role=row]').toEqual(['<b>hel']);
+  await page.goto('/topics/greetings?text=hello&record=0-0');
+  await marks('aside').toEqual(['Hello', 'hello']);
+  await page.goto('/topics/greetings?header=hello&record=0-0');
+  await marks('main').toEqual(['Hello']);
+  await page.keyboard.press('Control+k');
+  await page.getByRole('combobox', { name: 'Search topics' }).fill('gtngs');
+  await marks('#found').toEqual([...'gtngs']);
+
+  await page.goto('/topics/greetings/settings?q=delete.retention');
+  await marks('[role=row]').toEqual(['delete.retention']);
+  await page.getByRole('button', { name: 'Edit delete.retention.ms' }).click();
+  await page.getByLabel('Value', { exact: true }).fill('1000');
+  await page.getByRole('button', { name: 'Save' }).click();
+  await page.getByRole('row').getByText('this topic').waitFor();
+  await page.goto('/topics/greetings/settings');
+  const firstNames = async () => (await page.locator('.row-button').allTextContents()).slice(0, 4);
+  await expect.poll(firstNames).toEqual(['delete.retention.ms', 'retention.ms', 'retention.bytes', 'cleanup.policy']);
   expect(problems).toEqual([]);
 });

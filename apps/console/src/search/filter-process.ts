@@ -1,5 +1,6 @@
 /** The program that applies filters. It has a process of its own, so no expression can take the console's time or memory. */
 import { createContext, Script } from 'node:vm';
+import { searchPattern } from '../matches.js';
 import { expressionFilter, type ExpressionFilter } from './expression.js';
 import {
   FilterError,
@@ -66,6 +67,6 @@ function textFilter(query: FilterQuery): (record: SearchedRecord) => boolean {
 /** Ignores the case, without a copy of the text in lower case: values can be large. */
 function textFinder(wanted: string | undefined): ((text: string | null) => boolean) | null {
   if (wanted === undefined || wanted === '') return null;
-  const pattern = new RegExp(wanted.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i');
+  const pattern = searchPattern(wanted);
   return (text) => text !== null && pattern.test(text);
 }

@@ -3,6 +3,7 @@ import { useMemo, type ReactNode } from 'react';
 import { useAddressState } from './address.js';
 import { DataTable, type Column, type Selection } from './data-table.js';
 import { plural } from './format.js';
+import { Searched } from './marks.js';
 
 export function FilteredTable<Row>({
   label,
@@ -63,14 +64,16 @@ export function FilteredTable<Row>({
         </span>
         {action}
       </div>
-      <DataTable
-        label={label}
-        rows={shown}
-        columns={columns}
-        keyOf={keyOf}
-        selection={selection}
-        empty={rows.length === 0 ? empty : `No ${noun} matches “${q}”.`}
-      />
+      <Searched.Provider value={q.trim()}>
+        <DataTable
+          label={label}
+          rows={shown}
+          columns={columns}
+          keyOf={keyOf}
+          selection={selection}
+          empty={rows.length === 0 ? empty : `No ${noun} matches “${q}”.`}
+        />
+      </Searched.Provider>
     </>
   );
 }

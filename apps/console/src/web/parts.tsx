@@ -7,6 +7,7 @@ import type { Command } from '../commands.js';
 import { useSettings, type Polled, type RequestError } from './api-client.js';
 import { duration } from './format.js';
 import { Icon } from './icons.js';
+import { Marked } from './marks.js';
 import { useAge, useOutage, useStatus } from './outage.js';
 import { useToast } from './toasts.js';
 
@@ -192,6 +193,10 @@ export function Panel({ title, note, children }: { title: string; note?: ReactNo
 
 /** A long name takes several lines, which end after its dots and underscores. */
 export function Name({ text }: { text: string }) {
+  return <Marked text={text} show={withBreaks} />;
+}
+
+function withBreaks(text: string): ReactNode {
   return text.split(/(?<=[._])/).map((piece, index) => (
     <Fragment key={index}>
       {index > 0 && <wbr />}

@@ -4,7 +4,9 @@ import { useQuery } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { useLocation } from 'wouter';
 import type { ConnectorRow, GroupRow, StreamsList, TopicRow } from '../api.js';
+import { splitAtLetters } from '../matches.js';
 import { call, path } from './api-client.js';
+import { Marks } from './marks.js';
 
 interface Target {
   readonly name: string;
@@ -119,7 +121,9 @@ export function Search({ onClose }: { onClose: () => void }) {
                 onClick={() => open(target)}
                 onMouseMove={() => setSelected(index)}
               >
-                <span>{target.name}</span>
+                <span>
+                  <Marks pieces={splitAtLetters(target.name, wanted)} />
+                </span>
                 <span className="muted">{target.kind}</span>
               </div>
             ))}

@@ -6,6 +6,7 @@ import { call, path, useChange, useSettings } from '../api-client.js';
 import type { Column } from '../data-table.js';
 import { FilteredTable } from '../filtered-table.js';
 import { configMeaning } from '../format.js';
+import { Marked } from '../marks.js';
 import { Dialog, Field, FormEnd, Name, SameInShell } from '../parts.js';
 
 type Owner = { readonly topic: string } | { readonly broker: number };
@@ -22,11 +23,41 @@ function placeOf(source: string, owner: Owner): string {
   return names[source] ?? source.toLowerCase().replaceAll('_', ' ');
 }
 
+/** The settings of a topic that people change most often. */
+const usualSettings = [
+  'retention.ms',
+  'retention.bytes',
+  'cleanup.policy',
+  'min.insync.replicas',
+  'max.message.bytes',
+  'compression.type',
+  'segment.ms',
+  'segment.bytes',
+];
+
+/** Changed settings come first, then the usual ones. */
+function sorted(configs: readonly ConfigRow[], owner: Owner): ConfigRow[] {
+  const usual = 'topic' in owner ? usualSettings : [];
+  const rank = ({ name }: ConfigRow): number => (usual.includes(name) ? usual.indexOf(name) : usual.length);
+  return configs.toSorted((left, right) => Number(left.isDefault) - Number(right.isDefault) || rank(left) - rank(right));
+}
+
 export function ConfigTable({ owner, configs }: { owner: Owner; configs: readonly ConfigRow[] }) {
   const { isReadOnly, isAdmin } = useSettings();
   const [opened, setOpened] = useState<ConfigRow | null>(null);
   const mayChange = 'topic' in owner ? !isReadOnly : isAdmin;
-  const rows = configs.toSorted((left, right) => Number(left.isDefault) - Number(right.isDefault));
+  const rows = sorted(configs, owner);
+  const editColumn: Column<ConfigRow> = {
+    title: '',
+    width: '44px',
+    isNumber: true,
+    show: (config) =>
+      !config.isReadOnly && (
+        <button type="button" className="text-button" aria-label={`Edit ${config.name}`} onClick={() => setOpened(config)}>
+          Edit
+        </button>
+      ),
+  };
   const columns: readonly Column<ConfigRow>[] = [
     {
       title: 'Name',
@@ -45,7 +76,7 @@ export function ConfigTable({ owner, configs }: { owner: Owner; configs: readonl
       show: ({ name, value, isSensitive }) => (
         <>
           <span className="mono" title={value ?? undefined}>
-            {shownValue(value, isSensitive)}
+            <Marked text={shownValue(value, isSensitive)} />
           </span>{' '}
           <span className="muted">{configMeaning(name, value)}</span>
         </>
@@ -58,6 +89,7 @@ export function ConfigTable({ owner, configs }: { owner: Owner; configs: readonl
       by: ({ source }) => placeOf(source, owner),
       show: ({ isDefault, source }) => <span className={isDefault ? 'muted' : 'badge good'}>{placeOf(source, owner)}</span>,
     },
+    ...(mayChange ? [editColumn] : []),
   ];
   return (
     <>

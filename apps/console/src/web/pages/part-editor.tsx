@@ -1,6 +1,6 @@
 /** The fields for the key, the value and the headers of a record, each with the choice of how its text becomes bytes. */
 import { formatJson } from '@millrace/text';
-import { useId } from 'react';
+import { useId, useState } from 'react';
 import type { Encoding, TopicSchema, TypedPart } from '../../api.js';
 import type { EditedPart, EditedRecord } from '../../draft.js';
 import { CloseButton } from '../parts.js';
@@ -69,6 +69,8 @@ export function HeadersEditor({
   headers: EditedRecord['headers'];
   onChange: (headers: EditedRecord['headers']) => void;
 }) {
+  // The rows that an edited record begins with must not take the focus.
+  const [hasAdded, setAdded] = useState(false);
   return (
     <fieldset className="field">
       <legend>Headers</legend>
@@ -81,6 +83,7 @@ export function HeadersEditor({
               className="mono"
               aria-label={`Name of ${header}`}
               placeholder="name"
+              autoFocus={hasAdded}
               value={name}
               onChange={(event) => onChange(headers.with(index, [event.target.value, part]))}
             />
@@ -101,7 +104,10 @@ export function HeadersEditor({
         <button
           type="button"
           className="text-button"
-          onClick={() => onChange([...headers, ['', { now: { encoding: 'text', text: '' }, original: null }]])}
+          onClick={() => {
+            setAdded(true);
+            onChange([...headers, ['', { now: { encoding: 'text', text: '' }, original: null }]]);
+          }}
         >
           Add a header
         </button>

@@ -2,9 +2,11 @@ import { formatJson, type Json, JsonNumber, readJson } from '@millrace/text';
 import { useQuery } from '@tanstack/react-query';
 import { useEffect, useMemo, useState } from 'react';
 import type { Content, RecordRow, TopicDetails } from '../../api.js';
+import { splitAtMatches } from '../../matches.js';
 import { call, path, useChange, usePaused, useSettings, type RequestError } from '../api-client.js';
 import type { Decoders } from '../decoders.js';
 import { bytes, count, time } from '../format.js';
+import { Marked, Marks, Searched } from '../marks.js';
 import { CloseButton, Dialog, Field, FormEnd } from '../parts.js';
 import { useToast } from '../toasts.js';
 import { ProduceDialog, useTopicSchemas } from './produce.js';
@@ -13,12 +15,16 @@ const MAX_HEX_BYTES = 16 * 1024;
 /** A list shows its first members, and then more on request. */
 const MEMBERS_PER_STEP = 100;
 
+/** The text that the search has looked for in each part of a record. Empty for a part that it has not read. */
+export type Wanted = Readonly<Record<'key' | 'value' | 'headers', string>>;
+
 export function RecordPanel({
   topic,
   partition,
   offset,
   decoders,
   preview,
+  wanted,
   onClose,
 }: {
   topic: TopicDetails;
@@ -26,6 +32,7 @@ export function RecordPanel({
   offset: number;
   decoders: Decoders;
   preview: RecordRow | undefined;
+  wanted: Wanted;
   onClose: () => void;
 }) {
   const address = `/api${path('topics', topic.name, 'records', partition, offset)}`;
@@ -83,7 +90,9 @@ export function RecordPanel({
               </>
             )}
           </div>
-          <ContentSection title="Key" content={record.key} />
+          <Searched.Provider value={wanted.key}>
+            <ContentSection title="Key" content={record.key} />
+          </Searched.Provider>
           {record.headers.length > 0 && (
             <section>
               <header>
@@ -93,7 +102,7 @@ export function RecordPanel({
                 {record.headers.map(([name, content], index) => (
                   <div key={index}>
                     <dt className="muted" style={{ display: 'inline' }}>
-                      {name}:{' '}
+                      <Marks pieces={splitAtMatches(name, wanted.headers)} />:{' '}
                     </dt>
                     <dd style={{ display: 'inline' }}>
                       {content.format === 'binary' ? (
@@ -101,7 +110,7 @@ export function RecordPanel({
                       ) : content.format === 'null' ? (
                         <span className="muted">null</span>
                       ) : (
-                        content.text
+                        <Marks pieces={splitAtMatches(content.text, wanted.headers)} />
                       )}
                     </dd>
                   </div>
@@ -109,7 +118,9 @@ export function RecordPanel({
               </dl>
             </section>
           )}
-          <ContentSection title="Value" content={record.value} valueAddress={`${address}/value`} />
+          <Searched.Provider value={wanted.value}>
+            <ContentSection title="Value" content={record.value} valueAddress={`${address}/value`} />
+          </Searched.Provider>
           {dialog === 'edit' && (
             <ProduceDialog topic={topic.name} partitions={topic.partitions} record={address} onClose={() => setDialog(null)} />
           )}
@@ -219,7 +230,7 @@ function ContentSection({ title, content, valueAddress }: { title: string; conte
         <Hex content={content} {...(valueAddress !== undefined && { valueAddress })} />
       ) : (
         <pre className="content" tabIndex={0}>
-          {text}
+          <Marked text={text} />
         </pre>
       )}
       {content.isCut && <p className="muted">This is the beginning of {bytes(content.bytes)}. Download the value to see the rest.</p>}
@@ -240,13 +251,20 @@ function parse({ format, text, isCut }: Content): Json | undefined {
 function Tree({ value, name, depth }: { value: Json; name?: string; depth: number }) {
   const [shown, setShown] = useState(MEMBERS_PER_STEP);
   const [isOpen, setOpen] = useState(depth < 2);
-  const label = name === undefined ? null : <span className="name">{name}: </span>;
+  const label =
+    name === undefined ? null : (
+      <span className="name">
+        <Marked text={name} />:{' '}
+      </span>
+    );
   if (!(value instanceof Map) && !Array.isArray(value)) {
     const kind = typeof value === 'string' ? 'string' : value instanceof JsonNumber ? 'number' : 'literal';
     return (
       <div>
         {label}
-        <span className={kind}>{typeof value === 'string' ? JSON.stringify(value) : String(value)}</span>
+        <span className={kind}>
+          <Marked text={typeof value === 'string' ? JSON.stringify(value) : String(value)} />
+        </span>
       </div>
     );
   }

@@ -1,19 +1,23 @@
-import { useState } from 'react';
+import { useContext, useState } from 'react';
 import type { Content, RecordEvents, RecordRow, TopicDetails } from '../../api.js';
+import { searchPattern } from '../../matches.js';
 import { useAddressState } from '../address.js';
 import { path, useChangeCount } from '../api-client.js';
 import { DataTable, type Column } from '../data-table.js';
 import { DecoderChoice, useDecoders } from '../decoders.js';
 import { bytes, count, localTime, plural, time } from '../format.js';
+import { Marked, Searched } from '../marks.js';
 import { useStatus } from '../outage.js';
 import { useRecordStream } from '../record-stream.js';
-import { RecordPanel } from './record.js';
+import { RecordPanel, type Wanted } from './record.js';
 
 const LIMIT = 200;
 const MORE = 5_000;
+/** A match that begins later than this may be beyond the end of its cell. */
+const VISIBLE_CHARACTERS = 40;
 
 /** Records of other days have a date in front of their time. Beside an open record there is room for less. */
-function columnsFor(rows: readonly RecordRow[], isNarrow: boolean): readonly Column<RecordRow>[] {
+function columnsFor(rows: readonly RecordRow[], isNarrow: boolean, wanted: Wanted): readonly Column<RecordRow>[] {
   const hasDates = rows.some(({ timestamp }) => time(timestamp).length > 12);
   // Counts with windowed keys have long keys and short values.
   const hasLongKeys = rows.slice(0, 20).some(({ key, value }) => value.format !== 'null' && key.text.length > value.text.length);
@@ -27,8 +31,26 @@ function columnsFor(rows: readonly RecordRow[], isNarrow: boolean): readonly Col
     },
     { title: 'Partition', width: '62px', isExtra: true, isNumber: true, show: ({ partition }) => partition },
     { title: 'Offset', width: '92px', isNumber: true, isSecondary: true, show: ({ offset }) => count(offset) },
-    { title: 'Key', width: `minmax(50px, ${keyShare}fr)`, isCut: true, show: ({ key }) => <Preview content={key} /> },
-    { title: 'Value', width: `minmax(50px, ${5 - keyShare}fr)`, isCut: true, show: ({ value }) => <Preview content={value} /> },
+    {
+      title: 'Key',
+      width: `minmax(50px, ${keyShare}fr)`,
+      isCut: true,
+      show: ({ key }) => (
+        <Searched.Provider value={wanted.key}>
+          <Preview content={key} />
+        </Searched.Provider>
+      ),
+    },
+    {
+      title: 'Value',
+      width: `minmax(50px, ${5 - keyShare}fr)`,
+      isCut: true,
+      show: ({ value }) => (
+        <Searched.Provider value={wanted.value}>
+          <Preview content={value} />
+        </Searched.Provider>
+      ),
+    },
   ];
   return isNarrow ? all.filter(({ isSecondary, isExtra }) => isSecondary !== true && isExtra !== true) : all;
 }
@@ -41,7 +63,14 @@ const filters = {
 } as const;
 type FilterKind = keyof typeof filters;
 
+/** A match far into a long text moves to the start of the cell. */
+function excerpt(text: string, wanted: string): string {
+  const at = wanted === '' ? 0 : text.search(searchPattern(wanted));
+  return at <= VISIBLE_CHARACTERS ? text.slice(0, 400) : `…${text.slice(at - VISIBLE_CHARACTERS / 2, at + 400)}`;
+}
+
 function Preview({ content }: { content: Content }) {
+  const wanted = useContext(Searched);
   if (content.format === 'null') return <span className="muted">null</span>;
   if (content.bytes === 0) return <span className="muted">empty</span>;
   const isBinary = content.format === 'binary';
@@ -59,7 +88,9 @@ function Preview({ content }: { content: Content }) {
           <span className="badge">{bytes(content.bytes)} binary</span>{' '}
         </>
       )}
-      <span className={isBinary ? 'mono muted' : 'mono'}>{isBinary ? `0x${content.text.slice(0, 80)}` : content.text.slice(0, 400)}</span>
+      <span className={isBinary ? 'mono muted' : 'mono'}>
+        {isBinary ? `0x${content.text.slice(0, 80)}` : <Marked text={excerpt(content.text, wanted)} />}
+      </span>
     </>
   );
 }
@@ -86,6 +117,8 @@ export function Records({ topic }: { topic: TopicDetails }) {
   const kind = (Object.keys(filters) as FilterKind[]).find((one) => address[one] !== undefined) ?? 'text';
   const [chosenKind, setChosenKind] = useState<FilterKind>(kind);
   const filter = address[kind] ?? '';
+  const wantedIn = (part: FilterKind): string => (kind === 'text' || kind === part ? filter : '');
+  const wanted: Wanted = { key: wantedIn('key'), value: wantedIn('text'), headers: wantedIn('header') };
   const [draft, setDraft] = useState(filter);
   const [decoders, chooseDecoder] = useDecoders(topic.name);
   const isLive = live === 'true' && from === 'newest';
@@ -233,7 +266,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
           <DataTable
             label="Records"
             rows={stream.rows}
-            columns={columnsFor(stream.rows, record !== '')}
+            columns={columnsFor(stream.rows, record !== '', wanted)}
             keyOf={({ partition: number, offset }) => `${number}-${offset}`}
             onOpen={(row) => setAddress({ record: `${row.partition}-${row.offset}` })}
             isOpen={(row) => `${row.partition}-${row.offset}` === record}
@@ -271,6 +304,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
             offset={openOffset}
             decoders={decoders}
             preview={open}
+            wanted={wanted}
             onClose={() => setAddress({ record: null })}
           />
         )}
