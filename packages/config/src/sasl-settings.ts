@@ -68,10 +68,15 @@ export function interNodeLogin(config: BrokerConfig, listenerName: string): Sasl
 export function clientLogin(settings: Settings, prefix: string = ''): SaslLogin | null {
   const textOf: SettingText = (name) => settings.text(prefix + name);
   if (!isSasl(textOf('security.protocol')?.toUpperCase())) return null;
-  const mechanism = named(`${prefix}sasl.mechanism`, () => supported(settings.string(`${prefix}sasl.mechanism`)));
+  const mechanism = named(`${prefix}sasl.mechanism`, () => {
+    // The default is GSSAPI, which would puzzle a user who has written librdkafka's name of the setting.
+    if (!settings.isGiven(`${prefix}sasl.mechanism`))
+      throw new Error(`missing. Expected ${saslMechanisms.join(', ')}. librdkafka's sasl.mechanisms is not read`);
+    return supported(settings.string(`${prefix}sasl.mechanism`));
+  });
   return named(prefix + JAAS, () => {
     const text = settings.stringOrNull(prefix + JAAS);
-    if (text === null) throw new Error(missing(mechanism));
+    if (text === null) throw new Error(`${missing(mechanism)}. librdkafka's sasl.username and sasl.password are not read`);
     return loginOf(parseJaasConfig(text), mechanism, textOf);
   });
 }

@@ -97,7 +97,8 @@ test('reads the login of a client', () => {
   expect(clientLogin(settings({ ...sasl, 'sasl.jaas.config': jaas }))).toEqual(login);
   expect(clientLogin(settings({ 'sasl.jaas.config': jaas }))).toBeNull();
   expect(() => clientLogin(settings(sasl))).toThrow('sasl.jaas.config: missing');
-  expect(() => clientLogin(settings({ 'security.protocol': 'SASL_PLAINTEXT' }))).toThrow('sasl.mechanism: GSSAPI is not supported yet');
+  expect(() => clientLogin(settings({ 'security.protocol': 'SASL_PLAINTEXT' }))).toThrow('sasl.mechanism: missing. Expected PLAIN');
+  expect(() => clientLogin(settings({ ...sasl, 'sasl.mechanism': 'GSSAPI' }))).toThrow('sasl.mechanism: GSSAPI is not supported yet');
 });
 
 const OAUTH = 'org.apache.kafka.common.security.oauthbearer.';

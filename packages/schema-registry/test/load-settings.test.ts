@@ -53,7 +53,7 @@ describe('settings', () => {
     [{}, 'kafkastore.bootstrap.servers'],
     [{ ...bootstrap, 'schema.compatibility.level': 'sideways' }, 'schema.compatibility.level'],
     [{ ...bootstrap, 'kafkastore.timeout.ms': 'soon' }, 'kafkastore.timeout.ms'],
-    [{ ...bootstrap, 'kafkastore.security.protocol': 'SASL_SSL' }, 'kafkastore.sasl.mechanism: GSSAPI is not supported'],
+    [{ ...bootstrap, 'kafkastore.security.protocol': 'SASL_SSL' }, 'kafkastore.sasl.mechanism: missing'],
     [
       { ...bootstrap, 'kafkastore.security.protocol': 'SASL_SSL', 'kafkastore.sasl.mechanism': 'PLAIN' },
       'kafkastore.sasl.jaas.config: missing',
