@@ -69,11 +69,11 @@ async function serveMetrics({ environment }: ToolIo): Promise<{ close(): Promise
 }
 
 const shortCommands = [
-  ['topics create|describe|delete NAME', 'work with a topic; `topics list` lists them'],
-  ['produce TOPIC', 'send lines of standard input, with --key and --header'],
-  ['consume TOPIC', 'print new records, or all with --from-beginning'],
-  ['groups describe|delete NAME', 'show the lag of a group, or delete it; `groups list` lists them'],
-  ['profile create|delete NAME', 'save a cluster for --profile; `profile list` lists them'],
+  ['topics create|describe|alter|delete NAME', 'work with a topic; `topics list` lists them'],
+  ['produce TOPIC', 'send lines of standard input, with --key, --key-separator and --header'],
+  ['consume TOPIC', "print new records, or all with --from-beginning; -f '%k %s\\n' adds keys"],
+  ['groups describe|reset|delete NAME', 'show the lag of a group, reset or delete it; `groups list` lists them'],
+  ['profile create|show|update|delete NAME', 'save a cluster for --profile; `profile list` lists them'],
 ] as const;
 
 function overview(io: ToolIo): string {
@@ -82,7 +82,7 @@ function overview(io: ToolIo): string {
   return [
     `${styled(io.hasColours.out, 'bold', 'Usage:')} millrace <tool> [options]`,
     '',
-    ...shortCommands.map(([usage, summary]) => `  ${usage.padEnd(36)}${summary}`),
+    ...shortCommands.map(([usage, summary]) => `  ${usage.padEnd(42)}${summary}`),
     '',
     styled(io.hasColours.out, 'bold', 'All tools:'),
     ...rows,

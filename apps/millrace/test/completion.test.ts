@@ -37,6 +37,8 @@ describe('millrace completion', () => {
     [['millrace', 'groups', 'describe', '--mem'], ['--members']],
     [['millrace', 'produce', 'orders', '--hea'], ['--header']],
     [['millrace', 'profile', 'l'], ['list']],
+    [['millrace', 'groups', 'reset', 'billing', '--to-e'], ['--to-earliest']],
+    [['millrace', 'topics', 'alter', 'orders', '--del'], ['--delete-config']],
     [['millrace', 'topics', '--cr'], ['--create']],
     [['kafka-topics.sh', '--cr'], ['--create']],
     [['/opt/bin/kafka-storage.sh', 'format', '--sta'], ['--standalone']],

@@ -11,7 +11,7 @@ import { describe, expect, test } from 'vitest';
 import { ConnectionWatch } from '../src/cli/connection-watch.js';
 
 /** A fake network and clock, controlled by the test. */
-function world(connect: (options) => Error | null) {
+function world(connect: (options) => Error | null, addressMap?: Record<string, string>) {
   const due = new Set<() => void>();
   const handlers: ConnectionHandler[] = [];
   const warnings: string[] = [];
@@ -34,6 +34,7 @@ function world(connect: (options) => Error | null) {
     servers: '[::1]:9092',
     origin: 'This is the default address.',
     limitMs: 5000,
+    addressMap,
     io: { err: (line) => warnings.push(line), progress: (line) => notes.push(line) },
   });
   const outcome = { error: null as Error | null };
@@ -68,6 +69,13 @@ describe('the watch over first connections', () => {
     expect(await failure()).toBeNull();
     passLimit();
     expect(await failure()).toMatch(/^Cannot connect to \[::1\]:9092 \(connection refused\)\. This is the default address\. Check that/);
+  });
+
+  test('names the entry of the map that has led to the failure', async () => {
+    const { connect, failure, passLimit } = world(() => refused, { '[::1]:9092': 'kafka-0:19092' });
+    await connect();
+    passLimit();
+    expect(await failure()).toContain('if the sides are swapped, use --map-address kafka-0:19092=[::1]:9092');
   });
 
   test('lets a tool retry for ever once a broker has responded', async () => {

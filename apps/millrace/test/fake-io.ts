@@ -59,6 +59,7 @@ export function fakeIo({
     },
     input: chunks(input),
     closeInput: () => {},
+    askSecret: () => Promise.resolve(null),
     hasColours: { out: hasColours, err: hasColours },
     isTerminal,
     environment,

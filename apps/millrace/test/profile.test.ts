@@ -131,12 +131,40 @@ test("sends the registry its credentials, and handles plain bytes without the re
   const file = `schema.registry.url=http://127.0.0.1:${registry.address().port}\nbasic.auth.user.info=ann:a/b:%,@`;
   await millrace(`profile create schemas --bootstrap-server ${servers} --command-config FILE`, {}, file);
   expect((await millrace('schema list --profile schemas')).out).toBe('orders-value\n');
-  expect((await millrace('produce plain --profile schemas')).code).toBe(0);
+  expect((await millrace('produce plain --value-format string --profile schemas')).code).toBe(0);
   await using producer = new Producer({ bootstrapServers: servers });
   await producer.send({ topic: 'framed', value: Uint8Array.of(0, 0, 0, 0, 1, 255) });
   const copied = await millrace('consume framed --exit-at-end --json --key-format string --value-format string --profile schemas');
   expect(JSON.parse(copied.out).value).toEqual({ base64: 'AAAAAAH/' });
   expect(seen).toEqual(['ann:a/b:%,@']);
+});
+
+test.each([
+  ['produce typed', 200, ['typed-value'], '--value-format protobuf'],
+  ['produce typed --key ann --value-format string', 200, ['typed-key'], '--key-format protobuf'],
+  ['produce typed', 404, ['typed-value'], null],
+  ['produce typed', 401, ['typed-value'], null],
+  ['produce typed', 'no response', ['typed-value'], null],
+])('%s writes its records while the registry gives %s', async (line, status, subjects, advice) => {
+  const asked: string[] = [];
+  const registry = createServer(({ url }, response) => {
+    asked.push(url.split('/')[2]);
+    if (status !== 'no response') response.writeHead(status).end('{"subject":"s","id":1,"version":1,"schemaType":"PROTOBUF","schema":""}');
+  });
+  await new Promise((listening) => registry.listen(0, '127.0.0.1', listening));
+  onTestFinished(() => millrace('profile delete typed').then(() => void registry.close()));
+  await millrace(`profile create typed --bootstrap-server ${servers} --schema-registry http://127.0.0.1:${registry.address().port}`);
+  const io = fakeIo({ environment: { XDG_CONFIG_HOME: home, MILLRACE_PROFILE: 'typed' } });
+  // The input stays open for the registry, so that the result does not depend on its speed.
+  async function* input() {
+    yield Buffer.from('hello\n');
+    await expect.poll(() => [asked, io.complaints.length]).toEqual([subjects, advice === null ? 0 : 1]);
+  }
+  expect(await runTool(line.split(' '), { ...io, input: input(), isOutputTerminal: true, readText, exists })).toBe(0);
+  expect([io.printed(), io.complaints]).toEqual([
+    expect.stringMatching(/^Sent to/),
+    advice === null ? [] : [expect.stringContaining(advice)],
+  ]);
 });
 
 test.each([

@@ -68,6 +68,50 @@ test.each([
   ['groups delete .*', "Group '.*' does not exist"],
   ['kafka-topics.sh list', 'Command must include exactly one action'],
   ['kafka-groups.sh list', 'Command must include exactly one action'],
+  ['topics descibe orders', 'got descibe. Did you mean `millrace topics describe`?'],
+  ['topics ls', 'Did you mean `millrace topics list`?'],
+  ['topics consume orders', 'Did you mean `millrace consume TOPIC`?'],
+  ['topics', 'expected create, list, describe, alter or delete'],
+  ['topics --topic orders', 'Command must include exactly one action'],
+  ['groups seek billing --to start', 'Did you mean `millrace groups reset`?'],
+  ['groups reset billing --to start', 'use --to-earliest'],
+  ['topics create one -r 3', "unknown option '-r': use --replication-factor"],
+  ['topics create one -c a=1', 'use --config'],
+  ['topics list --brokers a:1', 'use --bootstrap-server'],
+  ['topics --list --tls', 'use --command-config'],
+  ['topics create one ', 'Expected a name.'],
+  ['topics alter one', 'expected --partitions, --replication-factor, --config or --delete-config'],
+  ['topics alter one --config a=1 --delete-config a', 'a is in both'],
+  ['topics alter one -p 2 --dry-run', '--dry-run needs --replication-factor'],
+  ['topics alter one --replication-factor 1 --config a=1 --dry-run', "--config can't be used with option --dry-run"],
+  ['topics alter o.* -p 2', "topic 'o.*'"],
+  ['produce one -p1', 'use --partition'],
+  ['produce one -k ann', 'use --key'],
+  ['produce one -H a=1', 'use --header'],
+  ['produce one -f %k', 'use --key-separator'],
+  ['produce one -Z', 'use --tombstone'],
+  ['produce one --tombstone', '--tombstone needs --key'],
+  ['produce one --tombstone=true', "option '--tombstone' takes no value"],
+  ['produce one --tombstone --key k --json', 'cannot be used with'],
+  ['produce one --key k --key-separator :', 'cannot be used with'],
+  ['produce one --key-separator ', '--key-separator is empty'],
+  ['consume -t one', 'as in `millrace consume NAME`'],
+  ['consume one -o start', 'use --from-beginning'],
+  ['consume one -c 1', 'use --max-messages'],
+  ['consume one --num 1', 'use --max-messages'],
+  ['consume one --tail 1', 'use --last'],
+  ['consume one --offset -10', 'use --last 10'],
+  ['consume one --offset start', 'use --from-beginning'],
+  ['consume one -f json', 'For JSON, use --json'],
+  ['consume one -f %d', 'unknown code %d'],
+  ['consume one -f %v{hex}', 'unknown code %v{hex}'],
+  ['consume one -f %s%', 'unknown code %:'],
+  ['consume one -f %s --json', 'cannot be used with'],
+  ['consume one -f %s --formatter-property print.key=true', 'leave out the formatter property print.key'],
+  ['consume one -f %s --formatter NoOpMessageFormatter', '--format cannot be used with --formatter'],
+  ['groups reset one', 'Expected one of these targets'],
+  ['groups reset one --to-earliest --to-latest', "can't be used with"],
+  ['groups reset one --from-file plan.csv --topic a', "can't be used with"],
   ['topics list --map-address a:1', '--map-address a:1: expected FROM=TO'],
   ['topics list --map-address a:1=b:1 --map-address a:1=c:1', 'a:1 is already mapped to b:1'],
 ])('refuses %s', async (line, message) => {
@@ -102,6 +146,86 @@ test('produce sends the key and the headers, and confirms only on a terminal', a
   ]);
 });
 
+test('topics creates several topics, also after one that exists', async () => {
+  expect(await millrace('topics create many1 many2 -p 2')).toEqual({
+    code: 0,
+    out: 'Created topic many1.\nCreated topic many2.\n',
+    err: '',
+  });
+  expect(await millrace('topics create many2 many! many3')).toEqual({
+    code: 1,
+    out: 'Created topic many3.\n',
+    err: expect.stringMatching(/many2: .*already exists.*; many!: /),
+  });
+  expect((await admin.describeTopics(['many1', 'many2'])).map(({ partitions }) => partitions.length)).toEqual([2, 2]);
+});
+
+test('topics alter applies all its changes, or none after a mistake', async () => {
+  await millrace('topics create changed --config retention.ms=5');
+  const state = async () => /PartitionCount: (\d+).*Configs: (.*)/.exec((await millrace('topics describe changed')).out).slice(1);
+  const before = await state();
+  for (const mistake of [
+    '-p 2 --config retention.ms=x',
+    '-p 1 --config retention.ms=6',
+    '-p 2 --delete-config retention',
+    '-p 2 --config retention.ms=6 --replication-factor 2',
+  ])
+    expect([(await millrace(`topics alter changed ${mistake}`)).code, await state()]).toEqual([1, before]);
+  const flags = '-p 3 --replication-factor 1 --config cleanup.policy=compact,delete --delete-config retention.ms';
+  expect((await millrace(`topics alter changed ${flags}`)).code).toBe(0);
+  expect(await state()).toEqual(['3', expect.stringMatching(/^(?!.*retention).*cleanup.policy=compact,delete/)]);
+});
+
+test('produce writes keys and tombstones to a partition, and consume prints them in a format', async () => {
+  await millrace('topics create keyed -p 2');
+  expect((await millrace('produce keyed --partition 1 --key-separator ::', { input: ['ann::a::1\n::b\n'] })).code).toBe(0);
+  await millrace('produce keyed --partition 1 --key ann --tombstone --header a=1 --header b=', { input: ['not read\n'] });
+  expect((await millrace(String.raw`consume keyed --exit-at-end -f %t\t%p,%o,%k,%s,%v,[%h]%%\\n\n`)).out).toBe(
+    'keyed\t1,0,ann,a::1,a::1,[]%\\n\nkeyed\t1,1,,b,b,[]%\\n\nkeyed\t1,2,ann,,,[a=1,b=]%\\n\n',
+  );
+  expect((await millrace('consume keyed --exit-at-end -f %s; --formatter-property null.literal=NULL')).out).toBe('a::1;b;NULL;');
+  const { timestamp } = JSON.parse((await millrace('consume keyed --exit-at-end -n 1 --json')).out);
+  expect((await millrace('consume keyed --exit-at-end -n 1 -f %T')).out).toBe(String(timestamp));
+  expect(await millrace('produce keyed --partition 2', { input: ['x\n'] })).toEqual({
+    code: 1,
+    out: '',
+    err: '--partition 2: keyed has the partitions 0 to 1',
+  });
+});
+
+test('consume names the nearest topic, creates the missing one, and waits', async () => {
+  await create('invoices');
+  const reading = millrace('consume invioces --partition 0 --from-beginning -n 1');
+  await expect.poll(() => topics('invioces')).toEqual(['invioces']);
+  await millrace('produce invioces', { input: ['late\n'] });
+  expect(await reading).toEqual({
+    code: 0,
+    out: 'late\n',
+    err: expect.stringMatching(/^Warning: topic invioces did not exist when this command started\. Did you mean invoices\?\n/),
+  });
+  expect((await millrace('consume invioces --exit-at-end')).err).toBe('Processed a total of 1 messages');
+});
+
+test('groups reset changes offsets only with --execute, and creates no group', async () => {
+  await create('first', 'second');
+  const both = ['first', 'second'].map((topic) => ({ topic, partition: 0, offset: 1 }));
+  await admin.alterConsumerGroupOffsets('billing', both);
+  const offsets = async () => (await admin.listConsumerGroupOffsets('billing')).map(({ offset }) => offset);
+  for (const flags of ['--to-earliest', '--shift-by -1 --json', '--to-latest --export'])
+    expect(await millrace(`groups reset billing ${flags}`)).toEqual(
+      await millrace(`consumer-groups --reset-offsets --group billing --all-topics ${flags}`),
+    );
+  expect(await offsets()).toEqual([1, 1]);
+  expect((await millrace('groups reset billing --topic second --to-earliest --execute')).code).toBe(0);
+  expect(await offsets()).toEqual([1, 0]);
+  expect((await millrace('groups reset billing --to-earliest --execute')).code).toBe(0);
+  expect(await offsets()).toEqual([0, 0]);
+  expect((await millrace('groups reset billing --topic third --to-earliest --execute')).code).toBe(1);
+  expect((await millrace('groups reset billing --from-file plan --execute', { files: { plan: 'other,first,0,0' } })).code).toBe(1);
+  expect((await millrace('groups reset biling --topic first --to-earliest --execute')).code).toBe(1);
+  expect((await admin.listGroups()).map(({ groupId }) => groupId)).not.toContain('biling');
+});
+
 test('groups fails to delete a consumer group until its members have left', async () => {
   await create('read');
   await admin.alterConsumerGroupOffsets('readers', [{ topic: 'read', partition: 0, offset: 0 }]);
@@ -111,6 +235,11 @@ test('groups fails to delete a consumer group until its members have left', asyn
   consumer.subscribe('read');
   while (consumer.assignment().length === 0) await consumer.poll({ timeoutMs: 20 });
   expect(await millrace('groups delete readers')).toMatchObject({ code: 1, err: expect.stringContaining('could not be deleted') });
+  expect(await millrace('groups reset readers --to-latest --execute')).toMatchObject({
+    code: 1,
+    out: '',
+    err: expect.stringContaining('inactive'),
+  });
   expect((await millrace('consumer-groups --delete --group readers')).code).toBe(0);
   await consumer.close();
   expect((await millrace('groups delete readers --delete-all-internal-topics')).err).toContain('needs a streams group');
@@ -121,6 +250,18 @@ test('a share group goes to share-groups', async () => {
   await create('jobs');
   await admin.alterShareGroupOffsets('workers', [{ topic: 'jobs', partition: 0, offset: 0 }]);
   expect(await millrace('groups describe workers --state')).toEqual(await millrace('share-groups --describe --group workers --state'));
+  await millrace('produce jobs', { input: ['job\n'] });
+  const starts = async () => (await admin.listShareGroupOffsets('workers')).map(({ startOffset }) => startOffset);
+  expect(await millrace('groups reset workers --to-latest')).toMatchObject({ code: 0, err: expect.stringContaining('--execute') });
+  expect(await millrace('groups reset workers --to-offset 1 --execute')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('share group'),
+  });
+  expect((await millrace('groups reset workers --from-file plan --execute', { files: { plan: 'other,jobs,0,1' } })).code).toBe(1);
+  expect((await millrace('groups reset workers --from-file plan', { files: { plan: 'jobs,0,1' } })).out).toMatch(/jobs +0 +1\n/);
+  expect(await starts()).toEqual([0]);
+  expect((await millrace('groups reset workers --to-latest --execute')).code).toBe(0);
+  expect(await starts()).toEqual([1]);
   expect(await millrace('groups delete workers')).toMatchObject({ code: 0, out: expect.stringContaining('share groups') });
 });
 
@@ -159,7 +300,17 @@ test('a streams group goes to streams-groups', async () => {
     code: 1,
     err: expect.stringContaining("Streams group 'totals' is not EMPTY"),
   });
+  expect(await millrace('groups reset totals --to-earliest --execute')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('inactive'),
+  });
   expect(await beat({ memberEpoch: -1 })).toBe(0);
+  expect(await millrace('groups reset totals --to-earliest')).toMatchObject({ code: 1, err: expect.stringContaining('has no offsets') });
+  await admin.alterConsumerGroupOffsets('totals', [{ topic: 'input', partition: 0, offset: 1 }]);
+  await create('unread');
+  expect((await millrace('groups reset totals --topic unread --to-earliest --execute')).code).toBe(1);
+  expect((await millrace('groups reset totals --to-earliest --execute')).code).toBe(0);
+  expect(await admin.listConsumerGroupOffsets('totals')).toMatchObject([{ topic: 'input', offset: 0 }]);
   expect(await millrace('groups describe totals --state')).toEqual(await millrace('streams-groups --describe --group totals --state'));
   expect(await millrace('groups delete totals --delete-all-internal-topics')).toMatchObject({
     code: 0,
@@ -171,6 +322,6 @@ test('the help begins with the short commands', async () => {
   expect((await millrace('--help')).out).toMatch(
     /^Usage: .*\n\n {2}topics create.*\n {2}produce TOPIC.*\n {2}consume TOPIC.*\n {2}groups /,
   );
-  expect((await millrace('topics --help')).out).toMatch(/^Usage: .*\n\n {2}create \[options\] <topic>/);
+  expect((await millrace('topics --help')).out).toMatch(/^Usage: .*\n\n {2}create \[options\] <topic\.\.\.>/);
   expect((await millrace('kafka-topics.sh --help')).out).not.toContain('<topic>');
 });

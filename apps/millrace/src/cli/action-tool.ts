@@ -2,6 +2,7 @@
 import type { Command } from 'commander';
 import { connectionFlags, parseFlags, toolCommand } from './command.js';
 import type { ToolIo } from './io.js';
+import { meantCommand } from './mistakes.js';
 import { ToolError, type Tool } from './tool.js';
 
 export interface Action<Options = unknown> {
@@ -18,7 +19,7 @@ export function action<Options>(summary: string, flags: Action['flags'], run: Ac
 }
 
 /** Flags that Kafka's tools take before the action. A value follows each of them. */
-const leadingFlags = [...connectionFlags, '--bootstrap-controller', '--config', '-b', '-C', '-c'];
+const leadingFlags = [...connectionFlags, '--sasl-mechanism', '--sasl-user', '--bootstrap-controller', '--config', '-b', '-C', '-c'];
 
 export function actionTool(summary: string, actions: Readonly<Record<string, Action>>): Tool {
   const names = Object.keys(actions);
@@ -34,7 +35,7 @@ export function actionTool(summary: string, actions: Readonly<Record<string, Act
         return 0;
       }
       const chosen = Object.hasOwn(actions, word) ? actions[word] : undefined;
-      if (chosen === undefined) throw new ToolError(`${io.command}: expected ${listed(names)}${word && `, got ${word}`}`);
+      if (chosen === undefined) throw unknownAction(mayBeValue(args, at) ? '' : word, names, io);
       const command = commandOf(word, chosen, io);
       const options = parseFlags(command, args.toSpliced(at, 1));
       return chosen.run(options, io, command.args);
@@ -51,6 +52,17 @@ export function actionIndex(args: readonly string[]): number {
   let at = 0;
   while (at < args.length && args[at]!.startsWith('-')) at += leadingFlags.includes(args[at]!) ? 2 : 1;
   return Math.min(at, args.length);
+}
+
+/** Whether the word at this index follows a flag that may take a value. That value may be a password, so no error repeats it. */
+export function mayBeValue(args: readonly string[], at: number): boolean {
+  return /^-(?!-tls$)[^=]*$/.test(args[at - 1] ?? '');
+}
+
+function unknownAction(word: string, names: readonly string[], io: ToolIo): ToolError {
+  const meant = meantCommand(io.command, word, names);
+  const suggestion = meant === undefined ? '' : `. Did you mean \`${meant}\`?`;
+  return new ToolError(`${io.command}: expected ${listed(names)}${word && `, got ${word}`}${suggestion}`);
 }
 
 function listed(words: readonly string[]): string {

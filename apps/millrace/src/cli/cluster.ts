@@ -3,8 +3,10 @@ import type { Admin, ClusterDescription } from '@millrace/admin';
 import type { ConnectOptions, Platform } from '@millrace/platform';
 import { addressText } from '@millrace/text/internal/address';
 import { addressMapOf, type AddressMap } from './address-map.js';
-import { propertiesFile, type CommonOptions } from './command.js';
+import type { CommonOptions } from './command.js';
 import type { ToolIo } from './io.js';
+import { loginProperties } from './login-flags.js';
+import { clientFile } from './properties-file.js';
 import { ToolError } from './tool.js';
 
 const DEFAULT_BOOTSTRAP_SERVERS = '127.0.0.1:9092';
@@ -53,11 +55,12 @@ export async function withAdmin<T>(
   use: (admin: Admin) => Promise<T>,
   { defaults = {}, overrides = {}, connectLimitMs = CONNECT_LIMIT_MS, staysOnFirstBroker = false }: AdminSettings = {},
 ): Promise<T> {
-  const properties: Record<string, string> = { ...defaults, ...propertiesFile(io, flags.commandConfig), ...overrides };
+  const properties: Record<string, string> = { ...defaults, ...clientFile(io, flags.commandConfig), ...overrides };
   const { bootstrapController } = flags;
   if (bootstrapController !== undefined && flags.bootstrapServer !== undefined)
     throw new ToolError('Only one of --bootstrap-server or --bootstrap-controller can be specified');
   const address = clusterAddress(flags, properties, io);
+  Object.assign(properties, await loginProperties(flags, properties, address.servers, io));
   const { connectAdmin, watchConnections } = await import('./connect-admin.js');
   // The client takes the address of brokers or of controllers, not both.
   delete properties['bootstrap.servers'];

@@ -1,14 +1,16 @@
 /** How every tool declares its flags: Kafka's common flags, old names, and errors of one line. The help and the shell completion are generated from this. */
 import { Command, CommanderError, InvalidArgumentError, Option } from 'commander';
 import type { ToolIo } from './io.js';
+import { loginFlags, type LoginFlags } from './login-flags.js';
+import { flagAdvice } from './mistakes.js';
 import { styled } from './output.js';
 import { flagsOfProfile, PROFILE_VARIABLE, refusalWithProfile, type ProfileFlags } from './profiles.js';
-import { propertiesFile } from './properties-file.js';
+import { clientFile } from './properties-file.js';
 import { isKafkaScript, ToolError, VERSION_TEXT } from './tool.js';
 
 export { propertiesFile, readProperties, readPropertiesText } from './properties-file.js';
 
-export interface CommonOptions extends ProfileFlags {
+export interface CommonOptions extends ProfileFlags, LoginFlags {
   bootstrapServer?: string;
   bootstrapController?: string;
   commandConfig?: string;
@@ -123,11 +125,20 @@ export function parseFlags<T extends object>(command: Command, args: readonly st
     command.parse([...args], { from: 'user' });
   } catch (error) {
     if (!(error instanceof CommanderError)) throw error;
-    const [, unknown = ''] = (error.code === 'commander.unknownOption' && /'(--[^'=]+)/.exec(error.message)) || [];
-    if (Object.hasOwn(removedFlags, unknown)) throw new ToolError(`${unknown} is not supported any more: ${removedFlags[unknown]}`);
+    if (error.code === 'commander.unknownOption') throw unknownFlag(command, error.message);
     throw new ToolError(error.message.replace(/^error: /, ''), error.exitCode);
   }
   return { ...command.opts<T>(), ...profileFlags(command) };
+}
+
+/** The error leaves out a value that is joined to the flag, because it may be a password, as in `--password=…` or kcat's `-Xsasl.password=…`. */
+function unknownFlag(command: Command, message: string): ToolError {
+  const [, word = '', suggestion = ''] = /^error: unknown option '(.*)'(\n.*)?$/s.exec(message) ?? [];
+  const [flag = ''] = word.startsWith('-X') ? ['-X'] : word.split('=');
+  if (Object.hasOwn(removedFlags, flag)) return new ToolError(`${flag} is not supported any more: ${removedFlags[flag]}`);
+  if (command.options.some(({ long }) => long === flag)) return new ToolError(`option '${flag}' takes no value`);
+  const advice = flagAdvice(command, flag.startsWith('--') ? flag : flag.slice(0, 2));
+  return new ToolError(`unknown option '${flag}'${advice === undefined ? suggestion : `: ${advice}`}`);
 }
 
 /** What the chosen profile stands for, if the tool takes one. */
@@ -137,7 +148,7 @@ function profileFlags(command: Command): object {
   const ofEnvironment = isKafkaScript(io.command) ? undefined : io.environment[PROFILE_VARIABLE] || undefined;
   const profile = command.opts<ProfileFlags>().profile ?? ofEnvironment;
   if (profile === undefined) return {};
-  const replaced = ['--bootstrap-server', '--bootstrap-controller', '--command-config', '--map-address'];
+  const replaced = ['--bootstrap-server', '--bootstrap-controller', '--command-config', '--map-address', ...loginFlags];
   for (const option of command.options) {
     const isReplaced = replaced.some((flag) => option.long === flag || option.description === deprecation(flag));
     if (isReplaced && command.getOptionValue(option.attributeName()) !== undefined) throw refusalWithProfile(profile, option.long!);
@@ -255,5 +266,5 @@ export function clientProperties(
   const ofFlags = looseKeyValues(property);
   const address = Object.keys(ofFlags).find((name) => /^bootstrap\.(servers|controllers)$|\.url$/.test(name));
   if (flags.profile !== undefined && address !== undefined) throw refusalWithProfile(flags.profile, address);
-  return { ...propertiesFile(io, config), ...ofFlags };
+  return { ...clientFile(io, config), ...ofFlags };
 }

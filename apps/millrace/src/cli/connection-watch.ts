@@ -32,7 +32,7 @@ const reasons: Readonly<Record<string, string>> = {
   ECONNREFUSED: 'connection refused',
   // A listener with TLS closes connections in clear text.
   ECONNRESET:
-    'the connection was closed without a response: if the listener uses TLS, set security.protocol=SSL or SASL_SSL in the file of --command-config',
+    'the connection was closed without a response: if the listener uses TLS, set security.protocol=SSL or SASL_SSL in the file of --command-config, or give a short command --tls',
   ETIMEDOUT: 'no response',
   ENOTFOUND: 'host not found',
   EAI_AGAIN: 'host not found',
@@ -50,6 +50,8 @@ const OTHER_HOST = 'the certificate of the peer is not for the host name';
 
 /** A part of the client's warning. The broker responds to ApiVersions without a login, so it counts as reached. */
 const MISSING_LOGIN = 'If its listener requires authentication';
+const LOGIN_ADVICE =
+  'with sasl.mechanism and sasl.jaas.config in the file of --command-config. A short command also takes --sasl-mechanism and --sasl-user.';
 /** The start of the admin client's warning. Importing it would load that client for every tool. */
 const NOT_CREATED = 'a topic was not created';
 
@@ -195,7 +197,9 @@ export class ConnectionWatch {
   #responded(address: string, firstByte: number): void {
     if (firstByte < 8) this.#isReached = true;
     else if (firstByte === 0x15)
-      this.#reject(new ToolError(`${address} expects TLS: set security.protocol=SSL in the file of --command-config.`));
+      this.#reject(
+        new ToolError(`${address} expects TLS: set security.protocol=SSL in the file of --command-config, or give a short command --tls.`),
+      );
     else this.#reject(new ToolError(`${address} is not a Kafka broker: another program responds there.`));
   }
 
@@ -237,6 +241,9 @@ export class ConnectionWatch {
     if ([...this.#failures.values()].some((reason) => reason.includes(PEER_EXPIRED)))
       return 'Renew the certificate of the node, and replace its keystore file. If its CA has expired, replace the truststores of nodes and clients too.';
     if (this.#isRefusedByTls) return 'Check the ssl.* settings in the file of --command-config.';
+    const [from, to] = Object.entries(this.#options.addressMap ?? {}).find(([announced]) => this.#failures.has(announced)) ?? [];
+    if (from !== undefined)
+      return `The address map leads from ${from} to ${to}. The announced address comes first: if the sides are swapped, use --map-address ${to}=${from}. Otherwise check the tunnel.`;
     return 'Check that the broker is running (`millrace start` starts one) and that --bootstrap-server names it. In a cluster, name several brokers.';
   }
 
@@ -249,8 +256,7 @@ export class ConnectionWatch {
         // The tools print this error themselves.
         if (message.startsWith(NOT_CREATED)) return;
         // Later, a broker that restarts could be the reason, and the tool must go on.
-        if (!this.#isOverdue && message.includes(MISSING_LOGIN))
-          this.#reject(new ToolError(`${message}, with sasl.mechanism and sasl.jaas.config in the file of --command-config.`));
+        if (!this.#isOverdue && message.includes(MISSING_LOGIN)) this.#reject(new ToolError(`${message}, ${LOGIN_ADVICE}`));
         else if (this.#isReached) warn(message, fields);
       },
       error: (message, fields) => this.#isReached && error(message, fields),

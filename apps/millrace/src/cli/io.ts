@@ -25,6 +25,8 @@ export interface ToolIo {
   readonly input: AsyncIterable<Uint8Array>;
   /** Stops reading standard input. While it is open, the process stays alive. */
   closeInput(): void;
+  /** Asks the person at the terminal, without an echo. It never reads standard input. Null if there is no terminal. */
+  askSecret(prompt: string): Promise<string | null>;
   /** Whether a person types the input. */
   readonly isTerminal: boolean;
   /** Whether standard output goes to a file, so that it shows a person nothing. */

@@ -1,5 +1,5 @@
 /** The terminal of this process. */
-import { fstatSync, mkdirSync, writeFileSync } from 'node:fs';
+import { fstatSync, mkdirSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { nodeClock, nodeFiles } from '@millrace/platform';
 import { decodeText } from '@millrace/text/decode-text';
@@ -22,6 +22,7 @@ export function nodeIo(): ToolIo {
     hasColours: { out: showsColours(process.stdout), err: showsColours(process.stderr) },
     input: process.stdin,
     closeInput: () => void process.stdin.destroy(),
+    askSecret: async (prompt) => (await import('./ask-secret.js')).askSecret(prompt),
     isTerminal: process.stdin.isTTY === true,
     isOutputFile: fstatSync(1).isFile(),
     isOutputTerminal: process.stdout.isTTY === true,
@@ -32,9 +33,14 @@ export function nodeIo(): ToolIo {
     writeSecret: (path, text, options) => {
       if (options?.isPrivateDirectory === true) mkdirSync(dirname(path), { recursive: true, mode: 0o700 });
       else files.makeDirectory(dirname(path));
-      // An existing file would keep its permissions.
-      files.removeSync(path);
-      writeFileSync(path, text, { mode: 0o600 });
+      // An existing file would keep its permissions, and must stay whole if the disk is full.
+      const next = `${path}.${process.pid}.tmp`;
+      try {
+        writeFileSync(next, text, { mode: 0o600, flag: 'wx' });
+        renameSync(next, path);
+      } finally {
+        files.removeSync(next);
+      }
     },
     remove: (path) => files.removeSync(path),
     exists: (path) => files.exists(path),

@@ -88,7 +88,9 @@ export function chosenRegistry({ profile, registryOfProfile }: ProfileFlags, giv
 /** For a tool that needs a registry and has none. The schema IDs of a registry on this machine would be wrong in the cluster of a profile. */
 export function defaultRegistry({ profile }: ProfileFlags): string {
   if (profile === undefined) return 'http://localhost:8081';
-  throw new ToolError(`The profile ${profile} has no schema registry. Delete the profile, and create it again with --schema-registry.`);
+  throw new ToolError(
+    `The profile ${profile} has no schema registry. Add one with \`millrace profile update ${profile} --schema-registry URL\`.`,
+  );
 }
 
 export function refusalWithProfile(profile: string, other: string): ToolError {

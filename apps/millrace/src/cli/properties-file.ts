@@ -3,6 +3,7 @@
 import { configProviders } from '@millrace/config/config-providers';
 import { backslashWarnings, propertiesRecord } from '@millrace/config/properties';
 import type { ToolIo } from './io.js';
+import { librdkafkaWarnings } from './mistakes.js';
 import { ToolError } from './tool.js';
 
 /** The text of a properties file. It warns of values that are not what they look like. */
@@ -24,11 +25,27 @@ export function readProperties(io: ToolIo, path: string): Record<string, string>
 
 /** The settings of a properties file, with the values of its `config.providers`; none without a path. */
 export function propertiesFile(io: ToolIo, path: string | undefined): Record<string, string> {
-  const properties = path === undefined ? {} : readProperties(io, path);
+  return path === undefined ? {} : withVariables(io, readProperties(io, path), path, 'throw');
+}
+
+/** @param missing what to do with a variable for which its provider has no value */
+export function withVariables(
+  io: ToolIo,
+  properties: Readonly<Record<string, string>>,
+  path: string,
+  missing: 'keep' | 'throw',
+): Record<string, string> {
   try {
-    const replace = configProviders(properties, io, 'throw');
+    const replace = configProviders(properties, io, missing);
     return Object.fromEntries(Object.entries(properties).map(([name, text]) => [name, replace(text)]));
   } catch (error) {
     throw new ToolError(`${path}: ${(error as Error).message}`);
   }
+}
+
+/** As `propertiesFile`, for the settings of a client. It warns of names that only librdkafka has. */
+export function clientFile(io: ToolIo, path: string | undefined): Record<string, string> {
+  const properties = propertiesFile(io, path);
+  for (const warning of librdkafkaWarnings(properties, path ?? '')) io.err(warning);
+  return properties;
 }

@@ -1,20 +1,21 @@
 /** Short commands, such as `topics create NAME`, are another way to call a tool that has Kafka's flags. */
 import { InvalidArgumentError, type Command, type Option } from 'commander';
-import { actionIndex, actionTool, type Action } from './action-tool.js';
+import { actionIndex, actionTool, mayBeValue, type Action } from './action-tool.js';
 import { connectionFlags } from './command.js';
 import type { ToolIo } from './io.js';
+import { withLoginFlags } from './login-flags.js';
 import { isKafkaScript, type Tool } from './tool.js';
 
-/** Gives a short command those flags of its tool that `isWanted` accepts, and the ones that locate the cluster. */
+/** Gives a short command those flags of its tool that `isWanted` accepts, and the ones that reach the cluster. */
 export function withFlagsOf(command: Command, tool: Command, isWanted: (flag: string) => boolean): Command {
   const isTaken = ({ long = '' }: Option): boolean => long !== '--version' && (connectionFlags.includes(long) || isWanted(long));
   for (const option of tool.options.filter(isTaken)) command.addOption(option);
-  return command;
+  return withLoginFlags(command);
 }
 
 /** An empty name is usually a variable that the shell did not have. */
-export function withName(command: Command, what: 'topic' | 'group'): Command {
-  return command.argument(`<${what}>`, `the name of the ${what}`, (name) => {
+export function withName(command: Command, what: 'topic' | 'topic...' | 'group'): Command {
+  return command.argument(`<${what}>`, what === 'topic...' ? 'the names of the topics' : `the name of the ${what}`, (name) => {
     if (name === '') throw new InvalidArgumentError('Expected a name.');
     return name;
   });
@@ -29,9 +30,12 @@ export function withShortCommands(tool: Tool, kafkaActions: readonly string[], a
   return {
     async run(args, io) {
       if (isKafkaScript(io.command) || args.some((word) => kafkaActions.includes(word))) return tool.run(args, io);
-      if (Object.hasOwn(actions, args[actionIndex(args)] ?? '')) return short.run(args, io);
+      const at = actionIndex(args);
+      if (Object.hasOwn(actions, args[at] ?? '')) return short.run(args, io);
       if (args.includes('--help')) io.out(usageOf(short, io));
-      return tool.run(args, io);
+      // Without an action, both forms fail. The error names the short commands, unless the call has Kafka's flags.
+      const isOfKafka = args.includes('--help') || args.includes('--version') || mayBeValue(args, at);
+      return (isOfKafka ? tool : short).run(args, io);
     },
     commands: (io) => ({ ...short.commands(io), ...tool.commands(io) }),
   };

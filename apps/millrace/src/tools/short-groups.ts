@@ -1,4 +1,4 @@
-/** `millrace groups list|describe|delete`. A group goes to the tool for its type. */
+/** `millrace groups list|describe|reset|delete`. A group goes to the tool for its type. */
 import type { Admin } from '@millrace/admin';
 import { action, type Action } from '../cli/action-tool.js';
 import { withAdmin } from '../cli/cluster.js';
@@ -7,9 +7,10 @@ import { withFlagsOf, withName, withShortCommands } from '../cli/short-command.j
 import { ToolError, type Tool } from '../cli/tool.js';
 import { runConsumerGroups } from './consumer-groups/consumer-groups.js';
 import { deleteGroups } from './consumer-groups/delete-groups.js';
-import { checkDescribe, groupsCommand as consumerGroupsCommand } from './consumer-groups/groups-options.js';
+import { checkDescribe, groupsCommand as consumerGroupsCommand, resetScenarios } from './consumer-groups/groups-options.js';
 import { deleteGroupsOfKind } from './groups-of-kind.js';
 import { groupsCommand, groupsTool, listAllGroups, type GroupsOptions } from './groups.js';
+import { checkReset, resetGroup } from './reset-group.js';
 import { describeShareGroups } from './share-groups/describe-share-groups.js';
 import { shareGroups } from './share-groups/share-groups.js';
 import { describeStreamsGroups } from './streams-groups/describe-streams-groups.js';
@@ -25,6 +26,7 @@ interface Call {
 }
 
 const describeFlags = ['--json', '--members', '--offsets', '--state', '--verbose', '--timeout'];
+const resetFlags = [...Object.values(resetScenarios), '--topic', '--execute', '--dry-run', '--export', '--json', '--timeout'];
 const deleteFlags = ['--delete-all-internal-topics', '--timeout'];
 
 export const shortGroupsTool: Tool = withShortCommands(groupsTool, ['--list'], {
@@ -36,7 +38,12 @@ export const shortGroupsTool: Tool = withShortCommands(groupsTool, ['--list'], {
   describe: action(
     'Show the offsets and lag, the members or the state of a group.',
     (command, io) => withFlagsOf(withName(command, 'group'), consumerGroupsCommand(io), (flag) => describeFlags.includes(flag)),
-    withGroup(describeGroup),
+    withGroup(describeGroup, checkDescribe),
+  ),
+  reset: action(
+    'Show new offsets for all topics of a group without members, or for --topic. --execute sets them.',
+    (command, io) => withFlagsOf(withName(command, 'group'), consumerGroupsCommand(io), (flag) => resetFlags.includes(flag)),
+    withGroup(({ groupId, type, options, admin, io }) => resetGroup(groupId, type, options, admin, io), checkReset),
   ),
   delete: action(
     'Delete a group without members, and its offsets.',
@@ -45,9 +52,13 @@ export const shortGroupsTool: Tool = withShortCommands(groupsTool, ['--list'], {
   ),
 });
 
-function withGroup(run: (call: Call) => Promise<number>): Action<StreamsGroupsOptions>['run'] {
+/** @param check refuses wrong flags before the tool connects */
+function withGroup(
+  run: (call: Call) => Promise<number>,
+  check?: (options: StreamsGroupsOptions) => void,
+): Action<StreamsGroupsOptions>['run'] {
   return (options, io, [groupId = '']) => {
-    checkDescribe(options);
+    check?.(options);
     const use = async (admin: Admin): Promise<number> => {
       const group = (await admin.listGroups({})).find((listed) => listed.groupId === groupId);
       if (group === undefined) throw new ToolError(`Group '${groupId}' does not exist, or you lack the permission to describe it.`);

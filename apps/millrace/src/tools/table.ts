@@ -32,7 +32,10 @@ export const tools: Readonly<Record<string, ToolEntry>> = {
   },
   produce: { summary: 'the short form of console-producer', load: async () => (await import('./console/produce.js')).produceTool },
   consume: { summary: 'the short form of console-consumer', load: async () => (await import('./console/consume.js')).consumeTool },
-  profile: { summary: 'create, list and delete profiles of clusters', load: async () => (await import('./profile.js')).profileTool },
+  profile: {
+    summary: 'create, list, show, update and delete profiles of clusters',
+    load: async () => (await import('./profile/profile.js')).profileTool,
+  },
   'console-producer': {
     summary: 'send lines of standard input to a topic',
     load: async () => (await import('./console/console-producer.js')).consoleProducerTool,
@@ -55,7 +58,7 @@ export const tools: Readonly<Record<string, ToolEntry>> = {
   },
   restore: { summary: 'restore a backup to a cluster', load: async () => (await import('./backup/backup-tools.js')).restoreTool },
   groups: {
-    summary: 'list, describe and delete groups of all types',
+    summary: 'list, describe, reset and delete groups of all types',
     load: async () => (await import('./short-groups.js')).shortGroupsTool,
   },
   'consumer-groups': {

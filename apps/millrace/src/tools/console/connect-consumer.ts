@@ -25,14 +25,14 @@ import { assignRange, BoundedReader, type Partition } from './record-range.js';
 /** Runs `consume` until it ends, or no broker can be reached. */
 export async function withConsumer<Port extends Pick<ConsumerPort, 'close'>>(
   connect: (platform: Platform) => Port,
-  consume: (consumer: Port) => Promise<number>,
+  consume: (consumer: Port, platform: Platform) => Promise<number>,
   { address }: { readonly address: ClusterAddress },
   io: ToolIo,
 ): Promise<number> {
   const watch = watchConnections({ ...address, limitMs: CONNECT_LIMIT_MS, io });
   const consumer = connect(watch.platform);
   try {
-    const code = await Promise.race([consume(consumer), watch.unreachable]);
+    const code = await Promise.race([consume(consumer, watch.platform), watch.unreachable]);
     await consumer.close();
     return code;
   } catch (error) {

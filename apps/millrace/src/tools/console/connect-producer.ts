@@ -11,7 +11,7 @@ export { watchConnections } from '../../cli/connection-watch.js';
 export function connectProducer(properties: Readonly<Record<string, string>>, platform: Platform): ProducerPort {
   const producer = new Producer({ ...producerOptions(clientSettings(producerTable, properties)), platform });
   return {
-    send: async (topic, { key, value, headers }) => producer.send({ topic, key, value, headers }),
+    send: async (topic, { key, value, headers }, partition) => producer.send({ topic, partition, key, value, headers }),
     flush: () => producer.flush(),
     close: (timeoutMs) => producer.close(timeoutMs === undefined ? {} : { timeoutMs }),
   };

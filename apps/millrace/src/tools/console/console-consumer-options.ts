@@ -19,6 +19,8 @@ export interface ConsoleConsumerOptions extends PrintOptions {
   /** Null without `--last`, `--from-time` and `--exit-at-end`. */
   range: RecordRange | null;
   skipMessageOnError: boolean;
+  /** Says on standard error if the topic does not exist. */
+  reportsMissingTopic?: boolean;
   /** The settings of the consumer. */
   properties: Record<string, string>;
   address: ClusterAddress;

@@ -1,5 +1,5 @@
 /** `kafka-console-consumer`: prints records as they arrive. */
-import { nodeRandom } from '@millrace/platform';
+import { nodeRandom, type Platform } from '@millrace/platform';
 import type { ToolIo } from '../../cli/io.js';
 import { oneLine } from '../../cli/one-line.js';
 import type { Tool } from '../../cli/tool.js';
@@ -14,20 +14,33 @@ export const consoleConsumerTool: Tool = {
 
 export async function connectAndConsume(options: ConsoleConsumerOptions, io: ToolIo): Promise<number> {
   const { connectConsumer, withConsumer } = await import('./connect-consumer.js');
+  const { topics, properties } = options;
+  const reportMissingTopic = async (platform: Platform): Promise<void> => {
+    if (options.reportsMissingTopic !== true || typeof topics !== 'string') return;
+    const line = await (await import('./topic-checks.js')).missingTopicLine(topics, properties, platform);
+    if (line !== null) io.err(line);
+  };
   return withConsumer(
-    (platform) => connectConsumer(options.properties, platform),
-    (consumer) => consumeToConsole(options, consumer, io),
+    (platform) => connectConsumer(properties, platform),
+    (consumer, platform) => consumeToConsole(options, consumer, io, () => reportMissingTopic(platform)),
     options,
     io,
   );
 }
 
-export function consumeToConsole(options: ConsoleConsumerOptions, consumer: ConsumerPort, io: ToolIo): Promise<number> {
+/** @param prepare runs before the consumer's first request, which may create the topic */
+export function consumeToConsole(
+  options: ConsoleConsumerOptions,
+  consumer: ConsumerPort,
+  io: ToolIo,
+  prepare?: () => Promise<void>,
+): Promise<number> {
   const { topics, partition, from, range, skipMessageOnError } = options;
   return printRecords(
     options,
     {
-      begin: () => {
+      begin: async () => {
+        await prepare?.();
         if (range !== null) return consumer.select(topics, partition, range);
         if (typeof topics === 'string' && partition !== null) return consumer.assign(topics, partition, from);
         return consumer.subscribe(typeof topics === 'string' ? [topics] : topics);

@@ -18,7 +18,7 @@ import {
 import type { ToolIo } from '../../cli/io.js';
 import { chosenRegistry, defaultRegistry } from '../../cli/profiles.js';
 import { registryHttp } from '../schema/registry-http.js';
-import type { RegistryAccess } from './registry-values.js';
+import type { RegistryAccess } from './registry-access.js';
 import { evidentSchemaType, readSchemaText } from '../schema/schema-type.js';
 import { ToolError } from '../../cli/tool.js';
 import { readerSettings, type ReaderSettings } from './line-reader.js';
@@ -48,6 +48,10 @@ export interface ConsoleProducerOptions {
   key?: string | undefined;
   /** They follow the headers that a record has in the input. */
   headers?: RecordToSend['headers'];
+  /** The partition of all records. */
+  partition?: number | undefined;
+  /** Sends one record without a value, instead of the input. */
+  isTombstone?: boolean;
   /** Prints the partition and offset of each record. */
   confirms?: boolean;
 }

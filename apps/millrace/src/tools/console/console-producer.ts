@@ -1,4 +1,5 @@
 /** `kafka-console-producer`: sends each line of standard input as a record. */
+import type { Platform } from '@millrace/platform';
 import { CONNECT_LIMIT_MS } from '../../cli/cluster.js';
 import type { ToolIo } from '../../cli/io.js';
 import { recordCounter } from '../../cli/progress.js';
@@ -33,7 +34,8 @@ export async function connectAndProduce(options: ConsoleProducerOptions, io: Too
   const watch = watchConnections({ ...options.address, limitMs: CONNECT_LIMIT_MS, io });
   const producer = connectProducer(options.properties, watch.platform);
   try {
-    const code = await Promise.race([produceLines(options, producer, io, records), watch.unreachable]);
+    const produced = requirePartition(options, watch.platform).then(() => produceLines(options, producer, io, records));
+    const code = await Promise.race([produced, watch.unreachable]);
     await producer.close();
     return code;
   } catch (error) {
@@ -43,6 +45,13 @@ export async function connectAndProduce(options: ConsoleProducerOptions, io: Too
   } finally {
     io.closeInput();
   }
+}
+
+/** The producer would wait a minute for a partition that does not exist. */
+async function requirePartition({ topic, partition, properties }: ConsoleProducerOptions, platform: Platform): Promise<void> {
+  if (partition === undefined) return;
+  const count = await (await import('./topic-checks.js')).partitionCount(topic, properties, platform);
+  if (count !== null && partition >= count) throw new ToolError(`--partition ${partition}: ${topic} has the partitions 0 to ${count - 1}`);
 }
 
 type Encoders = Readonly<Record<'key' | 'value', PartEncoder>>;
@@ -57,6 +66,7 @@ async function inputRecords(options: ConsoleProducerOptions, io: ToolIo): Promis
     key === undefined
       ? null
       : await encodeKey(key).catch((error: unknown) => Promise.reject(new ToolError(`--key ${key}: ${oneLine(error)}`)));
+  if (options.isTombstone === true) return withKeyAndHeaders([{ key: null, value: null, headers: [] }], keyOfAll, headers);
   const records = options.isContainer
     ? await (await import('./registry-values.js')).containerRecords(options.registry, options.topic, options.valueSchema!, io.input)
     : lineRecords(options, io, { key: keyEncoder, value: await partEncoder(options, 'value', io) });
@@ -64,7 +74,7 @@ async function inputRecords(options: ConsoleProducerOptions, io: ToolIo): Promis
 }
 
 async function* withKeyAndHeaders(
-  records: AsyncIterable<RecordToSend>,
+  records: AsyncIterable<RecordToSend> | Iterable<RecordToSend>,
   key: RecordToSend['key'],
   headers: RecordToSend['headers'],
 ): AsyncGenerator<RecordToSend> {
@@ -124,7 +134,7 @@ export async function produceLines(
     // Ctrl-C leaves the cursor behind the prompt.
     if (isStopped && io.isTerminal) io.out('');
     if (next === null || next.done) break;
-    const sent = producer.send(options.topic, next.value).then(acknowledged, (error: unknown) => {
+    const sent = producer.send(options.topic, next.value, options.partition).then(acknowledged, (error: unknown) => {
       failures++;
       io.err(`Error when sending message to topic ${options.topic}: ${oneLine(error)}`);
     });

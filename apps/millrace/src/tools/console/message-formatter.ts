@@ -7,6 +7,7 @@ import { deserializer, plainFormats, type Deserializer, type Deserializers } fro
 import { internalFormatters } from './internal-formatters.js';
 import { jsonLine } from './json-line.js';
 import type { ConsumedRecord } from './ports.js';
+import { parseTemplate, type TemplateField } from './record-template.js';
 
 /** Returns the bytes to print. A promise only if a schema must be fetched. */
 export type MessageFormatter = (record: ConsumedRecord) => Uint8Array | Promise<Uint8Array>;
@@ -23,6 +24,8 @@ export interface FormatterOptions {
   logicalTypes: 'avro' | 'text' | undefined;
   /** One JSON object per record. */
   json: boolean;
+  /** The text of `--format`. */
+  template?: string | undefined;
 }
 
 const utf8 = new TextEncoder();
@@ -34,8 +37,10 @@ export const schemaFormats: readonly string[] = ['avro', 'json', 'protobuf'];
 
 /** A class is named with or without its package. */
 export async function messageFormatter(options: FormatterOptions): Promise<MessageFormatter> {
-  const { className } = options;
+  const { className, template } = options;
   const name = className.slice(className.lastIndexOf('.') + 1);
+  if (template !== undefined && (Object.hasOwn(internalFormatters, name) || name === 'NoOpMessageFormatter'))
+    throw new ToolError(`--format cannot be used with --formatter ${className}`);
   if (Object.hasOwn(internalFormatters, name)) return internalFormatters[name]!;
   if (name === 'NoOpMessageFormatter') return () => nothing;
   // Kafka's LoggingMessageFormatter also writes to a log that the tool does not show.
@@ -45,6 +50,7 @@ export async function messageFormatter(options: FormatterOptions): Promise<Messa
       `--formatter ${className}: expected DefaultMessageFormatter, LoggingMessageFormatter, NoOpMessageFormatter, ${Object.keys(internalFormatters).join(', ')}, or Confluent's Avro-, JsonSchema- or ProtobufMessageFormatter`,
     );
   const deserializers = await deserializersOf(options, confluentClass.test(name));
+  if (template !== undefined) return templateFormatter(template, options.properties, deserializers);
   return options.json ? (record) => jsonLine(record, deserializers) : textFormatter(options.properties, deserializers);
 }
 
@@ -103,6 +109,34 @@ function textFormatter(properties: Readonly<Record<string, string>>, { key, valu
     );
 }
 
+/** As in kcat, a null key or value is empty, and the null value of a header is `NULL`. */
+function templateFormatter(template: string, properties: Readonly<Record<string, string>>, deserializers: Deserializers): MessageFormatter {
+  const ofLayout = Object.keys(properties).find((name) => /^print\.|\.separator$/.test(name));
+  if (ofLayout !== undefined) throw new ToolError(`--format sets the whole output: leave out the formatter property ${ofLayout}`);
+  const [comma, equals] = [utf8.encode(','), utf8.encode('=')];
+  const [nullPart, nullHeader] = [utf8.encode(properties['null.literal'] ?? ''), utf8.encode(properties['null.literal'] ?? 'NULL')];
+  const fields: Readonly<Record<TemplateField, MessageFormatter>> = {
+    topic: ({ topic }) => utf8.encode(topic),
+    partition: ({ partition }) => utf8.encode(String(partition)),
+    offset: ({ offset }) => utf8.encode(String(offset)),
+    timestamp: ({ timestamp }) => utf8.encode(String(timestamp)),
+    key: (record) => (record.key === null ? nullPart : deserializers.key(record.key, record)),
+    value: (record) => (record.value === null ? nullPart : deserializers.value(record.value, record)),
+    headers: (record) => joined(headerPairs(record, equals, nullHeader, deserializers.headers), comma, nothing),
+  };
+  const parts = parseTemplate(template).map((part): MessageFormatter => {
+    if ('field' in part) return fields[part.field];
+    const bytes = utf8.encode(part.text);
+    return () => bytes;
+  });
+  return (record) =>
+    joined(
+      parts.map((part) => part(record)),
+      nothing,
+      nothing,
+    );
+}
+
 function headersText(
   record: ConsumedRecord,
   separator: Uint8Array,
@@ -110,10 +144,18 @@ function headersText(
   value: Deserializer,
 ): Uint8Array | Promise<Uint8Array> {
   if (record.headers.length === 0) return utf8.encode('NO_HEADERS');
-  const pairs = record.headers.map((header) =>
-    joined([utf8.encode(header.key), header.value === null ? nullLiteral : value(header.value, record)], utf8.encode(':'), nothing),
+  return joined(headerPairs(record, utf8.encode(':'), nullLiteral, value), separator, nothing);
+}
+
+function headerPairs(
+  record: ConsumedRecord,
+  separator: Uint8Array,
+  nullLiteral: Uint8Array,
+  value: Deserializer,
+): ReturnType<MessageFormatter>[] {
+  return record.headers.map((header) =>
+    joined([utf8.encode(header.key), header.value === null ? nullLiteral : value(header.value, record)], separator, nothing),
   );
-  return joined(pairs, separator, nothing);
 }
 
 function joined(

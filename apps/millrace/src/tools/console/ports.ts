@@ -61,7 +61,7 @@ export interface RecordToSend {
 export type RecordPlace = Pick<ConsumedRecord, 'partition' | 'offset'>;
 
 export interface ProducerPort {
-  send(topic: string, record: RecordToSend): Promise<RecordPlace>;
+  send(topic: string, record: RecordToSend, partition?: number): Promise<RecordPlace>;
   flush(): Promise<void>;
   /** Waits at most `timeoutMs` for pending requests. */
   close(timeoutMs?: number): Promise<void>;

@@ -23,6 +23,8 @@ export interface PrintingFlags extends CommonOptions {
   timeoutMs?: number;
   group?: string;
   formatter: string;
+  /** Only `consume` has this flag. */
+  format?: string;
   formatterProperty?: string[];
   property?: string[];
   formatterConfig?: string;
@@ -97,6 +99,7 @@ export async function printOptions(flags: PrintingFlags, io: ToolIo): Promise<Pr
       io,
       logicalTypes: flags.logicalTypes,
       json: flags.json === true,
+      template: flags.format,
     }),
   };
 }

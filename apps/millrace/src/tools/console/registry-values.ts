@@ -1,5 +1,4 @@
 /** Keys and values that follow schemas of a registry, as JSON text. Loaded only if a registry is used. */
-import type { HttpOptions } from '@millrace/platform';
 import {
   avroSerializer,
   RegistryError,
@@ -18,27 +17,10 @@ import type { SchemaFlags, SchemaFormat } from './console-producer-options.js';
 import type { Deserializer } from './deserializers.js';
 import type { PartEncoder } from './json-line.js';
 import type { ConsumedRecord, RecordToSend } from './ports.js';
-
-export interface RegistryAccess {
-  urls: string;
-  /** `name:password` */
-  user: string | undefined;
-  token: string | undefined;
-  /** Reads the certificates, which only a tool that uses the registry needs. */
-  readHttp(): Promise<HttpOptions>;
-}
+import { registryAddress, type RegistryAccess } from './registry-access.js';
 
 async function connect(access: RegistryAccess): Promise<SchemaRegistryClient> {
-  const { urls, user, token } = access;
-  const split = user?.indexOf(':') ?? -1;
-  const auth = user === undefined ? {} : { auth: { username: user.slice(0, split), password: user.slice(split + 1) } };
-  return new SchemaRegistryClient({
-    urls,
-    maxRetries: 1,
-    ...(token !== undefined && { auth: { token } }),
-    ...auth,
-    ...(await access.readHttp()),
-  });
+  return new SchemaRegistryClient({ ...registryAddress(access), maxRetries: 1, ...(await access.readHttp()) });
 }
 
 const utf8 = new TextEncoder();

@@ -85,7 +85,7 @@ function printExport(lines: readonly string[], io: ToolIo): void {
   io.write(`${lines.map((line) => (io.isOutputTerminal === true ? printable(line) : line)).join('\n')}\n`);
 }
 
-async function partitionsToReset(groupId: string, options: GroupsOptions, admin: Admin): Promise<TopicPartition[]> {
+export async function partitionsToReset(groupId: string, options: GroupsOptions, admin: Admin): Promise<TopicPartition[]> {
   if (options.topic !== undefined && !options.allTopics) return partitionsOfTopics(options.topic, admin);
   return (await admin.listConsumerGroupOffsets(groupId)).map(({ topic, partition }) => ({ topic, partition }));
 }

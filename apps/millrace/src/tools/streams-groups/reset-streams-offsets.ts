@@ -43,7 +43,7 @@ export async function deleteStreamsOffsets(groupId: string, options: StreamsGrou
   return deleteOffsets(groupId, scopes, admin, io, 'streams');
 }
 
-async function partitionsToReset(
+export async function partitionsToReset(
   group: StreamsGroup,
   { inputTopic, allInputTopics }: StreamsGroupsOptions,
   admin: Admin,

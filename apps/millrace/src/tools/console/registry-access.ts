@@ -1,0 +1,18 @@
+/** How the console tools reach a schema registry. */
+import type { HttpOptions } from '@millrace/platform';
+import type { SchemaRegistryOptions } from '@millrace/serde/registry';
+
+export interface RegistryAccess {
+  urls: string;
+  /** `name:password` */
+  user: string | undefined;
+  token: string | undefined;
+  /** Reads the certificates, which only a tool that uses the registry needs. */
+  readHttp(): Promise<HttpOptions>;
+}
+
+export function registryAddress({ urls, user, token }: RegistryAccess): Pick<SchemaRegistryOptions, 'urls' | 'auth'> {
+  const split = user?.indexOf(':') ?? -1;
+  const auth = user === undefined ? {} : { auth: { username: user.slice(0, split), password: user.slice(split + 1) } };
+  return { urls, ...(token !== undefined && { auth: { token } }), ...auth };
+}

@@ -1,0 +1,37 @@
+/** The warning of `produce` that it writes text into a topic with a schema. */
+import { httpClient, nodeTimers } from '@millrace/platform';
+import { withTimeout } from '@millrace/platform/internal/waiting';
+import { SchemaRegistryClient } from '@millrace/serde/registry';
+import type { ToolIo } from '../../cli/io.js';
+import type { ConsoleProducerOptions } from './console-producer-options.js';
+import { registryAddress } from './registry-access.js';
+
+/** A few records are written about as fast as a registry responds. Without this wait after the write, the warning would come and go. */
+const LAST_WAIT_MS = 250;
+const CONNECT_TIMEOUT_MS = 10_000;
+
+/** Asks the registry while the records are written. The returned function ends that. No failure of the registry is reported. */
+export function watchSubjects(options: ConsoleProducerOptions, parts: readonly ('key' | 'value')[], io: ToolIo): () => Promise<void> {
+  const ending = new AbortController();
+  const check = async (part: 'key' | 'value'): Promise<void> => {
+    // With a timeout for connecting, the client opens its own sockets. Those of `fetch` cannot be aborted, and would keep the process alive.
+    const http = httpClient({ connectTimeoutMs: CONNECT_TIMEOUT_MS, ...(await options.registry.readHttp()) });
+    const registry = new SchemaRegistryClient({
+      ...registryAddress(options.registry),
+      maxRetries: 0,
+      onWarning: () => {},
+      fetch: (url, request) => http.fetch(url, { ...request, signal: AbortSignal.any([ending.signal, request.signal]) }),
+    });
+    const subject = `${options.topic}-${part}`;
+    const { schemaType } = await registry.latestVersion(subject);
+    io.err(
+      `Warning: the ${part}s are written without the schema of ${subject}, so consumers that expect it will fail at them. ` +
+        `Add --${part}-format ${schemaType.toLowerCase()} to use the schema, or --${part}-format string to write text.`,
+    );
+  };
+  const checks = Promise.allSettled(parts.map(check));
+  return async () => {
+    await withTimeout(nodeTimers(), LAST_WAIT_MS, checks, () => []);
+    ending.abort();
+  };
+}
