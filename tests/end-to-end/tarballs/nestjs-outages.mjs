@@ -1,21 +1,21 @@
 /**
  * Runs the compiled service of examples/nestjs-events through an outage of its database, and then shuts it down without a broker.
- * Only the platform of its clients is replaced, so that time is virtual. The argument is the URL of the checkout. It prints JSON.
+ * Only the platform of its clients is replaced, so that time is virtual. Run it in the example's directory. It prints JSON.
  */
 import { createRequire } from 'node:module';
+import { resolve } from 'node:path';
+import { apiTable, startBroker } from '@millrace/broker';
+import { Simulation } from '@millrace/platform/simulated';
 
-const fromCheckout = (path) => import(new URL(`packages/${path}`, process.argv[2]));
-const { apiTable, startBroker } = await fromCheckout('broker/dist/index.js');
-const { Simulation } = await fromCheckout('platform/dist/simulated/index.js');
-const require = createRequire(import.meta.url);
-const { MillraceModule, Producer } = require('@millrace/nestjs');
-const { Logger } = require('@nestjs/common');
-const { ClientsModule } = require('@nestjs/microservices');
+const fromProject = createRequire(resolve('package.json'));
+const { MillraceModule, Producer } = fromProject('@millrace/nestjs');
+const { Logger } = fromProject('@nestjs/common');
+const { ClientsModule } = fromProject('@nestjs/microservices');
 
 // Virtual time would pass while a module loads.
 for (const api of apiTable) await api.load();
 const simulation = new Simulation(1);
-const wait = (delayMs) => new Promise((resolve) => simulation.after(delayMs, resolve));
+const wait = (delayMs) => new Promise((done) => simulation.after(delayMs, done));
 const properties = { 'offsets.topic.num.partitions': 1 };
 const broker = await simulation.complete(startBroker({ platform: simulation.node('broker').platform, host: 'broker', properties }));
 process.env.KAFKA_BROKERS = broker.bootstrapServers;
@@ -28,10 +28,10 @@ ClientsModule.register = (clients) => register(clients.map((client) => ({ ...cli
 const errors = [];
 Logger.overrideLogger({ log() {}, warn() {}, error: (message) => errors.push(String(message)) });
 
-const app = await require('./dist/shop.js').startShop(0);
+const app = await fromProject('./dist/shop.js').startShop(0);
 // The pipe of NestJS 12 loads its libraries in the background.
-await require('./dist/checks.js').validation.transform({}, { type: 'body', metatype: class Empty {} });
-const ledger = app.get(require('./dist/ledger.js').Ledger);
+await fromProject('./dist/checks.js').validation.transform({}, { type: 'body', metatype: class Empty {} });
+const ledger = app.get(fromProject('./dist/ledger.js').Ledger);
 const emit = (value, source = 'shop') => app.get('EVENTS').emit('order.placed', { key: 'a', value, headers: { source } });
 const order = (price) => ({ customer: 'a', price });
 
@@ -63,5 +63,5 @@ async function story() {
 }
 
 // The HTTP server is real, and must not close in virtual time.
-await new Promise((resolve) => app.getHttpServer().close(resolve));
+await new Promise((done) => app.getHttpServer().close(done));
 console.log(JSON.stringify(await simulation.complete(story(), { maxTimeMs: 3_600_000 })));

@@ -4,7 +4,6 @@ import { cpSync, mkdtempSync, readFileSync } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { blocksOf, blockWith, edited } from '../samples/page-samples.js';
@@ -41,8 +40,7 @@ async function installed(name: string, libraries: object): Promise<Project> {
 /** Expects the example's own tests to pass, and the promises of the guide about outages to hold. */
 async function checkExample(project: Project): Promise<void> {
   expect(await project.run('npm', 'test')).toMatch(/^\S+ pass 2$/m);
-  cpSync(join(import.meta.dirname, 'nestjs-outages.mjs'), join(project.directory, 'outages.mjs'));
-  expect(JSON.parse(await project.node('outages.mjs', pathToFileURL(join(root, '/')).href))).toEqual({
+  expect(JSON.parse(await project.node(join(import.meta.dirname, 'nestjs-outages.mjs')))).toEqual({
     duringOutage: 0,
     charges: [1, 2, 3, 4],
     letters: [...[1, 3, 4, 5].map((offset) => [offset, 'BadRequestException', 1]), [7, 'ForbiddenException', 1]],
