@@ -58,7 +58,7 @@ export const fetch: AnyHandler = handler(fetchApi, {
       byTopicId: context.apiVersion >= 13,
       follower,
       isRepair,
-      isCutOff: node.standing.state === 'cutOff',
+      isCutOff: node.standing.mayBeFenced,
       // Since version 11 consumers may read from a follower (KIP-392).
       rack: follower === null && context.apiVersion >= 11 ? request.rackId : null,
       denied: context.access.isUnlimited ? null : deniedTopics(node, session, follower !== null || isRepair, context),

@@ -158,6 +158,9 @@ function* lookUp(
   ) {
     return { partitionIndex, errorCode: apiVersion >= 5 ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE };
   }
+  // A replaced leader has an older end too. Connect and Streams would take their state up to there for complete, and repeat records.
+  if (requested.timestamp === LATEST && reader !== 'debugging' && partition.mayBeDeposed && node.standing.mayBeFenced)
+    return { partitionIndex, errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
   // Versions before 4 have no leader epoch.
   return { partitionIndex, errorCode: ErrorCode.NONE, ...found, leaderEpoch: apiVersion >= 4 ? found.leaderEpoch : NO_EPOCH };
 }

@@ -72,6 +72,8 @@ export class BrokerStanding {
   #controllerSinceMs: number | null = null;
   /** When this process last went on after a long pause. */
   #resumedMs = -Infinity;
+  /** Since this broker has lost the quorum, another one has shown that the cluster does not go on without it. */
+  #isConfirmed = false;
   #isClosed = false;
 
   constructor(platform: Platform, options: BrokerStandingOptions) {
@@ -81,6 +83,12 @@ export class BrokerStanding {
 
   get state(): Standing {
     return this.#state;
+  }
+
+  /** The controller may have fenced this broker without its knowing. Its last heartbeat can be older than its last metadata, so a session is too long. */
+  get mayBeFenced(): boolean {
+    const { quorum, sessionTimeoutMs } = this.#options;
+    return !this.#isConfirmed && quorum.msWithoutLeader > (2 * sessionTimeoutMs) / 3;
   }
 
   get wantsFence(): boolean {
@@ -210,23 +218,34 @@ export class BrokerStanding {
    */
   async #checkFence(broker: StandingBroker, problem: string | null): Promise<void> {
     if (this.#state === 'aside') return;
+    const { quorum, sessionTimeoutMs } = this.#options;
     if (problem === null || this.#controllerSinceMs !== null) {
       this.#state = 'serving';
+      if (quorum.msWithoutLeader === 0) this.#isConfirmed = false;
+      else void this.#askOthers(() => {});
       if (problem !== null && this.#isFenced) this.#turnClientsAway(broker, problem);
       return;
     }
-    const { quorum, sessionTimeoutMs } = this.#options;
+    const views = await this.#askOthers(() => {
+      if (!quorum.isCaughtUp) this.#turnClientsAway(broker, problem);
+    });
+    if (views.includes('aside')) return;
+    this.#state = quorum.msWithoutLeader > sessionTimeoutMs && !views.includes('serving') ? 'cutOff' : 'serving';
+  }
+
+  /** @param onAside is called as soon as one of them goes on without this broker */
+  async #askOthers(onAside: () => void): Promise<Standing[]> {
     const { timers, random } = this.#platform;
     const ids = this.#others();
     while (ids.length > MAX_ASKED_BROKERS) ids.splice(random.below(ids.length), 1);
     const ask = async (id: number): Promise<Standing> => {
       const view = await withTimeout<Standing>(timers, SILENCE_MS, this.#viewOf(id), () => 'cutOff', unreferenced);
-      if (view === 'aside' && !quorum.isCaughtUp) this.#turnClientsAway(broker, problem);
+      if (view === 'aside') onAside();
       return view;
     };
     const views = await Promise.all(ids.map(ask));
-    if (views.includes('aside')) return;
-    this.#state = quorum.msWithoutLeader > sessionTimeoutMs && !views.includes('serving') ? 'cutOff' : 'serving';
+    this.#isConfirmed = views.includes('serving') && !views.includes('aside');
+    return views;
   }
 
   #turnClientsAway(broker: StandingBroker, problem: string): void {

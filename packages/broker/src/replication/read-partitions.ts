@@ -22,7 +22,7 @@ export interface ReadLimits {
   follower: { readonly id: number; readonly brokerEpoch: number } | null;
   /** Another broker reads to repair its replica. */
   isRepair?: boolean;
-  /** The broker reaches no other node. */
+  /** The broker may have been fenced without its knowing. */
   isCutOff?: boolean;
   /** The rack of a consumer that may read from followers, '' for none. Null if only the leader may be read. */
   rack: string | null;

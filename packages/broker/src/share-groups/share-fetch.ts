@@ -2,6 +2,7 @@
 import type { AcquiredRecords } from '@millrace/coordinator';
 import { ErrorCode } from '@millrace/protocol';
 import { type RecordsSlice, StorageError } from '@millrace/storage';
+import type { BrokerStanding } from '../metadata/broker-standing.js';
 import type { DelayedOperations } from '../metrics/delayed-operations.js';
 import type { ClientConnection } from '../network/client-connection.js';
 import type { DataWaiter } from '../replication/partition.js';
@@ -42,6 +43,7 @@ interface Readable {
 
 interface ShareFetchParts extends SharePartitionParts {
   readonly delayed: DelayedOperations;
+  readonly standing: BrokerStanding;
 }
 
 export class ShareFetch implements DataWaiter {
@@ -85,7 +87,7 @@ export class ShareFetch implements DataWaiter {
         this.#isWoken = false;
         // A closed connection would never acknowledge what it gets now.
         const fetched = connection.isClosed ? [] : await this.#fetch();
-        if (fetched.length > 0 || this.#timeIsOver) return [...fetched, ...this.#failed, ...this.#closed()];
+        if (fetched.length > 0 || this.#timeIsOver) return [...fetched, ...this.#failed, ...this.#closed(), ...this.#deposed(fetched)];
         if (this.#closed().length === this.#shared.length) return [...this.#failed, ...this.#closed()];
         if (!this.#isWoken) await new Promise<void>((resolve) => (this.#wake = resolve));
       }
@@ -108,6 +110,16 @@ export class ShareFetch implements DataWaiter {
 
   #closed(): FetchedPartition[] {
     return this.#shared.filter(({ errorCode }) => errorCode !== ErrorCode.NONE).map((shared) => failed(shared, shared.errorCode));
+  }
+
+  /** An empty response would keep the member here, while a new leader has the records. */
+  #deposed(fetched: readonly FetchedPartition[]): FetchedPartition[] {
+    if (!this.#node.standing.mayBeFenced) return [];
+    const isEmpty = ({ topicId, index }: LedSharePartition['partition']): boolean =>
+      !fetched.some((one) => one.topicId === topicId && one.partition === index);
+    return this.#shared
+      .filter(({ errorCode, partition }) => errorCode === ErrorCode.NONE && partition.mayBeDeposed && isEmpty(partition))
+      .map((shared) => failed(shared, ErrorCode.NOT_LEADER_OR_FOLLOWER));
   }
 
   async #fetch(): Promise<FetchedPartition[]> {

@@ -1,4 +1,5 @@
 import { ErrorCode } from '@millrace/protocol';
+import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { expect, test } from 'vitest';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFullDisks } from '@millrace/tests/settings/storage-errors.js';
@@ -106,6 +107,29 @@ test('a broker stays fenced while its disk is too slow', () =>
     }
     faultsOf(story, victim).syncMs = [1, 1];
     await story.until(() => isrOf(story, others[0]!, 't').length === 3);
+  }));
+
+test('a broker that reaches no node does not return an end offset once it may have been replaced', () =>
+  withVictim(async (story, victim, others) => {
+    await create(story, 'own', [victim]);
+    await story.wait(1_000);
+    const errorOf = async (name, timestamp) => {
+      const { topics } = await story.ask(victim, listOffsetsApi, {
+        replicaId: -1,
+        topics: [{ name, partitions: [{ partitionIndex: 0, timestamp }] }],
+      });
+      return topics[0].partitions[0].errorCode;
+    };
+    for (const id of others) story.simulation.network.partition(`n${victim}`, `n${id}`);
+    await story.until(() => others.some((id) => isFenced(story, id, victim)));
+    const [latest, earliest] = [-1, -2];
+    expect([await errorOf('t', latest), await errorOf('t', earliest), await errorOf('own', latest)]).toEqual([
+      ErrorCode.NOT_LEADER_OR_FOLLOWER,
+      0,
+      0,
+    ]);
+    expect(await story.fetchFrom(victim, 't', 1)).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER });
+    story.simulation.network.heal();
   }));
 
 test('a broker that reaches no node serves its records, but does not claim that they are all', () =>
