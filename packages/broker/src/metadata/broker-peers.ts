@@ -1,7 +1,7 @@
 /** Requests from this broker to other brokers. */
-import type { MetadataImage } from '@millrace/metadata';
-import { type Api, ConnectionPool, type ConnectTimeouts, type SaslOptions, Traffic } from '@millrace/network-client';
-import type { Logger, Platform } from '@millrace/platform';
+import type { MetadataImage, MetadataUpdate } from '@millrace/metadata';
+import { addressText, type Api, ConnectionPool, type ConnectTimeouts, type SaslOptions, Traffic } from '@millrace/network-client';
+import { type Logger, NetworkError, type Platform } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/internal/log-failure';
 import { type Decoded, ErrorCode, KafkaError } from '@millrace/protocol';
 import { endpointOf } from './endpoints.js';
@@ -66,6 +66,17 @@ export class BrokerPeers {
       // The callers take any error for a failure of the network, and try again.
       logFailure(this.#logger, 'silent', `${api.name} to broker ${brokerId} failed`, error);
       throw error;
+    }
+  }
+
+  /** Fails the requests to brokers that were just fenced. Their partitions have new leaders, and transactions would wait for the timeout. */
+  leaveFenced({ before, image, changes }: MetadataUpdate): void {
+    for (const id of changes.brokers) {
+      const broker = before.brokers.get(id);
+      if (broker?.fenced !== false || image.brokers.get(id)?.fenced === false) continue;
+      const endpoint = endpointOf(broker, this.#listenerName);
+      if (endpoint === undefined || !this.#pool.silentSinceMs().has(addressText(endpoint))) continue;
+      this.#pool.disconnect(addressText(endpoint), new NetworkError('EHOSTUNREACH', `broker ${id} was fenced before it responded`));
     }
   }
 

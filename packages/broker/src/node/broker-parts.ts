@@ -98,6 +98,7 @@ export function brokerParts(shared: SharedParts, node: NodeServices, security: N
   shared.subscribers.push({
     publish: (update) => {
       lifecycle.refresh(update.image);
+      peers.leaveFenced(update);
       // The controller touches the registration when it has a handover for the next heartbeat.
       if (update.changes.brokers.includes(nodeId) && isActive(update.before, nodeId) && isActive(update.image, nodeId))
         lifecycle.beatSoon();
