@@ -22,7 +22,7 @@ export interface ConnectionSettings {
   /** How long the broker may be silent while it owes a response, unless the call has a `timeoutMs` of its own. */
   requestTimeoutMs: number;
   connectTimeoutMs: number;
-  /** A shorter limit for the broker's first sign of life: the TLS handshake, and the response to ApiVersions. */
+  /** A shorter limit for the broker's first signs of life: the handshakes of TCP and TLS, and the response to ApiVersions. */
   firstResponseTimeoutMs?: number;
   /** Further requests wait here until a response comes. */
   maxInFlightRequests: number;

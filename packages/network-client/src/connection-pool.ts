@@ -250,8 +250,8 @@ export class ConnectionPool {
   }
 
   /**
-   * The machine of a frozen broker still accepts connections, and one request timeout there would use up the time of most calls. The last
-   * address and later rounds get the whole timeout, because a broker may only be busy.
+   * One timeout at a host that has vanished, or at a frozen broker whose machine still accepts connections, would use up the time of most calls.
+   * The last address and later rounds get the whole timeout, because a broker may only be busy.
    */
   #hurryFor(node: BrokerNode): Pick<ConnectionSettings, 'firstResponseTimeoutMs'> {
     const { bootstrap = [], bootstrapTimeoutMs = 0, requestTimeoutMs } = this.#settings;

@@ -67,7 +67,7 @@ async function negotiated(address: BrokerAddress, settings: ConnectionSettings, 
 
 async function connect(address: BrokerAddress, settings: ConnectionSettings): Promise<Connection> {
   const { platform, connectTimeoutMs, firstResponseTimeoutMs = Infinity, usesTls } = settings;
-  const timeoutMs = usesTls === true ? Math.min(connectTimeoutMs, firstResponseTimeoutMs) : connectTimeoutMs;
+  const timeoutMs = Math.min(connectTimeoutMs, firstResponseTimeoutMs);
   try {
     return await platform.network.connect({ host: address.host, port: address.port, timeoutMs });
   } catch (error) {
