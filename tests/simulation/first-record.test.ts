@@ -26,7 +26,7 @@ test('a producer needs six round trips, and a consumer twelve, or ten with the c
     const read = (host, options) => {
       const consumer = new Consumer({ ...optionsOf(host), groupId: host, autoOffsetReset: 'earliest', ...options });
       consumer.subscribe('t');
-      return roundTrips(() => new Promise((eachMessage) => consumer.run({ eachMessage })));
+      return roundTrips(() => new Promise((eachMessage, reject) => void consumer.run({ eachMessage }).catch(reject)));
     };
     await write('near');
     await read('near');

@@ -120,7 +120,11 @@ export const services: Record<string, Service> = {
           parts.onProgress(partition, sentMsOf(messages.at(-1)!.valueText));
         },
       });
-      running.finally(() => Promise.all([consumer.close(), producer.close()])).then(parts.onEnd, parts.onEnd);
+      const end = async (error: unknown): Promise<void> => {
+        await Promise.all([consumer.close(), producer.close()]);
+        parts.onEnd(error);
+      };
+      running.then(end, end);
     },
   },
   streams: {
