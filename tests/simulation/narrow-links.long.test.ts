@@ -26,7 +26,7 @@ function clientsOf(simulation, bytesPerSecond) {
 }
 
 test.each(seeds({ ci: 2, short: 6, full: 60 }))('a backlog arrives as fast as the link allows, without a timeout: seed %i', (seed) =>
-  withBroker(seed, async (simulation, broker) => {
+  withBroker(seed, async (simulation) => {
     const bytesPerSecond = [20_000, 62_500][simulation.random.below(2)];
     const { near, far, timeouts, watched, until } = clientsOf(simulation, bytesPerSecond);
     const count = 3_000;
