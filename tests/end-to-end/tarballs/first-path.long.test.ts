@@ -69,7 +69,7 @@ class Command {
   }
 
   async signal(name: NodeJS.Signals): Promise<void> {
-    process.kill(-this.#child.pid, name);
+    process.kill(-this.#child.pid!, name);
     await this.#closed;
   }
 }
