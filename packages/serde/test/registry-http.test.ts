@@ -173,11 +173,11 @@ test('reads a schema at least whenever a client that waits for each URL in turn 
   await fc.assert(property, { seed: firstSeed(), numRuns: caseCount({ short: 150, full: 10_000 }) });
 });
 
-const waited = 'a request has waited for the schema registry at http://host0: it has not responded';
+const WAITED = 'a request has waited for the schema registry at http://host0: it has not responded';
 
 test.each<[string, Instance[], string[]]>([
-  ['a URL that it passes over', [silent, ok], [`3: ${waited}, so requests now go to http://host1`]],
-  ['the only URL', [silent], [`10: ${waited}`]],
+  ['a URL that it passes over', [silent, ok], [`3: ${WAITED}, so requests now go to http://host1`]],
+  ['the only URL', [silent], [`10: ${WAITED}`]],
   ['nothing if the response is only slow', [[9, 'ok']], []],
   ['nothing if a URL fails at once', [[0, 'busy'], ok], []],
 ])('warns once of %s', async (_, instances, expected) => {
@@ -193,7 +193,7 @@ test('warns of the next outage too, but not within a minute', async () => {
   await run(byId);
   await wait(60_000);
   await run(byId);
-  expect(warnings).toEqual([`10: ${waited}`, `92: ${waited}`]);
+  expect(warnings).toEqual([`10: ${WAITED}`, `92: ${WAITED}`]);
 });
 
 test('returns the response although onWarning throws', async () => {
