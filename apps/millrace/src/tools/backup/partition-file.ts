@@ -43,15 +43,18 @@ export function separateByCase(topics: readonly SavedTopic[]): void {
 
 /** Yields the records of each batch. Call `checkFiles` first. */
 export function* savedBatches(source: PartitionFile): Generator<RecordView[]> {
-  for (const bytes of batchesOf(source)) yield recordsOf(bytes);
+  for (const bytes of batchesOf(source)) {
+    const reader = readerOf(bytes);
+    const records: RecordView[] = [];
+    for (let record = reader.nextRecord(); record !== undefined; record = reader.nextRecord()) records.push(record);
+    yield records;
+  }
 }
 
-export function recordsOf(batch: Uint8Array): RecordView[] {
+export function readerOf(batch: Uint8Array): RecordReader {
   const reader = new RecordReader(batch, { maxDecompressedBytes: MAX_INT32 });
   reader.nextBatch();
-  const records: RecordView[] = [];
-  for (let record = reader.nextRecord(); record !== undefined; record = reader.nextRecord()) records.push(record);
-  return records;
+  return reader;
 }
 
 /** @throws ToolError if a file is not what the manifest says */

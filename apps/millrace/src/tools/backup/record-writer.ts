@@ -29,8 +29,8 @@ const DEFAULT_MAX_MESSAGE_BYTES = 1_048_588;
 /** The most that a batch and the frame of a codec add to one record, and that the lengths add to a header. */
 const BATCH_OVERHEAD_BYTES = 128;
 const HEADER_OVERHEAD_BYTES = 10;
-/** Empty records count against the limit too. */
-const RECORD_OVERHEAD_BYTES = 16;
+/** Stands for the objects of a record, which outweigh the bytes of a small one. */
+const RECORD_OVERHEAD_BYTES = 256;
 /** Bytes that do not compress grow by less than this factor. */
 const MAX_GROWTH = 1.01;
 /** Enough to fill a fast link at a distance, and a narrow one still carries it within the timeouts of a producer. */
@@ -66,10 +66,10 @@ export class RecordWriter {
   }
 
   /** Takes a batch only when the other calls leave room for it, and writes it. Returns the number of its records. @throws ToolError */
-  async writeNext(target: TopicPartition, batches: { next(): readonly Content[] }): Promise<number> {
+  async writeNext(target: TopicPartition, takeBatch: () => readonly Content[]): Promise<number> {
     while (this.#pendingBytes >= MAX_PENDING_BYTES) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     this.#transfer.signal.throwIfAborted();
-    const records = batches.next();
+    const records = takeBatch();
     if (records.length === 0) return 0;
     const bytes = records.reduce((total, record) => total + contentSizeOf(record) + RECORD_OVERHEAD_BYTES, 0);
     this.#pendingBytes += bytes;

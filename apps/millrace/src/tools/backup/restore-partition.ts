@@ -4,9 +4,9 @@
  */
 import type { ConsumerRecord } from '@millrace/consumer';
 import type { TopicPartition } from '@millrace/network-client';
-import type { RecordView } from '@millrace/protocol';
+import { batchRecordCount, type RecordReader, type RecordView } from '@millrace/protocol';
 import { ToolError } from '../../cli/tool.js';
-import { batchAt, recordsOf, savedBatches, type PartitionFile } from './partition-file.js';
+import { batchAt, readerOf, savedBatches, type PartitionFile } from './partition-file.js';
 import type { Content } from './record-writer.js';
 
 export interface Target extends TopicPartition {
@@ -21,73 +21,54 @@ export interface Target extends TopicPartition {
 const filler: Content = { key: null, value: null, headers: [], timestamp: -1 };
 const FILLERS_AT_ONCE = 50_000;
 
-/** The records from an offset on, in batches. A generator would keep its last batch in memory while other partitions have their turn. */
+/**
+ * Reads the records that a partition must have, in the order of their offsets. Many partitions are open at once, so it keeps only the bytes
+ * of an unfinished batch: as objects, small records take twenty times as much.
+ */
 export class Contents {
   readonly #target: Target;
-  /** Of the next record to return. */
-  #offset: number;
-  /** The next batch of the file: its position in bytes, and the offset that its first record gets. */
+  /** Of the next batch in the file, in bytes. */
   #position = 0;
-  #batchOffset: number;
+  #reader: RecordReader | null = null;
+  /** The offsets that the next saved record gets, and the first one of the next batch. */
+  #offset: number;
+  #batchEnd: number;
 
-  constructor(target: Target, start: number) {
+  constructor(target: Target) {
     this.#target = target;
-    this.#offset = start;
-    this.#batchOffset = target.base;
+    this.#offset = this.#batchEnd = target.base;
   }
 
-  /** Returns an empty batch at the end. */
-  next(): readonly Content[] {
+  /** The records from this offset to the end of their batch. Empty at the end of the partition. */
+  batchFrom(start: number): Content[] {
     const { base } = this.#target;
-    const batch =
-      this.#offset < base ? Array.from({ length: Math.min(FILLERS_AT_ONCE, base - this.#offset) }, () => filler) : this.#nextSaved();
-    this.#offset += batch.length;
+    if (start < base) return Array.from({ length: Math.min(FILLERS_AT_ONCE, base - start) }, () => filler);
+    const first = this.#at(start);
+    const batch = first === undefined ? [] : [first];
+    while (this.#reader !== null) batch.push(this.#at(this.#offset)!);
     return batch;
   }
 
-  #nextSaved(): readonly Content[] {
-    const { file, offsetHeader } = this.#target;
-    while (this.#position < file.saved.bytes) {
-      const bytes = batchAt(file, this.#position);
-      const batch = recordsOf(bytes);
-      const wanted = batch.slice(this.#offset - this.#batchOffset);
-      this.#position += bytes.length;
-      this.#batchOffset += batch.length;
-      if (wanted.length > 0) return offsetHeader === null ? wanted : wanted.map((record) => withOffset(record, offsetHeader));
-    }
-    return [];
-  }
-}
-
-/** Compares the records of a partition with the saved ones, from offset `start` on. Retention and compaction may have removed some. */
-export class Comparison {
-  readonly #target: Target;
-  readonly #contents: Contents;
-  #batch: readonly Content[] = [];
-  /** The offset after the batch. */
-  #batchEnd: number;
-
-  constructor(target: Target, start: number) {
-    this.#target = target;
-    this.#contents = new Contents(target, start);
-    this.#batchEnd = start;
-  }
-
-  /** @throws ToolError unless it is the record in the backup */
+  /** Retention and compaction may have removed the records before it. @throws ToolError unless it is the record in the backup */
   check(record: ConsumerRecord): void {
-    while (record.offset >= this.#batchEnd) {
-      this.#batch = this.#contents.next();
-      if (this.#batch.length === 0) throw foreignRecord(this.#target, record.offset);
-      this.#batchEnd += this.#batch.length;
-    }
-    const expected = this.#batch.at(record.offset - this.#batchEnd);
+    const expected = record.offset < this.#target.base ? filler : this.#at(record.offset);
     if (expected === undefined || !isSame(expected, record)) throw foreignRecord(this.#target, record.offset);
-    if (record.offset === this.#batchEnd - 1) this.dropBatch();
   }
 
-  /** Frees the memory for other partitions. */
-  dropBatch(): void {
-    this.#batch = [];
+  #at(offset: number): Content | undefined {
+    const { file, offsetHeader } = this.#target;
+    while (this.#reader !== null || this.#position < file.saved.bytes) {
+      if (this.#reader === null) {
+        const bytes = batchAt(file, this.#position);
+        this.#position += bytes.length;
+        this.#batchEnd += batchRecordCount(bytes, 0);
+        this.#reader = readerOf(bytes);
+      }
+      const record = this.#reader.nextRecord()!;
+      if (++this.#offset >= this.#batchEnd) this.#reader = null;
+      if (this.#offset > offset) return offsetHeader === null ? record : withOffset(record, offsetHeader);
+    }
+    return undefined;
   }
 }
 

@@ -12,7 +12,7 @@ import { ACLS_FILE, readCompleteManifest, warningsOf, type Position, type SavedT
 import { checkFiles, partitionFiles, type PartitionFile } from './partition-file.js';
 import { PARTITIONS_AT_ONCE, readRanges } from './read-ranges.js';
 import { RecordWriter } from './record-writer.js';
-import { Comparison, Contents, foreignRecord, translateOffsets, type Target } from './restore-partition.js';
+import { Contents, foreignRecord, translateOffsets, type Target } from './restore-partition.js';
 import { applyLateSettings, checkSettings, createTopics } from './restore-topics.js';
 import { offsetsAt, PATTERN_ADVICE, progressOf, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
 
@@ -107,12 +107,15 @@ async function compare(transfer: Transfer, targets: readonly Target[]): Promise<
   const ranges = targets.map((target, index) => {
     const [start, end] = [starts[index]!, ends[index]!];
     if (end > target.end) throw foreignRecord(target, target.end);
-    return { target, topic: target.topic, partition: target.partition, start, end, equal: 0, comparison: new Comparison(target, start) };
+    return { target, topic: target.topic, partition: target.partition, start, end, equal: 0 };
   });
+  const open = new Map<Target, Contents>();
   for await (const { range, records, next } of readRanges(transfer, ranges)) {
-    for (const record of records) range.comparison.check(record);
+    const contents = open.get(range.target) ?? new Contents(range.target);
+    for (const record of records) contents.check(record);
+    if (next < range.end) open.set(range.target, contents);
+    else open.delete(range.target);
     range.equal += records.length;
-    if (next === range.end) range.comparison.dropBatch();
     progress(records.length, range);
   }
   return ranges;
@@ -133,11 +136,12 @@ async function writeRecords(transfer: Transfer, targets: readonly Target[], star
     unfinished.map(({ target }) => target),
   );
   const write = async ({ target, start }: (typeof unfinished)[number]): Promise<void> => {
-    const contents = new Contents(target, start);
+    const contents = new Contents(target);
     // A batch waits for the one before it, because it would take the offsets of one that has failed.
-    for (;;) {
-      const count = await writer.writeNext(target, contents);
+    for (let offset = start; ;) {
+      const count = await writer.writeNext(target, () => contents.batchFrom(offset));
       if (count === 0) return;
+      offset += count;
       progress(count, target);
     }
   };
