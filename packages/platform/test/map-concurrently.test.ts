@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { caseCount, firstSeed } from '../../../tests/settings/seeds.js';
+import { caseCount, firstSeed } from '@millrace/tests/settings/seeds.js';
 import { mapConcurrently } from '../src/map-concurrently.js';
 
 async function turns(count) {
