@@ -415,7 +415,9 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
 
   /** A handler that goes on before the end may exit the process, so the processed records are committed first. */
   #awaitEnd(ended: Promise<void>): Promise<void> {
-    return this.#core.handlerOffsets.calls.awaitEnd(ended, () => this.#core.commits.autoCommit());
+    const { commits, handlerOffsets } = this.#core;
+    // A commit in a transaction would wait for the handler, which has the producer.
+    return handlerOffsets.calls.awaitEnd(ended, () => (commits.isTransactional ? Promise.resolve() : commits.autoCommit()));
   }
 
   #ensureExactlyOnce(): void {
