@@ -88,7 +88,10 @@ class Story {
       await hooks.after?.(message.offset);
     };
     const deadLetter = 'deadLetter' in options ? { deadLetter: { topic: 'dead', producer } } : {};
-    consumer.run({ transaction: producer, retries: 0, eachMessage, ...options, ...deadLetter }).catch((error) => (service.error = error));
+    const callsPerTransaction = this.oneOf([1, 1, 2, 4]);
+    consumer
+      .run({ transaction: producer, callsPerTransaction, retries: 0, eachMessage, ...options, ...deadLetter })
+      .catch((error) => (service.error = error));
     return service;
   }
 

@@ -33,13 +33,9 @@ const refusals: ReadonlySet<number> = new Set([
 type Partition = NonNullable<ReturnType<RunningNode['node']['partitions']['get']>>;
 
 const oneNode: ClusterShape = { name: '1 node', nodes: [{ id: 1, isController: true, isBroker: true }], firstVoters: [1] };
-const PARTITIONS = 2;
-const topics = new Map([
-  [INPUT_TOPIC, PARTITIONS],
-  [OUTPUT_TOPIC, PARTITIONS],
-  [AUDIT_TOPIC, 1],
-]);
 const CHAOS_MS = 8_000;
+/** The faults must outlast the first rebalance by far to meet open transactions of several calls. */
+const RUN_CHAOS_MS = 20_000;
 const MAX_CALM_MS = 120_000;
 const MAX_EVENTS = 1_000_000;
 const STEP_MS = 250;
@@ -64,11 +60,16 @@ export async function runExactlyOnce(seed: number, options: StoryOptions = {}): 
 /** Most seeds have one node, because they are three times as fast. */
 const nodesOf = (seed: number): 1 | 3 => (seed % 5 < 3 ? 1 : 3);
 
+/** In the other seeds, the workers poll and make their own transactions. */
+const usesRun = (seed: number): boolean => [2, 3, 4].includes(seed % 7);
+
 class ExactlyOnceStory {
   readonly #seed: number;
   readonly #simulation: Simulation;
   readonly #world: ClusterWorld;
   readonly #processing: Processing;
+  /** With the number of their partitions. */
+  readonly #topics: ReadonlyMap<string, number>;
   readonly #chaos: ClusterChaos;
   readonly #upgradesTo: number | null;
   readonly #stable = new WeakMap<Partition, { epoch: number; offset: number }>();
@@ -104,15 +105,23 @@ class ExactlyOnceStory {
       replicationFactor: shape.nodes.length,
       partitions: new Map(),
       group: new GroupLedger('workers'),
-      chaosEndsMs: CHAOS_MS,
+      chaosEndsMs: usesRun(seed) ? RUN_CHAOS_MS : CHAOS_MS,
       isCalmedDown: false,
       clients: [],
       failure: null,
       isWhole: () => notWhole(hosts) === null,
     };
+    // Calls can share a transaction across partitions only if a worker has several.
+    const partitions = usesRun(seed) ? 6 : 2;
+    this.#topics = new Map([
+      [INPUT_TOPIC, partitions],
+      [OUTPUT_TOPIC, partitions],
+      [AUDIT_TOPIC, 1],
+    ]);
     this.#processing = {
       ledger: new ExactlyOnceLedger(),
-      partitions: PARTITIONS,
+      partitions,
+      usesRun: usesRun(seed),
       consumer: groupOptions(random),
       mayBegin: () => this.#hasTopics,
       fed: 0,
@@ -137,7 +146,7 @@ class ExactlyOnceStory {
     processing.isOver = true;
     await this.#until(() => this.#unfinished());
     await this.#simulation.complete(this.#probe(), { maxTimeMs: MAX_CALM_MS, maxEvents: MAX_EVENTS });
-    readFrom(world, 'auditor', [...topics.keys()], processing);
+    readFrom(world, 'auditor', [...this.#topics.keys()], processing);
     await this.#until(() => this.#unread());
     this.#compare();
   }
@@ -168,7 +177,7 @@ class ExactlyOnceStory {
       const { bootstrapServers, replicationFactor } = world;
       const admin = new Admin({ bootstrapServers, platform, requestTimeoutMs: 2_000, defaultApiTimeoutMs: 10_000 });
       const configs = { 'internal.segment.bytes': String(2_000 + platform.random.below(20_000)) };
-      for (const [topic, count] of topics) {
+      for (const [topic, count] of this.#topics) {
         for (let exists = false; !exists;) {
           const made = await responseOrNull(() => admin.createTopics([{ topic, partitions: count, replicationFactor, configs }]));
           const error = made?.[0]?.error ?? null;
@@ -194,7 +203,7 @@ class ExactlyOnceStory {
 
   /** Gives a partition, such as that of a coordinator, another leader while the old one is still there. */
   async #moveLeader(admin: Admin, random: Random): Promise<void> {
-    const names = [...topics.keys(), '__transaction_state', '__consumer_offsets'];
+    const names = [...this.#topics.keys(), '__transaction_state', '__consumer_offsets'];
     const place = { topic: names[random.below(names.length)]!, partition: random.below(2) };
     const first = random.below(3);
     const replicas = [0, 1, 2].map((index) => ((first + index) % 3) + 1);
@@ -252,7 +261,10 @@ class ExactlyOnceStory {
   async #until(missing: () => string | null): Promise<void> {
     const { timeMs: startedMs, events: eventsBefore } = this.#simulation;
     for (let left = missing(); left !== null; left = missing()) {
-      if (this.#simulation.timeMs > startedMs + CHAOS_MS + MAX_CALM_MS || this.#simulation.events > eventsBefore + MAX_EVENTS)
+      if (
+        this.#simulation.timeMs > startedMs + this.#world.chaosEndsMs + MAX_CALM_MS ||
+        this.#simulation.events > eventsBefore + MAX_EVENTS
+      )
         throw new Error(`seed ${this.#seed}: after ${(this.#simulation.timeMs / 1000).toFixed(0)} s: ${left}`);
       await this.#simulation.run({ maxTimeMs: STEP_MS });
     }
@@ -283,7 +295,7 @@ class ExactlyOnceStory {
     const led = new Set<string>();
     for (const { running } of this.#world.hosts)
       for (const { isLeader, name } of running?.node.partitions.all() ?? []) if (isLeader) led.add(name);
-    for (const [topic, count] of topics)
+    for (const [topic, count] of this.#topics)
       for (let index = 0; index < count; index++) if (!led.has(`${topic}-${index}`)) return `${topic}-${index} has no leader`;
     return null;
   }
@@ -301,7 +313,7 @@ class ExactlyOnceStory {
   }
 
   #unread(): string | null {
-    const records = committedCount(this.#logs([...topics.keys()]));
+    const records = committedCount(this.#logs([...this.#topics.keys()]));
     const read = this.#processing.ledger.readCount('auditor');
     return read < records ? `the auditor has read ${read} of ${records} records` : null;
   }
@@ -325,13 +337,13 @@ class ExactlyOnceStory {
 
   #compare(): void {
     const { ledger } = this.#processing;
-    const committed = new Map([...this.#logs([...topics.keys()])].map(([name, log]) => [name, ledger.checkLog(name, log)]));
+    const committed = new Map([...this.#logs([...this.#topics.keys()])].map(([name, log]) => [name, ledger.checkLog(name, log)]));
     ledger.checkCounts(committed.values());
     for (const [name, records] of committed) {
       ledger.checkReader('auditor', name, records);
       if (!name.startsWith(INPUT_TOPIC)) ledger.checkReader('reader', name, records);
     }
-    for (let index = 0; index < PARTITIONS; index++) {
+    for (let index = 0; index < this.#processing.partitions; index++) {
       const input = `${INPUT_TOPIC}-${index}`;
       for (const output of [`${OUTPUT_TOPIC}-${index}`, `${AUDIT_TOPIC}-0`])
         checkOutputs(input, committed.get(input)!, output, committed.get(output)!);

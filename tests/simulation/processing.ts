@@ -2,11 +2,12 @@
  * The clients of exactly-once processing: a feeder that writes input in transactions, workers that copy it as the guide of the consumer
  * describes, and a reader of the results. Workers crash, pause, and return after another process took over their transactional ID.
  */
-import { Consumer, type ConsumerOptions } from '@millrace/consumer';
+import { Consumer, type ConsumerOptions, type ConsumerRecord, type HandlerTransaction, type MessageProcessing } from '@millrace/consumer';
 import { NetworkError } from '@millrace/platform';
 import type { SimulatedNode } from '@millrace/platform/simulated';
 import { Producer, TransactionError, type Transaction } from '@millrace/producer';
 import { KafkaError } from '@millrace/protocol';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { type ExactlyOnceLedger, outputOf } from './exactly-once-ledger.js';
 import { clientNode, go, isCalm, pause, pick, type World } from './world.js';
 
@@ -22,6 +23,8 @@ const MAX_INPUTS = 200;
 export interface Processing {
   readonly ledger: ExactlyOnceLedger;
   readonly partitions: number;
+  /** Whether the workers leave their transactions to `run`. */
+  readonly usesRun?: boolean;
   readonly consumer: Partial<ConsumerOptions>;
   readonly mayBegin: () => boolean;
   fed: number;
@@ -206,10 +209,54 @@ export class Worker {
     });
     consumer.subscribe(INPUT_TOPIC);
     try {
-      while (!this.#processing.isOver) if (!(await this.#copy(node, consumer, producer))) return;
+      while (!this.#processing.isOver)
+        if (!(await (this.#processing.usesRun === true ? this.#run(node, consumer, producer) : this.#copy(node, consumer, producer))))
+          return;
     } finally {
       await producer.close({ timeoutMs: random.below(2_000) });
       await consumer.close({ timeoutMs: random.below(2_000) });
+    }
+  }
+
+  /** Runs until a stop at a random time, with calls that fail, pause their partition or are slow. Returns false as `#copy` does. */
+  async #run({ platform }: SimulatedNode, consumer: Consumer, producer: Producer): Promise<boolean> {
+    const { random } = platform;
+    const happens = (oneIn: number): boolean => random.below(oneIn) === 0;
+    const copy = async (
+      records: readonly ConsumerRecord[],
+      call: Pick<MessageProcessing, 'pause'> & { transaction: HandlerTransaction<Transaction> },
+    ) => {
+      const name = this.#processing.ledger.begin();
+      for (const { topic, partition, offset } of records) {
+        const value = outputOf(name, `${topic}-${partition}`, offset);
+        void call.transaction.send({ topic: OUTPUT_TOPIC, partition, value });
+        void call.transaction.send({ topic: AUDIT_TOPIC, partition: 0, value });
+      }
+      // This failure shows only in a later call, or at the commit.
+      if (happens(30)) void call.transaction.send({ topic: OUTPUT_TOPIC, partition: 99, value: name });
+      if (happens(20)) platform.timers.schedule(random.below(1_000), call.pause());
+      if (happens(3)) await pause(platform, random.below(!isCalm(this.#world) && happens(10) ? 8_000 : 40));
+      if (happens(15)) throw new Unwanted();
+    };
+    allowLoggedErrors(/^a record could not be processed .*close this producer/);
+    const stop = platform.timers.schedule(random.below(20_000), () => void consumer.stop());
+    try {
+      await consumer.run({
+        transaction: producer,
+        callsPerTransaction: [1, 3, 100, 100][random.below(4)]!,
+        retries: 1_000,
+        retryBackoffMaxMs: 1_000,
+        stopTimeoutMs: random.below(3_000),
+        ...(random.below(2) === 0
+          ? { eachMessage: (call) => copy([call.message], call) }
+          : { eachBatch: (call) => copy(call.messages, call) }),
+      });
+      return true;
+    } catch (error) {
+      if (error instanceof TransactionError && error.isFatal) return false;
+      throw error;
+    } finally {
+      stop.cancel();
     }
   }
 

@@ -22,6 +22,8 @@ test.each<[string, unknown]>([
   ['readAheadBytes needs recordsConcurrentlyProcessed', { eachMessage, readAheadBytes: 5 }],
   ['transaction: expected a Producer with a transactionalId', { eachMessage, transaction: {} }],
   ['cannot be used with transaction', { eachMessage, transaction: producer, partitionsConcurrentlyProcessed: 2 }],
+  ['callsPerTransaction needs transaction', { eachMessage, callsPerTransaction: 10 }],
+  ['callsPerTransaction=0: expected a whole number of at least 1', { eachMessage, transaction: producer, callsPerTransaction: 0 }],
   ['retryTopics needs the same producer in deadLetter', { eachMessage, transaction: { ...producer }, retryTopics, deadLetter }],
   ['retryTopics: expected a list', { eachMessage, retryTopics: 'retry', deadLetter }],
   ['retryTopics needs deadLetter', { eachMessage, retryTopics }],

@@ -79,6 +79,40 @@ test('commits the offset after the last record of a batch', async () => {
   expect(producer.results).toEqual([{ values: ['sum'], offsets: [3] }]);
 });
 
+test.each([
+  [2, 0, [[0, 1], [2]]],
+  [100, 0, [[0, 1, 2]]],
+  [100, 49, [[0, 1, 2]]],
+  [100, 51, [[0, 1], [2]]],
+  [100, 101, [[0], [1], [2]]],
+])('with callsPerTransaction=%i, calls of %i ms share the transactions %j', async (callsPerTransaction, callMs, expected) => {
+  const producer = new RecordingProducer();
+  await ran(producer, (world) => ({
+    callsPerTransaction,
+    eachMessage: (processing) => world.wait(callMs).then(() => copy.eachMessage(processing)),
+  }));
+  expect(producer.results).toEqual(expected.map((values) => ({ values, offsets: [values.at(-1)! + 1] })));
+});
+
+test('repeats the calls of a failed transaction singly, and counts only the failures after that', async () => {
+  const producer = new RecordingProducer();
+  const calls: string[] = [];
+  const eachMessage = ({ message, attempt, transaction }) => {
+    calls.push(`${message.offset}/${attempt}`);
+    if (message.offset === 1 && attempt === 1) throw new Error('no');
+    return copy.eachMessage({ message, transaction });
+  };
+  await ran(producer, () => ({ callsPerTransaction: 100, retries: 1, eachMessage }));
+  expect([calls, producer.results]).toEqual([['0/1', '1/1', '0/1', '1/1', '1/2', '2/1'], eachInItsOwn]);
+});
+
+test('ends the run with a fatal error of a shared transaction, without repeating a call', async () => {
+  const producer = new RecordingProducer();
+  producer.failures.push(Object.assign(new KafkaError(ErrorCode.PRODUCER_FENCED, 'fenced'), { isFatal: true }));
+  await expect(ran(producer, () => ({ ...copy, callsPerTransaction: 100 }))).rejects.toThrow('fenced');
+  expect(producer.results).toEqual([]);
+});
+
 test('begins an empty transaction before the first record, which fences a crashed predecessor', async () => {
   const producer = new RecordingProducer();
   await ran(producer, () => copy);

@@ -30,7 +30,7 @@ const mailer = blockWith('docs/guides/queues.md', "groupId: 'mailer'").code;
 const tax = blockWith('docs/guides/exactly-once.md', "groupId: 'sales-tax'").code;
 const audit = consuming("groupId: 'sales-audit'");
 const CLOSE_CONSUMER = 'consumer.close({ timeoutMs: 20_000 })';
-/** A transaction that a pause or a slow handler keeps open for a minute ends its producer. */
+/** A transaction that a pause or a slow handler keeps open for a minute ends its producer, unless `run` has made it. */
 const timedOut = ['PRODUCER_FENCED', 'INVALID_TXN_STATE'];
 
 /** Programs that were written for release 0.4 have this form. */
@@ -67,8 +67,8 @@ try {
 const ofBilling = { groupId: 'sales-billing', input: 'sales', deadLetters: 'sales.dead' };
 const ofMailer = { groupId: 'mailer', input: 'mails', isShared: true, limitsShutdown: true };
 const ofAudit = { groupId: 'sales-audit', input: 'sales', limitsShutdown: true };
-const ofTax = { groupId: 'sales-tax', input: 'sales', results: { topic: 'sales.copied', prefix: '' }, mayExitWith: timedOut };
-const ofInvoices = { groupId: 'invoices', input: 'orders', results: { topic: 'invoices', prefix: 'invoice for ' }, mayExitWith: timedOut };
+const ofTax = { groupId: 'sales-tax', input: 'sales', results: { topic: 'sales.copied', prefix: '' } };
+const ofInvoices = { groupId: 'invoices', input: 'orders', results: { topic: 'invoices', prefix: 'invoice for ' } };
 
 export const recipes: readonly Recipe[] = [
   { name: 'dead letters', code: billing, ...ofBilling, limitsShutdown: true },
@@ -124,7 +124,7 @@ export const recipes: readonly Recipe[] = [
     ...ofInvoices,
     limitsShutdown: true,
   },
-  { name: 'exactly once by hand', code: handWrittenTransactions, ...ofInvoices },
+  { name: 'exactly once by hand', code: handWrittenTransactions, ...ofInvoices, mayExitWith: timedOut },
   { name: 'a share worker', code: mailer, ...ofMailer },
   {
     name: 'a share worker that closes both clients at once',

@@ -3,8 +3,10 @@ import type { ConsumerRecord, PolledRecords } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
 import type { Task } from './lane.js';
 import { RecordLane, type LaneCall, type RunParts } from './record-lane.js';
+import type { AddCall } from './run-transactions.js';
+import type { SharingLane } from './shared-transactions.js';
 
-export class OrderedLane extends RecordLane {
+export class OrderedLane extends RecordLane implements SharingLane {
   readonly #polled: PolledRecords;
   #list: readonly ConsumerRecord[] | null = null;
   readonly #abort = new AbortController();
@@ -12,6 +14,8 @@ export class OrderedLane extends RecordLane {
   #next = 0;
   /** How many records directly before it went to another topic. The application never commits those. */
   #givenUp = 0;
+  /** How many records from `#next` on are in a shared transaction that has not ended. */
+  #ahead = 0;
 
   constructor(run: RunParts, state: PartitionState, polled: PolledRecords) {
     super(run, state);
@@ -32,8 +36,36 @@ export class OrderedLane extends RecordLane {
     return this.#next >= this.#polled.length || this.state.isPaused || !this.state.isAssigned;
   }
 
+  get readyRecord(): ConsumerRecord | undefined {
+    const { shared } = this.run;
+    if (shared === null || this.isDone || this.isStopping || this.delay !== null) return undefined;
+    const record = this.#records[this.#next + this.#ahead];
+    return record !== undefined && this.isDue(record) && shared.accepts(this.state, record) ? record : undefined;
+  }
+
   nextTask(): Task | null {
-    return this.running > 0 || this.delay !== null ? null : this.taskOf(this.#abort, (call) => this.#process(call));
+    if (this.running > 0 || this.delay !== null) return null;
+    const record = this.readyRecord;
+    if (record === undefined) return this.taskOf(this.#abort, (call) => this.#process(call));
+    return () => this.run.shared!.run(this, record, this.newCall(this.#abort));
+  }
+
+  async callAhead(around: AddCall, maxRecords: number): Promise<unknown> {
+    const call = this.newCall(this.#abort);
+    call.around = around;
+    const isBatch = this.run.settings.eachMessage === undefined;
+    const start = this.#next + this.#ahead;
+    const records = this.#records.slice(start, start + (isBatch ? maxRecords : 1));
+    this.#ahead += records.length;
+    return isBatch ? this.#callForBatch(records, call) : this.eachMessage(records[0]!, this.newRetries(), call);
+  }
+
+  settle(isCommitted: boolean): void {
+    if (isCommitted && this.#ahead > 0) {
+      this.#next += this.#ahead;
+      this.#givenUp = 0;
+    }
+    this.#ahead = 0;
   }
 
   override onEnd(): void {
@@ -48,7 +80,7 @@ export class OrderedLane extends RecordLane {
   async #process(call: LaneCall): Promise<void> {
     const { slice, settings } = this.run;
     const retries = this.newRetries();
-    while (!this.isDone && !this.isStopping) {
+    while (!this.isDone && !this.isStopping && this.readyRecord === undefined) {
       const record = this.firstUnprocessed!;
       if (this.postponeUntilDue(record)) return;
       try {
@@ -69,17 +101,20 @@ export class OrderedLane extends RecordLane {
   }
 
   async #eachBatch(call: LaneCall): Promise<void> {
+    const end = Math.min(this.#records.length, this.#next + (this.run.transactions?.batchLimit.maxRecords ?? Infinity));
+    await this.#callForBatch(this.#records.slice(this.#next, end), call);
+    this.#next = end;
+  }
+
+  #callForBatch(messages: ConsumerRecord[], call: LaneCall): unknown {
     const { topic, partition } = this.state;
     const { eachBatch } = this.run.settings;
-    const end = Math.min(this.#records.length, this.#next + (this.run.transactions?.batchLimit.maxRecords ?? Infinity));
-    const messages = this.#records.slice(this.#next, end);
     const resolveOffset = (offset: number): void => {
       if (this.run.transactions !== null)
         throw new TypeError('resolveOffset: cannot be used with transaction, which commits the whole batch or nothing');
       while (this.firstUnprocessed !== undefined && this.firstUnprocessed.offset <= offset) this.#next++;
     };
     const processing = { topic, partition, signal: call.signal, pause: this.pause, messages, resolveOffset };
-    await this.run.spans.around(messages, () => this.callHandler(call, messages, eachBatch!, processing));
-    this.#next = end;
+    return this.run.spans.around(messages, () => this.callHandler(call, messages, eachBatch!, processing));
   }
 }

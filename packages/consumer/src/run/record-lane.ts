@@ -15,9 +15,11 @@ import { timedOutCall, type HandlerOffsets } from './handler-offsets.js';
 import { withHandlerTimeout } from './handler-timeout.js';
 import { handlerRetries, Lane, stuckProblem, type HandlerRetries, type Task } from './lane.js';
 import type { BatchProcessing, RunSettings } from './run-options.js';
-import type { HandlerTransaction, RunTransactions, TransactionCall } from './run-transactions.js';
+import type { AddCall, HandlerTransaction, RunTransactions } from './run-transactions.js';
 import type { Runner } from './runner.js';
+import type { SharedTransactions } from './shared-transactions.js';
 import type { SlowCalls, WatchedCall } from './slow-calls.js';
+import type { TransactionCall } from './transaction-content.js';
 
 const resolved = Promise.resolve();
 
@@ -34,6 +36,8 @@ export interface RunParts {
   readonly departure: Departure;
   readonly offsets: HandlerOffsets;
   readonly transactions: RunTransactions | null;
+  /** Null unless `callsPerTransaction` is above 1. */
+  readonly shared: SharedTransactions | null;
   readonly slowCalls: SlowCalls;
 }
 
@@ -46,6 +50,8 @@ export class LaneCall implements TransactionCall, WatchedCall {
   watchedOffset = -1;
   checks = 0;
   interruption: Interruption | null = null;
+  /** Adds the call to an open transaction. Null if it gets one of its own. */
+  around: AddCall | null = null;
   readonly #lane: Lane;
 
   constructor(lane: Lane, member: Committer, signal: AbortSignal) {
@@ -101,8 +107,16 @@ export abstract class RecordLane extends Lane {
     return leftMs > 0;
   }
 
+  protected isDue(record: ConsumerRecord): boolean {
+    return this.#dueInMs(record) <= 0;
+  }
+
+  protected newCall(abort: AbortController): LaneCall {
+    return new LaneCall(this, this.#member, abort.signal);
+  }
+
   protected taskOf(abort: AbortController, process: (call: LaneCall) => Promise<void>): Task {
-    const call = new LaneCall(this, this.#member, abort.signal);
+    const call = this.newCall(abort);
     return () => this.run.offsets.calls.run(call, () => process(call), call.scope);
   }
 
@@ -118,11 +132,14 @@ export abstract class RecordLane extends Lane {
     // To await `undefined` would make a promise for each record, and promises are slow in an asynchronous context.
     if (transactions === null) return this.#attempt(call, first, handler, given) ?? resolved;
     // The time limit leaves out the commit: a retry after a commit with an unknown outcome could write the results twice.
-    return transactions.around(call, [records].flat(), async (transaction) => {
+    const work = async (transaction: HandlerTransaction): Promise<void> => {
       await this.#attempt(call, first, handler, { ...given, transaction });
       // A commit that waits for the end of an outage is not a slow handler.
       this.run.slowCalls.end(call);
-    });
+    };
+    if (call.around === null) return transactions.around(call, [records].flat(), work);
+    // Only the running handler counts as a call. One that awaits `stop` would otherwise wait for the earlier ones, and they for it.
+    return call.around(call, [records].flat(), (transaction) => this.run.offsets.calls.run(call, () => work(transaction), call.scope));
   }
 
   #attempt<Given extends Partial<BatchProcessing>>(

@@ -9,6 +9,7 @@ import { LaneCall, type RunParts } from './record-lane.js';
 import type { RunStrategy } from './run-loop.js';
 import { RunTransactions } from './run-transactions.js';
 import { Runner } from './runner.js';
+import { SharedTransactions } from './shared-transactions.js';
 import { SlowCalls } from './slow-calls.js';
 
 export function recordStrategy(
@@ -31,6 +32,9 @@ export function recordStrategy(
   const { groupId } = parts.consumerSettings;
   const transactions =
     producer === undefined ? null : new RunTransactions({ producer, core, client, groupId, stopTimeoutMs, isEnding, onFatal });
+  const { callsPerTransaction } = parts.settings;
+  const sharing = { runner, platform: parts.platform, slice, callsPerTransaction, isEnding, onFatal };
+  const shared = transactions === null || callsPerTransaction === 1 ? null : new SharedTransactions({ ...sharing, transactions });
   commits.transactions = transactions;
   commits.isInUse ||= commits.isTransactional;
   transactions?.prepare();
@@ -44,7 +48,7 @@ export function recordStrategy(
     limitMs: parts.consumerSettings.maxPollIntervalMs,
     calls: () => offsets.calls.running.filter((call) => call instanceof LaneCall).filter((call) => !call.isAbandoned),
   });
-  const run: RunParts = { ...parts, runner, slice, spans, commits, departure, offsets, transactions, slowCalls };
+  const run: RunParts = { ...parts, runner, slice, spans, commits, departure, offsets, transactions, shared, slowCalls };
   return {
     runner,
     onRecords(records) {

@@ -56,6 +56,8 @@ export interface RunOptions<Transaction extends RunTransaction = never> {
   eachBatch?: (processing: BatchProcessing & InTransaction<Transaction>) => unknown;
   /** A producer with a `transactionalId`. Each call of the handler runs in a transaction that also commits the offsets of its records. */
   transaction?: TransactionalProducer<Transaction>;
+  /** Default 1. Above that, the calls that are ready share a transaction. If it fails, they are repeated one by one. */
+  callsPerTransaction?: number | undefined;
   /** Default 1. */
   partitionsConcurrentlyProcessed?: number;
   /** Default 1. Above that, only records with the same key in the same partition stay in order. */
@@ -96,6 +98,13 @@ export const runOptionTable: OptionTable<RunOptions> = {
     type: 'Producer',
     about:
       'Runs each call in a transaction that also commits its offsets: [exactly once](../../docs/guides/consuming.md#process-each-record-exactly-once).',
+  },
+  callsPerTransaction: {
+    type: 'number',
+    default: 1,
+    min: 1,
+    about:
+      'With `transaction`: the maximum number of calls that [share one](../../docs/guides/exactly-once.md#several-calls-in-one-transaction).',
   },
   partitionsConcurrentlyProcessed: {
     type: 'number',
@@ -171,6 +180,7 @@ export interface RunSettings {
   eachMessage: RunOptions['eachMessage'];
   eachBatch: RunOptions['eachBatch'];
   transaction: TransactionalProducer | undefined;
+  callsPerTransaction: number;
   partitionsConcurrentlyProcessed: number;
   recordsConcurrentlyProcessed: number;
   readAheadBytes: number;
@@ -214,10 +224,13 @@ export function runSettings(options: RunOptions): RunSettings {
     throw new TypeError('run: recordsConcurrentlyProcessed limits the calls of all partitions; leave out partitionsConcurrentlyProcessed');
   if (options.readAheadBytes !== undefined && options.recordsConcurrentlyProcessed === undefined)
     throw new TypeError('run: readAheadBytes needs recordsConcurrentlyProcessed');
+  if (options.callsPerTransaction !== undefined && options.transaction === undefined)
+    throw new TypeError('run: callsPerTransaction needs transaction');
   return {
     eachMessage,
     eachBatch,
     transaction: checkedTransaction(options),
+    callsPerTransaction: number('callsPerTransaction'),
     partitionsConcurrentlyProcessed: number('partitionsConcurrentlyProcessed'),
     recordsConcurrentlyProcessed,
     readAheadBytes: number('readAheadBytes'),

@@ -3,7 +3,7 @@
  * also move without a call: at the start, and past markers and aborted records. The automatic commits send those in transactions too.
  */
 import type { Committer, NetworkClient, OffsetToCommit, SignalOptions } from '@millrace/network-client';
-import { onAbort, waitForFarewell } from '@millrace/network-client/internal';
+import { waitForFarewell } from '@millrace/network-client/internal';
 import { sleep } from '@millrace/platform/internal/waiting';
 import { KafkaError } from '@millrace/protocol';
 import type { ConsumerCore } from '../consumer-core.js';
@@ -12,16 +12,9 @@ import type { PartitionState } from '../partition-state.js';
 import { isMissing, isRecreated } from '../topic-ids.js';
 import { BatchLimit } from './batch-limit.js';
 import { errorText } from './dead-letter.js';
-import {
-  hasTimeoutCode,
-  interruptionOf,
-  isOutage,
-  isOutcomeUnknown,
-  verdictOn,
-  type Interruption,
-  type TransactionStatus,
-} from './failure-policy.js';
+import { hasTimeoutCode, interruptionOf, isOutage, isOutcomeUnknown, verdictOn, type TransactionStatus } from './failure-policy.js';
 import type { AsMember, HandlerCall } from './handler-offsets.js';
+import { TransactionContent, type TransactionCall } from './transaction-content.js';
 
 /** What `run` needs of a transaction. Those of `@millrace/producer` have it. */
 export interface RunTransaction {
@@ -45,11 +38,10 @@ export type HandlerTransaction<Transaction extends RunTransaction = RunTransacti
 /** A short `stopTimeoutMs` must still leave time for the requests of a commit. */
 const MIN_COMMIT_WAIT_MS = 3_000;
 
-export interface TransactionCall extends HandlerCall {
-  readonly signal: AbortSignal;
-  /** Set at each failure of the call's transaction. */
-  interruption: Interruption | null;
-}
+type TransactionWork = (transaction: HandlerTransaction) => unknown;
+
+/** Runs `work` for these records in a transaction. */
+export type AddCall = (call: TransactionCall, records: readonly ConsumerRecord[], work: TransactionWork) => Promise<void>;
 
 interface OffsetSource {
   groupMetadata(): Committer & { readonly groupId: string | null };
@@ -63,7 +55,7 @@ export interface TransactionParts {
   readonly client: NetworkClient;
   readonly groupId: string | null;
   readonly stopTimeoutMs: number;
-  isEnding(): boolean;
+  readonly isEnding: () => boolean;
   /** The producer cannot run transactions. */
   onFatal(error: unknown): void;
 }
@@ -104,41 +96,46 @@ export class RunTransactions {
   }
 
   /** Runs one call in a transaction of its own. */
-  around(call: TransactionCall, records: readonly ConsumerRecord[], work: (transaction: HandlerTransaction) => unknown): Promise<void> {
-    const { producer, client } = this.#parts;
-    const { clock } = client.platform;
-    const { topic, partition, offset, leaderEpoch } = records.at(-1)!;
+  around(call: TransactionCall, records: readonly ConsumerRecord[], work: TransactionWork): Promise<void> {
+    return this.transact(call, (add) => add(call, records, work));
+  }
+
+  /** Commits the calls that `fill` adds, one after the other, with the offsets after their records. A failure is noted in `first`. */
+  transact(first: TransactionCall, fill: (add: AddCall) => Promise<void>): Promise<void> {
     return this.#inTurn(async () => {
-      const abandon = new AbortController();
+      const content = new TransactionContent(first, this.#parts.isEnding);
+      const { clock } = this.#parts.client.platform;
       let begun: { readonly atMs: number; readonly timeoutMs: number; readonly status: TransactionStatus | undefined } | undefined;
-      let isCommitting = false;
-      // The transaction of an abandoned call would block the producer. A commit must get its outcome, or no other transaction can begin.
-      const forget = onAbort(call.signal, () => {
-        if (!isCommitting || this.#parts.isEnding()) abandon.abort(call.signal.reason);
-      });
       const transact = async (transaction: RunTransaction): Promise<void> => {
-        begun = { atMs: clock.monotonic(), timeoutMs: transaction.timeoutMs ?? Infinity, status: transaction.supervise?.() };
-        await work({ send: transaction.send.bind(transaction), sendBatch: transaction.sendBatch.bind(transaction) });
-        const offsets = [{ topic, partition, offset: offset + 1, leaderEpoch }];
-        await this.#sendOffsets(transaction, call, offsets);
-        isCommitting = true;
-        await this.#commit(transaction, [call.state], offsets);
-        this.batchLimit.onCommitted(records.length, clock.monotonic() - begun.atMs, begun.timeoutMs);
+        const status = transaction.supervise?.();
+        begun = { atMs: clock.monotonic(), timeoutMs: transaction.timeoutMs ?? Infinity, status };
+        const given = { send: transaction.send.bind(transaction), sendBatch: transaction.sendBatch.bind(transaction) };
+        await fill(async (call, records, work) => {
+          // A send of an earlier call has failed, so this call would be in vain.
+          if (status?.failure) throw status.failure;
+          await content.add(call, records, () => work(given));
+        });
+        const { states, offsets } = content;
+        if (states.length === 0) return;
+        await this.#sendOffsets(transaction, content, offsets);
+        content.isCommitting = true;
+        await this.#commit(transaction, states, offsets);
+        this.batchLimit.onCommitted(content.records, clock.monotonic() - begun.atMs, begun.timeoutMs);
       };
       try {
-        await producer.transaction(transact, { signal: abandon.signal });
+        await this.#parts.producer.transaction(transact, { signal: content.signal });
       } catch (thrown) {
         const status = begun?.status;
         // Only the abort has shown whether the producer can continue.
         const error = hasTimeoutCode(thrown) && verdictOn(status?.failure) === 'fatal' ? status!.failure : thrown;
-        if (begun === undefined) call.interruption = isOutage(error) ? 'outage' : null;
-        else call.interruption = status === undefined ? null : interruptionOf(status);
+        if (begun === undefined) first.interruption = isOutage(error) ? 'outage' : null;
+        else first.interruption = status === undefined ? null : interruptionOf(status);
         if (begun !== undefined && status?.wasUnanswered !== true)
-          this.batchLimit.onFailed(error, records.length, clock.monotonic() - begun.atMs, begun.timeoutMs);
+          this.batchLimit.onFailed(error, content.records, clock.monotonic() - begun.atMs, begun.timeoutMs);
         this.#afterFailure();
         throw error;
       } finally {
-        forget();
+        content.close();
       }
     });
   }

@@ -67,6 +67,11 @@ export class Runner implements MemoryUser {
     }
   }
 
+  /** Begins a task that is a part of a running one, and so needs no capacity. */
+  join(lane: Lane, task: Task): void {
+    void this.#work(lane, task);
+  }
+
   /** The partition may have a task again. */
   offer(state: PartitionState): void {
     const lane = this.lanes.get(state);

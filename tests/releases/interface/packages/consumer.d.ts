@@ -271,6 +271,7 @@ interface RunOptions<Transaction extends RunTransaction = never> {
   eachMessage?: (processing: MessageProcessing & InTransaction<Transaction>) => unknown;
   eachBatch?: (processing: BatchProcessing & InTransaction<Transaction>) => unknown;
   transaction?: TransactionalProducer<Transaction>;
+  callsPerTransaction?: number | undefined;
   partitionsConcurrentlyProcessed?: number;
   recordsConcurrentlyProcessed?: number;
   readAheadBytes?: number;

@@ -82,7 +82,7 @@ interface MillraceParserOptions {
   keepBinary?: boolean;
   maxMessageSize?: number;
 }
-interface MillraceRunOptions extends Omit<RunOptions, 'eachMessage' | 'eachBatch' | 'transaction' | 'stopAtEnd' | 'signal' | 'deadLetter'> {
+interface MillraceRunOptions extends Omit<RunOptions, 'eachMessage' | 'eachBatch' | 'transaction' | 'callsPerTransaction' | 'stopAtEnd' | 'signal' | 'deadLetter'> {
   deadLetter?: Pick<DeadLetterOptions, 'topic'> & Partial<DeadLetterOptions>;
 }
 declare class MillraceServer extends Server implements CustomTransportStrategy {
