@@ -33,6 +33,7 @@ import { Lookups } from './lookups.js';
 import { PartitionState } from './partition-state.js';
 import { LONGEST_SLEEP_MS } from './poller.js';
 import { feeds, recordLoop, type RecordFeed } from './record-feed.js';
+import { warnOfMissingTopic } from './run/dead-letter.js';
 import { RUN_HAS_ENDED } from './run/departure.js';
 import { outsideHandler } from './run/handler-calls.js';
 import { recordStrategy } from './run/record-strategy.js';
@@ -242,9 +243,11 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#readOn();
     const parts = { settings, consumerSettings: this.#settings, consumer: this, platform: this.#client.platform };
     const polls = { timeoutMs: LONGEST_SLEEP_MS, maxRecords: this.#settings.maxPollRecords, signal: settings.signal };
+    const endCheck = warnOfMissingTopic(this, settings.deadLetter, parts.platform.logger);
     try {
       await this.#core.runs.run(recordStrategy(this.#core, this.#client, parts), polls);
     } finally {
+      endCheck();
       // Programs stop their broker, or exit, after this: the offsets must be committed by then.
       await this.#closing;
     }

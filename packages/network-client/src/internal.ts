@@ -15,6 +15,7 @@ export { recordOutputs, recordScopes, serialized, type RecordOutputs } from './p
 export { beforeExit, ChangeSignal, waitForFarewell } from './waits.js';
 export { withTimeout } from '@millrace/platform/internal/waiting';
 export { leaveGroup } from './leave-group.js';
+export { isTopicMissing } from './missing-topic.js';
 export { pacedRefresh } from './paced-refresh.js';
 export { CommitTopics, fetchStoredOffsets, type IdentifiedOffset } from './committed-offsets.js';
 export { CallContext, RunningCalls } from './running-calls.js';

@@ -11,7 +11,7 @@ import {
   type SignalOptions,
   type TracedRecord,
 } from '@millrace/network-client';
-import { abortable, checkHealth, checkSignal, onAbort, serialized, signalOf } from '@millrace/network-client/internal';
+import { abortable, checkHealth, checkSignal, isTopicMissing, onAbort, serialized, signalOf } from '@millrace/network-client/internal';
 import { warn } from '@millrace/platform/internal/warnings';
 import { BATCH_HEADER_BYTES, codecByName, encodeRecordSize, ErrorCode, KafkaError, partitionForKey } from '@millrace/protocol';
 import type { BlockedRecords } from './blocked-records.js';
@@ -206,6 +206,11 @@ export class Producer<K = Data, V = Data> {
     return checkHealth(this.#client, options, () =>
       this.#core.transaction?.isFatal === true ? [{ code: 'PRODUCER_FAILED', text: this.#core.transaction.obstacle.message }] : [],
     );
+  }
+
+  /** @internal Whether this producer's cluster is known to lack the topic, and not to create it. For the dead letters of a consumer. */
+  isTopicMissing(topic: string, signal: AbortSignal): Promise<boolean> {
+    return isTopicMissing(this.#client.settings, topic, signal);
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

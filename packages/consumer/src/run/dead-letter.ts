@@ -1,6 +1,7 @@
 /** Records that could not be processed, as they are written to a retry topic or a dead-letter topic. */
 import { valueText } from '@millrace/config/internal/options';
-import { isError, type LogFields, type Platform } from '@millrace/platform';
+import { isError, type LogFields, type Logger, type Platform } from '@millrace/platform';
+import { warn } from '@millrace/platform/internal/warnings';
 import type { RecordHeader } from '@millrace/protocol';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { ProcessSpans } from '../process-spans.js';
@@ -69,6 +70,8 @@ export interface FailureRoute {
 /** The names follow those of Kafka Connect (`__connect.errors.topic`) and Kafka Streams. */
 const HEADER_PREFIX = '__consumer.errors.';
 const decoder = new TextDecoder();
+/** The topic that was last checked for each consumer, so that a program with many short runs does not connect again for each. */
+const checkedTopics = new WeakMap<object, string>();
 
 /** @throws TypeError */
 export function checkDeadLetter(deadLetter: DeadLetterOptions): void {
@@ -76,6 +79,24 @@ export function checkDeadLetter(deadLetter: DeadLetterOptions): void {
     throw new TypeError('run: deadLetter: expected { topic, producer }');
   if (typeof deadLetter.producer !== 'function' && typeof deadLetter.producer?.send !== 'function')
     throw new TypeError(`run: deadLetter.producer: expected a Producer or a function, got ${valueText(deadLetter.producer)}`);
+}
+
+/** Checks in the background. Only a `Producer` shows which cluster gets the dead letters. Returns a function that ends the check. */
+export function warnOfMissingTopic(consumer: object, deadLetter: DeadLetterOptions | undefined, logger: Logger): () => void {
+  const producer = deadLetter?.producer as { isTopicMissing?(topic: string, signal: AbortSignal): Promise<boolean> } | undefined;
+  if (typeof producer?.isTopicMissing !== 'function' || checkedTopics.get(consumer) === deadLetter!.topic) return () => {};
+  const { topic } = deadLetter!;
+  const abort = new AbortController();
+  const onResult = (isMissing: unknown): void => {
+    checkedTopics.set(consumer, topic);
+    if (isMissing !== true) return;
+    const message =
+      'the dead-letter topic is missing, and the cluster creates no topics, so the first dead letter will end the run. Create the topic';
+    warn(logger, 'MLR_DEAD_LETTER_MISSING', message, { fields: { topic } });
+  };
+  // A mock of a producer has this method too, and returns no promise.
+  Promise.resolve(producer.isTopicMissing(topic, abort.signal)).then(onResult, () => {}); // the run does not need the result
+  return () => abort.abort();
 }
 
 /** Writes the record to the retry topic, or else to the dead-letter topic. @throws the record's error if it has nowhere to go, or that of the write */

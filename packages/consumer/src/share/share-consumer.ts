@@ -35,6 +35,7 @@ import { ConsumerRecords, type ConsumerRecord, type PollProgress } from '../cons
 import { HeartbeatMember, type PartitionAssignment, type TopicIdPartitions } from '../group/heartbeat-member.js';
 import { TopicNames } from '../group/topic-names.js';
 import { ProcessSpans } from '../process-spans.js';
+import { warnOfMissingTopic } from '../run/dead-letter.js';
 import { IDLE_AFTER_RUN_MS, LEAVE_DELAY_MS, RUN_HAS_ENDED } from '../run/departure.js';
 import { HandlerCalls } from '../run/handler-calls.js';
 import { isCalledByStream } from '../stream-caller.js';
@@ -290,8 +291,10 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#runner = runner;
     this.#isStopping = false;
     const forgetSignal = onAbort(signal, () => void this.stop());
+    const endCheck = warnOfMissingTopic(this, runner.settings.deadLetter, this.#client.platform.logger);
     const running = this.#run(runner).finally(() => {
       this.#runner = null;
+      endCheck();
       forgetSignal();
       // Each release counts as a delivery, so the fetched records are kept for a run or poll that follows at once.
       if (this.#closing === null) this.#departure = this.#client.platform.timers.schedule(LEAVE_DELAY_MS, () => void this.#leaveAfterRun());

@@ -1,0 +1,32 @@
+/** Finds out whether a topic is missing for good, without a trace in the client that needs it. */
+import { ErrorCode } from '@millrace/protocol';
+import { describeConfigsApi } from '@millrace/protocol/messages/describe-configs';
+import { leveledLogger } from './client-logger.js';
+import type { ClientSettings } from './client-options.js';
+import { NetworkClient } from './network-client.js';
+import { onAbort } from './signals.js';
+
+const AUTO_CREATE = 'auto.create.topics.enable';
+const BROKER_RESOURCE = 4;
+
+/**
+ * True only if a broker says both that the topic does not exist and that it creates none. It uses connections of its own, because an open
+ * one would keep a program alive that never closes its unused producer. @throws NetworkError or KafkaError, without a retry
+ */
+export async function isTopicMissing(settings: ClientSettings, topic: string, signal: AbortSignal): Promise<boolean> {
+  const { platform } = settings;
+  const client = new NetworkClient({ ...settings, platform: { ...platform, logger: leveledLogger(platform.logger, 'silent') } });
+  const forget = onAbort(signal, () => client.close());
+  try {
+    const { topics, brokers } = await client.metadata.ask({ topics: [topic], allowAutoTopicCreation: false });
+    const [broker] = brokers;
+    if (topics[0]?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || broker === undefined) return false;
+    const resources = [{ resourceType: BROKER_RESOURCE, resourceName: String(broker.nodeId), configurationKeys: [AUTO_CREATE] }];
+    const connection = await client.connection(broker);
+    const { results } = await connection.send(describeConfigsApi, { resources, includeSynonyms: false });
+    return results[0]?.configs.some(({ name, value }) => name === AUTO_CREATE && value === 'false') === true;
+  } finally {
+    forget();
+    client.close();
+  }
+}
