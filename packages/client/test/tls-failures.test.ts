@@ -1,6 +1,7 @@
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { NetworkError, TLS_FAILED, type Network } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
+import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
 import { describe, expect, test } from 'vitest';
 import { Kafka, type Consumer, type ShareConsumer } from '../src/index.js';
 
@@ -54,7 +55,10 @@ describe.each(Object.entries(consumers))('poll with %s', (_, create) => {
 
 test('a consumer that has reached the cluster keeps retrying a failed TLS handshake', async () => {
   const { simulation, kafka } = world(TLS_FAILED, 1);
-  await simulation.complete(new FakeBroker(simulation.node('b').platform, 'b').listen());
+  const broker = new FakeBroker(simulation.node('b').platform, 'b');
+  const coordinator = { key: 'g', nodeId: 1, host: 'b', port: 9092, errorCode: 0, errorMessage: null };
+  broker.handle(findCoordinatorApi, () => ({ coordinators: [coordinator] }));
+  await simulation.complete(broker.listen());
   const consumer = kafka.consumer({ groupId: 'g' });
   let failures = 0;
   consumer.on('connectFailed', () => failures++);
