@@ -13,9 +13,9 @@ test.each(seeds({ ci: 2, short: 12, full: 300 }))('an application goes on after 
 });
 
 test.each([
-  { story: 'an expired', delayMs: 100, warnings: 2 },
-  { story: 'a slow', delayMs: 10, warnings: 0 },
-])('transactions stay small enough for their link after $story commit', async ({ delayMs, warnings }) => {
+  { story: 'an expired', delayMs: 100, expiries: [1, 2] },
+  { story: 'a slow', delayMs: 10, expiries: [0] },
+])('transactions stay small enough for their link after $story commit', async ({ delayMs, expiries }) => {
   const simulation = await simulatedBroker(1);
   const count = 2_000;
   const near = { bootstrapServers, platform: simulation.node('operator').platform };
@@ -49,5 +49,6 @@ test.each([
   const lastSizes = ends.slice(-4).map((end, index, last) => end - (last[index - 1] ?? end));
   expect(Math.max(...lastSizes)).toBeLessThan(1.2 * fitting);
   expect(Math.max(...lastSizes)).toBeGreaterThan(0.8 * fitting);
-  expect(node.logger.lines.filter((line) => line.includes('producer.transactionTimeoutMs'))).toHaveLength(warnings);
+  // An eighth of the first transaction can still be too much, depending on how many records the first poll has brought.
+  expect(expiries).toContain(node.logger.lines.filter((line) => line.includes('producer.transactionTimeoutMs')).length);
 });
