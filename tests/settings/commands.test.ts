@@ -65,7 +65,7 @@ test.each([
 });
 
 test('the count of the tests that CI leaves out includes those of the full form', () => {
-  expect(countTests(['tests/kubernetes/dockerfile.long.test.ts'])).toBe(2);
+  expect(countTests(['tests/kubernetes/dockerfile.long.test.ts'])).toBe(3);
 });
 
 test('rejects a count that is not a number', () => {
