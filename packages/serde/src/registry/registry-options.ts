@@ -139,13 +139,14 @@ function fetchOf(options: SchemaRegistryOptions): Fetch {
 }
 
 function registryUrl(text: string): { base: string; auth: RegistryAuth | undefined } {
+  const shown = valueText(text.replace(/^(\w+:\/\/)?.*@/s, '$1…@'));
   let url: URL;
   try {
     url = new URL(text);
   } catch {
-    throw new TypeError(`urls: expected a URL such as http://localhost:8081, got ${valueText(text)}`);
+    throw new TypeError(`urls: expected a URL such as http://localhost:8081, got ${shown}`);
   }
-  if (url.protocol !== 'http:' && url.protocol !== 'https:') throw new TypeError(`urls: expected http or https, got ${valueText(text)}`);
+  if (url.protocol !== 'http:' && url.protocol !== 'https:') throw new TypeError(`urls: expected http or https, got ${shown}`);
   const auth = url.username === '' ? undefined : { username: percentDecoded(url.username), password: percentDecoded(url.password) };
   return { base: `${url.origin}${url.pathname.replace(/\/+$/, '')}`, auth };
 }
