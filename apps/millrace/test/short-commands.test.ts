@@ -325,3 +325,19 @@ test('the help begins with the short commands', async () => {
   expect((await millrace('topics --help')).out).toMatch(/^Usage: .*\n\n {2}create \[options\] <topic\.\.\.>/);
   expect((await millrace('kafka-topics.sh --help')).out).not.toContain('<topic>');
 });
+
+test('groups reset does not rewind the repartition topic of a Streams application unasked', async () => {
+  const names = ['tally-input', 'tally-words-repartition'];
+  await create(...names);
+  await admin.alterConsumerGroupOffsets(
+    'tally',
+    names.map((topic) => ({ topic, partition: 0, offset: 7 })),
+  );
+  const offsets = async () =>
+    (await admin.listConsumerGroupOffsets('tally'))
+      .toSorted((one, other) => one.topic.localeCompare(other.topic))
+      .map(({ offset }) => offset);
+  const refused = await millrace('groups reset tally --to-earliest --execute');
+  expect([refused, await offsets()]).toEqual([{ code: 1, out: '', err: expect.stringContaining('streams-application-reset') }, [7, 7]]);
+  expect([(await millrace('groups reset tally --topic tally-input --to-earliest --execute')).code, await offsets()]).toEqual([0, [0, 7]]);
+});

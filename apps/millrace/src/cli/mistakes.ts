@@ -67,6 +67,7 @@ const otherFlags: readonly (readonly [flags: string, advice: string])[] = [
   ['-J', '--json'],
   ['--to --to-group', '--to-earliest, --to-latest, --to-offset or --to-datetime'],
   ['--to-file', '--from-file'],
+  ['--all-topics', '--topic for single topics. Without it, the command covers all'],
 ];
 
 /** What to do instead of giving a flag that the command lacks. */

@@ -40,10 +40,21 @@ export async function resetGroup(groupId: string, type: string, options: GroupsO
       ? partitionsToReset(groupId, options, admin)
       : inputToReset(streamsGroup, { ...options, ...scope }, admin, io));
     if (partitions.length === 0) throw withoutOffsets(groupId, options);
+    if (topic === undefined && options.fromFile === undefined) refuseRepartitionTopics(groupId, partitions);
     return partitions;
   };
   const reset = await resetInactiveGroups(groups, partitionsOf, { ...options, group: [groupId] }, admin, io);
   return reset.length === 1 ? 0 : 1;
+}
+
+/** With the classic protocol, a Streams application is a consumer group. It would process its repartitioned records a second time. */
+function refuseRepartitionTopics(groupId: string, partitions: readonly { readonly topic: string }[]): void {
+  const found = partitions.find(({ topic }) => topic.startsWith(`${groupId}-`) && topic.endsWith('-repartition'));
+  if (found === undefined) return;
+  throw new ToolError(
+    `Group '${groupId}' reads ${found.topic}, which is named like an internal topic of Streams. ` +
+      'Name the topics to reset with --topic, or reset the application and its state with `millrace streams-application-reset`.',
+  );
 }
 
 async function resetShareGroup(groupId: string, options: GroupsOptions, admin: Admin, io: ToolIo): Promise<number> {

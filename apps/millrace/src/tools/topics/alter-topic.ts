@@ -65,10 +65,12 @@ async function applyChanges(topic: string, changes: readonly ConfigChange[], fla
   if (unknown !== undefined) throw new ToolError(`--delete-config ${unknown}: topic ${topic} has no such setting`);
   await Promise.all([changeSettings(true), addPartitions(true)]);
   // A higher min.insync.replicas needs its replicas first, and a lower one must come before they are removed.
-  const gainsReplicas = (replicationFactor ?? 0) > (described?.partitions[0]?.replicas.length ?? 0);
-  if (gainsReplicas) await moveReplicas();
+  const losesReplicas = (replicationFactor ?? Infinity) < (described?.partitions[0]?.replicas.length ?? 0);
+  const early = changes.filter(({ name }) => losesReplicas && name === 'min.insync.replicas');
+  if (early.length > 0) succeeded(await admin.alterConfigs([{ ...resource, changes: early }]));
+  // The move can still be refused, so it comes before the other settings.
+  await moveReplicas();
   await changeSettings(false);
-  if (!gainsReplicas) await moveReplicas();
   // New partitions get the replication factor of the existing ones.
   await addPartitions(false);
 }
