@@ -159,7 +159,7 @@ const stepNames = Object.keys(steps) as Step[];
 /** Each step and version takes other choices from the same seed. */
 const casesOf = (names: Step[], version: number, short: number) =>
   names.flatMap((step, index) =>
-    seeds({ ci: 1, short, full: 100 }).map((seed) => ({ step, seed, drawn: seed * 100 + index * 10 + version })),
+    seeds({ ci: 1, short, full: 100, failedOnce: [4] }).map((seed) => ({ step, seed, drawn: seed * 100 + index * 10 + version })),
   );
 
 describe.each([1, 2])('with version %i of transactions', { timeout: 120_000 }, (version) => {

@@ -80,7 +80,7 @@ export function interruptionOf({ failure, wasUnanswered }: TransactionStatus): I
   return wasUnanswered ? 'outage' : 'timeout';
 }
 
-/** For the error with which a transaction has failed to begin. */
+/** Whether the cluster did not respond in time, and the producer can try again. */
 export function isOutage(error: unknown): boolean {
   return isRetriableFailure(error) && verdictOn(error) !== 'fatal';
 }

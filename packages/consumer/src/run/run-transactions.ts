@@ -127,7 +127,7 @@ export class RunTransactions {
       } catch (thrown) {
         const status = begun?.status;
         // Only the abort has shown whether the producer can continue.
-        const error = hasTimeoutCode(thrown) && verdictOn(status?.failure) === 'fatal' ? status!.failure : thrown;
+        const error = (hasTimeoutCode(thrown) || isOutage(thrown)) && verdictOn(status?.failure) === 'fatal' ? status!.failure : thrown;
         if (begun === undefined) first.interruption = isOutage(error) ? 'outage' : null;
         else first.interruption = status === undefined ? null : interruptionOf(status);
         if (begun !== undefined && status?.wasUnanswered !== true)
