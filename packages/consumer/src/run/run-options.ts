@@ -97,7 +97,7 @@ export const runOptionTable: OptionTable<RunOptions> = {
   transaction: {
     type: 'Producer',
     about:
-      'Runs each call in a transaction that also commits its offsets: [exactly once](../../docs/guides/consuming.md#process-each-record-exactly-once).',
+      'Runs each call in a transaction that also commits its offsets: [exactly once](../../docs/guides/exactly-once.md#process-each-record-exactly-once).',
   },
   callsPerTransaction: {
     type: 'number',
@@ -158,7 +158,7 @@ export const runOptionTable: OptionTable<RunOptions> = {
   },
   retryTopics: {
     type: '{ topic, delayMs }[]',
-    about: 'A failed record [waits in these topics](../../docs/guides/retries.md), one after the other, without blocking its partition.',
+    about: 'A failed record [waits in these topics](../../docs/guides/retries.md#retry-without-blocking), one after the other, without blocking its partition.',
   },
   deadLetter: {
     type: '{ topic, producer }',
