@@ -136,6 +136,7 @@ describe('requests', () => {
   test.each<[Partial<SchemaRegistryOptions>, string]>([
     [{ urls: 'localhost' }, "urls: expected a URL such as http://localhost:8081, got 'localhost'"],
     [{ urls: 'ftp://x' }, "urls: expected http or https, got 'ftp://x'"],
+    [{ urls: 'http://ann:sec,ret@x' }, 'urls: a comma separates URLs, so write one in a user name or a password as %2C'],
     [{ urls: 'ann:secret@x:8081' }, "urls: expected http or https, got '…@x:8081'"],
     [{ urls: 'http://kim:secret@x:99999' }, "got 'http://…@x:99999'"],
     [{ urls: undefined as never }, 'urls: expected a URL such as http://localhost:8081, or a list of them, got undefined'],

@@ -100,6 +100,9 @@ export function registrySettings(options: SchemaRegistryOptions): RegistrySettin
   const given = typeof options.urls === 'string' ? options.urls.split(',') : options.urls;
   if (!Array.isArray(given) || given.some((url) => typeof url !== 'string'))
     throw new TypeError(`urls: expected a URL such as http://localhost:8081, or a list of them, got ${valueText(given)}`);
+  // The other errors would repeat the start of the password.
+  if (typeof options.urls === 'string' && /:\/\/[^/@]*,(?!\s*https?:)[^/@]*@/i.test(options.urls))
+    throw new TypeError('urls: a comma separates URLs, so write one in a user name or a password as %2C');
   const parsed = given.map((url) => registryUrl(url.trim()));
   if (parsed.length === 0) throw new TypeError('urls: expected at least one URL of a schema registry');
   if (options.tls !== undefined && parsed.every(({ base }) => base.startsWith('http:')))
