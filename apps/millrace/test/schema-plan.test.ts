@@ -139,6 +139,18 @@ describe('with a context in the URL', () => {
     expect(err).toContain('subject trips-value is left out');
   });
 
+  test('import copies into the context, catches up, and overwrites no version there', async () => {
+    const url = `${registry.url}/contexts/.imported`;
+    const settings = [{ scope: '' }, { scope: 'rides', config: { compatibilityLevel: 'FULL' } }];
+    const file = (id, schema) => ({ f: JSON.stringify({ subject: 'rides', version: 1, id, schema, settings }) });
+    expect(await run('schema import f', file(7, '"int"'), url)).toMatchObject({ code: 0, err: '' });
+    expect((await run('schema import f --dry-run', file(7, '"int"'), url)).out).toBe('No changes.\n');
+    const refusal = { code: 1, err: has('has the ID 7 in the registry, and 8 in the file') };
+    expect(await run('schema import f', file(8, '"long"'), url)).toMatchObject(refusal);
+    expect(await client.version(':.imported:rides', 1)).toMatchObject({ id: 7, schema: '"int"' });
+    expect(await client.subjects()).not.toContain('rides');
+  });
+
   test('apply --prune keeps the subjects of the file', async () => {
     for (const subject of ['kept', 'surplus']) await history(`:.pruned:${subject}`, '"int"');
     const files = { 'c.yaml': `schemas: [{ subject: kept, schema: '"int"' }]` };

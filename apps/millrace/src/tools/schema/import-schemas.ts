@@ -14,6 +14,7 @@ import {
   ALL_CONTEXTS,
   allSubjects,
   contextScopeOf,
+  qualifiedByUrl,
   scopeName,
   settingsOf,
   versionsOf,
@@ -35,8 +36,11 @@ interface Plan {
 }
 
 export async function importSchemas(call: SchemaCall): Promise<number> {
-  const { flags, io } = call;
-  const { versions, settings } = readExport(call, argument(call, 0, 'file'));
+  const { client, flags, io } = call;
+  const file = readExport(call, argument(call, 0, 'file'));
+  // The plan compares these names with the registry's, which include the context of the URL.
+  const versions = file.versions.map((one) => ({ ...one, subject: qualifiedByUrl(client, one.subject) }));
+  const settings = file.settings.map((one) => ({ ...one, scope: qualifiedByUrl(client, one.scope) }));
   const plan = await planImport(call, versions, settings);
   for (const { change } of plan.steps) io.out(changeLine(change, io));
   const [conflict, ...more] = plan.conflicts;
