@@ -158,7 +158,8 @@ export const runOptionTable: OptionTable<RunOptions> = {
   },
   retryTopics: {
     type: '{ topic, delayMs }[]',
-    about: 'A failed record [waits in these topics](../../docs/guides/retries.md#retry-without-blocking), one after the other, without blocking its partition.',
+    about:
+      'A failed record [waits in these topics](../../docs/guides/retries.md#retry-without-blocking), one after the other, without blocking its partition.',
   },
   deadLetter: {
     type: '{ topic, producer }',
