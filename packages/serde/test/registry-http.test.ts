@@ -145,9 +145,29 @@ test.each([
   expect(await run(register)).toEqual(expected);
 });
 
+test('registers at an instance that has recovered, wherever the silent URLs stand', async () => {
+  const shape = fc.record({ before: fc.nat(2), after: fc.nat(2), delay: fc.constantFrom(0, 1, 5), backAt: fc.nat(40) });
+  const property = fc.asyncProperty(shape, fc.constantFrom('busy', 'noLeader'), async ({ before, after, delay, backAt }, failure) => {
+    fc.pre(before + after > 0);
+    const instances: Instance[] = [...Array(before).fill(silent), [delay, failure], ...Array(after).fill(silent)];
+    const { run, timers, open } = registryOf(instances);
+    timers.schedule(backAt * 1000, () => (instances[before] = ok));
+    const [outcome, seconds] = await run(register);
+    expect([outcome, open.size]).toEqual(['ok', 0]);
+    expect(seconds).toBeLessThanOrEqual(Math.max(backAt, 3 * (before + after)) + delay + 3);
+  });
+  await fc.assert(property, { seed: firstSeed(), numRuns: caseCount({ short: 60, full: 5_000 }) });
+});
+
 test('does not use up its retries while a URL is silent', async () => {
   const [outcome, seconds] = await registryOf([silent, [0, 'busy']], { retryWaitMs: 0 }).run(byId);
   expect([outcome, seconds]).toEqual([503, 240]);
+});
+
+test('gives up if all URLs fail slowly', async () => {
+  const slow: Instance = [7, 'busy'];
+  const [outcome, seconds] = await registryOf([slow, slow, slow], { maxRetries: 1, retryWaitMs: 0 }).run(byId);
+  expect([outcome, seconds < 120]).toEqual([503, true]);
 });
 
 test('tries each URL once in each round, for the whole timeout', async () => {

@@ -91,6 +91,7 @@ export class RegistryHttp {
     const mayOverlap = request.mayOverlap ?? request.method === 'GET';
     const running = new Map<number, { abort: AbortController; ended: Promise<[turn: number, Outcome]> }>();
     const failures = new Map<number, RegistryError>();
+    const hasFailed = new Set<number>();
     const start = (turn: number): void => {
       failures.delete(turn);
       const base = urls[indexOf(turn)]!;
@@ -100,7 +101,10 @@ export class RegistryHttp {
     };
     const runningBefore = (turn: number): number[] => [...running.keys()].filter((other) => other < turn);
     // If the silent URL was the leader, the others fail a write until they have elected one. Their retry must not wait for its timeout.
-    const retriable = (): number[] => (maxRetries === 0 ? [] : [...failures.keys()].filter((turn) => runningBefore(turn).length > 0));
+    // Only a first attempt keeps an earlier URL's retries going, or two URLs could keep each other's going for ever.
+    const isHeldUp = (turn: number, { status }: RegistryError): boolean =>
+      runningBefore(turn).length > 0 || (status !== 0 && [...running.keys()].some((other) => !hasFailed.has(other)));
+    const retriable = (): number[] => (maxRetries === 0 ? [] : [...failures].filter((one) => isHeldUp(...one)).map(([turn]) => turn));
     let refusal: { turn: number; error: RegistryError } | undefined;
     try {
       for (let started = 0; refusal === undefined || runningBefore(refusal.turn).length > 0;) {
@@ -119,6 +123,7 @@ export class RegistryHttp {
         running.delete(turn);
         if (outcome instanceof RegistryError && (outcome.status === 0 || retried.has(outcome.status))) {
           failures.set(turn, outcome);
+          hasFailed.add(turn);
           troubles.set(base, outcome.message);
           continue;
         }
