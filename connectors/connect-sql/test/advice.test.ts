@@ -1,6 +1,6 @@
 import { readOptions } from '@millrace/connect';
 import { expect, test } from 'vitest';
-import { gapRemedyOf, signalAdvice } from '../src/capture/advice.js';
+import { gapRemedyOf, oldRowsRemedy, signalAdvice } from '../src/capture/advice.js';
 import { captureOptions } from '../src/capture/options.js';
 import { refreshTable } from '../src/capture/refresh.js';
 import { CaptureSetup } from '../src/capture/setup.js';
@@ -42,14 +42,25 @@ test.each([
   [{ 'snapshot.include.collection.list': 'public.t' }, ['If no consumer keeps a copy']],
   [{ 'keep.copies.equal': 'true' }, ['truncate.rewritten.tables']],
   [outbox, ['repeats the events', 'no_data']],
+  [{ ...topic, ...outbox }, ['repeats the events', 'no_data', 'records of shop-signal']],
+  [topic, ['empty the copies', 'records of shop-signal']],
   [mixed, ['empty the copies', 'repeats the events']],
   [{ ...outbox, 'keep.copies.equal': 'true' }, ['truncate.rewritten.tables', 'repeats the events']],
 ])('the remedy for a gap with %j has %j', (config, parts) => {
   const remedy = gapRemedyOf(setupOf(config));
   expect(remedy).toMatch(/^Set snapshot\.mode=when_needed/);
-  expect(remedy.match(/empty the copies|If no consumer keeps a copy|truncate\.rewritten\.tables|repeats the events|no_data/g)).toEqual(
-    parts,
-  );
+  expect(
+    remedy.match(
+      /empty the copies|If no consumer keeps a copy|truncate\.rewritten\.tables|repeats the events|no_data|records of shop-signal/g,
+    ),
+  ).toEqual(parts);
+});
+
+test.each([
+  ['public.t', 'When the copies of this table have caught up, empty them'],
+  [null, 'When the copies have caught up, empty them'],
+])('the advice for %s empties no copy that its signal does not refill', (table, advice) => {
+  expect(oldRowsRemedy(setupOf(topic), table, true)).toContain(advice);
 });
 
 test('a note with many causes keeps its advice within the 2,000 characters that are stored', () => {

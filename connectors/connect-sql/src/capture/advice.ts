@@ -6,7 +6,7 @@ import { signalTopicOf } from './signal-topic.js';
 type Setup = CaptureSetup<CaptureOptions>;
 
 /** A copy that lags would get the old rows again. */
-const EMPTYING = 'the copies have caught up, empty them and signal a snapshot';
+const EMPTYING = 'have caught up, empty them and signal a snapshot';
 
 /** Only the first note about a matter is kept, so a user must look at the data, and not at the one migration that the note names. */
 export const VALUES_CHECK = 'To tell, compare a copy with the table, and dismiss this note if they are equal';
@@ -34,7 +34,8 @@ export function oldRowsRemedy(setup: Setup, table: string | null, isCertain: boo
 
 /** @param check how to tell whether the copies are wrong; null if the source knows that */
 export function refillRemedy(setup: Setup, table: string | null, check: string | null): string {
-  return `${check === null ? 'When' : `${check}. Otherwise, when`} ${EMPTYING}. ${signalAdvice(setup, table)}`;
+  const copies = table === null ? 'the copies' : 'the copies of this table';
+  return `${check === null ? 'When' : `${check}. Otherwise, when`} ${copies} ${EMPTYING}. ${signalAdvice(setup, table)}`;
 }
 
 /** What to do if changes are lost for good. A connector without offsets cannot know that copies have rows, so it stores no note. */
@@ -43,14 +44,20 @@ export function gapRemedyOf(setup: Setup): string {
   if (setup.keepsCopiesEqual)
     return `Set snapshot.mode=when_needed to send all rows again, and truncate.rewritten.tables=true to empty copies first.${repeats}`;
   const first = 'Set snapshot.mode=when_needed to begin with a new snapshot.';
-  if (setup.isOnlyOutbox)
-    return `${first}${repeats} To lose the events of the gap instead, stop the connector, set snapshot.mode=no_data, and delete its offsets.`;
   const { options } = setup;
+  // The offsets include the position in the signal topic.
+  const signals =
+    setup.signalConsumer === null
+      ? ''
+      : ` Before you resume it, delete the records of ${signalTopicOf(options)}, or old signals run again.`;
+  const restart = `delete its offsets.${signals}`;
+  if (setup.isOnlyOutbox)
+    return `${first}${repeats} To lose the events of the gap instead, stop the connector, set snapshot.mode=no_data, and ${restart}`;
   const readsAllTables = options['snapshot.include.collection.list'].length === 0 && setup.queries.size === 0;
   // Copies that were emptied would stay so.
   if (!setup.takesSnapshots || options['snapshot.mode'].endsWith('recovery') || !readsAllTables)
-    return `${first} If no consumer keeps a copy, you can instead stop the connector and delete its offsets.${repeats}`;
-  return `${first} Or stop the connector, empty the copies when they have caught up, and delete its offsets.${repeats}`;
+    return `${first} If no consumer keeps a copy, you can instead stop the connector and ${restart}${repeats}`;
+  return `${first} Or stop the connector, empty the copies when they have caught up, and ${restart}${repeats}`;
 }
 
 /** A signal takes patterns, in which double quotes have a meaning of their own. */
