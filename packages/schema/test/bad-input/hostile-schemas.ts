@@ -197,10 +197,11 @@ const protobuf: readonly HostileSchema[] = [
       `syntax = "proto2"; message X { extensions 20000 to max; } extend X { ${many(size, (i) => `optional int32 f${i} = ${i + 20_000};`, ' ')} }`,
   },
   { type: 'PROTOBUF', name: 'zeros in base64', text: (size) => 'AAAA'.repeat(size / 4), code: 'INVALID_SCHEMA' },
+  { type: 'PROTOBUF', name: 'an unused import without a reference', text: () => proto3('import "self.proto"; message M {}') },
   {
     type: 'PROTOBUF',
-    name: 'an import that leads back',
-    text: () => proto3('import "self.proto"; message M {}'),
+    name: 'a type of an import without a reference',
+    text: () => proto3('import "self.proto"; message M { Other other = 1; }'),
     code: 'INVALID_REFERENCE',
   },
   { type: 'PROTOBUF', name: 'escapes', text: (size) => `option java_package = "${'\\001'.repeat(size / 4)}"; message M {}` },
