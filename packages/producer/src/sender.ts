@@ -29,6 +29,10 @@ import type { RecordAccumulator } from './record-accumulator.js';
 /** The delay per attempt while a new leader does not yet know that it leads. */
 const NEW_LEADER_DELAY_MS = 5;
 
+/** A failover is over sooner, and needs no warning. */
+const WARN_AFTER_MS = 30_000;
+const QUIET_MS = 60_000;
+
 /** Produce has its own connection, so that other requests do not wait behind acks=all. */
 const CHANNEL = 'produce';
 
@@ -64,6 +68,7 @@ export class Sender {
   #timerDueMs = Infinity;
   #isFlushing = false;
   #isObtainingIdentity = false;
+  #quietUntilMs = 0;
 
   constructor(
     client: NetworkClient,
@@ -436,6 +441,7 @@ export class Sender {
       this.#fail(queue, batch, failure, records);
       return;
     }
+    this.#warnIfStalled(batch, failure);
     const { leaderEpoch } = response.currentLeader;
     // The new leader does not know yet that it leads. It will within milliseconds.
     const isEarly = leaderEpoch >= 0 && leaderEpoch < batch.sentLeaderEpoch && !this.#countsAttempts;
@@ -445,6 +451,15 @@ export class Sender {
       failure,
       isEarly ? Math.min(batch.attempts * NEW_LEADER_DELAY_MS, this.#client.settings.retryBackoffMs) : null,
     );
+  }
+
+  /** The connection works, so nothing else would be logged until the records fail, minutes later. */
+  #warnIfStalled(batch: ProducerBatch, failure: Error): void {
+    const { clock, logger } = this.#client.platform;
+    const nowMs = clock.monotonic();
+    if (nowMs < Math.max(batch.failedMs + WARN_AFTER_MS, this.#quietUntilMs)) return;
+    this.#quietUntilMs = nowMs + QUIET_MS;
+    logger.warn('a partition keeps refusing records, trying again', { error: failure.message });
   }
 
   /** Handles a request without a response. The broker may have written the batches or not. */

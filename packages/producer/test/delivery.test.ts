@@ -57,6 +57,18 @@ test.each([ErrorCode.NONE, ErrorCode.NOT_ENOUGH_REPLICAS, ErrorCode.MESSAGE_TOO_
   },
 );
 
+test.each([
+  [25, 0],
+  [35, 1],
+  [100, 2],
+])('a partition that refuses records for %i seconds causes %i warnings', async (seconds, count) => {
+  const world = new ProducerWorld(3);
+  world.fault = () => (world.simulation.timeMs < seconds * 1_000 ? ErrorCode.NOT_ENOUGH_REPLICAS : undefined);
+  await world.run(() => world.producer().send({ topic: 't', value: 'a' }));
+  const warning = expect.stringMatching(/a partition keeps refusing records.*t-0.*replicas/);
+  expect(world.simulation.node('client').logger.lines.filter((line) => /warn/i.test(line))).toEqual(Array(count).fill(warning));
+});
+
 test('waits twice as long after each failure, and gives up after its retries', async () => {
   const world = new ProducerWorld(3);
   const timesMs = respond(world, { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS });
