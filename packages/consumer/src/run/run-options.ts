@@ -225,7 +225,7 @@ export function runSettings(options: RunOptions): RunSettings {
     throw new TypeError('run: recordsConcurrentlyProcessed limits the calls of all partitions; leave out partitionsConcurrentlyProcessed');
   if (options.readAheadBytes !== undefined && options.recordsConcurrentlyProcessed === undefined)
     throw new TypeError('run: readAheadBytes needs recordsConcurrentlyProcessed');
-  if (options.callsPerTransaction !== undefined && options.transaction === undefined)
+  if (number('callsPerTransaction') > 1 && options.transaction === undefined)
     throw new TypeError('run: callsPerTransaction needs transaction');
   return {
     eachMessage,
