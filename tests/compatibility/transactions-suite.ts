@@ -3,7 +3,7 @@ import { Admin } from '@millrace/admin';
 import { Consumer, type ConsumerOptions } from '@millrace/consumer';
 import { Producer, TransactionError, type ProducerOptions, type Transaction } from '@millrace/producer';
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vitest';
-import { expectLoggedErrors } from '../settings/logged-errors.js';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 import type { BrokerOfSuite } from './our-clients-suite.js';
 
 /** Registers the tests inside a `describe`. Calls `start` once before them. */
@@ -240,7 +240,7 @@ export function testTransactions(start: () => Promise<BrokerOfSuite>): void {
           if (++calls === 1) await expect.poll(async () => (await admin.describeTransactions([output]))[0]?.state).toBe('CompleteAbort');
         },
       });
-      if (version === 1) expectLoggedErrors('a record could not be processed');
+      if (version === 1) allowLoggedErrors('a record could not be processed');
       expect(await running.catch(({ name }) => name)).toBe(version === 1 ? 'PRODUCER_FENCED' : undefined);
       expect(await committedValues(output)).toEqual(version === 1 ? [] : ['1']);
     });
