@@ -68,6 +68,8 @@ async function producerOf(scene: Scene, idempotent: boolean, maxInFlight?: numbe
 function entryMaker(scene: Scene): () => Entry[] {
   let next = 0;
   const hasLarge = scene.choose('large values', [true, false]);
+  // On the narrow link, one such value takes longer than the request timeout, so no attempt could succeed.
+  if (hasLarge) scene.simulation.network.setBandwidth('app', Infinity);
   return () =>
     Array.from({ length: scene.oneOf([1, 1, 3]) }, () => ({
       topic: scene.oneOf(sceneTopics),

@@ -49,7 +49,7 @@ export class Scene {
     const latencyMs = this.choose('latency', [1, 10, 25]);
     this.#hosts = this.choose('brokers', [[1], [1], [1], [1], [1, 2]]).map((id) => brokerHost(this.simulation, id, features));
     for (const { node } of this.#hosts) this.simulation.network.setDistance('app', node.name, latencyMs);
-    if (seed % 4 === 0) this.simulation.network.setBandwidth('app', 62_500);
+    if (seed % 4 < 2) this.simulation.network.setBandwidth('app', 62_500);
     const { platform } = this.simulation.node('app');
     const connect: Platform['network']['connect'] = (options) =>
       this.#outage?.kind === 'refused'
