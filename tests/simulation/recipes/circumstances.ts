@@ -80,6 +80,8 @@ class Circumstances {
     const { input, deadLetters, results, retryTopics = [] } = this.#recipe;
     const { isTopicLate, syncDelayMs } = this.#chosen;
     for (const topic of [deadLetters, results?.topic, ...retryTopics]) if (topic !== undefined) await this.#create(topic);
+    // One sample writes an invalid record of its own, to show a dead letter.
+    if (this.#recipe.code.includes("'not JSON'")) allowLoggedErrors(/^a record could not be processed.*error="not an order"/);
     if (syncDelayMs > 0) this.#broker.faults.inject({ api: 'SyncGroup', delayMs: syncDelayMs });
     if (!isTopicLate) await this.#create(input);
     this.#start(0);
