@@ -11,7 +11,7 @@ import { titled } from '../compatibility/foreign-programs.js';
 import { isCiList, seeds } from '../settings/seeds.js';
 import { missingServer } from './binlog-server.js';
 import { startMysql, startPostgres } from './pipeline/databases.js';
-import { followGapRemedy } from './pipeline/gap-remedies.js';
+import { copyCases, repairCopy, resumeOutbox } from './pipeline/gap-remedies.js';
 import { missRename } from './pipeline/missed-rename.js';
 import { readers, Shop } from './pipeline/other-readers.js';
 import { notingSetups, Pipeline, startServices } from './pipeline/pipeline.js';
@@ -50,10 +50,14 @@ describe.skipIf(missing !== null)(titled('a copy stays equal through migrations'
     missRename(services, servers[source], `${source}_renamed`),
   );
 
-  for (const source of ['postgres', 'mariadb'])
-    test.each([0, 1])(`remedy %i for a gap in the log of ${source} ends with a right copy`, (choice) =>
-      followGapRemedy(services, servers[source], servers.postgres, `gap_${source}_${choice}`, choice),
+  for (const source of ['postgres', 'mariadb']) {
+    test.each(copyCases)(`a remedy for a gap in the log of ${source} ends with a right copy: %j`, (one) =>
+      repairCopy(services, servers[source], servers.postgres, `gap_${source}_${copyCases.indexOf(one)}`, one),
     );
+    test.each([0, 1])(`remedy %i for a gap in the outbox of ${source} repeats only the events that it names`, (choice) =>
+      resumeOutbox(services, servers[source], `outbox_${source}_${choice}`, choice),
+    );
+  }
 
   test('copies the tables of Prisma and Drizzle with the recipe of the guide', () =>
     followRecipe(services, servers.postgres, servers.mariadb));

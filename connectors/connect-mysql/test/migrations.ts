@@ -31,7 +31,7 @@ export function migrations(stack: Stack): void {
       ['ALTER TABLE t ADD m int', 'the column m was added in place of another one'],
       ['ALTER TABLE t DROP o, ADD o int', 'the column o was added in place of another one'],
       ['ALTER TABLE t ADD twice int AS (2 * id) STORED', 'the column twice was added with values'],
-      ['ALTER TABLE t MODIFY n decimal(6, 2)', 'the values of the column n were converted'],
+      ['ALTER TABLE t MODIFY n decimal(6, 2)', 'the column n has a new definition'],
       ['ALTER TABLE t CHANGE s u text', 'the column s was renamed to u'],
       ['ALTER TABLE t DROP PRIMARY KEY', null],
       ['ALTER TABLE t ADD PRIMARY KEY (id, p)', 'its key has changed to (id, p)'],
@@ -109,11 +109,13 @@ export function migrations(stack: Stack): void {
 
   test.each([
     ['RENAME COLUMN n TO m', /Copies are out of date until/],
+    ['DROP PRIMARY KEY, ADD PRIMARY KEY (id, n)', /Copies may be out of date/],
     ['MODIFY n decimal(20, 2)', /Copies may be out of date.* To tell, compare/],
   ])('the note after %s says what the source knows', async (clause, text) => {
     const capture = await stack.capture('CREATE TABLE t (id int PRIMARY KEY, n int)');
     await stack.settle(capture, `ALTER TABLE t ${clause}`);
-    expect([...capture.reasons]).toEqual([['values in shop.t', expect.stringMatching(text)]]);
+    const keys = clause.includes('KEY') ? [['old keys in shop.t', expect.stringMatching(/has other keys now.* To tell, compare/)]] : [];
+    expect([...capture.reasons]).toEqual([...keys, ['values in shop.t', expect.stringMatching(text)]]);
   });
 
   test('truncates unasked only if the key has other columns', async () => {

@@ -198,7 +198,8 @@ export class TableKey {
     const skip = 'stop the sink with PUT /connectors/<name>/stop, and move its offsets in this topic to the end';
     const prevention =
       'keep.copies.equal=true and truncate.rewritten.tables=true in a CDC source, with truncate.enabled=true in the sink, prevent such cases';
-    const refill = 'have the source send all rows again: signal a snapshot, or stop it, delete its offsets and resume it';
+    const refill =
+      'have the source send all rows again: signal a snapshot or, if it takes no signals, stop it, delete its offsets and resume it';
     const remedy = `${skip}. Then ${this.#emptying(fields)}. Resume the sink, and ${refill}. ${prevention}`;
     return this.#table.errorOf({ column, problem, remedy }, true);
   }

@@ -41,6 +41,7 @@ test.each([
   [{ 'snapshot.mode': 'no_data' }, ['If no consumer keeps a copy']],
   [{ 'snapshot.include.collection.list': 'public.t' }, ['If no consumer keeps a copy']],
   [{ 'keep.copies.equal': 'true' }, ['truncate.rewritten.tables']],
+  [{ 'keep.copies.equal': 'true', 'truncate.rewritten.tables': 'true' }, ['after a truncate event']],
   [outbox, ['repeats the events', 'no_data']],
   [{ ...topic, ...outbox }, ['repeats the events', 'no_data', 'records of shop-signal']],
   [topic, ['empty the copies', 'records of shop-signal']],
@@ -51,7 +52,7 @@ test.each([
   expect(remedy).toMatch(/^Set snapshot\.mode=when_needed/);
   expect(
     remedy.match(
-      /empty the copies|If no consumer keeps a copy|truncate\.rewritten\.tables|repeats the events|no_data|records of shop-signal/g,
+      /empty the copies|after a truncate event|If no consumer keeps a copy|truncate\.rewritten\.tables|repeats the events|no_data|records of shop-signal/g,
     ),
   ).toEqual(parts);
 });

@@ -1,4 +1,5 @@
 /** The events of a transaction that has ended, from memory or from the server, and which of them it has rolled back. */
+import { START_OVER } from '@millrace/connect-sql/internal';
 import { eventTypes, type Event } from '../binlog/events.js';
 import { controlOf, MAX_ROLLBACKS, type Group } from '../binlog/groups.js';
 import { endedEarly } from '../binlog/log-stream.js';
@@ -39,7 +40,7 @@ export async function undoneIn(session: Session, group: Group): Promise<Range[]>
       while ((ranges.at(-1)?.[0] ?? 0) >= first) ranges.pop();
       if (Math.max(ranges.push([first, number]), group.savepoints!.size) > MAX_ROLLBACKS)
         throw new Error(
-          `the transaction at ${group.file}:${group.start} logs more than ${MAX_ROLLBACKS} rollbacks to savepoints. Delete the offsets to take a new snapshot.`,
+          `the transaction at ${group.file}:${group.start} logs more than ${MAX_ROLLBACKS} rollbacks to savepoints. To take a new snapshot, ${START_OVER}.`,
         );
     }
   return ranges;

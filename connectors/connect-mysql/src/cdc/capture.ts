@@ -9,6 +9,7 @@ import {
   gapRemedyOf,
   resumeOptions,
   reconnecting,
+  START_OVER,
   StartAgain,
   truncateAfterGap,
   unusedPatterns,
@@ -141,7 +142,7 @@ async function awaitReplica({ client, server, progress: { place }, context }: Se
   for (let polls = 0; await isBehind(client, server, place); polls++) {
     if (polls % POLLS_PER_WARNING === 0)
       context.logger.warn(
-        'the server is a replica that lacks transactions which have been read, waiting for them. Check that it replicates with log_replica_updates. If it will never get them, stop the connector, empty the copies, and delete the offsets.',
+        `the server is a replica that lacks transactions which have been read, waiting for them. Check that it replicates with log_replica_updates. If it will never get them, ${START_OVER}.`,
         { gtids: place.gtids },
       );
     await context.sleep(REPLICA_POLL_MS);

@@ -97,7 +97,7 @@ function unloggedChanges({ setup, catalog }: Session, { name, previous = name, t
   // A table often loses its key for one statement of a migration, and would need a blocking snapshot then.
   const key = table.primaryKeyColumnNames.join(', ');
   const hasNewKey = key !== '' && key !== earlier.primaryKeyColumnNames.join(', ') && !setup.filters.choosesKey(name);
-  return hasNewKey ? [...causes, known(`its key has changed to (${key})`)] : causes;
+  return hasNewKey ? [...causes, suspected(`its key has changed to (${key})`)] : causes;
 }
 
 /** Says why the topic needs a truncate event. Without a key, all columns identify a row. */
@@ -145,7 +145,7 @@ function causeOf(catalog: Catalog, table: TableName, column: Column, { oldName, 
   }
   if (oldName !== name) return known(`the column ${oldName} was renamed to ${name}`);
   const old = catalog.tableOf(table)!.columns.find((one) => one.name === name)!;
-  return isComputed || !keepsValues(old, column) ? suspected(`the values of the column ${name} were converted`) : null;
+  return isComputed || !keepsValues(old, column) ? suspected(`the column ${name} has a new definition`) : null;
 }
 
 function known(text: string): Cause {

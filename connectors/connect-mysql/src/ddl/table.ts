@@ -1,4 +1,5 @@
 /** The definition of a table, in the form that Debezium has in its history and in its records of schema changes. */
+import { START_OVER } from '@millrace/connect-sql/internal';
 import { readQuoted } from './tokens.js';
 
 export interface Column {
@@ -138,5 +139,4 @@ export function attributeOf(table: Table, wanted: Attribute): string | null {
 }
 
 /** The advice for a definition that is missing or wrong. */
-export const RECOVER =
-  'If no table has been altered since, choose a new schema.history.internal.kafka.topic and set snapshot.mode=recovery. Otherwise delete the offsets to take a new snapshot.';
+export const RECOVER: string = `If no table has been altered since, choose a new schema.history.internal.kafka.topic and set snapshot.mode=recovery. Otherwise ${START_OVER}.`;

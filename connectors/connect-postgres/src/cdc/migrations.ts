@@ -110,7 +110,13 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
         `${name}: ${ATTACHED}, and the log has no rows for that`,
         `Copies lack them until you signal a snapshot. ${signalAdvice(setup, name, key.length > 0)}`,
       );
-    await refresh(session, table, [...new Set(causes)], lostKeys.length > 0, hasNewKey || changes.some(({ isCertain }) => isCertain));
+    await refresh(
+      session,
+      table,
+      [...new Set(causes)],
+      lostKeys.length > 0,
+      changes.some(({ isCertain }) => isCertain),
+    );
     shapes.set(oid, { ...today, formerKeys: await formerKeysOf(session, last, stamp) });
     stamps.set(oid, JSON.stringify(stamp));
     warnOfOmittedColumns(session, table, defined);
@@ -266,7 +272,7 @@ async function refresh(
   table: Table,
   causes: readonly string[],
   hasLostKeys: boolean,
-  isCertain: boolean = hasLostKeys,
+  isCertain: boolean = false,
 ): Promise<void> {
   const { client, setup } = session;
   if (hasLostKeys) reportOldKeys(session, fullName(table), causes);

@@ -1,5 +1,6 @@
 /** The replication slot, and the check that it continues a stored offset. */
 import { quoted } from '@millrace/connect-sql';
+import { START_OVER } from '@millrace/connect-sql/internal';
 import type { Client } from 'pg';
 import { literal } from '../connection.js';
 import { select } from './catalog.js';
@@ -53,7 +54,7 @@ export async function findSlot({ client, setup, context }: Session): Promise<Slo
       );
     if (slot.plugin !== 'pgoutput')
       throw new Error(
-        `slot.name=${name}: the slot uses the plugin ${slot.plugin}, but the connector needs pgoutput. Choose another name, and delete the offsets of the connector.`,
+        `slot.name=${name}: the slot uses the plugin ${slot.plugin}, but the connector needs pgoutput. Choose another name. If the connector has offsets, also ${START_OVER}.`,
       );
     if (!slot.active)
       return {

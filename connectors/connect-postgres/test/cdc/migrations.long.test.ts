@@ -140,13 +140,27 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     ],
     [
       'ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, n)',
-      { 'old keys in public.t': /has other keys now.*\. When the copies/, 'values in public.t': /Copies are out of date/ },
+      { 'old keys in public.t': /has other keys now.* To tell, compare/, 'values in public.t': suspicion },
+    ],
+    [
+      'ALTER TABLE t DROP CONSTRAINT t_pkey, ADD k serial PRIMARY KEY',
+      { 'old keys in public.t': /has other keys now/, 'values in public.t': /Copies are out of date/ },
     ],
   ])('the notes after %s say what the source knows', async (statement, texts) => {
     const { capture, migrate } = await started(TABLE.replace("('a')", "('a', 'unused')"), {}, postgresCdcSource);
     await migrate(statement);
     const expected = Object.entries(texts).map(([subject, text]) => [subject, expect.stringMatching(text)]);
     expect(Object.fromEntries(capture.reasons)).toEqual(Object.fromEntries(expected));
+  });
+
+  test('the signal of the note about old keys removes the note about values', async () => {
+    const tables = `${TABLE}; CREATE TABLE signals (id serial PRIMARY KEY, type text, data text)`;
+    const { sql, capture, migrate } = await started(tables, { 'signal.data.collection': 'public.signals' }, postgresCdcSource);
+    await migrate('ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, n)');
+    expect([...capture.notes]).toEqual(['old keys in public.t', 'values in public.t']);
+    const [, type, data] = /the type (\S+) and the data (\{.*\})/.exec(capture.reasons.get('old keys in public.t'));
+    await sql(`INSERT INTO signals (type, data) VALUES ('${type}', '${data}')`);
+    await capture.until(() => !capture.notes.has('values in public.t'));
   });
 
   test('a snapshot leaves the note about a generated column, whose remedy brings its values', async () => {

@@ -5,8 +5,12 @@ import { signalTopicOf } from './signal-topic.js';
 
 type Setup = CaptureSetup<CaptureOptions>;
 
-/** A copy that lags would get the old rows again. */
-const EMPTYING = 'have caught up, empty them and signal a snapshot';
+/** A copy that lags would get the old rows again. The note goes before the snapshot, so that later damage gets a new one. */
+const EMPTYING = 'have caught up, empty them, dismiss this note and signal a snapshot';
+
+/** How to begin with a new snapshot. It removes no rows from a copy, and the offsets include the position in the signal topic. */
+export const START_OVER =
+  'stop the connector, empty any copies when they have caught up, delete its offsets and the records of any signal topic, and resume it';
 
 /** Only the first note about a matter is kept, so a user must look at the data, and not at the one migration that the note names. */
 export const VALUES_CHECK = 'To tell, compare a copy with the table, and dismiss this note if they are equal';
@@ -41,10 +45,15 @@ export function refillRemedy(setup: Setup, table: string | null, check: string |
 /** What to do if changes are lost for good. A connector without offsets cannot know that copies have rows, so it stores no note. */
 export function gapRemedyOf(setup: Setup): string {
   const repeats = setup.routesOutbox ? ' A new snapshot repeats the events that are still in the outbox table.' : '';
-  if (setup.keepsCopiesEqual)
-    return `Set snapshot.mode=when_needed to send all rows again, and truncate.rewritten.tables=true to empty copies first.${repeats}`;
-  const first = 'Set snapshot.mode=when_needed to begin with a new snapshot.';
   const { options } = setup;
+  if (setup.keepsCopiesEqual) {
+    const emptying =
+      options['truncate.rewritten.tables'] === true
+        ? ', after a truncate event'
+        : ', and truncate.rewritten.tables=true to empty copies first';
+    return `Set snapshot.mode=when_needed to send all rows again${emptying}.${repeats}`;
+  }
+  const first = 'Set snapshot.mode=when_needed to begin with a new snapshot.';
   // The offsets include the position in the signal topic.
   const signals =
     setup.signalConsumer === null
