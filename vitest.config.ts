@@ -6,6 +6,7 @@ import { defineConfig, type TestProjectInlineConfiguration } from 'vitest/config
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 import { compiledLibraries, compiledModule } from './scripts/test-compile.js';
 import { needSources } from './tests/settings/need-sources.js';
+import { slowFiles } from './tests/settings/slow-files.js';
 
 // `*.long.test.ts` (many seeds, crash rounds, third-party programs) run alone, and only under MILLRACE_LONG=1: `npm run test:long`.
 const long = process.env['MILLRACE_LONG'] === '1';
@@ -13,6 +14,7 @@ const long = process.env['MILLRACE_LONG'] === '1';
 const isBuilt = process.env['MILLRACE_BUILT'] === '1';
 // A whole run of `npm test` compiles the libraries first.
 const isCompiled = process.env['MILLRACE_COMPILED'] === '1';
+const omitted = process.env['MILLRACE_OMIT_SLOW'] === '1' ? slowFiles : [];
 
 /** The directory with the tests of each name that `--project` accepts. */
 const directories = new Map([
@@ -85,7 +87,7 @@ function compiledIfPossible(onSources: ReturnType<typeof project>): TestProjectI
 
 function shortProjects(include: string[]): TestProjectInlineConfiguration[] {
   return [
-    compiledIfPossible(project('shared', include, false, [...isolated, ...firstInProcess])),
+    compiledIfPossible(project('shared', include, false, [...isolated, ...firstInProcess, ...omitted])),
     compiledIfPossible(project('first', firstInProcess, true)),
     project('isolated', isolated, true),
   ];

@@ -14,6 +14,7 @@ export const usage = `Usage: npm run test:unit -- [<part of a path> ...] [option
 Suites: ${suites.join(', ')}
 
   --watch           run the affected tests again after each change
+  --all             also run the slowest short tests, as CI does
   --full            run the full form: more seeds, rounds and variants
   --ci              run the long tests of .ci/long-tests, as .ci/run does
   --seed <n>        the first seed; without --seeds, only this seed runs
@@ -26,7 +27,7 @@ Other options go to vitest, such as --project <package> and -t <title>.`;
 
 const numbers = ['minutes', 'seed', 'first-seed', 'seeds', 'days-ahead'];
 const options = Object.fromEntries([
-  ...['unit', 'long', 'ci', 'full', 'watch', 'help'].map((name) => [name, { type: 'boolean', default: false }]),
+  ...['unit', 'long', 'ci', 'all', 'full', 'watch', 'help'].map((name) => [name, { type: 'boolean', default: false }]),
   ...numbers.map((name) => [name, { type: 'string' }]),
 ]);
 
@@ -36,6 +37,7 @@ export function readArguments(args) {
   for (const name of numbers)
     if (name in values && !/^\d+$/.test(values[name])) throw new Error(`--${name} ${values[name]}: expected a whole number`);
   if (values.ci && !values.long) throw new Error('--ci selects long tests: use npm run test:long -- --ci');
+  if (values.all && (values.long || values.unit)) throw new Error('--all selects the slowest short tests: use npm test -- --all');
   const own = tokens
     .filter(({ name }) => name in options)
     .flatMap(({ index, inlineValue }) => (inlineValue === false ? [index, index + 1] : [index]));
@@ -47,10 +49,12 @@ export function readArguments(args) {
   const builds = values.long && !values.watch;
   // Compiling pays only for many files.
   const compiles = !values.long && !values.watch && !selectsTests;
+  const omitsSlowFiles = compiles && !values.unit && !values.all && !values.full;
   return {
     help: values.help,
     watch: values.watch,
     builds,
+    omitsSlowFiles,
     isCiList: values.ci && !selectsTests,
     limitMinutes: Number(values.minutes ?? (values.full || 'seeds' in values ? 720 : values.long ? 180 : 30)),
     vitestArguments: [...byDefault, ...others.flatMap((one) => (values.long && suites.includes(one) ? filesOfSuite(one) : [one]))],
@@ -58,6 +62,7 @@ export function readArguments(args) {
       ...(values.long && { MILLRACE_LONG: '1' }),
       ...(builds && { MILLRACE_BUILT: '1' }),
       ...(compiles && { MILLRACE_COMPILED: '1' }),
+      ...(omitsSlowFiles && { MILLRACE_OMIT_SLOW: '1' }),
       ...(values.ci && { MILLRACE_CI_LIST: '1' }),
       ...(values.full && { MILLRACE_FULL: '1' }),
       ...('seed' in values && { MILLRACE_SEED: values.seed }),

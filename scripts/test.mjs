@@ -80,6 +80,7 @@ async function test() {
   }
   printSlowest(results.filter(({ durationMs }) => durationMs !== undefined));
   if (settings.isCiList) console.log(`\n${leftOutMessage(longFiles())}`);
+  if (settings.omitsSlowFiles) console.log('\nLeft to npm test -- --all: the files that tests/settings/slow-files.ts lists.');
   report({
     passed: results.filter(({ passed }) => passed === 1).length,
     failures,

@@ -70,18 +70,18 @@ jobs:
           node-version: ${{ matrix.node }}
       - run: npm install --global "$(node -p "require('./package.json').packageManager")"
       - run: .ci/install short
-      - run: npm test
+      - run: npm test -- --all
       - name: Run the short tests with the seeds of this night
         if: github.event_name == 'schedule'
         run: |
           seed=$(.ci/nightly-seed)
-          echo "To repeat this run: npm test -- --first-seed $seed" | tee -a "$GITHUB_STEP_SUMMARY"
-          npm test -- --first-seed "$seed"
+          echo "To repeat this run: npm test -- --all --first-seed $seed" | tee -a "$GITHUB_STEP_SUMMARY"
+          npm test -- --all --first-seed "$seed"
       - name: Run the short tests with all their seeds
         if: github.event_name == 'schedule' || inputs.full
         run: npm test -- --full
       - if: github.event_name == 'schedule' || inputs.full
-        run: npm test -- --days-ahead 40 && npm test -- --days-ahead 1826
+        run: npm test -- --all --days-ahead 40 && npm test -- --all --days-ahead 1826
 
   # The tests that need Linux or a third-party program skip themselves, with the reason.
   laptops:
@@ -99,7 +99,7 @@ jobs:
       - uses: actions/setup-node@v6
         with:
           node-version: 24
-      - run: npm test
+      - run: npm test -- --all
 
   listed:
     name: the long tests of .ci/run

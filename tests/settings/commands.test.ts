@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -17,6 +17,7 @@ import ResultsReporter from '../../scripts/test-reporter.mjs';
 import { suiteOf, suites } from '../../scripts/test-suites.mjs';
 import { needSources } from './need-sources.js';
 import { seeds } from './seeds.js';
+import { slowFiles } from './slow-files.js';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -92,6 +93,26 @@ test('the reporter counts a passed test with `retry` as failed', ({ onTestFinish
     { passed: 1 },
     { failed: 'a.test.ts > reads', message: 'a test must not have `retry`, which hides a rare bug' },
   ]);
+});
+
+test.each([
+  [[], true],
+  [['--first-seed=9'], true],
+  [['--all'], false],
+  [['--full'], false],
+  [['doctor'], false],
+  [['--project', 'millrace'], false],
+  [['--long'], false],
+])('%j leaves out the slow files: %s', (args, isLeftOut) => {
+  expect('MILLRACE_OMIT_SLOW' in readArguments(args).environment).toBe(isLeftOut);
+});
+
+test('each slow file exists, and each run of CI includes them', () => {
+  expect(slowFiles.filter((file) => !existsSync(join(root, file)))).toEqual([]);
+  const runs = ['.ci/run', '.github/workflows/ci.yml'].flatMap((file) =>
+    readFileSync(join(root, file), 'utf8').match(/(?<=run: |&& |" |^ +)npm test[^&\n]*/gm),
+  );
+  expect(runs.filter((command) => !/--all|--full/.test(command))).toEqual([]);
 });
 
 test('only the long tests need a build', () => {
