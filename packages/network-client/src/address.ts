@@ -16,9 +16,11 @@ export interface BrokerNode extends BrokerAddress {
 
 export { addressText };
 
-function parseAddress(text: string): BrokerAddress {
+function parseAddress(text: string, hasCredentials: boolean): BrokerAddress {
   const address = remoteAddressOf(text.replace(/^\w+:\/\//, ''));
   if (address !== null) return address;
+  if (hasCredentials)
+    throw new TypeError("bootstrapServers: expected host:port. A user and a password belong in the option sasl, not before '@'");
   const example = /::|:.*:.*:/.test(text) ? "with an IPv6 address in brackets, such as '[::1]:9092'" : "such as 'localhost:9092'";
   throw new TypeError(`bootstrap server '${text}': expected host:port, ${example}`);
 }
@@ -34,7 +36,9 @@ export function parseBootstrapServers(servers: string | readonly string[]): Brok
     .map((part) => part.trim())
     .filter((part) => part !== '');
   if (parts.length === 0) throw new TypeError("bootstrapServers: expected at least one address, such as 'localhost:9092'");
-  return [...new Set(parts)].map(parseAddress);
+  // An error must not repeat a password, of which a comma can put a piece into any part.
+  const hasCredentials = parts.some((part) => part.includes('@'));
+  return [...new Set(parts)].map((part) => parseAddress(part, hasCredentials));
 }
 
 /** The platform with a network that follows `addressMap`. TLS still checks the announced name. @throws TypeError naming the wrong entry */

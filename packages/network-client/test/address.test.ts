@@ -19,6 +19,10 @@ test.each(['::1:9092', '[::1]', 'SSL://fd00:0:0:0:0:0:0:2:9092'])('shows how to 
   expect(() => parseBootstrapServers(text)).toThrow("with an IPv6 address in brackets, such as '[::1]:9092'");
 });
 
+test.each(['me:secret@a:1', 'kafka://me:secret@a:1', 'a:1,me:secret,x@b:2'])('does not repeat the password of %s', (text) => {
+  expect(() => parseBootstrapServers(text)).toThrow(/^(?!.*secret).*belong in the option sasl/);
+});
+
 test('names a missing or wrong option', () => {
   expect(() => clientSettings({}, 'x')).toThrow('bootstrapServers');
   expect(() => clientSettings({ brokers: 'a:1', requestTimeoutMs: -1 }, 'x')).toThrow('requestTimeoutMs=-1');
