@@ -11,7 +11,7 @@ import { titled } from '../compatibility/foreign-programs.js';
 import { isCiList, seeds } from '../settings/seeds.js';
 import { missingServer } from './binlog-server.js';
 import { startMysql, startPostgres } from './pipeline/databases.js';
-import { copyCases, repairCopy, resumeOutbox } from './pipeline/gap-remedies.js';
+import { copyCases, repairAfterLostHistory, repairCopy, resumeOutbox } from './pipeline/gap-remedies.js';
 import { missRename } from './pipeline/missed-rename.js';
 import { readers, Shop } from './pipeline/other-readers.js';
 import { notingSetups, Pipeline, startServices } from './pipeline/pipeline.js';
@@ -58,6 +58,10 @@ describe.skipIf(missing !== null)(titled('a copy stays equal through migrations'
       resumeOutbox(services, servers[source], `outbox_${source}_${choice}`, choice),
     );
   }
+
+  test.each(['initial', 'no_data'])('the remedy for a lost schema history ends with a right copy after snapshot.mode=%s', (mode) =>
+    repairAfterLostHistory(services, servers.mariadb, servers.postgres, `history_${mode}`, mode),
+  );
 
   test('copies the tables of Prisma and Drizzle with the recipe of the guide', () =>
     followRecipe(services, servers.postgres, servers.mariadb));

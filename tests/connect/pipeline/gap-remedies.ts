@@ -36,7 +36,7 @@ class Operator {
 
   /** Starts a source for the table `t`, which has the rows 1 and 2. */
   async start(from: Server, to: Server, options: Record<string, string>): Promise<void> {
-    allowLoggedErrors(/^a task has failed .*changes may have been missed/s);
+    allowLoggedErrors(/^a task has failed .*(?:changes may have been missed|lacks the definitions)/s);
     const name = this.#name;
     [this.source, this.target] = [await from.open(), await to.open()];
     await this.source.use(name);
@@ -63,13 +63,26 @@ class Operator {
 
   /** Replaces the row 1 with the row 3 in a part of the log that is lost. Returns the remedies of the error. */
   async causeGap(): Promise<string[]> {
+    const error = await this.#failAfter(() => loseLog(this.source, this.#name));
+    return /may have been missed\. (.*)/.exec(error)[1].split(/ (?=Or |To lose )/);
+  }
+
+  /** Returns the remedy for tables that have been altered. */
+  async loseHistory(options: Record<string, string>): Promise<string> {
+    const error = await this.#failAfter(() =>
+      this.#configure({ ...options, 'schema.history.internal.kafka.topic': `${this.#name}-other` }),
+    );
+    return /lacks the definitions.* Otherwise (.*)/.exec(error)[1];
+  }
+
+  async #failAfter(damage: () => Promise<void>): Promise<string> {
     await this.#stop(this.#name);
     await this.source.query("DELETE FROM t WHERE id = 1; INSERT INTO t VALUES (3, 'a')");
-    await loseLog(this.source, this.#name);
+    await damage();
     await this.#call('PUT', `${this.#name}/resume`);
     const task = async () => (await this.#call('GET', `${this.#name}/status`)).tasks[0];
     await expect.poll(task, patiently).toMatchObject({ state: 'FAILED' });
-    return /may have been missed\. (.*)/.exec((await task()).trace)[1].split(/ (?=Or |To lose )/);
+    return (await task()).trace;
   }
 
   async follow(advice: string, noteId?: string): Promise<void> {
@@ -129,9 +142,9 @@ export const copyCases = [
   { options: { 'keep.copies.equal': 'true', 'truncate.rewritten.tables': 'true' }, remedies: 1, choice: 0 },
 ];
 
-export async function repairCopy(services, from: Server, to: Server, name: string, one: (typeof copyCases)[number]): Promise<void> {
+async function startCopy(services, from: Server, to: Server, name: string, options: Record<string, string>) {
   const operator = new Operator(services, name);
-  await operator.start(from, to, { ...one.options, ...(one.hasSignals && (await signalChannel(services, name))) });
+  await operator.start(from, to, options);
   await operator.create(`${name}-sink`, {
     ...to.sink(`${name}_copy`, '${source.table}'),
     'topics.regex': `${name}[.].+[.]t`,
@@ -140,7 +153,18 @@ export async function repairCopy(services, from: Server, to: Server, name: strin
   });
   const copied = async () => (await operator.target.query('SELECT id FROM t ORDER BY id').catch(() => [])).map(({ id }) => Number(id));
   await expect.poll(copied, patiently).toEqual([1, 2]);
+  return { operator, copied };
+}
 
+export async function repairAfterLostHistory(services, from: Server, to: Server, name: string, mode: string): Promise<void> {
+  const { operator, copied } = await startCopy(services, from, to, name, {});
+  await operator.follow(await operator.loseHistory({ 'snapshot.mode': mode }));
+  await expect.poll(copied, patiently).toEqual([2, 3]);
+}
+
+export async function repairCopy(services, from: Server, to: Server, name: string, one: (typeof copyCases)[number]): Promise<void> {
+  const options = { ...one.options, ...(one.hasSignals && (await signalChannel(services, name))) };
+  const { operator, copied } = await startCopy(services, from, to, name, options);
   const remedies = await operator.causeGap();
   expect(remedies).toHaveLength(one.remedies);
   expect(remedies[0]).toContain('when_needed');

@@ -140,10 +140,10 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     ],
     [
       'ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, n)',
-      { 'old keys in public.t': /has other keys now.* To tell, compare/, 'values in public.t': suspicion },
+      { 'old keys in public.t': /has other keys now.* Give each copy the new key.* To tell, compare/, 'values in public.t': suspicion },
     ],
     [
-      'ALTER TABLE t DROP CONSTRAINT t_pkey, ADD k serial PRIMARY KEY',
+      'ALTER TABLE t DROP CONSTRAINT t_pkey, ADD k int DEFAULT 1, ADD PRIMARY KEY (id, k)',
       { 'old keys in public.t': /has other keys now/, 'values in public.t': /Copies are out of date/ },
     ],
   ])('the notes after %s say what the source knows', async (statement, texts) => {

@@ -8,13 +8,16 @@ type Setup = CaptureSetup<CaptureOptions>;
 /** A copy that lags would get the old rows again. The note goes before the snapshot, so that later damage gets a new one. */
 const EMPTYING = 'have caught up, empty them, dismiss this note and signal a snapshot';
 
-/** How to begin with a new snapshot. It removes no rows from a copy, and the offsets include the position in the signal topic. */
+/**
+ * How to begin with a new snapshot, whatever the options are. An emptied copy would stay empty in a mode without snapshots, and the
+ * offsets include the position in the signal topic.
+ */
 export const START_OVER =
-  'stop the connector, empty any copies when they have caught up, delete its offsets and the records of any signal topic, and resume it';
+  'stop the connector, and set snapshot.mode=initial. When they have caught up, empty the copies of the tables that its snapshots read whole. Then delete its offsets and the records of any signal topic, and resume it. An outbox repeats the events that are still in its table';
 
 /** Only the first note about a matter is kept, so a user must look at the data, and not at the one migration that the note names. */
 export const VALUES_CHECK = 'To tell, compare a copy with the table, and dismiss this note if they are equal';
-const ROWS_CHECK = 'To tell, compare the keys of a copy with those of its table, and dismiss this note if no copy has other keys';
+const ROWS_CHECK = 'To tell, compare each copy with its table, and dismiss this note if no copy has rows that the table lacks';
 
 /**
  * How to send the signal for a snapshot.

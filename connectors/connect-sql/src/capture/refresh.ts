@@ -81,8 +81,9 @@ export function reportOldKeys(reporter: Reporter, table: string, causes: readonl
   if (setup.keepsCopiesEqual || setup.isOnlyOutbox || causes.length === 0) return;
   const problem = `${table} ${isCertain ? 'has other keys now' : 'may have lost keys'}, and no record removes the old ones: ${textOf(causes)}`;
   const otherwise = 'If no consumer keeps a copy, set snapshot.altered.tables=false';
-  // Even keys that are certainly gone can be gone from a copy too, because a SQL sink moves the key of its table.
-  const remedy = `${oldRowsRemedy(setup, table, false)} That snapshot also removes a note about the values of this table.`;
+  const newKey = isCertain ? 'Give each copy the new key. ' : '';
+  // A SQL copy can have the right rows even under a new key.
+  const remedy = `${newKey}Copies may have old rows. ${oldRowsRemedy(setup, table, false)} That snapshot also removes a note about the values of this table.`;
   void reportDamageTo(context, `old keys in ${table}`, `${problem}. ${remedy} ${otherwise}.`, ofCopies);
 }
 
