@@ -4,6 +4,7 @@
  */
 import { Admin } from '@millrace/admin';
 import { Simulation } from '@millrace/platform/simulated';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { BrokerHost } from './broker-host.js';
 import { bootstrapServersOf, clusterProperties, clusterShapes, hostOf } from './cluster-shape.js';
 import { newestImage, notWhole } from './cluster.js';
@@ -141,6 +142,8 @@ class Story {
     const longMs = [20_000, 100_000, LONGEST_OUTAGE_MS][random.below(3)]! * (1 - random.float() / 2);
     this.#failedMs = this.simulation.timeMs;
     this.#note(`${this.#failure} of ${name}`);
+    // The run rejects with the error of this line, so `#mayBeFenced` judges it.
+    if (this.#transactionVersion === 1) allowLoggedErrors(/^a record could not be processed .*transactionalId='run' has started/);
     switch (this.#failure) {
       case 'vanished host':
         cutOff(name, [...peers, ...Object.keys(services)]);
