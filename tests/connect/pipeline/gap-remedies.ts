@@ -133,13 +133,13 @@ async function signalChannel({ admin, bootstrapServers }, name: string): Promise
   return { 'signal.enabled.channels': 'kafka', 'signal.kafka.bootstrap.servers': bootstrapServers };
 }
 
-/** The options of each kind of source, the number of its error's remedies, and the one to follow. */
+/** The options of each kind of source, a part of each remedy in its error, and the one to follow. */
 export const copyCases = [
-  { options: {}, remedies: 2, choice: 0 },
-  { options: {}, remedies: 2, choice: 1 },
-  { options: {}, remedies: 2, choice: 1, hasSignals: true },
-  { options: { 'keep.copies.equal': 'true' }, remedies: 1, choice: 0 },
-  { options: { 'keep.copies.equal': 'true', 'truncate.rewritten.tables': 'true' }, remedies: 1, choice: 0 },
+  { options: {}, remedies: ['when_needed', 'delete its offsets'], choice: 0 },
+  { options: {}, remedies: ['when_needed', 'delete its offsets'], choice: 1 },
+  { options: {}, remedies: ['when_needed', 'delete its offsets'], choice: 1, hasSignals: true },
+  { options: { 'keep.copies.equal': 'true' }, remedies: ['when_needed'], choice: 0 },
+  { options: { 'keep.copies.equal': 'true', 'truncate.rewritten.tables': 'true' }, remedies: ['when_needed'], choice: 0 },
 ];
 
 async function startCopy(services, from: Server, to: Server, name: string, options: Record<string, string>) {
@@ -166,8 +166,7 @@ export async function repairCopy(services, from: Server, to: Server, name: strin
   const options = { ...one.options, ...(one.hasSignals && (await signalChannel(services, name))) };
   const { operator, copied } = await startCopy(services, from, to, name, options);
   const remedies = await operator.causeGap();
-  expect(remedies).toHaveLength(one.remedies);
-  expect(remedies[0]).toContain('when_needed');
+  expect(remedies).toEqual(one.remedies.map((part) => expect.stringContaining(part)));
   await operator.follow(remedies[one.choice]);
   await expect.poll(copied, patiently).toContain(3);
   for (const { id, reason } of await operator.notes()) await operator.follow(reason, id);
