@@ -28,7 +28,9 @@ export async function identify(client: Client, query: Query): Promise<ServerSess
   if (identity === undefined) return null;
   return {
     isIdle: async (other) => (await other.query(IS_IDLE, identity)).rows.length > 0,
-    end: async (other) => void (await other.query(`SELECT pg_terminate_backend(pid) ${SESSION}`, identity.slice(0, 2))),
+    end: async (other) => {
+      await other.query(`SELECT pg_terminate_backend(pid) ${SESSION}`, identity.slice(0, 2));
+    },
   };
 }
 

@@ -77,7 +77,8 @@ export class Session extends CaptureSession<Task> {
   }
 
   async #logIn(createSocket: () => Socket): Promise<Client> {
-    const [{ options }, { signal, platform }] = [this.setup, this.context];
+    const { options } = this.setup;
+    const { signal, platform } = this.context;
     signal.throwIfAborted();
     const tls = tlsOf(options, platform.clock.now());
     const client = new Client(createSocket(), options['database.hostname'], options['database.port']);

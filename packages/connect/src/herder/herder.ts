@@ -316,7 +316,9 @@ export class Herder {
     const stops = outdated.flatMap((id) => this.#worker.beginStop(id)?.ended ?? []);
     if (stops.length > 0) await this.#waitBriefly(Promise.all(stops));
     for (const { connector, task } of outdated) {
-      const [id, exists] = [{ connector, task }, this.#versionOf({ connector, task }) !== null];
+      const id = { connector, task };
+      // The config can have changed during the wait.
+      const exists = this.#versionOf(id) !== null;
       if (!(exists && this.owns(id)) && this.#worker.remove(id)) this.#report(id, exists ? 'UNASSIGNED' : 'DESTROYED');
     }
   }
@@ -344,7 +346,11 @@ export class Herder {
     try {
       if (decides) {
         const division = earlier ?? (await this.#beginDivision(entry));
-        if (!division.isDone) return void Object.assign(next, { division, needsTasks: true });
+        if (!division.isDone) {
+          next.division = division;
+          next.needsTasks = true;
+          return;
+        }
         await this.#publishTasks(entry, await division.configs);
       }
       this.#report({ connector: name, task: null }, statesOf[targetState]);

@@ -140,7 +140,8 @@ async function stopConnector({ params }: Call, { herder }: ApiContext): Promise<
 async function restartConnector(call: Call, context: ApiContext): Promise<Reply> {
   const { herder } = context;
   const connector = call.params['name'] ?? '';
-  const [includesTasks, onlyFailed] = [flagOf(call, 'includeTasks', false), flagOf(call, 'onlyFailed', false)];
+  const includesTasks = flagOf(call, 'includeTasks', false);
+  const onlyFailed = flagOf(call, 'onlyFailed', false);
   if (herder.configs.find(connector) === null) throw new RequestError(404, `Unknown connector: ${connector}`);
   if (!includesTasks && !onlyFailed) {
     const runnable = { connector, task: null };

@@ -1,6 +1,6 @@
 /**
- * Measures how long the records of a run with `transaction` have waited since the last of them was committed, for `health`. The run waits
- * out every outage, so nothing else shows a supervisor that it is stuck. The time of handlers does not count.
+ * Measures how long the records of a run with `transaction` have waited since the last of them was committed, for `health`. The run keeps
+ * retrying during any outage, so nothing else shows a supervisor that it is stuck. The time of handlers does not count.
  */
 import type { Clock } from '@millrace/platform';
 

@@ -131,7 +131,13 @@ export class ShareSource {
   renewQuietly(): void {
     if (this.isRenewing) return;
     this.isRenewing = true;
-    void this.#enqueue(async () => void (await this.#renewHeld().finally(() => (this.isRenewing = false))));
+    void this.#enqueue(async () => {
+      try {
+        await this.#renewHeld();
+      } finally {
+        this.isRenewing = false;
+      }
+    });
   }
 
   /** Sends the last acknowledgements and ends the session. The broker then releases all other records. Never rejects. */

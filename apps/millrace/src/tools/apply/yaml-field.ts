@@ -61,7 +61,8 @@ const indicatorTokens = new Set(['seq-item-ind', 'explicit-key-ind', 'map-value-
 /** The parser needs about 1 KB for each value, and the lexer keeps nothing. Neither count exceeds the one of `checkAliases`. */
 function hasTooManyValues(text: string): boolean {
   if (text.length <= MAX_VALUES) return false;
-  let [values, indicators] = [0, 0];
+  let values = 0;
+  let indicators = 0;
   let type: string | null = null;
   for (const token of new Lexer().lex(text)) {
     // The text of a scalar follows its token, and can look like any other token.

@@ -105,7 +105,8 @@ export function withChosenSeparator(line: Line, number: number, settings: Reader
   const bytes = Buffer.from(line);
   const headersEnd = settings.parseHeaders ? bytes.indexOf(settings.headersDelimiter) : -1;
   const keyStart = headersEnd < 0 ? 0 : headersEnd + Buffer.byteLength(settings.headersDelimiter);
-  const [tabAt, otherAt] = [bytes.indexOf(settings.keySeparator, keyStart), bytes.indexOf(other, keyStart)];
+  const tabAt = bytes.indexOf(settings.keySeparator, keyStart);
+  const otherAt = bytes.indexOf(other, keyStart);
   if (otherAt < 0) return tabAt < 0 ? settings : chosen;
   if (tabAt >= 0 && tabAt < otherAt) return chosen;
   if (tabAt >= 0)
