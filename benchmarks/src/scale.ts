@@ -135,9 +135,7 @@ function nodes(first: Node): Promise<void> {
       const outcomes = await inTurns(setups, ROUNDS, ({ used }) => produceOnAll(used, requestBytes));
       for (const [index, outcome] of outcomes.entries()) {
         const [rate, cost] = ['rate', 'microseconds'].map((name) => formatNumber(medianOf(outcome, name)));
-        console.log(
-          `produce ${sizeName(requestBytes)}, ${setups[index]!.name}: ${rate} requests a second, ${cost} µs of processor time each`,
-        );
+        console.log(`produce ${sizeName(requestBytes)}, ${setups[index]!.name}: ${rate} requests per second, ${cost} µs of CPU time each`);
       }
     }
   });
@@ -156,9 +154,7 @@ async function timed(broker: RunningBroker, name: string, work: () => Promise<un
   const [begunMs, beforeMs] = [performance.now(), processorMsOf(broker)];
   await work();
   const [time, used] = [performance.now() - begunMs, processorMsOf(broker) - beforeMs].map((ms) => (ms / 1000).toFixed(1));
-  console.log(
-    `${name}: ${time} s; the broker used ${used} s of processor time and has ${formatNumber(residentBytes(broker.pid) / 1e6)} MB`,
-  );
+  console.log(`${name}: ${time} s; the broker used ${used} s of CPU time and has ${formatNumber(residentBytes(broker.pid) / 1e6)} MB`);
 }
 
 function processorMsOf({ pid }: RunningBroker): number {

@@ -52,10 +52,10 @@ const notNeeded: Reasons = {
   'ssl.keymanager.algorithm': 'OpenSSL gets the key of the key store without a key manager.',
   'ssl.trustmanager.algorithm': 'OpenSSL always checks certificates by the rules of PKIX.',
   'ssl.secure.random.implementation': 'OpenSSL uses its own random generator.',
-  'sasl.login.refresh.window.factor': 'No thread renews tokens. A login fetches a new one if most of the lifetime of the last one has passed.',
-  'sasl.login.refresh.window.jitter': 'Tokens are fetched by logins, not on a schedule that could need jitter.',
-  'sasl.login.refresh.min.period.seconds': 'Tokens are fetched by logins, not on a schedule that could be too frequent.',
-  'sasl.login.refresh.buffer.seconds': 'Each login checks the expiry of the token, so no renewal can come too late.',
+  'sasl.login.refresh.window.factor': 'No thread renews tokens. Authentication fetches a new token if the last one is close to its expiry.',
+  'sasl.login.refresh.window.jitter': 'Tokens are fetched during authentication, not on a schedule that could need jitter.',
+  'sasl.login.refresh.min.period.seconds': 'Tokens are fetched during authentication, not on a schedule that could be too frequent.',
+  'sasl.login.refresh.buffer.seconds': 'Each authentication checks the expiry of the token, so no renewal can come too late.',
   'sasl.kerberos.service.name': 'Node.js has no GSSAPI, so the broker is not a Kerberos service.',
   'sasl.kerberos.kinit.cmd': 'Node.js has no GSSAPI, so the broker could not use a ticket from kinit.',
   'sasl.kerberos.min.time.before.relogin': 'Node.js has no GSSAPI, so there is no Kerberos login to repeat.',
@@ -96,7 +96,7 @@ const protective: Reasons = {
   'ssl.provider': 'Providers are Java classes. For FIPS, start Node.js with `--enable-fips`.',
   'ssl.engine.factory.class': 'Node.js cannot load Java classes. Changed key stores are read again without one.',
   'sasl.client.callback.handler.class': 'Node.js cannot load Java classes. The credentials come from `sasl.jaas.config`.',
-  'sasl.login.class': 'Node.js cannot load Java classes. The logins for PLAIN, SCRAM and OAUTHBEARER are built in.',
+  'sasl.login.class': 'Node.js cannot load Java classes. PLAIN, SCRAM and OAUTHBEARER are built in.',
 };
 
 const reasonsByEffect = [['not-needed', notNeeded], ['ignored', ignored], ['protects', protective]] as const;
