@@ -44,7 +44,7 @@ const nearRows: readonly ServiceRow[] = [
   { name: 'bulk sends, µs of CPU', work: 'batches', figure: 'cpuMicroseconds' },
   { name: '2,000 single sends per second, µs of CPU', work: 'steady', figure: 'cpuMicroseconds' },
   { name: 'eachMessage on a backlog, µs of CPU', work: 'backlog', figure: 'cpuMicroseconds' },
-  { name: 'eachMessage at the end of a log, µs of CPU', work: 'tail', figure: 'cpuMicroseconds' },
+  { name: 'eachMessage on live records, µs of CPU', work: 'tail', figure: 'cpuMicroseconds' },
 ];
 
 /** With high latency, round trips are the limit and not the CPU. Not all libraries reach the steady rate of 2,000 sends there. */
