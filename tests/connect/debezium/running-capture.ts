@@ -7,8 +7,8 @@ import { onTestFinished } from 'vitest';
 export class RunningCapture {
   readonly records: SourceRecord[] = [];
   readonly warnings: string[] = [];
-  /** The reasons that a worker would show in the trace, by table. */
-  readonly undelivered = new Map<string, string | null>();
+  /** If a test sets it, it gets the reasons that a worker would show in the trace, by table. Otherwise the source logs them as warnings. */
+  undelivered: Map<string, string | null> | null = null;
   /** The subjects of the notes. */
   readonly notes = new Set<string>();
   /** The last text of each note, by subject. */
@@ -44,7 +44,7 @@ export class RunningCapture {
       sleep: (ms) => wait(Math.min(ms, 20)),
       offsetOf: () => this.offset,
       onWritten() {},
-      reportUndelivered: (table, reason) => void this.undelivered.set(table, reason),
+      ...(this.undelivered !== null && { reportUndelivered: (table, reason) => void this.undelivered!.set(table, reason) }),
       reportDamage: async (subject, reason) => {
         this.reasons.set(subject, reason);
         if (reason === null) this.notes.delete(subject);

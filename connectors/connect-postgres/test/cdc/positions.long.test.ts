@@ -217,6 +217,7 @@ describe.skipIf(missingPostgres !== null)(titled('positions of change data captu
     await sql('INSERT INTO t VALUES (2)');
     await earlier.untilEvent('t c2');
     capture.offset = earlier.offset;
+    capture.undelivered = new Map();
     void capture.start();
     try {
       await capture.until(() => capture.warnings.join().includes('leave the slot'));
@@ -237,6 +238,7 @@ describe.skipIf(missingPostgres !== null)(titled('positions of change data captu
       "SELECT current_setting('data_directory') AS data, current_setting('server_version_num') AS version",
     );
     skip(Number(version) >= 160_000, 'this version can decode on a standby');
+    capture.undelivered = new Map();
     const ended = capture.start();
     await sql('INSERT INTO t VALUES (2)');
     await capture.untilEvent('t c2');
