@@ -1,7 +1,7 @@
 /** A full disk refuses the records of clients, stays online, and frees what it can at once. */
 import { FileError } from '@millrace/platform';
 import { errorName } from '@millrace/protocol';
-import { isDiskFull, StorageError } from '@millrace/storage';
+import { isDiskFull, type Log, StorageError } from '@millrace/storage';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect, test, vi } from 'vitest';
 import { contentOf, fill, lasting, type Logs, parseBatch, segmentPath, segmentsOnDisk, TOPIC_ID, withLogs } from './simulated-logs.js';
@@ -124,4 +124,72 @@ test('never writes a producer snapshot that has found no room, after its records
     log.truncateTo(1);
     await fill(log, '1:c');
     expect([await contentOf(log), files.exists(segmentPath(log, 2, '.snapshot'))]).toEqual(['0:a 1:c', false]);
+  }));
+
+const noRoom = new FileError('ENOSPC', 'write', '/a');
+
+test.each([false, true])('a flush that waits for room tries again, unless the log has failed meanwhile: %s', (hasFailed) =>
+  withLogs(async ({ create, wait }) => {
+    if (hasFailed) expectLoggedErrors(/^(log failed|log directory is offline).*broken disk/);
+    const log = await create('0:a');
+    const attempts = vi.spyOn(log.leaderEpochs, 'flush').mockRejectedValueOnce(noRoom);
+    const outcome = log.flush().catch((error: unknown) => error);
+    await wait(100);
+    const failure = hasFailed ? log.fail(new StorageError('io', '/a', 'broken disk')) : undefined;
+    expect(await outcome).toBe(failure);
+    expect(attempts).toHaveBeenCalledTimes(hasFailed ? 1 : 2);
+  }),
+);
+
+test('a write that finds no room does not create the file of the next segment', () =>
+  withLogs(async ({ create, node }) => {
+    const log = await create('0:a');
+    log.appendAsFollower(parseBatch('1:b'), 0);
+    log.roll();
+    node.disk.failNext('write', 'ENOSPC', '00.log');
+    await expect(log.whenWritten(2)).rejects.toThrow('ENOSPC');
+    expect(segmentsOnDisk(log)).toEqual([0]);
+  }));
+
+test.each([false, true])('removes the part of a batch that was written during a sync (the batch is truncated: %s)', (isTruncated) =>
+  withLogs(async ({ create, files, wait }) => {
+    const log = await create('0:a');
+    const size = log.sizeInBytes;
+    const { file } = log.segments.active.held;
+    vi.spyOn(file, 'writev').mockImplementationOnce(async ([batch], position) => {
+      await wait(10);
+      if (isTruncated) log.truncateTo(1);
+      file.writeSync(batch, 0, 10, position);
+      throw noRoom;
+    });
+    vi.spyOn(file, 'sync').mockImplementationOnce(() => wait(200));
+    void log.flush();
+    log.appendAsFollower(parseBatch('1:b'), 0);
+    await wait(100);
+    expect([log.isWaitingForRoom, files.stat(segmentPath(log, 0)).size]).toEqual([true, size]);
+  }),
+);
+
+test.each<[string, (log: Log, attempt: () => Promise<void>) => unknown]>([
+  ['a step of the barrier', (log, attempt) => log.barrier.add(attempt)],
+  ['a flush', (log, attempt) => vi.spyOn(log.leaderEpochs, 'flush').mockImplementation(attempt) && log.flush()],
+])('the log waits for room until the second attempt of %s has ended', (_, begin) =>
+  withLogs(async ({ create, wait }) => {
+    const log = await create('0:a');
+    const attempt = vi.fn(() => wait(2_000)).mockRejectedValueOnce(noRoom);
+    begin(log, attempt);
+    await wait(2_000);
+    expect(log.isWaitingForRoom).toBe(true);
+    await wait(2_000);
+    expect([log.isWaitingForRoom, attempt.mock.calls.length]).toEqual([false, 2]);
+  }),
+);
+
+test('repeats a write that has found no room, although no flush waits for it', () =>
+  withLogs(async ({ create, node, wait }) => {
+    const log = await create('0:a');
+    node.disk.failNext('write', 'ENOSPC', '.log');
+    log.appendAsFollower(parseBatch('1:b'), 0);
+    await wait(1_200);
+    expect([log.isWaitingForRoom, log.writtenOffset]).toEqual([false, 2]);
   }));

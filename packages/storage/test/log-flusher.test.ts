@@ -1,9 +1,10 @@
 /** Only one round of syncs runs at a time: a second one would treat bytes as synced that the first is still syncing. */
+import { FileError } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
 import { openLog } from '@millrace/storage';
 import { expect, test, vi } from 'vitest';
 import { rebuildProducers } from '../src/repair/rebuild-producers.js';
-import { fill, segmentPath, withLogs } from './simulated-logs.js';
+import { fill, parseBatch, segmentPath, segmentsOnDisk, withLogs } from './simulated-logs.js';
 import { asClient, batchOf, drain, logOptions } from './world.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
@@ -121,4 +122,69 @@ test('a flush after a roll writes the time index of the old segment', () =>
   withLogs(async ({ create }) => {
     const log = await create('0:a 1:b |');
     expect(log.files.stat(segmentPath(log, 0, '.timeindex')).size).toBe(12);
+  }));
+
+test('the round of a roll reports the full segment as flushed before it writes the next one, and then syncs the new name', () =>
+  withLogs(async ({ create, files, wait }) => {
+    const log = await create('0:a');
+    const sync = files.syncDirectoryAsync.bind(files);
+    let syncedNames: number[] = [];
+    vi.spyOn(files, 'syncDirectoryAsync').mockImplementation((path) => {
+      syncedNames = segmentsOnDisk(log);
+      return sync(path);
+    });
+    log.appendAsFollower(parseBatch('1:b'), 0);
+    log.roll();
+    log.appendAsFollower(parseBatch('2:c'), 0);
+    await log.whenWritten(3);
+    expect(log.flushedOffset).toBe(2);
+    await wait(100);
+    expect([log.flushedOffset, syncedNames]).toEqual([2, [0, 2]]);
+  }));
+
+test.each([
+  ['start', ['start', 'barrier', 'epochs', 'segment', 'end']],
+  ['epochs', ['start', 'epochs', 'barrier', 'segment', 'end']],
+  ['segment', ['start', 'epochs', 'segment', 'barrier', 'end']],
+])('a flush takes no further step while a barrier is up that was raised at its step "%s"', (raisedAt, expected) =>
+  withLogs(async ({ create, wait }) => {
+    const log = await create('0:a');
+    log.appendAsFollower(parseBatch('1:b'), 0);
+    await log.whenWritten(2);
+    const steps: string[] = [];
+    const note = async (step: string): Promise<void> => {
+      steps.push(step);
+      if (step === raisedAt) log.barrier.add(() => wait(100).then(() => note('barrier')));
+    };
+    vi.spyOn(log.leaderEpochs, 'flush').mockImplementation(() => note('epochs'));
+    vi.spyOn(log.segments.active.held.file, 'sync').mockImplementation(() => note('segment'));
+    await note('start');
+    await log.flush();
+    expect([...steps, 'end']).toEqual(expected);
+  }),
+);
+
+test.each([
+  [10, 20],
+  [20, 10],
+])('a full disk after %i ms does not hide a sync that fails after %i ms', (fullMs, failedMs) =>
+  withLogs(async ({ create, wait }) => {
+    const log = await create('0:a');
+    const failAfter = (ms: number, code: string, call: string) => () =>
+      wait(ms).then(() => Promise.reject(new FileError(code, call, log.directory)));
+    vi.spyOn(log.leaderEpochs, 'flush').mockImplementationOnce(failAfter(fullMs, 'ENOSPC', 'write'));
+    vi.spyOn(log.segments.active.held.file, 'sync').mockImplementationOnce(failAfter(failedMs, 'EIO', 'sync'));
+    await expect(fill(log, '1:b')).rejects.toThrow('EIO');
+    expect(log.flushedOffset).toBe(1);
+  }),
+);
+
+test('LogFlushRateAndTimeMs counts only the flushes that sync a segment', () =>
+  withLogs(async ({ create, platform }) => {
+    const log = await create('0:a');
+    const record = vi.spyOn(platform.metrics.timer('kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs', 'calls'), 'record');
+    await log.flush();
+    expect(record).toHaveBeenCalledTimes(0);
+    await fill(log, '1:b');
+    expect(record).toHaveBeenCalledTimes(1);
   }));

@@ -139,3 +139,29 @@ test('the directory is synced before and after a full segment loses its mark', a
   await log.flush();
   expect(marks.slice(0, 2)).toEqual([true, false]);
 });
+
+test.each([
+  ['has never had a record', '', 0],
+  ['was truncated to nothing', '0:a', 1],
+])('closing a log that %s flushes it only if it has something to lose', (_, batches, flushes) =>
+  withLogs(async ({ create }) => {
+    const log = await create(batches);
+    log.truncateTo(0);
+    const flush = vi.spyOn(log, 'flush');
+    await log.close();
+    expect(flush).toHaveBeenCalledTimes(flushes);
+  }),
+);
+
+test.each([
+  [0, 0],
+  [100, 99],
+  [5_000, 999],
+])('with segment.ms=1000 and segment.jitter.ms=%i, a new segment rolls up to %i ms earlier', (segmentJitterMs, expected) =>
+  withLogs(async ({ create, platform }) => {
+    const log = await create('0:a', { segmentMs: 1_000, segmentJitterMs });
+    vi.spyOn(platform.random, 'below').mockImplementation((limit) => limit - 1);
+    log.roll();
+    expect(log.segments.active.rollJitterMs).toBe(expected);
+  }),
+);

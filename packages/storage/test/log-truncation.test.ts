@@ -4,9 +4,11 @@ import { StorageError } from '@millrace/storage';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect, test, vi } from 'vitest';
 import { ownOffsets } from '../src/log/log-offsets.js';
-import { contentOf, parseBatch, segmentPath, withLogs } from './simulated-logs.js';
+import { contentOf, fill, parseBatch, segmentPath, withLogs } from './simulated-logs.js';
 
 expectLoggedErrors(/^(log failed|log directory is offline|cannot remove unwritten records).*(broken|EIO)/);
+
+const tiering = { localRetentionMs: -1, localRetentionBytes: -1 };
 
 test.each([
   ['truncateTo', 1, 1],
@@ -44,7 +46,7 @@ test('a file is shortened only when the removal of its summary and of later segm
 
 test('a tiered log that is truncated below its start continues at that offset', () =>
   withLogs(async ({ create }) => {
-    const log = await create('0:a 1:b 2:c', { tiering: { localRetentionMs: -1, localRetentionBytes: -1 } });
+    const log = await create('0:a 1:b 2:c', { tiering });
     log.deleteRecordsBefore(2);
     log.truncateTo(1);
     expect([log.logStartOffset, log.logEndOffset]).toEqual([1, 1]);
@@ -94,4 +96,54 @@ test('nothing is written until the removal of a summary is durable', () =>
     expect(log.segments.active.summary).not.toBeNull();
     log.truncateTo(1);
     expect(log.barrier.isUp).toBe(true);
+  }));
+
+test('a log whose first segment begins after a gap can be truncated to an offset in that gap', () =>
+  withLogs(async ({ create }) => {
+    const log = await create('');
+    log.roll(5);
+    await fill(log, '5:a');
+    expect([log.logStartOffset, log.localLogStartOffset]).toEqual([0, 0]);
+    log.truncateTo(3);
+    expect([log.logStartOffset, log.logEndOffset]).toEqual([3, 3]);
+  }));
+
+test.each([
+  [1, 1],
+  [2, 2],
+  [3, 2],
+  [4, 4],
+  [5, 5],
+])('a log with damage at offsets 2 and 3 that is truncated to %i ends at %i', (offset, endOffset) =>
+  withLogs(async ({ create }) => {
+    expectLoggedErrors(/^found damaged records/);
+    const log = await create('0:a 1:b !2:c !3:d 4:e 5:f');
+    await log.damage.verify();
+    log.truncateTo(offset);
+    expect([log.logEndOffset, log.sizeInBytes / parseBatch('0:a').length]).toEqual([endOffset, endOffset]);
+  }),
+);
+
+test.each([
+  [null, 9, []],
+  [tiering, 9, [9]],
+  [tiering, 0, []],
+])('a log with tiering %j that starts again at %i keeps the producer snapshots %j', (given, offset, expected) =>
+  withLogs(async ({ create }) => {
+    const log = await create('0:a@7 | 1:b', { tiering: given });
+    log.truncateFullyAndStartAt(offset);
+    expect(log.producerState.snapshots.offsets).toEqual(expected);
+  }),
+);
+
+test('a roll carries out the deferred cut of an empty segment before the name of the next one is durable', () =>
+  withLogs(async ({ create, files }) => {
+    const log = await create('0:a | 1:b | 2:c');
+    log.truncateTo(1);
+    const batchesInFile: number[] = [];
+    vi.spyOn(files, 'syncDirectory').mockImplementation(() => {
+      if (files.exists(segmentPath(log, 5))) batchesInFile.push(files.stat(segmentPath(log, 1)).size / parseBatch('1:b').length);
+    });
+    log.roll(5);
+    expect(batchesInFile).toEqual([0]);
   }));

@@ -5,7 +5,7 @@ import { expect, test, vi } from 'vitest';
 import { ownOffsets } from '../src/log/log-offsets.js';
 import { patchLog } from '../src/repair/patch-log.js';
 import { ASIDE_SUFFIX } from '../src/segment/file-names.js';
-import { contentOf, parseBatch, segmentPath, segmentsOnDisk, withLogs, wordsOf } from './simulated-logs.js';
+import { contentOf, fill, overwrite, parseBatch, segmentPath, segmentsOnDisk, withLogs, wordsOf } from './simulated-logs.js';
 
 expectLoggedErrors(/^found damaged records.*\/a\/t-0/);
 
@@ -61,4 +61,57 @@ test('gives up if an affected segment is not synced', () =>
     const log = await create('0:a !1:b 2:c | 3:d');
     vi.spyOn(log.segments.at(0), 'isDurable', 'get').mockReturnValue(false);
     await expect(patch(log, 1, 2, '1:b')).rejects.toThrow('a segment is not synced yet');
+  }));
+
+test.each([
+  ['intact records', '0:a | 1:b | !2:c | 3:d'],
+  ['damage between other damage', '!0:a | !1:b | !2:c | 3:d'],
+])('a patch of %s rewrites only their segment', (_, batches) =>
+  withLogs(async ({ create }) => {
+    const log = await create(batches);
+    const before = log.segments.all.slice();
+    await patch(log, 1, 2, '1:x');
+    expect(log.segments.all.map((segment) => before.includes(segment))).toEqual([true, false, true, true]);
+  }),
+);
+
+test('an empty patch removes damaged bytes at the end of a segment that have no offsets', () =>
+  withLogs(async ({ create }) => {
+    const log = await create('0:a');
+    overwrite(log.files, segmentPath(log, 0), log.sizeInBytes, new Uint8Array(70));
+    log.segments.active.size = log.segments.active.writtenSize += 70;
+    await fill(log, '| 1:b');
+    await patch(log, 1, 1, '');
+    expect([log.damage.needsRepair, log.segments.at(0).size]).toEqual([false, parseBatch('0:a').length]);
+  }));
+
+test.each([
+  ['1:b', 3],
+  ['1:b@7', 1],
+])('after a patch with %s that leaves later damage, read_committed stops at offset %i', (batches, lastStableOffset) =>
+  withLogs(async ({ create }) => {
+    const log = await create('0:a !1:b 2:c !3:d 4:e | 5:f');
+    await log.damage.verify();
+    log.segments.at(0).damage[1].unstableOffset = 3;
+    log.damage.report();
+    await patch(log, 1, 2, batches);
+    expect(log.lastStableOffset).toBe(lastStableOffset);
+  }),
+);
+
+test('changes nothing without patches while damage is left', () =>
+  withLogs(async ({ create }) => {
+    const log = await create('0:a !1:b 2:c | 3:d');
+    await log.damage.verify();
+    await patchLog(log, log.removals.claim(), []);
+    expect(log.damage.ranges).toMatchObject([{ firstOffset: 1, endOffset: 2 }]);
+  }));
+
+test('refuses batches with which the segment would exceed 2 GiB', () =>
+  withLogs(async ({ create }) => {
+    const log = await create('!0:a | 1:b');
+    const huge = Object.defineProperty(parseBatch('0:a'), 'length', { value: 2 ** 31 });
+    // Without the check, the writer would loop forever on the false length. With this mock it fails instead.
+    vi.spyOn(log.space, 'hasRoomFor').mockImplementation((bytes) => bytes < huge.length);
+    await expect(patch(log, 0, 1, '', { batches: [huge] })).rejects.toThrow('the repaired segment would exceed 2 GiB');
   }));

@@ -2,8 +2,8 @@
 import { FileError } from '@millrace/platform';
 import { StorageError } from '@millrace/storage';
 import { expect, test, vi } from 'vitest';
-import { readStrayOffsets, strayEnd, writeStrayOffsets } from '../src/directory/stray-logs.js';
-import { TOPIC_ID, withLogs } from './simulated-logs.js';
+import { readStrayOffsets, STRAY_OFFSETS_FILE, strayEnd, writeStrayOffsets } from '../src/directory/stray-logs.js';
+import { parseBatch, TOPIC_ID, withLogs } from './simulated-logs.js';
 
 test.each([
   ['', null],
@@ -42,3 +42,14 @@ test('a stray whose topic ID cannot be read does not count as empty', () =>
     });
     expect(() => strayEnd(files, path, 0, TOPIC_ID)).toThrow('unreadable');
   }));
+
+test.each([
+  ['', -1],
+  ['0:a | 1:b', 1 + parseBatch('1:b').length / 2 ** 31],
+])('without its offsets, the stray with the batches "%s" ends at %d', (batches, end) =>
+  withLogs(async ({ create, manager, files }) => {
+    const path = manager.setAsideAsStray(await create(batches));
+    files.removeSync(`${path}/${STRAY_OFFSETS_FILE}`);
+    expect(strayEnd(files, path, 0, TOPIC_ID)).toBe(end);
+  }),
+);
