@@ -1,8 +1,10 @@
 /** `run({ transaction })` with a producer that only records what it is given. */
+import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect, test, vi } from 'vitest';
-import { GroupWorld } from './group-world.js';
+import { RunTransactions } from '../src/run/run-transactions.js';
+import { GroupWorld, TOPIC_ID } from './group-world.js';
 
 interface OffsetSource {
   groupMetadata(): object;
@@ -343,4 +345,111 @@ test('a short stopTimeoutMs leaves time for the last commit of a position', asyn
     await Promise.all([consumer.run({ transaction: producer, ...copy, stopTimeoutMs: 100 } as never), stopped]);
     expect(producer.committed).toEqual([{ values: [], offsets: [0] }]);
   });
+});
+
+/** The first commit of a record fails with `thrown`, and its transaction then has this status. */
+function failingWith(thrown: Error, status: object): RecordingProducer {
+  const producer = new RecordingProducer();
+  const usual = producer.transaction.bind(producer);
+  producer.failures.push(thrown);
+  producer.transaction = (work) => {
+    const current = { failure: null, wasUnanswered: false };
+    return usual((transaction) => work({ ...transaction, supervise: () => current })).catch((error: unknown) => {
+      Object.assign(current, status);
+      throw error;
+    });
+  };
+  return producer;
+}
+
+test.each<[keyof typeof ErrorCode, string]>([
+  ['INVALID_PRODUCER_EPOCH', 'fenced'],
+  ['COORDINATOR_NOT_AVAILABLE', 'fenced'],
+  ['TOPIC_AUTHORIZATION_FAILED', 'the commit failed'],
+])('if the abort after %s finds the producer fenced, the run ends with "%s"', async (code, message) => {
+  const producer = failingWith(new KafkaError(ErrorCode[code], 'the commit failed'), { failure: fenced() });
+  await expect(ran(producer, () => ({ ...copy, retries: 0 }))).rejects.toThrow(message);
+});
+
+test.each([
+  [false, [1, 1, 1]],
+  [true, [3]],
+])('an expired transaction with wasUnanswered=%s uses no retry, and is repeated in batches of %j', async (wasUnanswered, sizes) => {
+  const failure = new KafkaError(ErrorCode.INVALID_PRODUCER_EPOCH);
+  const producer = failingWith(failure, { failure, wasUnanswered });
+  producer.timeoutMs = 100;
+  await ran(producer, (world) => ({
+    retries: 0,
+    eachBatch: ({ messages, transaction }) => world.wait(60 * messages.length).then(() => transaction.send({ value: messages.length })),
+  }));
+  expect(producer.results.flatMap(({ values }) => values)).toEqual(sizes);
+});
+
+test('counts a transaction that cannot begin for another reason than an outage as an attempt of its record', async () => {
+  const producer = new RecordingProducer();
+  const usual = producer.transaction.bind(producer);
+  let refusals = 1;
+  producer.transaction = (work) => (producer.results.length === 1 && refusals-- > 0 ? Promise.reject(new Error('refused')) : usual(work));
+  await expect(ran(producer, () => ({ ...copy, retries: 0 }))).rejects.toThrow('refused');
+});
+
+/** The transactions of a run without a consumer. Its only partition has moved to offset 5 without a call. */
+function withMovedPosition() {
+  const simulation = new Simulation(1);
+  const { platform, logger } = simulation.node('client');
+  const producer = new RecordingProducer();
+  const topic = { topicId: TOPIC_ID, errorCode: 0 };
+  const run = { isEnding: false };
+  const core = {
+    commits: { transactions: null as unknown },
+    membership: { isLost: false },
+    assigned: new Map([['t-0', { topic: 't', topicId: TOPIC_ID, committedOffset: 0, isAssigned: true }]]),
+    processedUntil: () => ({ offset: 5 }),
+    consumed: () => [{ offset: 5 }],
+    handlerOffsets: { asMember: () => (send) => send() },
+  };
+  const client = { platform, settings: { retryBackoffMaxMs: 1_000 }, metadata: { view: { topics: new Map([['t', topic]]) } } };
+  const parts = { producer, core, client, groupId: 'g', stopTimeoutMs: 30_000, isEnding: () => run.isEnding, onFatal: vi.fn() };
+  const transactions = new RunTransactions(parts as never);
+  core.commits.transactions = transactions;
+  return { ...parts, simulation, logger, topic, run, transactions };
+}
+
+test.each([
+  ['nothing else has changed', [5], () => {}],
+  ['the application has called poll since the run', [], ({ core }) => (core.commits.transactions = null)],
+  ['the member has lost its partitions', [], ({ core }) => (core.membership.isLost = true)],
+  ['the topic is deleted', [], ({ topic }) => (topic.errorCode = ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)],
+  ['the topic is recreated', [], ({ topic }) => (topic.topicId = 'CCCCCCCCCCCCCCCCCCCCCA')],
+])('if %s, a commit of positions that has waited for its turn sends the offsets %j', async (_, expected, change) => {
+  const world = withMovedPosition();
+  const committing = world.transactions.commitPositions();
+  change(world);
+  await world.simulation.complete(committing);
+  expect(world.producer.committed.flatMap(({ offsets }) => offsets)).toEqual(expected);
+});
+
+const noResponse = () => new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'no response');
+
+test('does not repeat a commit without a response if the run ends during the backoff', async () => {
+  const { simulation, producer, run, transactions, onFatal } = withMovedPosition();
+  const error = Object.assign(new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, '', { cause: noResponse() }), { isFatal: true });
+  vi.spyOn(producer, 'beforeCommit').mockRejectedValueOnce(error);
+  simulation.after(500, () => (run.isEnding = true));
+  await simulation.complete(transactions.commitPositions());
+  expect([producer.committed, onFatal.mock.calls]).toEqual([[], [[error]]]);
+});
+
+test.each([
+  ['the error of a request', noResponse()],
+  [
+    'only the cause of the error of a transaction',
+    Object.assign(new KafkaError(ErrorCode.COORDINATOR_NOT_AVAILABLE, 'abort it', { cause: noResponse() }), { isFatal: false }),
+  ],
+])('the warning about an outage has %s', async (_, error) => {
+  const { simulation, producer, logger, transactions } = withMovedPosition();
+  vi.spyOn(producer, 'transaction').mockRejectedValueOnce(error);
+  transactions.prepare();
+  await simulation.run({ until: () => producer.begun > 0 });
+  expect(logger.lines).toEqual([expect.stringContaining('trying again (error="no response")')]);
 });
