@@ -12,7 +12,7 @@ const modeOf = (value: string) => ({ keytype: 'MODE', subject: 's', value }) as 
 
 async function withStore(story): Promise<void> {
   const simulation = new Simulation(1);
-  const { platform } = simulation.node('registry');
+  const { platform, logger } = simulation.node('registry');
   const topic = new MemoryTopic();
   const log = new MemoryLog(topic);
   const store = new RegistryStore({ log, platform, rules: someRules, parsedSchemas: 10, timeoutMs: 500 });
@@ -26,7 +26,9 @@ async function withStore(story): Promise<void> {
   /** The epoch and the type of each record in the topic. */
   const written = () => topic.entries.map(({ writer, key }) => `${Number.parseInt(writer)} ${JSON.parse(key).keytype}`);
   const mode = () => store.registry.state.modes.get('s');
-  await simulation.complete(store.start(500).then(() => story({ store, log, topic, wait, write, lead, rivalWrites, written, mode })));
+  await simulation.complete(
+    store.start(500).then(() => story({ store, log, logger, topic, wait, write, lead, rivalWrites, written, mode })),
+  );
 }
 
 /** Calls `after` when the next records are in the topic, before the store hears of it. */
@@ -140,3 +142,24 @@ test('an ignored record of a deleted topic does not fail the write that gets its
     for (const reader of topic.readers) reader.onRestart();
     expect([await write([modeOf('IMPORT'), modeOf('READONLY')]), mode()]).toEqual(['done', 'READONLY']);
   }));
+
+test('claims the log again if a late record of its own has a higher epoch, as one for a deleted topic can', () =>
+  withStore(async ({ topic, lead, write, written }) => {
+    await lead();
+    const [{ key, value, writer }] = topic.entries;
+    topic.append([{ key, value }], writer.replace('1:', '5:'));
+    await write();
+    expect(written()).toEqual(['1 NOOP', '5 NOOP', '6 NOOP', '6 MODE']);
+  }));
+
+test.each([
+  [-1, 'the broker did not return the offsets of the records'],
+  [7, 'offset 7 was not read within 500 ms'],
+])('logs why a claim that got offset %i has failed', (offset, reason) =>
+  withStore(async ({ store, log, logger, wait }) => {
+    vi.spyOn(log, 'append').mockResolvedValueOnce([{ offset, timestampMs: 0 }]);
+    store.lead();
+    await wait(600);
+    expect(logger.lines).toEqual([expect.stringContaining(reason)]);
+  }),
+);
