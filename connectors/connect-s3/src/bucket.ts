@@ -39,7 +39,8 @@ const KEPT_FILE =
 /** What a key holds, compared with the file that is to be uploaded. */
 type Stored = 'nothing' | 'same records' | 'more records' | 'other records' | 'unknown';
 
-export class Bucket {
+/** It must not be named `Bucket`: TypeScript 7 would then rename the property `Bucket` of each request in its output. */
+export class S3Bucket {
   readonly #client: S3Client;
   readonly #signal: AbortSignal;
   readonly #common: Omit<PutObjectCommand['input'], 'Key'>;

@@ -6,7 +6,7 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Schema, SinkRecord } from '@millrace/connect';
-import type { Bucket } from './bucket.js';
+import type { S3Bucket } from './bucket.js';
 import { Fingerprint } from './fingerprint.js';
 import type { FileWriter, Format } from './format.js';
 import type { Layout, Place } from './layout.js';
@@ -76,7 +76,7 @@ export class PartitionFiles {
   }
 
   /** Uploads the files that are complete or due. After a failure, the next call continues with the failed file. */
-  async upload(bucket: Bucket, nowMs: number): Promise<void> {
+  async upload(bucket: S3Bucket, nowMs: number): Promise<void> {
     if (this.#open !== null && nowMs >= this.#open.rotationMs) this.#endSpan();
     while (this.#complete.length > 0) {
       const { files } = this.#complete[0]!;

@@ -1,7 +1,7 @@
 /** Collects the records of each partition in memory, and uploads them as files. */
 import { ConfigError, DataError, defineSink, type SinkConnector, type SinkRecord, type SinkTask } from '@millrace/connect';
 import { MILLRACE_VERSION } from '@millrace/connect/internal';
-import type { Bucket } from './bucket.js';
+import type { S3Bucket } from './bucket.js';
 import { byteArrayFormat, jsonFormat, type Format } from './format.js';
 import { Layout } from './layout.js';
 import { options, simpleName, type Context, type Options } from './options.js';
@@ -19,7 +19,7 @@ export const s3Sink: SinkConnector = defineSink({
     const format = await formatOf(context.options);
     // Loaded on first use, with the driver: most workers have no connector for S3.
     const loaded = await import('./bucket.js');
-    return new S3Sink(context, format, new loaded.Bucket(context, format));
+    return new S3Sink(context, format, new loaded.S3Bucket(context, format));
   },
 });
 
@@ -44,13 +44,13 @@ class S3Sink implements SinkTask {
   readonly #context: Context;
   readonly #format: Format;
   readonly #layout: Layout;
-  readonly #bucket: Bucket;
+  readonly #bucket: S3Bucket;
   /** By `<original topic>-<partition>`. */
   readonly #partitions = new Map<string, PartitionFiles>();
   /** After a failed upload, the worker puts records again that are in a file already. */
   readonly #taken = new WeakSet<SinkRecord>();
 
-  constructor(context: Context, format: Format, bucket: Bucket) {
+  constructor(context: Context, format: Format, bucket: S3Bucket) {
     this.#context = context;
     this.#format = format;
     this.#layout = new Layout(context.options, format.extension);
