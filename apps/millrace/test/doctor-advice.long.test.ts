@@ -57,7 +57,7 @@ function checkFindings(findings, faults: readonly Fault[]): void {
   for (const { title, detail } of findings) expect(`${title} ${detail}`).not.toMatch(/ECONN|ETIMEDOUT|Describe[A-Z]/);
 }
 
-test.each(seeds({ short: 24, full: 600 }))(
+test.each(seeds({ ci: 1, short: 24, full: 600, failedOnce: [21] }))(
   'doctor names each cause first and once, and its advice repairs the cluster: seed %i',
   async (seed) => {
     const cluster = new SimulatedCluster(seed);

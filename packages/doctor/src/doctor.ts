@@ -266,9 +266,10 @@ export class Doctor {
       const limitsMs = running.map(({ configs }) => Number(valueOf(configs, 'transaction.max.timeout.ms') ?? DEFAULT_MAX_TRANSACTION_MS));
       const searched = partitions.filter(hasLeader).map(({ topic, partition }) => ({ topic, partition }));
       const patienceMs = this.#patienceMs ?? PATIENCE_MS;
-      const found = await within(this.#timers, patienceMs, async () =>
-        hangingTransactions(admin, await withOpenTransactions(admin, searched), nowMs - Math.max(...limitsMs)),
-      );
+      const narrowing = within(this.#timers, patienceMs / 2, (signal) => withOpenTransactions(admin, searched, signal));
+      // A new leader reports no end offset until its followers have caught up, but it does describe its producers.
+      const suspects = await narrowing.catch(() => searched);
+      const found = await within(this.#timers, patienceMs, () => hangingTransactions(admin, suspects, nowMs - Math.max(...limitsMs)));
       const hanging = found.map(({ topic, partition, producer }) => ({
         topic,
         partition,

@@ -31,22 +31,22 @@ export async function hangingTransactions(
 
 /**
  * The partitions that can have a transaction that has been open for long. DescribeProducers returns every idempotent producer too,
- * so it blocks a broker for seconds if a partition has millions. Returns all partitions if their offsets are unavailable.
+ * so it blocks a broker for seconds if a partition has millions.
  */
-export async function withOpenTransactions(admin: Admin, partitions: readonly TopicPartition[]): Promise<readonly TopicPartition[]> {
+export async function withOpenTransactions(
+  admin: Admin,
+  partitions: readonly TopicPartition[],
+  signal: AbortSignal,
+): Promise<readonly TopicPartition[]> {
   const offsetsAt = async (at: 'earliest' | 'latest', readCommitted = false): Promise<number[]> => {
     const questions = partitions.map(({ topic, partition }) => ({ topic, partition, at }));
-    return (await admin.listOffsets(questions, { readCommitted })).map(({ offset }) => offset);
+    return (await admin.listOffsets(questions, { readCommitted, signal })).map(({ offset }) => offset);
   };
-  try {
-    // The high watermarks come first. Otherwise an ordinary write between the two requests would look like an open transaction.
-    const ends = await offsetsAt('latest');
-    const [stable, starts] = await Promise.all([offsetsAt('latest', true), offsetsAt('earliest')]);
-    // The last stable offset is never below the log start, so it does not show the transaction of a log whose records are all deleted.
-    return partitions.filter((_, index) => stable[index]! < ends[index]! || starts[index]! >= ends[index]!);
-  } catch {
-    return partitions;
-  }
+  // The high watermarks come first. Otherwise an ordinary write between the two requests would look like an open transaction.
+  const ends = await offsetsAt('latest');
+  const [stable, starts] = await Promise.all([offsetsAt('latest', true), offsetsAt('earliest')]);
+  // The last stable offset is never below the log start, so it does not show the transaction of a log whose records are all deleted.
+  return partitions.filter((_, index) => stable[index]! < ends[index]! || starts[index]! >= ends[index]!);
 }
 
 /** The transactions of a partition whose last record is from before `beforeMs`. */
