@@ -8,7 +8,7 @@ import {
 import { checkTopicName } from '@millrace/controller';
 import { onTopics, requestedName } from '../access/guard.js';
 import type { BrokerServices } from './services.js';
-import { findPartition } from '../replication/find-partition.js';
+import { findReplica } from '../replication/find-partition.js';
 import { type AnyHandler, handler } from './handler.js';
 import { inTopics } from './shared/request-limits.js';
 
@@ -36,7 +36,9 @@ export const describeProducers: AnyHandler = handler(describeProducersApi, {
 });
 
 function describe(node: BrokerServices, topic: string, partitionIndex: number): DescribeProducersResponsePartitionResponse {
-  const partition = findPartition(node, topic, partitionIndex);
+  // Followers respond too, as in Kafka: `transactions find-hanging --broker-id` searches all replicas of a broker.
+  const replica = findReplica(node, topic, partitionIndex);
+  const partition = typeof replica !== 'number' && replica.isOffline ? ErrorCode.KAFKA_STORAGE_ERROR : replica;
   if (typeof partition === 'number') return { partitionIndex, ...errorOf(node, topic, partition), activeProducers: [] };
   const activeProducers = partition.log.activeProducers().map((producer) => ({
     producerId: producer.producerId,
