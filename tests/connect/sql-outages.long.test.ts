@@ -372,7 +372,10 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
     );
 
     test('the sink writes single statements, with a warning, if the pooler allows no transactions', async () => {
-      const sink = await startSink(null, urlAt('127.0.0.1', await startPgbouncer(serverPort(), 'statement')));
+      // PgBouncer closes the connection after BEGIN. If it does so between two pipelined writes, the sink sees only EPIPE in that attempt.
+      // The link runs in this event loop, so it forwards nothing until the sink has made all its writes.
+      const link = await DatabaseLink.open(await startPgbouncer(serverPort(), 'statement'));
+      const sink = await startSink(null, urlAt('127.0.0.1', link.port));
       expect([await sink.put(order(1)), await sink.put(order(1))]).toEqual([expect.stringMatching(/^RetriableError/), null]);
       expect([sink.warnings, await rows()]).toEqual([[expect.stringContaining('pool_mode=transaction')], ['1|1']]);
     });
