@@ -62,6 +62,8 @@ afterAll(async () => {
 async function seriousFindings(): Promise<string[]> {
   // The policy of the pages allows no other scripts, so this one comes through the debugger.
   await page.evaluate(axe);
+  // A dialog fades in, and its text has too little contrast until it is opaque.
+  await page.evaluate('Promise.allSettled(document.getAnimations().map(({ finished }) => finished))');
   return page.evaluate(async () => {
     const { violations } = await (
       globalThis as unknown as { axe: { run(): Promise<{ violations: { id: string; impact: string; nodes: { html: string }[] }[] }> } }
