@@ -193,3 +193,14 @@ test('repeats a write that has found no room, although no flush waits for it', (
     await wait(1_200);
     expect([log.isWaitingForRoom, log.writtenOffset]).toEqual([false, 2]);
   }));
+
+test('reports a full disk once, however many logs find no room on it', () =>
+  withLogs(async ({ create, node }) => {
+    const logs = [await create('0:a'), await create('0:a', {}, 'other')];
+    for (const log of logs) {
+      node.disk.failNext('write', 'ENOSPC', segmentPath(log, 0));
+      log.appendAsFollower(parseBatch('1:b'), 0);
+    }
+    await Promise.all(logs.map((log) => expect(log.whenWritten(2)).rejects.toThrow('ENOSPC')));
+    expect(node.logger.lines.filter((line) => line.includes('is full'))).toHaveLength(1);
+  }));
