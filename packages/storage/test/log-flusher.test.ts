@@ -188,3 +188,14 @@ test('LogFlushRateAndTimeMs counts only the flushes that sync a segment', () =>
     await fill(log, '1:b');
     expect(record).toHaveBeenCalledTimes(1);
   }));
+
+test('a flush that waits for a write rejects if the log is closed meanwhile', () =>
+  withLogs(async ({ create, wait }) => {
+    const log = await create('0:a');
+    log.barrier.add(() => wait(100));
+    log.appendAsFollower(parseBatch('1:b'), 0);
+    const outcome = log.flush().catch((error: Error) => error.message);
+    await wait(50);
+    log.abandon();
+    expect(await Promise.race([outcome, wait(1_000).then(() => 'still waiting')])).toContain('the log is closed');
+  }));
