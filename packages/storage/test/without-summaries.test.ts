@@ -131,6 +131,21 @@ test('says without a warning that a log with transactions is too large to verify
   expect((await openWithout(() => false, { fill })).complaints).toEqual([]);
 });
 
+test.each([false, true])(
+  'leaves the search for aborts to the scrubber only if a later segment has lost its snapshot: %s',
+  async (isLost) => {
+    const fill = (log) => {
+      for (const producerId of [1, 2, 3]) {
+        log.roll();
+        appendRecord(log, producerId);
+        appendMarker(log, producerId, 'COMMIT');
+      }
+    };
+    const { log } = await openWithout((name) => isLost && name === `${SECOND_SEGMENT}.snapshot`, { fill });
+    expect(log.environment.logger.lines.some((line) => line.includes('the scrubber verifies their .txnindex files'))).toBe(isLost);
+  },
+);
+
 test('the scrubber rebuilds lost transaction indexes if no snapshot shows a transaction', async () => {
   const { log } = await openWithout((name) => /\.(?:txnindex|snapshot)$/.test(name));
   expect(abortedIn(log)).toEqual([]);
