@@ -5,6 +5,7 @@ import { openLog } from '@millrace/storage';
 import { LogScrubber, repairLog } from '@millrace/storage/internal';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
+import { withLogs } from './simulated-logs.js';
 import { asClient, batchOf, bytesAt, logOptions, memoryEnvironment, newLog, valuesFrom } from './world.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofDamagedLogs } from '@millrace/tests/settings/storage-errors.js';
@@ -183,3 +184,16 @@ test('the scrubber keeps its pace', async () => {
     simulation.complete(new Promise((resolve) => platform.timers.schedule(ms, () => resolve(log.damage.needsRepair))));
   expect([await isFoundAfter(9900), await isFoundAfter(600)]).toEqual([false, true]);
 });
+
+test.each([
+  ['0:a | 1:b !2:c 3:d', 4],
+  ['!0:a | 1:b 2:c 3:d', undefined],
+])('the active segment gets a summary only if the damage is in it: %s', (batches, endOffset) =>
+  withLogs(async ({ create, wait }) => {
+    const log = await create(batches);
+    await log.damage.verify();
+    await wait(1_000);
+    expect(log.damage.ranges).toHaveLength(1);
+    expect(log.segments.active.summary?.endOffset).toBe(endOffset);
+  }),
+);
