@@ -74,6 +74,14 @@ test.each(walks)('the walk in %s accepts only what the cursor accepts, with the 
   expect(Math.min(...Object.values(seen)), JSON.stringify(seen)).toBeGreaterThan(200);
 });
 
+test.each(walks)('the walk in %s does not take the first byte of a longer header count for the whole count', (_, walk) => {
+  // The count 0x80 0x00 says that there are no headers. Its first byte alone would make 64 empty headers of the zeros.
+  const body = [0, 0, 0, 1, 1, 0x80, ...new Uint8Array(128)];
+  const records = Uint8Array.of(((2 * body.length) & 0x7f) | 0x80, (2 * body.length) >> 7, ...body);
+  expect(walkSlowly(records, 1)).toBeNull();
+  expect(walk(records, 0, records.length, 1, new RecordWalk())).toBe(false);
+});
+
 test.each(walks)('ordinary batches take the quick way in %s', (_, walk) => {
   const builder = new RecordBatchBuilder();
   for (let index = 0; index < 1_000; index++)
