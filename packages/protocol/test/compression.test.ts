@@ -227,6 +227,14 @@ describe.each(['snappy', 'lz4', 'zstd'])('%s in WebAssembly', (name) => {
     );
   });
 
+  if (name === 'zstd')
+    test.each([0xc0, 0x30, 0x0c])('refuses a first block that repeats an earlier table (modes %i)', async (modes) => {
+      // One literal, one sequence, the modes of the three tables, and the bits of the sequence.
+      const block = [8, 65, 1, modes, 0, 0, 2];
+      const frame = Uint8Array.of(0x28, 0xb5, 0x2f, 0xfd, 0, 0, (block.length << 3) | 5, 0, 0, ...block);
+      for (const one of [codec, await inJavaScript()]) expect(outcomeOf(one, frame)).toContain('a table of codes is invalid or missing');
+    });
+
   // Few symbols make zstd use Huffman codes, and higher levels search longer for matches.
   test.each([undefined, 9, 17])('writes and reads the same bytes as in JavaScript at level %s, also after damage', async (level) => {
     const plain = await inJavaScript();
