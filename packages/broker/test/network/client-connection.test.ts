@@ -91,6 +91,7 @@ function connectionWith(room: number, run: (respond: Respond) => void, next = ()
       return next();
     },
   };
+  const countedSoftware: string[] = [];
   const options = {
     listenerName: 'PLAINTEXT',
     user: 'ANONYMOUS',
@@ -101,11 +102,14 @@ function connectionWith(room: number, run: (respond: Respond) => void, next = ()
     frames: new FramePool(time.timers),
     clock: nodeClock(),
     traffic: new Traffic(nodeClock()).open(null),
-    countSoftware: () => () => {},
+    countSoftware: (name: string, version: string) => {
+      countedSoftware.push(`${name} ${version}`);
+      return () => {};
+    },
     onClosed: () => {},
   };
   const connection = new ClientConnection(peer, runner, memoryLogger(nodeClock()), time.timers, options);
-  return { peer, time, connection, memory: options.memory };
+  return { peer, time, connection, memory: options.memory, countedSoftware };
 }
 
 const request = Uint8Array.of(0, 0, 0, 1, 7);
@@ -119,6 +123,25 @@ describe('a client connection', () => {
     expect(peer.isDestroyed).toBe(false);
     time.pass(MAX_IDLE_MS);
     expect(peer.isDestroyed).toBe(true);
+  });
+
+  test('counts the software of its client anew only if the name or the version changes', () => {
+    const { connection, countedSoftware } = connectionWith(1000, () => {});
+    connection.identify('one', '1');
+    connection.identify('one', '1');
+    connection.identify('other', '1');
+    connection.identify('other', '2');
+    expect(countedSoftware).toEqual(['one 1', 'other 1', 'other 2']);
+  });
+
+  test('counts no software at a login if the client has named none, or has left', () => {
+    const nameless = connectionWith(1000, () => {});
+    const gone = connectionWith(1000, () => {});
+    for (const { connection } of [nameless, gone]) connection.awaitLogin();
+    gone.connection.identify('one', '1');
+    gone.connection.onClose(null);
+    for (const { connection } of [nameless, gone]) connection.loggedIn('alice', false, 1000);
+    expect([nameless.countedSoftware, gone.countedSoftware]).toEqual([[], []]);
   });
 
   test('stays open while a response is outstanding', () => {
