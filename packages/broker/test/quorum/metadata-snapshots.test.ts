@@ -1,8 +1,14 @@
 /** The metadata log is truncated below snapshots, and nothing is lost. */
 import { describe, expect, test } from 'vitest';
+import { loadBrokerConfig } from '@millrace/config';
 import { encodeMetadataRecord } from '@millrace/metadata';
 import { ZERO_UUID } from '@millrace/protocol';
 import { snapshotFileName, writeSnapshot } from '@millrace/raft';
+import { quorumOptions } from '../../src/node/part-options.js';
+import { openMetadataLog } from '../../src/quorum/metadata-log.js';
+import { MetadataStore } from '../../src/quorum/metadata-store.js';
+import { QuorumLog } from '../../src/quorum/quorum-log.js';
+import { embeddedDefaults } from '../../src/start-broker.js';
 import { deleteTopics, metadata } from '../apis.js';
 import { tellCluster } from '../cluster-story.js';
 import { batch, withBroker, type Story, valuesIn } from '../story.js';
@@ -44,6 +50,26 @@ describe('snapshots of the metadata log', () => {
       expect(snapshotsOf(story)).toHaveLength(1);
       await story.restart();
       expect(await topicsOf(story)).toEqual(['a', 'b']);
+    }));
+
+  test('give an image at the offset of their last record, which is the one before their end', () =>
+    withBroker({ 'metadata.log.max.snapshot.interval.ms': '60000' }, async (story) => {
+      await story.wait(61_000);
+      await story.createTopic('t');
+      await story.wait(100);
+      const { metrics } = story.node.node.quorum;
+      await story.stop();
+      const { platform } = story.host;
+      const properties = embeddedDefaults({ directory: '/data', host: 'broker', port: 9092 });
+      const { config } = loadBrokerConfig({ properties, overrides: [] });
+      const store = new MetadataStore(platform.files, '/data', '/data/__cluster_metadata-0');
+      const { log, committed } = await openMetadataLog(platform, config, store, true);
+      const offsets: number[] = [];
+      const options = { ...quorumOptions(config), committed };
+      await new QuorumLog(platform, log, store, options, metrics, ({ image }) => offsets.push(image.offset)).load();
+      log.abandon();
+      expect(offsets).toEqual([store.snapshots().at(-1)!.endOffset - 1]);
+      await story.start();
     }));
 
   test('replace a log that ends before them', () =>
