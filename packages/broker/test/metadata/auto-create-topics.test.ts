@@ -1,6 +1,7 @@
 import { expect, onTestFinished, test } from 'vitest';
 import { startCluster } from '../../src/index.js';
 import { autoCreateTopics } from '../../src/metadata/auto-create-topics.js';
+import { withBroker } from '../story.js';
 
 test("creates a topic with the defaults that the broker sets, and otherwise with the controller's", async () => {
   const cluster = await startCluster({
@@ -24,3 +25,15 @@ test("creates a topic with the defaults that the broker sets, and otherwise with
     expect(await replicaCounts(index, topic)).toEqual(expected);
   }
 });
+
+test.each([
+  ['names the setting to lower if there are too few brokers for an internal topic', '3', 1],
+  ['does not warn if there are enough brokers for an internal topic', '1', 0],
+])('%s', (_what, factor, count) =>
+  withBroker({ 'offsets.topic.replication.factor': factor }, async (story) => {
+    await autoCreateTopics(story.node.node, ['__consumer_offsets'], true);
+    const warnings = story.host.logger.lines.filter((line) => line.includes('cannot create __consumer_offsets'));
+    expect(warnings).toHaveLength(count);
+    for (const warning of warnings) expect(warning).toContain('start more brokers, or lower offsets.topic.replication.factor');
+  }),
+);
