@@ -133,6 +133,19 @@ test('resets, describes and deletes the offsets of an empty group', () =>
     expect(await startOffsets(story)).toEqual([]);
   }));
 
+test('says that there are no offsets to delete for a topic that the group has not read', () =>
+  withBroker(settings, async (story) => {
+    await begin(story);
+    await story.createTopic('unread');
+    await join(story, 'a');
+    await beat(story, 'a', -1);
+    const { responses } = await story.request(deleteShareGroupOffsetsApi, { groupId: 'g', topics: [{ topicName: 'unread' }] });
+    expect(responses).toMatchObject([
+      { topicName: 'unread', errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: 'There is no offset information to delete.' },
+    ]);
+    expect(await startOffsets(story)).toHaveLength(2);
+  }));
+
 test('deletes a group with its state, and forgets deleted topics', () =>
   withBroker(settings, async (story) => {
     await begin(story);
