@@ -54,6 +54,14 @@ test('calls onWritten in order, also for the chunk of end, and not after a failu
   ]);
 });
 
+test('takes end(null) as an end without a last chunk', async () => {
+  const producer = recordingProducer();
+  const stream = producerStream(producer, { topic: 't' });
+  stream.write('a');
+  await finished(stream.end(null));
+  expect(producer.sent).toEqual([{ topic: 't', value: 'a' }]);
+});
+
 test.each<[string, unknown, object]>([
   ['expected a Producer or a transaction', null, {}],
   ['onWritten: expected a function', recordingProducer(), { onWritten: 5 }],
