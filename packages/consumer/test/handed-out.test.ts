@@ -154,6 +154,20 @@ test('a slow loop stays in its group, commits, and gets no more records of a par
   });
 });
 
+test('a slow loop commits as it goes, also with a long maxPollIntervalMs', async () => {
+  const world = new GroupWorld(3, 1);
+  const consumer = world.consumer({ maxPollIntervalMs: 300_000, autoCommitIntervalMs: 100 });
+  consumer.subscribe('t');
+  await world.run(async () => {
+    for await (const { offset } of consumer) {
+      await world.wait(1_500);
+      if (offset < 4) continue;
+      expect(world.commits.at(-1)?.offset).toBe(4);
+      break;
+    }
+  });
+});
+
 test('pause in a loop holds back the records that were polled already', async () => {
   const world = new GroupWorld(4, 1);
   const consumer = world.consumer();
