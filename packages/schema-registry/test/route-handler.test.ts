@@ -1,3 +1,5 @@
+import { once } from 'node:events';
+import { PassThrough } from 'node:stream';
 import { expect, test } from 'vitest';
 import { parseGrant } from '../src/auth/permissions.js';
 import { Users } from '../src/auth/users.js';
@@ -35,5 +37,17 @@ test('lists only the scopes that the caller may read', async () => {
     { scope: 'orders', mode: 'READONLY' },
   ]);
   expect((await registry.request('GET', '/millrace/scopes')).status).toBe(401);
+  await registry.stop();
+});
+
+test('ends a request whose client left before its body was read', async () => {
+  const registry = await TestServer.start();
+  const body = new PassThrough();
+  await once(body.destroy(), 'close');
+  registry.server.addHook('preParsing', async () => body);
+  // A closed stream has no more events, so a reader would wait forever.
+  const reading = new Promise((resolve) => body.on('newListener', (name) => name === 'data' && resolve('waits for the body')));
+  const response = registry.request('POST', '/subjects/s/versions', { schema: '"int"' });
+  expect(await Promise.race([response, reading])).toMatchObject({ status: 400 });
   await registry.stop();
 });
