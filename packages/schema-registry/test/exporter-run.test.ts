@@ -1,4 +1,5 @@
 /** The requests that an exporter sends to its destination, and its status after failures. */
+import type { Timers } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
 import { expect, test } from 'vitest';
 import { deleteSubject } from '../src/core/deletes.js';
@@ -36,7 +37,7 @@ const pause: Step = (registry) => pauseExporter(registry, 'e');
 const lateProgress: Step = (registry) => updateExporterProgress(registry, 'e', { state: 'RUNNING', offset: 1, tsMs: 1 });
 
 /** Copies one version, and then takes the steps. The destination always lists nothing, and `failure` hits the chosen requests after that. */
-function exported(steps: Step[], failure?: Error, fails = (nth: number) => nth === 1): Promise<object> {
+function exported(steps: Step[], failure?: Error, fails = (nth: number) => nth === 1, delays: number[] = []): Promise<object> {
   const simulation = new Simulation(1);
   const { platform } = simulation.node('registry');
   const requests: string[] = [];
@@ -52,7 +53,14 @@ function exported(steps: Step[], failure?: Error, fails = (nth: number) => nth =
   };
   const store = new RegistryStore({ log: new MemoryLog(), platform, rules: someRules, parsedSchemas: 10, timeoutMs: 5_000 });
   const node = new RegistryNode(store, { start: (listener) => listener.onElected(), async stop() {} }, platform);
-  node.addLeaderTask(new Exporters({ node, platform, secrets: new ExporterSecrets(null), open: () => destination }));
+  const timers: Timers = Object.create(platform.timers);
+  timers.schedule = (delayMs, ...rest) => {
+    delays.push(delayMs);
+    return platform.timers.schedule(delayMs, ...rest);
+  };
+  node.addLeaderTask(
+    new Exporters({ node, platform: { ...platform, timers }, secrets: new ExporterSecrets(null), open: () => destination }),
+  );
   const story = async (): Promise<object> => {
     await node.load(5_000);
     await node.elect();
@@ -104,4 +112,11 @@ test.each([
 test('keeps running and shows the reason while the destination is unavailable', async () => {
   const failure = new DestinationError(503, 503, 'unavailable');
   expect(await exported([register('long')], failure, (nth) => nth > 0)).toMatchObject({ state: 'RUNNING', trace: 'unavailable' });
+});
+
+test('compares a small registry without pauses', async () => {
+  const delays: number[] = [];
+  await exported([register('long')], undefined, undefined, delays);
+  expect(delays).not.toEqual([]);
+  expect(delays).not.toContain(0);
 });
