@@ -15,6 +15,7 @@ import { legacyMessage } from './legacy-message.js';
 
 const key = Uint8Array.of(1);
 const GZIP = 1;
+const SNAPPY = 2;
 const LZ4 = 3;
 
 function batch(options: RecordBatchOptions = {}, timestamps = [1_000, 1_001], offsetDeltas: number[] = []): Uint8Array {
@@ -78,6 +79,16 @@ test.each<[string, Uint8Array, BatchRules, string]>([
   ['keys in a compacted topic', batch({}, [-1, -1]), { compacted: true }, 'accepted'],
 ])('decides on %s', (_, bytes, rules, expected) => {
   expect(verdict(bytes, rules)).toContain(expected);
+});
+
+test('checks the decompressed records, even if the compressed bytes look like valid records', () => {
+  // These records are also a snappy block of 200 bytes, the size of the batch. The key starts a literal, and two copies end the last value.
+  const builder = new RecordBatchBuilder({});
+  builder.append(1_000, Uint8Array.of(0xf0, 124), new Uint8Array(91), []);
+  builder.append(1_000, null, Uint8Array.of(...new Uint8Array(25), 0xfe, 1, 0, 0x22, 1), []);
+  const bytes = builder.build().slice();
+  expect([bytes.length, verdict(bytes)]).toEqual([200, 'accepted']);
+  expect(verdict(edited(bytes, (view) => view.setInt16(21, SNAPPY)))).toMatch(/^INVALID_RECORD: record /);
 });
 
 test('keeps no message of an old format', () => {
