@@ -308,6 +308,24 @@ describe('zstd', () => {
     expect(() => zstd.decompress(frame, MAX_BYTES, forValidation)).toThrow(reason);
   });
 
+  test('refuses a new single-segment frame whose block is larger than its content', () => {
+    // A compressed block of three bytes: one literal and no sequences.
+    const frame = hex('28b52ffd2001', '1d0000', '086100');
+    expect(zstd.decompress(frame, MAX_BYTES)).toEqual(Uint8Array.of(0x61));
+    expect(() => zstd.decompress(frame, MAX_BYTES, forValidation)).toThrow('block header is damaged');
+  });
+
+  test.each([
+    ['00', 1024],
+    ['01', 1152],
+    ['07', 1920],
+    ['0b', 2816],
+  ])('with the window descriptor %s accepts a new block of at most %i bytes', (descriptor, windowBytes) => {
+    const run = (size: number): Uint8Array => Uint8Array.of(...hex('28b52ffd00', descriptor), (size << 3) | 3, size >> 5, 0, 0x61);
+    expect(zstd.decompress(run(windowBytes), MAX_BYTES, forValidation)).toHaveLength(windowBytes);
+    expect(() => zstd.decompress(run(windowBytes + 1), MAX_BYTES, forValidation)).toThrow('block header is damaged');
+  });
+
   test.each([
     ['a wrong checksum', hex(letter.slice(0, -2), '00')],
     ['a block of more than 128 KiB', hex('28b52ffd0038', '08000041', 'a50100', '001454000234', '00'.repeat(45), '01')],
