@@ -110,6 +110,45 @@ describe('a transaction that began in remote storage', () => {
   });
 });
 
+describe('the first local snapshot of a tiered log without open transactions', () => {
+  /** Two segments. Only remote storage has the first, with a record of an idempotent producer and a plain one. */
+  async function idempotentLog() {
+    const batches = [batchOf(['a'], { ...producer, baseSequence: 0 }), batchOf(['b'])];
+    const read = async (offset) => (offset < 2 ? { records: batches[offset], committedOffset: 2 } : 'absent');
+    const environment = { ...memoryEnvironment(), remoteReads: { copiesOf: () => read } };
+    const log = await newLog(environment, { tiering });
+    for (const batch of batches) log.append(batch, asClient);
+    log.roll();
+    log.append(batchOf(['c']), asClient);
+    await log.flush();
+    log.updateHighWatermark(3);
+    log.updateCopiedOffset(2);
+    expect(log.applyRetention(0)).toBe(1);
+    return { log, environment };
+  }
+  const producersOf = (log) => decodeProducerSnapshot(log.producerState.snapshots.read(2), 'snapshot');
+
+  test('is restored if it is lost', async () => {
+    const { log: first, environment } = await idempotentLog();
+    first.abandon();
+    environment.files.removeSync(`${DIRECTORY}/${nameOf(2, '.snapshot')}`);
+    const log = await openLog(environment, logOptions({ tiering }, { recoveryPoint: 3, highWatermark: 3 }));
+    await repairAll(log, noSkip);
+    expect(producersOf(log)).toMatchObject([{ producerId: { high: 0, low: 7 } }]);
+    log.abandon();
+  });
+
+  test('keeps a producer whose records are deleted when a transaction index is rebuilt', async () => {
+    const { log } = await idempotentLog();
+    log.deleteRecordsBefore(1);
+    log.damage.noteWrongIndex(log.segments.at(0), { path: nameOf(2, '.txnindex'), reason: 'wrong entry', isOfTransactions: true });
+    await repairAll(log, noSkip);
+    expect(log.damage.needsRepair).toBe(false);
+    expect(producersOf(log)).toMatchObject([{ producerId: { high: 0, low: 7 } }]);
+    log.abandon();
+  });
+});
+
 test('a tiered log that has started over lacks no snapshot if a crash takes its start back', async () => {
   const { log: first, restartWithout } = await abortedLog();
   first.truncateFullyAndStartAt(19);
