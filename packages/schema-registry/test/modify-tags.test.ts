@@ -1,4 +1,7 @@
-import { describe, expect, test } from 'vitest';
+import type { AnySchema } from '@millrace/schema';
+import { describe, expect, test, vi } from 'vitest';
+import { withDraftTags } from '../src/core/tagged-draft.js';
+import { refusal, RegistryStory } from './registry-story.js';
 import { TestServer } from './test-server.js';
 
 const user = {
@@ -78,6 +81,33 @@ describe('tags of a registration', () => {
     });
     expect((await registry.request('GET', VERSIONS)).json).toEqual([1]);
     await registry.stop();
+  });
+});
+
+describe('a failure to write tags', () => {
+  const draft = { ...user, schemaType: 'AVRO', references: [] };
+  const change = { add: [{ schemaEntity: { entityPath: 'Other', entityType: 'sr_record' as const }, tags: ['PII'] }], remove: [] };
+
+  test('is an invalid schema if the path does not exist', () => {
+    const { registry } = new RegistryStory();
+    expect(refusal(() => withDraftTags(registry, 's', draft, change))).toEqual([
+      42201,
+      expect.stringContaining("No matching path 'Other'"),
+    ]);
+  });
+
+  test('is not blamed on the schema if it is unexpected', () => {
+    const { registry } = new RegistryStory();
+    const failure = new RangeError('Invalid string length');
+    const broken = Object.create(registry.parsed.ofDraft(draft, { subject: 's', isNew: false }), {
+      canonicalString: {
+        get: () => {
+          throw failure;
+        },
+      },
+    }) as AnySchema;
+    vi.spyOn(registry.parsed, 'ofDraft').mockReturnValue(broken);
+    expect(() => withDraftTags(registry, 's', draft, change)).toThrow(failure);
   });
 });
 
