@@ -173,6 +173,29 @@ describe('Fetch', () => {
     }),
   );
 
+  test.each([
+    ['max.wait is 0', 0, [{ topic: 't', partitions: [{ partition: 0, fetchOffset: 0 }] }]],
+    ['the request names no partition', 5_000, []],
+  ])('does not wait for min.bytes, nor count as expired, if %s', (_, maxWaitMs, topics) =>
+    withBroker({}, async (story) => {
+      await story.createTopic('t');
+      const expired = vi.spyOn(story.node.node.delayed, 'expired');
+      const before = story.nowMs;
+      expect(await story.request(fetch, request(topics, { maxWaitMs, minBytes: 1000 }), 12)).toMatchObject({ errorCode: 0 });
+      expect(story.nowMs - before).toBeLessThan(100);
+      expect(expired).not.toHaveBeenCalled();
+    }),
+  );
+
+  test('waits for min.bytes even if max.wait is only 1 ms', () =>
+    withBroker({}, async (story) => {
+      await story.createTopic('t');
+      const expired = vi.spyOn(story.node.node.delayed, 'expired');
+      const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset: 0 }] }];
+      await story.request(fetch, request(topics, { maxWaitMs: 1, minBytes: 1000 }), 12);
+      expect(expired.mock.calls).toEqual([['consumer']]);
+    }));
+
   test('returns as soon as there are enough bytes', () =>
     withBroker({}, async (story) => {
       await story.createTopic('t');
