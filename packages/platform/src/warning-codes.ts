@@ -1,4 +1,4 @@
-/** The codes of all warnings about a program's usage, in the order of docs/reference/warnings.md. Programs name them, so none is ever removed. */
+/** The codes of all warnings about a program's usage, in the order of docs/reference/warnings.md. A code is deleted with its warning. */
 export const warningCodes = [
   'MLR_COMPRESSION_LEVEL',
   'MLR_IGNORED_MEMBER',

@@ -22,11 +22,16 @@ const given = new WeakMap<object, Map<WarningCode, Set<string>>>();
 const SILENCED = Symbol.for('millrace.silencedWarnings');
 const shared = globalThis as { [SILENCED]?: Set<WarningCode> };
 
-/** Turns these warnings off in this thread. Returns a function that undoes the call. @throws TypeError for an unknown code */
+/**
+ * Turns these warnings off in this thread. Returns a function that undoes the call.
+ * @throws TypeError for an unknown code. That includes a removed one, because a program that silenced it relies on behaviour that has changed
+ */
 export function silenceWarnings(...codes: WarningCode[]): () => void {
   for (const code of codes)
     if (!warningCodes.includes(code))
-      throw new TypeError(`silenceWarnings: expected a code of docs/reference/warnings.md as each argument, got ${JSON.stringify(code)}`);
+      throw new TypeError(
+        `silenceWarnings: expected a code of docs/reference/warnings.md as each argument, got ${JSON.stringify(code)}. If an earlier release had this code, delete it from the call, and search CHANGELOG.md for it`,
+      );
   const silenced = (shared[SILENCED] ??= new Set());
   const added = codes.filter((code) => !silenced.has(code));
   for (const code of added) silenced.add(code);

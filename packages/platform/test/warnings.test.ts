@@ -80,7 +80,7 @@ test('silences another copy of the module too', async () => {
 test.each([['MLR_MISING_TOPIC'], [[CODE]], [undefined]])('rejects the code %j, and silences nothing', (wrong) => {
   const logger = { warn: vi.fn() };
   expect(() => silenceWarnings(CODE, wrong)).toThrow(
-    `expected a code of docs/reference/warnings.md as each argument, got ${JSON.stringify(wrong)}`,
+    `expected a code of docs/reference/warnings.md as each argument, got ${JSON.stringify(wrong)}. If an earlier release had this code, delete it from the call`,
   );
   warn(logger, CODE, 'text');
   expect(logger.warn).toHaveBeenCalledOnce();
