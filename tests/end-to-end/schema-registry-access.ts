@@ -17,8 +17,6 @@ export interface Pair extends AsyncDisposable {
 export interface PairOptions {
   readonly startLeader: typeof startRegistry;
   readonly startFollower: typeof startRegistry;
-  /** Whether the grants make the certificate of the instances an administrator. */
-  readonly grantsInstances?: boolean;
 }
 
 /** With a version, only the leader follows the reference, so the response shows the permissions that the leader sees. */
@@ -58,9 +56,9 @@ export class AccessBench {
     this.#files.remove();
   }
 
-  async pair(setup: AccessSetup, { startLeader, startFollower, grantsInstances = false }: PairOptions): Promise<Pair> {
+  async pair(setup: AccessSetup, { startLeader, startFollower }: PairOptions): Promise<Pair> {
     const { bootstrapServers } = this.#broker;
-    const properties = this.#propertiesOf(setup, grantsInstances);
+    const properties = this.#propertiesOf(setup);
     const leader = await startLeader({ bootstrapServers, properties });
     const follower = await startFollower({ bootstrapServers, properties: { ...properties, 'leader.eligibility': false } });
     await expect.poll(() => [leader.node.leadership.kind, follower.node.leadership.kind]).toEqual(['self', 'other']);
@@ -81,7 +79,7 @@ export class AccessBench {
     return accessByStatuses[`${own} ${other}`] ?? `${own} ${other}`;
   }
 
-  #propertiesOf(setup: AccessSetup, grantsInstances: boolean): Record<string, string | number | boolean> {
+  #propertiesOf(setup: AccessSetup): Record<string, string | number | boolean> {
     const name = `access-${this.#pairs++}`;
     return {
       'kafkastore.topic': name,
@@ -99,9 +97,7 @@ export class AccessBench {
       'authentication.method': setup.method,
       'millrace.authentication.users.file': this.#files.path('users'),
       ...(setup.hasRoles && { 'authentication.roles': 'admins,team' }),
-      ...(setup.hasGrants && {
-        'millrace.authorization.grants': `admins:admin,team:write:team-${grantsInstances ? ',instance:admin' : ''}`,
-      }),
+      ...(setup.hasGrants && { 'millrace.authorization.grants': 'admins:admin,team:write:team-' }),
       ...(setup.certificateIdentity !== null && { 'millrace.authentication.certificate.identity': setup.certificateIdentity }),
       ...(setup.hasTokens && {
         'oauthbearer.jwks.endpoint.url': pathToFileURL(this.#files.path('keys')).href,

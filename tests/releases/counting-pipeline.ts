@@ -1,7 +1,7 @@
 /** A source connector writes rounds of Avro orders, Streams counts them by key, and a sink connector receives the counts. Each can be of any release. */
 import type { OptionTable, Schema, SourceContext } from '@millrace/connect';
 import { expect } from 'vitest';
-import { bundled } from './earlier-release.js';
+import { bundled, type Version } from './earlier-release.js';
 import { type Packages, startWorker } from './installation.js';
 
 export interface Services extends Required<Pick<Packages, 'connect' | 'platform' | 'registry' | 'streams'>> {
@@ -14,7 +14,7 @@ export const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'g', 'h'];
 const ROUND_MS = 400;
 
 /** One bundle has them all, because a worker and its converters must share their error classes. */
-export function servicesOf(version: string): Promise<Services> {
+export function servicesOf(version: Version): Promise<Services> {
   const contents = [
     ...['connect', 'platform', 'serde', 'streams'].map((name) => `export * as ${name} from '@millrace/${name}';`),
     "export * as registry from '@millrace/schema-registry';",

@@ -8,20 +8,19 @@ import { testDirectory } from '../connect/worker-process.js';
 import { BrokerProcess } from '../processes/broker-program.js';
 import { freePort } from '../processes/free-port.js';
 import { freeRange } from '../processes/supervised-machine.js';
-import { comparedReleases, earlierBroker, missingCommit } from './earlier-release.js';
+import { earlierBroker, missingRelease } from './earlier-release.js';
 import { currentProgram } from './opened-archive.js';
 
 /** The one that `startApacheKafka` formats with. */
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
-const release = comparedReleases.find(({ version }) => version === '0.8')!;
-const missing = missingCommit(release) ?? javaClients().missing;
+const missing = missingRelease() ?? javaClients().missing;
 const WHOLE_SESSION = 'no heartbeat within broker.session.timeout.ms';
 
 async function start(kind: string, directory: string, port: number, properties: Record<string, string>) {
   const node =
     kind === 'Apache Kafka'
       ? (await startApacheKafka({ port, directory, settings: properties }))!
-      : await BrokerProcess.start(kind === '0.8' ? earlierBroker(release) : currentProgram('millrace-broker'), {
+      : await BrokerProcess.start(kind === 'the last release' ? earlierBroker() : currentProgram('millrace-broker'), {
           directory,
           clusterId: CLUSTER_ID,
           properties: { ...properties, 'controller.quorum.bootstrap.servers': '' },
@@ -59,8 +58,8 @@ async function startTwo(controllerKind: string, brokerKind: string) {
 
 test.skipIf(missing !== null).each([
   ['today', 'today', 'its process has ended'],
-  ['today', '0.8', WHOLE_SESSION],
-  ['0.8', 'today', WHOLE_SESSION],
+  ['today', 'the last release', 'its process has ended'],
+  ['the last release', 'today', 'its process has ended'],
   ['today', 'Apache Kafka', WHOLE_SESSION],
 ])(titled('a controller of %s fences a killed broker of %s with the reason: %s', missing), async (controllerKind, brokerKind, reason) => {
   const { controller, broker } = await startTwo(controllerKind, brokerKind);

@@ -1,6 +1,6 @@
 /**
- * Bundles an earlier release from the history of this repository, once in a run. Its third-party libraries are today's, so tests/package.json
- * lists those that only an earlier release needs. MILLRACE_RELEASES can name a directory with releases that are built already, such as `0.4/`.
+ * Bundles the last release from the history of this repository, once in a run. Its third-party libraries are today's, so tests/package.json
+ * lists those that only the last release needs. MILLRACE_LAST_RELEASE can name a directory in which it is built already.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, realpathSync, symlinkSync } from 'node:fs';
@@ -10,21 +10,11 @@ import { buildSync } from 'esbuild';
 import type { Program } from '../processes/program.js';
 import { sharedDirectory } from '../settings/run-directory.js';
 
-export interface Release {
-  readonly version: string;
-  readonly commit: string;
-}
+/** Behaviour, the rolling upgrade and the rollback are compared with this release only. */
+export const LAST_RELEASE = { version: '0.9', commit: '6eef651a' } as const;
 
-/** The releases whose behaviour is compared with today's, oldest first. */
-export const comparedReleases: readonly Release[] = [
-  { version: '0.3', commit: 'db212a05' },
-  { version: '0.4', commit: '4be72aa1' },
-  { version: '0.5', commit: '96d88131' },
-  { version: '0.6', commit: 'a0cafbad' },
-  { version: '0.7', commit: 'fac1091a' },
-  { version: '0.8', commit: 'f3c3c2b3' },
-];
-export const LAST_RELEASE: Release = comparedReleases.at(-1)!;
+/** The code of the last release, or that of the work tree. */
+export type Version = 'earlier' | 'today';
 
 export interface Libraries {
   readonly client: typeof import('@millrace/client');
@@ -40,30 +30,30 @@ export interface ConnectLibraries {
 
 const root = join(import.meta.dirname, '../..');
 
-/** Null if the release is available, otherwise what is missing. */
-export function missingCommit(release: Release): string | null {
-  if (builtDirectory(release) !== null) return null;
-  const { status } = spawnSync('git', ['cat-file', '-e', release.commit], { cwd: root });
-  return status === 0 ? null : `missing: the commit ${release.commit} in this clone`;
+/** Null if the last release is available, otherwise what is missing. */
+export function missingRelease(): string | null {
+  if (builtDirectory() !== null) return null;
+  const { status } = spawnSync('git', ['cat-file', '-e', LAST_RELEASE.commit], { cwd: root });
+  return status === 0 ? null : `missing: the commit ${LAST_RELEASE.commit} in this clone`;
 }
 
-export function earlierBroker(release: Release): Program {
-  const built = builtDirectory(release);
-  const directory = built === null ? bundleBroker(release) : join(built, 'apps/millrace-broker/dist');
+export function earlierBroker(): Program {
+  const built = builtDirectory();
+  const directory = built === null ? bundleBroker() : join(built, 'apps/millrace-broker/dist');
   return { path: join(directory, 'millrace-broker.js'), remove: () => {} };
 }
 
-/** The libraries of a release, such as '0.4', or of 'today'. Today's are bundled in the same way, so that only the sources differ. */
-export function librariesOf(version: string): Promise<Libraries> {
+/** Today's libraries are bundled in the same way, so that only the sources differ. */
+export function librariesOf(version: Version): Promise<Libraries> {
   const contents = ['client', 'serde', 'streams'].map((name) => `export * as ${name} from '@millrace/${name}';`).join('\n');
   return bundled('libraries', version, contents);
 }
 
-export function registryOf(version: string): Promise<typeof import('@millrace/schema-registry')> {
+export function registryOf(version: Version): Promise<typeof import('@millrace/schema-registry')> {
   return bundled('registry', version, "export * from '@millrace/schema-registry';");
 }
 
-export function connectOf(version: string): Promise<ConnectLibraries> {
+export function connectOf(version: Version): Promise<ConnectLibraries> {
   const contents = `
     export * as connect from '@millrace/connect';
     export * as platform from '@millrace/platform';
@@ -71,11 +61,10 @@ export function connectOf(version: string): Promise<ConnectLibraries> {
   return bundled('connect', version, contents);
 }
 
-/** Bundles a module with these contents from the sources of a release, or of 'today'. */
-export function bundled<Exports>(name: string, version: string, contents: string): Promise<Exports> {
+/** Bundles a module with these contents from the sources of that version. */
+export function bundled<Exports>(name: string, version: Version, contents: string): Promise<Exports> {
   const directory = sharedDirectory(`${name}-${version}`, (outdir) => {
-    const release = comparedReleases.find((one) => one.version === version);
-    const sources = release === undefined ? root : (builtDirectory(release) ?? sourcesOf(release));
+    const sources = version === 'today' ? root : (builtDirectory() ?? earlierSources());
     buildSync({
       stdin: { contents, resolveDir: sources },
       // Vitest leaves files in a directory of this name to Node.js, instead of transforming them.
@@ -92,23 +81,24 @@ export function bundled<Exports>(name: string, version: string, contents: string
   return import(/* @vite-ignore */ pathToFileURL(join(directory, 'node_modules/libraries.mjs')).href);
 }
 
-function bundleBroker(release: Release): string {
+function bundleBroker(): string {
   // The script bundles nothing if the path by which it is started has a symbolic link.
-  const sources = realpathSync(sourcesOf(release));
-  return sharedDirectory(`broker-${release.commit}`, (outdir) => {
+  const sources = realpathSync(earlierSources());
+  return sharedDirectory(`broker-${LAST_RELEASE.commit}`, (outdir) => {
     execFileSync(process.execPath, [join(sources, 'scripts/bundle.mjs'), outdir], { cwd: join(sources, 'apps/millrace-broker') });
   });
 }
 
-function builtDirectory({ version }: Release): string | null {
-  const parent = process.env['MILLRACE_RELEASES'];
-  if (parent === undefined || parent === '') return null;
-  const directory = resolve(parent, version);
-  if (!existsSync(directory)) throw new Error(`MILLRACE_RELEASES=${parent}: expected a built copy of release ${version} in ${directory}`);
-  return directory;
+function builtDirectory(): string | null {
+  const directory = process.env['MILLRACE_LAST_RELEASE'];
+  if (directory === undefined || directory === '') return null;
+  if (!existsSync(directory))
+    throw new Error(`MILLRACE_LAST_RELEASE=${directory}: expected a built copy of release ${LAST_RELEASE.version}`);
+  return resolve(directory);
 }
 
-function sourcesOf({ commit }: Release): string {
+function earlierSources(): string {
+  const { commit } = LAST_RELEASE;
   return sharedDirectory(`sources-${commit}`, (directory) => {
     const paths = ['packages', 'connectors', 'apps/millrace-broker', 'scripts', 'tsconfig.base.json', ':!*/test/*'];
     execFileSync('git', ['archive', `--output=${directory}/sources.tar`, commit, ...paths], { cwd: root });

@@ -1,4 +1,4 @@
-/** Recovery has the same result as in release 0.5, down to the bytes of each file, unless files were copied on top of others. */
+/** Recovery has the same result as in the last release, down to the bytes of each file. */
 import { memoryFiles } from '@millrace/platform/memory';
 import { crc32c } from '@millrace/protocol';
 import { LogManager } from '@millrace/storage';
@@ -7,16 +7,15 @@ import { titled } from '../compatibility/foreign-programs.js';
 import { damagedDirectories } from '../compatibility/operated-directories.js';
 import { imageOf, loadedConfig, tieredConfig, withLog, writeImage } from '../compatibility/served-directories.js';
 import { seeds } from '../settings/seeds.js';
-import { bundled, missingCommit } from './earlier-release.js';
+import { bundled, missingRelease } from './earlier-release.js';
 
-const missing = missingCommit({ version: '0.5', commit: '96d88131' });
+const missing = missingRelease();
 // Each release needs its own files, because it recognizes their errors by class.
 const EXPORTS = "export { LogManager } from '@millrace/storage'; export { memoryFiles } from '@millrace/platform/memory';";
 
 async function stateOf(log, lines) {
   const { logStartOffset, logEndOffset, highWatermark, lastStableOffset, recoveryPoint, flushedOffset } = log;
-  // Release 0.5 warns of unverified transaction indexes also if they are intact.
-  const complaints = lines.filter((line) => /WARN|ERROR/.test(line) && !line.includes('opened for the first time'));
+  const complaints = lines.filter((line) => /WARN|ERROR/.test(line));
   return {
     offsets: { logStartOffset, logEndOffset, highWatermark, lastStableOffset, recoveryPoint, flushedOffset },
     damage: log.damage.ranges,
@@ -27,7 +26,7 @@ async function stateOf(log, lines) {
   };
 }
 
-/** The order of the producers in a snapshot is free, and differs between releases. All else must be equal, also the order of their batches. */
+/** The order of the producers in a snapshot is free. All else must be equal, also the order of their batches. */
 function contentOf(path, bytes) {
   const isValidSnapshot = path.endsWith('.snapshot') && bytes.length % 46 === 10 && bytes.readUInt32BE(2) === crc32c(bytes, 6);
   if (!isValidSnapshot) return bytes.toString('base64');
@@ -47,9 +46,9 @@ async function resultOf(release, image, config) {
 }
 
 test.skipIf(missing !== null).each(seeds({ short: 30, full: 1000 }))(
-  titled('recovers ten directories like 0.5, seed %i', missing),
+  titled('recovers ten directories like the last release, seed %i', missing),
   async (seed) => {
-    const earlier = await bundled('storage', '0.5', EXPORTS);
+    const earlier = await bundled('storage', 'earlier', EXPORTS);
     const config = seed % 5 === 0 ? tieredConfig : loadedConfig;
     for (const { image, faults } of await damagedDirectories(seed, 10))
       expect(await resultOf({ LogManager, memoryFiles }, image, config), faults.join()).toEqual(await resultOf(earlier, image, config));

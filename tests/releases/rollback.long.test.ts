@@ -1,4 +1,4 @@
-/** An installation that today's code has created goes back to an earlier release and forward again, one instance at a time, while records flow through it. */
+/** An installation that today's code has created goes back to the last release and forward again, one instance at a time, while records flow through it. */
 import { join } from 'node:path';
 import { Admin } from '@millrace/admin';
 import { avroDeserializer, SchemaRegistryClient } from '@millrace/serde';
@@ -7,32 +7,26 @@ import { titled } from '../compatibility/foreign-programs.js';
 import { testDirectory } from '../connect/worker-process.js';
 import { freePort } from '../processes/free-port.js';
 import type { Program } from '../processes/program.js';
-import { byForm } from '../settings/seeds.js';
 import { topicContents } from './contents.js';
 import { CountingPipeline, keys, type Services, servicesOf } from './counting-pipeline.js';
-import { comparedReleases, earlierBroker, LAST_RELEASE, missingCommit } from './earlier-release.js';
+import { earlierBroker, LAST_RELEASE, missingRelease } from './earlier-release.js';
 import { untilInSync } from './in-sync.js';
 import { addressesOf, call, nodeStarter, startRegistry } from './installation.js';
 import { currentProgram, packages } from './opened-archive.js';
 
 type Code = Services & { readonly broker: Program };
 
-/** The manual has the steps back to each release from 0.6 on, and the full form takes them all. */
-const releases = byForm({
-  short: [LAST_RELEASE],
-  full: comparedReleases.slice(comparedReleases.findIndex(({ version }) => version === '0.6')),
-});
-const missing = releases.map(missingCommit).find((reason) => reason !== null) ?? null;
+const missing = missingRelease();
 const topics = ['orders', 'counts'];
 const connectors = {
   source: { 'connector.class': 'example.Orders', 'exactly.once.support': 'required' },
   sink: { 'connector.class': 'example.Counts', topics: 'counts', 'tasks.max': '2' },
 };
 
-test.skipIf(missing !== null).each(releases)(titled('counts each order once through $version and back', missing), async (release) => {
+test.skipIf(missing !== null)(titled('counts each order once through the last release and back', missing), async () => {
   const today: Code = { ...(await servicesOf('today')), broker: currentProgram('millrace-broker') };
-  const earlier: Code = { ...(await servicesOf(release.version)), broker: earlierBroker(release) };
-  expect(earlier.MILLRACE_VERSION).toBe(`${release.version}.0`);
+  const earlier: Code = { ...(await servicesOf('earlier')), broker: earlierBroker() };
+  expect(earlier.MILLRACE_VERSION).toBe(`${LAST_RELEASE.version}.0`);
 
   const directory = testDirectory();
   const startNode = await nodeStarter(directory, { nodes: 3, isComplete: true });

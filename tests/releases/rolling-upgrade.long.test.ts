@@ -10,20 +10,20 @@ import { titled } from '../compatibility/foreign-programs.js';
 import { testDirectory } from '../connect/worker-process.js';
 import { seeds } from '../settings/seeds.js';
 import { topicContents } from './contents.js';
-import { earlierBroker, LAST_RELEASE, missingCommit } from './earlier-release.js';
+import { earlierBroker, LAST_RELEASE, missingRelease } from './earlier-release.js';
 import { untilInSync } from './in-sync.js';
 import { addressesOf, nodeStarter } from './installation.js';
 import { currentProgram, packages } from './opened-archive.js';
 
 const partitions = [0, 1, 2];
 const protocols = ['classic', 'consumer'] as const;
-const missing = missingCommit(LAST_RELEASE);
+const missing = missingRelease();
 
 test.skipIf(missing !== null).each(seeds({ short: 1, full: 6 }))(
   titled('copies each committed record once, seed %i', missing),
   async (seed) => {
     const random = seededRandom(seed);
-    const [earlier, current] = [earlierBroker(LAST_RELEASE), currentProgram('millrace-broker')];
+    const [earlier, current] = [earlierBroker(), currentProgram('millrace-broker')];
     expect(execFileSync(process.execPath, [earlier.path, '--version'], { encoding: 'utf8' })).toContain(
       `Millrace ${LAST_RELEASE.version}.`,
     );

@@ -43,9 +43,6 @@ export function generateHandler(random: Random): HandlerProgram {
   };
 }
 
-export const handlerRunsOn = (version: string, { sending }: HandlerProgram): boolean =>
-  version !== '0.4' || sending !== 'transaction of the run';
-
 export const smallerHandlers = (program: HandlerProgram): HandlerProgram[] =>
   withoutEach(program.results).map((results) => ({ ...program, results }));
 

@@ -55,9 +55,6 @@ export function generatePipeline(random: Random): PipelineProgram {
   };
 }
 
-export const pipelineRunsOn = (version: string, { options }: PipelineProgram): boolean =>
-  version !== '0.4' || !('snapshot.altered.tables' in options);
-
 export const smallerPipelines = (program: PipelineProgram): PipelineProgram[] =>
   withoutEach(program.statements).map((fewer) => ({ ...program, statements: fewer }));
 

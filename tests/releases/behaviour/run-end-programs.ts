@@ -68,7 +68,7 @@ export function generateRunEnd(random: Random): RunEndProgram {
     hasOtherMember: random.below(3) > 0,
     end: pick(random, ['stop', 'failure'] as const),
     at: 1 + random.below(LAST_OFFSET - 1),
-    // Release 0.5 leaves the group after one or five seconds. A pause near those would make its result depend on timing.
+    // A consumer can leave the group a few seconds after its run. A pause near that time would make the result depend on timing.
     pauseMs: pick(random, [0, 8_000, 8_000]),
     sequel,
     commitsFirst: sequel.startsWith('commit') ? null : pick(random, [null, 0, LAST_OFFSET]),
@@ -91,7 +91,7 @@ export async function runToEnd({ client }: Libraries, bootstrapServers: string, 
   await using producer = new client.Producer({ ...options, transactionalId: topic });
   await admin.createTopics([topic, `${topic}-other`].map((name) => ({ topic: name, partitions: 1 })));
   const orders = Array.from({ length: LAST_OFFSET + 1 }, () => ({ value: 'order' }));
-  // In 0.4, timing decides how many more records begin after `stop`, so those are written when the run has ended.
+  // The records after a `stop` are written when the run has ended, so that timing cannot decide whether they begin.
   const later = program.end === 'stop' ? orders.splice(program.at + 1) : [];
   await writer.sendBatch(topic, orders);
 

@@ -51,7 +51,7 @@ const types = {
 };
 const oddValues = [null, undefined, 'text', 1.5, 2 ** 40, Number.NaN, 7n, [null], new Map([['a', 'b']]), Uint8Array.of(1)];
 
-export const defaultOf = ({ type }: Field): unknown => types[type].values[0];
+const defaultOf = ({ type }: Field): unknown => types[type].values[0];
 
 export function generateSerializers(random: Random): SerializerProgram {
   const field = (number: number): Field => ({
@@ -114,7 +114,7 @@ function schemaOf(format: Format, fields: readonly Field[]): string {
   return `syntax = "proto3"; message Row { ${lines.join(' ')} }`;
 }
 
-/** The subjects of one registry, which must allow incompatible versions. All releases share the subject for a pair of schemas. */
+/** The subjects of one registry, which must allow incompatible versions. Both versions share the subject for a pair of schemas. */
 export class Subjects {
   readonly url: string;
   readonly #topics = new Map<string, Promise<{ topic: string; ids: number[] }>>();

@@ -1,10 +1,9 @@
 /**
  * Random topologies with skipping and async functions. A program becomes JavaScript, and that text is both run and printed. It uses only what
- * the oldest compared release has.
+ * the last release has.
  */
 import type { Random } from '@millrace/platform';
 import type { Libraries } from '../earlier-release.js';
-import { withCallsFailingAlone } from './calls-fail-alone.js';
 import { pick, withoutEach } from './comparison.js';
 
 type Kind = 'stream' | 'table';
@@ -22,9 +21,6 @@ export interface Step {
 export interface StreamsProgram {
   readonly skipping: 'none' | 'onFailedRecord' | 'deadLetterTopic';
   readonly hasCache: boolean;
-  /** These two are for corrections, which run them on 0.4. It copies no object with a private field. */
-  readonly callsFailAlone?: boolean;
-  readonly hasPrivateAccounts?: boolean;
   readonly steps: readonly Step[];
   readonly records: readonly { topic: string; key: string; value: { n: number } | null; timestamp: number }[];
 }
@@ -79,11 +75,11 @@ const operators = {
   flatMap: onStream(({ from, call }) => `${from}.flatMap(${call('key, value', `[0, 1, 2].map((i) => ['abc'[i], { n: value.n + i }])`)})`),
   sharedByMembers: onStream(
     (parts) =>
-      `${parts.from}.flatMapValues(({ n }) => [0, 1, 2].map(((account) => (i) => ({ account, n: n + i }))(accountOf(n)))).${spend(parts)}`,
+      `${parts.from}.flatMapValues(({ n }) => [0, 1, 2].map(((account) => (i) => ({ account, n: n + i }))({ n }))).${spend(parts)}`,
   ),
   sharedByRecords: onStream(
     (parts) =>
-      `${parts.from}.mapValues(((accounts) => ({ n }, key) => ({ account: (accounts[key] ??= accountOf(0)), n }))({})).${spend(parts)}`,
+      `${parts.from}.mapValues(((accounts) => ({ n }, key) => ({ account: (accounts[key] ??= { n: 0 }), n }))({})).${spend(parts)}`,
   ),
   repartition: onStream(({ from, name }) => `${from}.repartition({ name: '${name}' })`),
   runningSum: {
@@ -187,10 +183,6 @@ export function smallerStreams(program: StreamsProgram): StreamsProgram[] {
   ];
 }
 
-export function withPlainFunctions(program: StreamsProgram): StreamsProgram {
-  return { ...program, steps: program.steps.map((step) => ({ ...step, concurrency: null })) };
-}
-
 function expressionOf({ name, operator, inputs, failsEvery, concurrency }: Step): string {
   return operators[operator].code({
     name,
@@ -225,48 +217,20 @@ function failEvery(divisor: number, number: number): number {
   return number;
 }
 
-class PrivateAccount {
-  #n: number;
-
-  constructor(n: number) {
-    this.#n = n;
-  }
-
-  get n(): number {
-    return this.#n;
-  }
-
-  set n(n: number) {
-    this.#n = n;
-  }
-}
-
 const pause = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 
 export async function runStreams({ streams }: Libraries, program: StreamsProgram): Promise<StreamsResult> {
   const result: StreamsResult = { outputs: {}, rows: [], stores: {}, failures: [], deadLetters: [], stoppedAt: null };
   const calls: string[] = [];
-  const accountOf = (n: number) => (program.hasPrivateAccounts === true ? new PrivateAccount(n) : { n });
-  const build = () => {
-    const builder = new streams.StreamsBuilder();
-    // oxlint-disable-next-line no-implied-eval -- the text is generated above
-    new Function('streams', 'builder', 'failEvery', 'pause', 'accountOf', topologyText(program))(
-      streams,
-      builder,
-      failEvery,
-      pause,
-      accountOf,
-    );
-    return builder.build();
-  };
-  const topology =
-    program.callsFailAlone === true ? withCallsFailingAlone(streams, program.skipping === 'deadLetterTopic', build) : build();
-  const driver = new streams.TopologyTestDriver(topology, {
+  const builder = new streams.StreamsBuilder();
+  // oxlint-disable-next-line no-implied-eval -- the text is generated above
+  new Function('streams', 'builder', 'failEvery', 'pause', topologyText(program))(streams, builder, failEvery, pause);
+  const driver = new streams.TopologyTestDriver(builder.build(), {
     ...(!program.hasCache && { cacheMaxBytes: 0 }),
     ...(program.skipping === 'deadLetterTopic' && { deadLetterTopic: 'dead' }),
     ...(program.skipping !== 'none' && {
       onFailedRecord({ phase, processor: name, topic, offset, error }) {
-        // Earlier releases skip these records without a call. The results must be theirs, whatever the handler answers.
+        // These records must be skipped, whatever the handler returns.
         if (error.name === 'IncompleteRecordError') return 'fail';
         if (program.skipping === 'onFailedRecord') calls.push(`${phase} in ${name}, ${topic} at ${offset}: ${error.message}`);
         return 'continue';

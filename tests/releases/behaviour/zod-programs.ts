@@ -43,8 +43,6 @@ export function generateZod(random: Random): ZodProgram {
   };
 }
 
-export const zodRunsOn = (version: string, { writes }: ZodProgram): boolean => version !== '0.4' || writes === null;
-
 export const smallerZod = (program: ZodProgram): ZodProgram[] => withoutEach(program.fields).map((fields) => ({ ...program, fields }));
 
 const SCHEMA_ID_BYTES = 5;
