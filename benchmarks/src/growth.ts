@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { addressText } from '@millrace/text/internal/address';
+import { fromBeginning } from './consumer-options.js';
 import { createTopic } from './macro/broker-calls.js';
 import { brokerCommand, type RunningBroker, startMillrace } from './macro/millrace-process.js';
 import { processorMs, residentBytes } from './macro/resident-memory.js';
@@ -66,7 +67,7 @@ async function fill({ address }: RunningBroker, topics: readonly string[]): Prom
 }
 
 async function readAll({ address }: RunningBroker, topics: readonly string[]): Promise<void> {
-  const consumer = new Consumer({ bootstrapServers: addressText(address), autoOffsetReset: 'earliest' });
+  const consumer = new Consumer({ bootstrapServers: addressText(address), ...fromBeginning });
   try {
     consumer.assign(topics.flatMap((topic) => Array.from({ length: PARTITIONS }, (_, partition) => ({ topic, partition }))));
     for (let left = topics.length * PARTITIONS * RECORDS_PER_PARTITION; left > 0;) {

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { addressText } from '@millrace/text/internal/address';
+import { fromBeginning } from './consumer-options.js';
 import { growth } from './growth.js';
 import { largeState } from './large-state/measure-large-state.js';
 import { LoadGenerator } from './load/load-generator.js';
@@ -68,7 +69,7 @@ async function reading({ broker, bootstrapServers }: Node): Promise<void> {
       );
   }
   const outcomes = await inTurns(topics, ROUNDS, async ({ name: topic, count }) => {
-    const reader = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest' });
+    const reader = new Consumer({ bootstrapServers, ...fromBeginning });
     const all = Array.from({ length: count }, (_, partition) => ({ topic, partition }));
     reader.assign(all);
     await reader.position(all[0]!);
@@ -91,7 +92,7 @@ async function batches({ broker, generator, bootstrapServers }: Node): Promise<v
   await createTopic(broker.address, 'small', 1);
   const job = { ...load, ...broker.address, topic: 'small', connections: 1, requestBytes: 256, warmupMs: 0, requestsEach: SMALL_BATCHES };
   await timed(broker, `${SMALL_BATCHES} batches of one record are written`, () => generator.run(job));
-  const consumer = new Consumer({ bootstrapServers, autoOffsetReset: 'earliest' });
+  const consumer = new Consumer({ bootstrapServers, ...fromBeginning });
   consumer.assign([{ topic: 'small', partition: 0 }]);
   await timed(broker, '… and read', async () => {
     for (let read = 0; read < SMALL_BATCHES;) read += (await consumer.poll()).count;
@@ -102,7 +103,7 @@ async function batches({ broker, generator, bootstrapServers }: Node): Promise<v
 async function members({ broker, bootstrapServers }: Node): Promise<void> {
   await createTopic(broker.address, 'shared', MEMBERS);
   for (const groupProtocol of ['classic', 'consumer'] as const) {
-    const options = { bootstrapServers, groupId: groupProtocol, groupProtocol, fetchMaxWaitMs: 5_000 };
+    const options = { bootstrapServers, groupId: groupProtocol, groupProtocol, fetchMaxWaitMs: 5_000, ...fromBeginning };
     const consumers = Array.from({ length: MEMBERS }, () => new Consumer(options));
     for (const consumer of consumers) {
       consumer.subscribe('shared');

@@ -55,6 +55,7 @@ export async function* readRecords(
   const consumer = new Consumer({
     ...client,
     autoOffsetReset: 'earliest',
+    isolationLevel: 'read_uncommitted',
     allowAutoCreateTopics: false,
     maxPollRecords: RECORDS_PER_STEP,
     maxPartitionFetchBytes: 262_144,
@@ -113,6 +114,7 @@ export async function readRecord(
   const consumer = new Consumer({
     ...client,
     autoOffsetReset: 'latest',
+    isolationLevel: 'read_uncommitted',
     allowAutoCreateTopics: false,
     maxPollRecords: 1,
     defaultApiTimeoutMs: 5_000,

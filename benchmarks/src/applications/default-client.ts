@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
+import { fromBeginning } from '../consumer-options.js';
 import { countWork } from './client-counts.js';
 import type { ClientJob } from './librdkafka.js';
 
@@ -24,7 +25,7 @@ async function produce(lines: string): Promise<void> {
 }
 
 async function consume(): Promise<void> {
-  const consumer = new Consumer({ ...common, groupId: `reader-${process.pid}`, autoOffsetReset: 'earliest' });
+  const consumer = new Consumer({ ...common, groupId: `reader-${process.pid}`, ...fromBeginning });
   consumer.subscribe(job.topic);
   for (let read = 0; read < job.records;) for (const { value } of await consumer.poll({ timeoutMs: 1000 })) if (value !== null) read++;
   await consumer.close();

@@ -2,6 +2,7 @@
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
+import { fromBeginning } from '../consumer-options.js';
 import { ignoreOutputErrors } from '../interruption.js';
 import { eventText, RECORD_BYTES } from './application.js';
 import { connectionOptions } from './connection.js';
@@ -38,7 +39,7 @@ class Run {
     this.#values = Array.from({ length: Math.ceil(DISTINCT_BYTES / job.recordBytes) }, () => Buffer.from(eventText(job.recordBytes)));
     const tls = job.truststore === '' ? {} : { securityProtocol: 'SSL' as const, ssl: { truststoreLocation: job.truststore } };
     const common = { ...connectionOptions(job.broker, job.properties), ...tls };
-    const group = { groupId, heartbeatIntervalMs: 100, autoOffsetReset: 'earliest' } as const;
+    const group = { groupId, heartbeatIntervalMs: 100, ...fromBeginning } as const;
     const batching = { compression: job.codec, lingerMs: job.lingerMs, batchSize: job.batchBytes };
     this.#producers = Array.from({ length: share.producers }, () => new Producer({ ...common, ...batching }));
     this.#consumers = Array.from({ length: share.consumers }, () => new Consumer({ ...common, ...group }));

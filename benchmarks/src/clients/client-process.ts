@@ -5,6 +5,7 @@ import * as ourKafkajs from '@millrace/kafkajs';
 import { Producer } from '@millrace/producer';
 import { Consumer as PlatformaticConsumer, MessagesStreamModes, Producer as PlatformaticProducer } from '@platformatic/kafka';
 import * as theirKafkajs from 'kafkajs';
+import { fromBeginning } from '../consumer-options.js';
 
 export type Library = '@millrace' | '@platformatic/kafka' | 'kafkajs' | '@millrace/kafkajs';
 
@@ -82,7 +83,7 @@ const millrace: Client = {
     return ratesSince(started, records);
   },
   async consume({ broker, topic, records }) {
-    const consumer = new Consumer({ bootstrapServers: broker, groupId: newGroup(), autoOffsetReset: 'earliest' });
+    const consumer = new Consumer({ bootstrapServers: broker, groupId: newGroup(), ...fromBeginning });
     consumer.subscribe([topic]);
     let started: Start | undefined;
     let read = 0;

@@ -1,5 +1,6 @@
 /** Each client library as a service uses it: acks=all, and its defaults apart from idempotence. A library is loaded when it is first used. */
 import type * as ourKafkajs from '@millrace/kafkajs';
+import { fromBeginning } from '../consumer-options.js';
 import type { Library } from './client-process.js';
 
 export interface TextRecord {
@@ -27,7 +28,7 @@ const millrace: ServiceLibrary = {
   },
   async consume(broker, topic, handler) {
     const { Consumer } = await import('@millrace/consumer');
-    const consumer = new Consumer({ bootstrapServers: broker, groupId, autoOffsetReset: 'earliest' });
+    const consumer = new Consumer({ bootstrapServers: broker, groupId, ...fromBeginning });
     consumer.subscribe(topic);
     await consumer.run({ eachMessage: ({ message }) => handler(message.valueText!) });
   },

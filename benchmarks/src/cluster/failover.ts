@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { addressText } from '@millrace/text/internal/address';
+import { fromBeginning } from '../consumer-options.js';
 import type { RunningBroker } from '../macro/millrace-process.js';
 import { inTurns } from '../macro/target.js';
 import { row, type Row } from '../rows.js';
@@ -109,7 +110,7 @@ class Load {
         producer.send({ topic: TOPIC, partition, value: 'tick' }).then(({ offset }) => this.#writes.note(partition, offset), fail);
     }, SEND_INTERVAL_MS);
     const consumers = this.#reads.map((reads, index) => {
-      const consumer = new Consumer({ bootstrapServers, groupId: `reader-${index}`, autoOffsetReset: 'earliest', logLevel: 'error' });
+      const consumer = new Consumer({ bootstrapServers, groupId: `reader-${index}`, ...fromBeginning, logLevel: 'error' });
       consumer.subscribe(TOPIC);
       consumer.run({ eachMessage: ({ partition, message }) => reads.note(partition, message.offset) }).catch(fail);
       return consumer;

@@ -4,6 +4,7 @@
  */
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
+import { fromBeginning } from '../consumer-options.js';
 import { eventText } from '../applications/application.js';
 import { onTopic } from '../cluster/cluster-topic.js';
 import { NODES, type RunningCluster } from '../cluster/three-nodes.js';
@@ -30,7 +31,7 @@ export function inLockStep<T>(
     const { host, port } = cluster.node(1).address;
     const common = { bootstrapServers: `${host}:${port}`, logLevel: 'error' } as const;
     const producer = new Producer({ ...common, lingerMs: 0 });
-    const consumer = new Consumer({ ...common, autoOffsetReset: 'earliest' });
+    const consumer = new Consumer({ ...common, ...fromBeginning });
     const value = Buffer.from(eventText(shape.batchBytes));
     let sent = 0;
     const sendOne = async (): Promise<void> => {

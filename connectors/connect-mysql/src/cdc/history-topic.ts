@@ -25,7 +25,11 @@ export function historyClientOptions(bootstrapServers: string, config: Config): 
   });
   return {
     admin: clientOptionsOf<AdminOptions>(adminOptionTable, propertiesOf('producer')),
-    consumer: clientOptionsOf<ConsumerOptions>(consumerOptionTable, propertiesOf('consumer')),
+    consumer: {
+      isolationLevel: 'read_uncommitted',
+      allowAutoCreateTopics: true,
+      ...clientOptionsOf<ConsumerOptions>(consumerOptionTable, propertiesOf('consumer')),
+    },
     producer: clientOptionsOf<ProducerOptions>(producerOptionTable, propertiesOf('producer')),
   };
 }

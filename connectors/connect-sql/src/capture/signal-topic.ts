@@ -33,6 +33,7 @@ export function signalConsumerOptions(options: CaptureOptions, config: Config): 
     'group.id': options['signal.kafka.groupId'],
     'auto.offset.reset': 'earliest',
     'isolation.level': 'read_committed',
+    'allow.auto.create.topics': 'true',
     'fetch.max.bytes': String(MAX_FETCH_BYTES),
     ...configWithPrefix(config, 'signal.consumer.'),
   };

@@ -54,6 +54,7 @@ export class KafkaLog implements ConnectLog {
     this.#consumer = new Consumer({
       ...options.client,
       autoOffsetReset: 'earliest',
+      allowAutoCreateTopics: true,
       enableAutoCommit: false,
       isolationLevel: options.hasTransactions ? 'read_committed' : 'read_uncommitted',
     });

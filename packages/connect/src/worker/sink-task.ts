@@ -88,7 +88,10 @@ export class SinkTask implements Task {
     this.#consumer = new Consumer({
       clientId: `connector-consumer-${id.connector}-${id.task}`,
       groupId: groupOf(id.connector),
+      // These are the defaults of Apache's worker, which stored connectors rely on.
       autoOffsetReset: 'earliest',
+      isolationLevel: 'read_uncommitted',
+      allowAutoCreateTopics: true,
       ...client,
       maxPollRecords: Math.min(usefulRecords, client.maxPollRecords ?? Number(consumerOptionTable['maxPollRecords']!.default)),
       enableAutoCommit: false,

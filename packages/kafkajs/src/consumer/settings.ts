@@ -27,7 +27,7 @@ export function groupSettings(config: ConsumerConfig): ConsumerSettings {
   const rebalanceTimeoutMs = amount('rebalanceTimeout', config.rebalanceTimeout ?? 60_000) || sessionTimeoutMs;
   return {
     // A range assignor makes the rebalances eager, as in kafkajs. The program's assigners take its place.
-    ...consumerSettings({ groupId, partitionAssignors: ['range'], enableAutoCommit: false }),
+    ...consumerSettings({ groupId, partitionAssignors: ['range'], enableAutoCommit: false, autoOffsetReset: 'latest' }),
     groupProtocol,
     sessionTimeoutMs,
     heartbeatIntervalMs,

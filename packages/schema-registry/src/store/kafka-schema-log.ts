@@ -34,7 +34,13 @@ export class KafkaSchemaLog implements SchemaLog {
   constructor(options: KafkaSchemaLogOptions) {
     this.#options = options;
     this.#admin = new Admin(options.client);
-    this.#consumer = new Consumer({ ...options.client, autoOffsetReset: 'none', enableAutoCommit: false });
+    this.#consumer = new Consumer({
+      ...options.client,
+      autoOffsetReset: 'none',
+      isolationLevel: 'read_uncommitted',
+      allowAutoCreateTopics: true,
+      enableAutoCommit: false,
+    });
   }
 
   read(reader: LogReader): void {

@@ -33,7 +33,7 @@ export class PartitionCounts {
 
   async #ask(topic: string): Promise<number> {
     // Unlike the consumer of the tasks, this one lets the broker create the topic, as the producer would.
-    this.#consumer ??= new Consumer({ ...this.#client, clientId: `${this.#client.clientId}-sinks` });
+    this.#consumer ??= new Consumer({ ...this.#client, clientId: `${this.#client.clientId}-sinks`, allowAutoCreateTopics: true });
     try {
       const { length } = await this.#consumer.partitionsFor(topic);
       this.#asked.set(topic, length);
