@@ -30,7 +30,7 @@ const external = [
   'lmdb',
   // MongoDB's driver names it as an optional compressor.
   'snappy',
-  '@millrace/connect-sqlite/driver',
+  '@millrace/connect-sqlite/internal/driver',
   '@photostructure/sqlite',
   'fastify',
   '@fastify/swagger',

@@ -1,5 +1,5 @@
 /** The command line of the benchmarks. */
-import { remoteAddressOf } from '@millrace/text/internal/address';
+import { remoteAddressOf } from '@millrace/text/address';
 import { STAMP_BYTES } from './applications/stamps.js';
 
 export const allParts = [

@@ -1,7 +1,7 @@
 /** How long the event loop pauses: in a node under load, and while batches with tens of MB of records are appended and cleaned. */
 import { nodePlatform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
-import { codecByName, ensureCodec, RecordBatchBuilder } from '@millrace/protocol';
+import { codecByName, ensureCodec, RecordBatchBuilder } from '@millrace/protocol/internal';
 import { type AppendOptions, defaultLogCleanerSettings, defaultLogConfig, formatDirectory, type Log, LogManager } from '@millrace/storage';
 import { measureNode } from './blocking-node.js';
 import { longestTurn } from './longest-turn.js';

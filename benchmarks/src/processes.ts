@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Admin } from '@millrace/admin';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { Address } from './arguments.js';
 import type { ProduceJob } from './load/jobs.js';
 import { LoadGenerator } from './load/load-generator.js';

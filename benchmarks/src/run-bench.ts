@@ -1,6 +1,6 @@
 /** Runs the whole benchmark. */
 import { rmSync, writeFileSync } from 'node:fs';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { measureBesideLibrdkafka } from './applications/librdkafka.js';
 import { loadsOf, measureApplications } from './applications/measure-applications.js';
 import { type Address, ArgumentError, type BenchOptions } from './arguments.js';

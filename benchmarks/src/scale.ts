@@ -3,7 +3,7 @@ import { rmSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { fromBeginning } from './consumer-options.js';
 import { growth } from './growth.js';
 import { largeState } from './large-state/measure-large-state.js';

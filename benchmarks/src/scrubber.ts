@@ -4,7 +4,7 @@ import { setTimeout } from 'node:timers/promises';
 import { nodePlatform } from '@millrace/platform';
 import { RecordBatchBuilder } from '@millrace/protocol';
 import { defaultLogConfig, openLog } from '@millrace/storage';
-import { LogScrubber } from '@millrace/storage/internal';
+import { LogScrubber } from '@millrace/storage';
 import { workDirectory } from './work-directory.js';
 
 const BYTES_PER_SECOND = 4_194_304;

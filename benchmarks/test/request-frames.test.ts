@@ -1,4 +1,4 @@
-import { batchRecordCount, decodeRequestHeader, ensureValidBatch, Reader } from '@millrace/protocol';
+import { batchRecordCount, decodeRequestHeader, ensureValidBatch, Reader } from '@millrace/protocol/internal';
 import { fetchRequest } from '@millrace/protocol/messages/fetch';
 import { produceRequest } from '@millrace/protocol/messages/produce';
 import { describe, expect, test } from 'vitest';

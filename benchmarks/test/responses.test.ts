@@ -1,4 +1,4 @@
-import { encodeResponseFrame } from '@millrace/protocol';
+import { encodeResponseFrame } from '@millrace/protocol/internal';
 import { fetchResponse } from '@millrace/protocol/messages/fetch';
 import { produceResponse } from '@millrace/protocol/messages/produce';
 import { describe, expect, test } from 'vitest';

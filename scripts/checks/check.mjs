@@ -15,7 +15,7 @@ const checks = [
   ['imports between packages', 'npx turbo boundaries', 'correct the imports or the package.json, then npx turbo boundaries'],
   ['imports inside packages', 'node scripts/checks/check-imports.mjs', 'move what both files need to a lower level, or pass it in'],
   ['generated files', 'npm run -s generate -- --check', 'npm run generate'],
-  ['public interface', 'npm run -s interface -- --check', 'keep what is gone as an alias; record what is new with npm run interface'],
+  ['public interface', 'npm run -s interface -- --check', 'restore what is gone, or record what is new with npm run interface'],
 ];
 
 await installPackages();

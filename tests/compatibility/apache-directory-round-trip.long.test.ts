@@ -5,7 +5,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ensureCodec } from '@millrace/protocol';
+import { ensureCodec } from '@millrace/protocol/internal';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { BrokerProcess } from '../processes/broker-program.js';
 import { bundleProgram, type Program } from '../processes/program.js';

@@ -7,7 +7,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startBroker, type RunningBroker } from '@millrace/broker';
-import { ensureCodec } from '@millrace/protocol';
+import { ensureCodec } from '@millrace/protocol/internal';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { byForm } from '../settings/seeds.js';
 import { ourFeatures, startApacheKafka, type ApacheKafka } from './apache-kafka.js';

@@ -6,7 +6,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin } from '@millrace/admin';
-import { memberProperties } from '@millrace/broker';
+import { memberProperties } from '@millrace/broker/internal';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { afterAll, beforeAll, describe, expect, onTestFailed, test } from 'vitest';

@@ -1,5 +1,5 @@
 /** Tests kafkajs on our broker. `npm test` runs it with few records, `npm run test:long` with many. */
-import { codecByName, ensureCodec } from '@millrace/protocol';
+import { codecByName, ensureCodec } from '@millrace/protocol/internal';
 import kafkajs, {
   type Admin,
   type Consumer,

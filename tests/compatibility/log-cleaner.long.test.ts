@@ -9,7 +9,13 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Admin } from '@millrace/admin';
 import { nodePlatform, type Random } from '@millrace/platform';
 import { seededRandom } from '@millrace/platform/simulated';
-import { batchBaseSequence, buildEndTransactionMarker, hasDeleteHorizon, RecordBatchBuilder, RecordReader } from '@millrace/protocol';
+import {
+  batchBaseSequence,
+  buildEndTransactionMarker,
+  hasDeleteHorizon,
+  RecordBatchBuilder,
+  RecordReader,
+} from '@millrace/protocol/internal';
 import { defaultLogConfig, type Log, LogManager, readMetaProperties } from '@millrace/storage';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startApacheKafka } from './apache-kafka.js';

@@ -1,7 +1,7 @@
 /** Produces LZ4 frames that some libraries write and that Java cannot read. */
 import { openConnection, parseBootstrapServers } from '@millrace/network-client';
 import { nodePlatform } from '@millrace/platform';
-import { BATCH_HEADER_BYTES, BATCH_LOG_OVERHEAD, RecordBatchBuilder, updateCrc } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, BATCH_LOG_OVERHEAD, RecordBatchBuilder, updateCrc } from '@millrace/protocol/internal';
 import { produceApi } from '@millrace/protocol/messages/produce';
 
 export const LZ4_VALUE: string = 'x'.repeat(30);

@@ -3,7 +3,7 @@
  * node:zlib, using Millrace's codec.
  */
 import zlib from 'node:zlib';
-import { codecByName, ensureCodec } from '@millrace/protocol';
+import { codecByName, ensureCodec } from '@millrace/protocol/internal';
 
 const MAX_DECOMPRESSED_BYTES = 16 << 20;
 

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { isDeepStrictEqual, promisify } from 'node:util';
 import { memoryFiles } from '@millrace/platform/memory';
-import { repairLog } from '@millrace/storage/internal';
+import { repairLog } from '@millrace/storage';
 import { expect, onTestFinished, test } from 'vitest';
 import { seeds } from '../settings/seeds.js';
 import { javaClients, quickJvm, titled } from './foreign-programs.js';

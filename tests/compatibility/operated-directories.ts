@@ -1,8 +1,8 @@
 /** Seeded log directories after an operator has worked on them: copies in several passes, restores over other files, and damage. */
 import type { Files, Platform, Random } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import { seededRandom, Simulation } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker, RecordBatchBuilder } from '@millrace/protocol';
+import { buildEndTransactionMarker, RecordBatchBuilder } from '@millrace/protocol/internal';
 import { defaultLogCleanerSettings, formatDirectory, type Log, type LogConfig, LogManager } from '@millrace/storage';
 import { type Image, imageOf, loadedConfig, owner, PARTITION, ROOT } from './served-directories.js';
 

@@ -2,7 +2,7 @@
 import { type Files, nodeClock, nodeCompute, nodeTimers } from '@millrace/platform';
 import { memoryLogger } from '@millrace/platform/memory';
 import { seededRandom } from '@millrace/platform/simulated';
-import { controlRecordType, RecordReader } from '@millrace/protocol';
+import { controlRecordType, RecordReader } from '@millrace/protocol/internal';
 import { defaultLogConfig, type Log, type LogConfig, LogManager } from '@millrace/storage';
 
 export const ROOT = '/data';

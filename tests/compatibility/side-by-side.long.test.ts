@@ -6,7 +6,7 @@ import { gunzipSync } from 'node:zlib';
 import { Admin } from '@millrace/admin';
 import { Consumer, ShareConsumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
-import { partitionForGroup } from '@millrace/protocol';
+import { partitionForGroup } from '@millrace/protocol/internal';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { fresh, startBrokerUnderTest, type BrokerUnderTest } from './broker-under-test.js';
 import { type Message, Peer } from './differential/peer.js';

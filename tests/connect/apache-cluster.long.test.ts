@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { Admin } from '@millrace/admin';
 import { startBroker } from '@millrace/broker';
-import { startMirrorMaker } from '@millrace/connect-mirror';
+import { startMirrorMaker } from '@millrace/connect-mirror/internal';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { expect, onTestFinished, test } from 'vitest';

@@ -1,8 +1,7 @@
 /** Every setting in the ConfigDefs of Apache's worker, MirrorMaker and file connectors works, is refused, or is listed. */
 import { join } from 'node:path';
 import { mirrorCheckpoint, mirrorHeartbeat, mirrorSource } from '@millrace/connect-mirror';
-import { connectorOptions, distributedTable, Plugins, unknownWorkerSettings } from '@millrace/connect/internal';
-import { unclassifiedOptions } from '@millrace/connect/testing';
+import { connectorOptions, distributedTable, Plugins, unclassifiedOptions, unknownWorkerSettings } from '@millrace/connect/internal';
 import { expect, test } from 'vitest';
 import { succeed } from '../compatibility/foreign-process.js';
 import { javaConnect, quickJvm, titled } from '../compatibility/foreign-programs.js';

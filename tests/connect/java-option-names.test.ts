@@ -3,7 +3,7 @@ import { elasticsearchSink, openSearchSink } from '@millrace/connect-elasticsear
 import { httpSink } from '@millrace/connect-http';
 import { redisSink, redisStreamSource } from '@millrace/connect-redis';
 import { s3Sink } from '@millrace/connect-s3';
-import { unclassifiedOptions } from '@millrace/connect/testing';
+import { unclassifiedOptions } from '@millrace/connect/internal';
 import { expect, test } from 'vitest';
 
 test.each([

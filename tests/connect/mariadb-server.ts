@@ -5,7 +5,7 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'no
 import { tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { mysqlDialect } from '@millrace/connect-mysql';
+import { mysqlDialect } from '@millrace/connect-mysql/internal';
 import { vi } from 'vitest';
 import { freePort } from '../processes/free-port.js';
 

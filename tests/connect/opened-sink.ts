@@ -1,17 +1,7 @@
 /** A sink without a worker, for tests that need more than `testSink`: each failed attempt, `preCommit`, the clock and the signal. */
 import { readFileSync } from 'node:fs';
-import {
-  readOptions,
-  type Config,
-  type Data,
-  type OptionTable,
-  type SinkConnector,
-  type SinkContext,
-  type SinkRecord,
-  type SinkTask,
-  type SourcePosition,
-} from '@millrace/connect';
-import { enforceRules } from '@millrace/connect/internal';
+import type { Config, Data, OptionTable, SinkConnector, SinkContext, SinkRecord, SinkTask, SourcePosition } from '@millrace/connect';
+import { enforceRules, readOptions } from '@millrace/connect/internal';
 import { nodePlatform, type LogFields, type Logger, type Platform } from '@millrace/platform';
 import { onTestFinished } from 'vitest';
 

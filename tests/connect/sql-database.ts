@@ -3,24 +3,27 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import {
-  readOptions,
-  schemaOf,
-  structOf,
-  type Schema,
   type Config,
   type Data,
   type OptionTable,
+  type Schema,
+  schemaOf,
   type SinkConnector,
   type SinkRecord,
   type SourceConnector,
   type SourceContext,
   type SourcePosition,
   type SourceRecord,
+  structOf,
 } from '@millrace/connect';
-import { mysqlDialect, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
-import { postgresDialect, postgresSink, postgresSource } from '@millrace/connect-postgres';
+import { readOptions } from '@millrace/connect/internal';
+import { mysqlSink, mysqlSource } from '@millrace/connect-mysql';
+import { mysqlDialect } from '@millrace/connect-mysql/internal';
+import { postgresSink, postgresSource } from '@millrace/connect-postgres';
+import { postgresDialect } from '@millrace/connect-postgres/internal';
 import type { Connection, Dialect } from '@millrace/connect-sql';
-import { sqliteDialect, sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
+import { sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
+import { sqliteDialect } from '@millrace/connect-sqlite/internal';
 import { onTestFinished } from 'vitest';
 import { MariadbServer } from './mariadb-server.js';
 import { openSink, silentPlatform, type OpenedSink } from './opened-sink.js';

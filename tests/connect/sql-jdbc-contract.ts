@@ -1,9 +1,10 @@
 /** The connectors with the class names of Confluent and Debezium, on every database. */
-import { logicalNames, schemaOf, timestampSchema } from '@millrace/connect';
-import { mysqlDialect } from '@millrace/connect-mysql';
-import { postgresDialect } from '@millrace/connect-postgres';
+import { schemaOf, timestampSchema } from '@millrace/connect';
+import { logicalNames } from '@millrace/connect/internal';
+import { mysqlDialect } from '@millrace/connect-mysql/internal';
+import { postgresDialect } from '@millrace/connect-postgres/internal';
 import { defineDebeziumJdbcSink, defineJdbcSink, defineJdbcSource } from '@millrace/connect-sql';
-import { sqliteDialect } from '@millrace/connect-sqlite';
+import { sqliteDialect } from '@millrace/connect-sqlite/internal';
 import { expect, test } from 'vitest';
 import { idsOf } from './sql-contract.js';
 import { driveSink, driveSource, event, record, sql, typedRecord, type Database } from './sql-database.js';

@@ -1,5 +1,5 @@
 /** On every database, the sink gives the state that its records give in their order. */
-import { UNAVAILABLE } from '@millrace/connect-sql';
+import { UNAVAILABLE } from '@millrace/connect-sql/internal';
 import { expect, test } from 'vitest';
 import { openSink } from './opened-sink.js';
 import { driveSink, event, record, sql, type Database } from './sql-database.js';

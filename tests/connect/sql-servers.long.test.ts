@@ -1,7 +1,8 @@
 /** The polling source and the sink on real servers. */
 import { readFileSync } from 'node:fs';
 import { schemaOf } from '@millrace/connect';
-import { defineJdbcSource, UNAVAILABLE } from '@millrace/connect-sql';
+import { defineJdbcSource } from '@millrace/connect-sql';
+import { UNAVAILABLE } from '@millrace/connect-sql/internal';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
 import { Certificates } from '../end-to-end/certificates.js';

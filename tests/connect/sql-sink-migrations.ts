@@ -1,5 +1,6 @@
 /** Draws the history of a source table with migrations, writes it through the SQL sink, and compares the copy value by value. */
-import { decimalSchema, primitiveOf, schemaOf, type Data, type Schema } from '@millrace/connect';
+import { type Data, decimalSchema, type Schema, schemaOf } from '@millrace/connect';
+import { primitiveOf } from '@millrace/connect/internal';
 import { defineDebeziumJdbcSink } from '@millrace/connect-sql';
 import { seededRandom } from '@millrace/platform/simulated';
 import { expect } from 'vitest';

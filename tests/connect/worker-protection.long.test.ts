@@ -7,7 +7,7 @@ import { defineSink, defineSource, startWorker } from '@millrace/connect';
 import { Consumer } from '@millrace/consumer';
 import { nodePlatform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';
-import { hashPassword } from '@millrace/schema-registry/users';
+import { hashPassword } from '@millrace/schema-registry/internal/users';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { request } from './requests.js';
 import { workerProperties } from './worker-properties.js';

@@ -6,7 +6,7 @@ import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin } from '@millrace/admin';
-import { memberProperties } from '@millrace/broker';
+import { memberProperties } from '@millrace/broker/internal';
 import type { Random } from '@millrace/platform';
 import { seededRandom } from '@millrace/platform/simulated';
 import type { ProducerOptions } from '@millrace/producer';

@@ -17,7 +17,7 @@ import {
 } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Random } from '@millrace/platform';
-import { BATCH_HEADER_BYTES } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES } from '@millrace/protocol/internal';
 import { checkpoints, LEADER_EPOCHS } from './checkpoint-files.js';
 import { filesEnding, isBetweenBatches, partitionDirectories, segmentFiles, unsyncedTails, type UnsyncedTail } from './log-files.js';
 

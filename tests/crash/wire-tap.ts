@@ -4,7 +4,7 @@
  * the proxy has recorded every response that a client can still receive.
  */
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { decodeRequestHeader, decodeResponseHeader, ErrorCode, Reader, RecordReader } from '@millrace/protocol';
+import { decodeRequestHeader, decodeResponseHeader, ErrorCode, Reader, RecordReader } from '@millrace/protocol/internal';
 import { produceRequest, produceResponse } from '@millrace/protocol/messages/produce';
 import type { PartitionLedger } from './partition-ledger.js';
 

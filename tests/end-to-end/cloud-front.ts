@@ -9,7 +9,7 @@ import { connect, type AddressInfo, type Socket } from 'node:net';
 import { createServer, type TLSSocket } from 'node:tls';
 import { startBroker } from '@millrace/broker';
 import { FrameReader, requestFrame } from '@millrace/network-client';
-import { decodeRequestHeader, encodeResponseFrame, ErrorCode, Reader } from '@millrace/protocol';
+import { decodeRequestHeader, encodeResponseFrame, ErrorCode, Reader } from '@millrace/protocol/internal';
 import { apiVersionsResponse } from '@millrace/protocol/messages/api-versions';
 import { produceRequest } from '@millrace/protocol/messages/produce';
 import { saslAuthenticateRequest, saslAuthenticateResponse } from '@millrace/protocol/messages/sasl-authenticate';

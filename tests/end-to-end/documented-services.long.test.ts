@@ -13,7 +13,7 @@ import { startBroker, type RunningBroker } from '@millrace/broker';
 import { propertiesRecord } from '@millrace/config';
 import { startWorker } from '@millrace/connect';
 import { webhookSource } from '@millrace/connect-http';
-import { startMirrorMaker } from '@millrace/connect-mirror';
+import { startMirrorMaker } from '@millrace/connect-mirror/internal';
 import { avroConverter } from '@millrace/connect-schema-registry';
 import { nodePlatform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';

@@ -8,7 +8,7 @@ import { networkInterfaces, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Worker } from 'node:worker_threads';
 import { createCertificate } from '@millrace/key-stores';
-import { addressOf, addressText } from '@millrace/text/internal/address';
+import { addressOf, addressText } from '@millrace/text/address';
 import { onTestFinished, vi } from 'vitest';
 
 // Containers often have no IPv6.

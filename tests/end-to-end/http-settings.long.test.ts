@@ -10,15 +10,15 @@ import { httpSink, httpSource } from '@millrace/connect-http';
 import { s3Sink } from '@millrace/connect-s3';
 import { avroConverter } from '@millrace/connect-schema-registry';
 import { startConsole } from '@millrace/console';
-import { httpSettings, readHttpSettings } from '@millrace/key-stores/internal/http-settings';
-import { securityOptions } from '@millrace/network-client/internal/properties';
+import { httpSettings, readHttpSettings } from '@millrace/key-stores/http-settings';
+import { securityOptions } from '@millrace/network-client/properties';
 import { nodePlatform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';
 import { StoreSettings } from '@millrace/remote-storage';
 import { createRemoteStore } from '@millrace/remote-storage-s3';
 import { startRegistry } from '@millrace/schema-registry';
 import { SchemaRegistryClient } from '@millrace/serde';
-import { bracketed } from '@millrace/text/internal/address';
+import { bracketed } from '@millrace/text/address';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 // @boundaries-ignore The broker is a program, and exports nothing.
 import { recordValidation } from '../../apps/millrace-broker/src/run-broker.js';

@@ -4,15 +4,20 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { Admin, adminOptionTable } from '@millrace/admin';
-import { consumerOptionTable, runOptionTable, shareConsumerOptionTable, shareRunOptionTable } from '@millrace/consumer';
-import { consumerSettings } from '@millrace/consumer/internal';
+import { Admin } from '@millrace/admin';
+import { adminOptionTable } from '@millrace/admin/internal';
+import {
+  consumerOptionTable,
+  consumerSettings,
+  runOptionTable,
+  shareConsumerOptionTable,
+  shareRunOptionTable,
+} from '@millrace/consumer/internal';
 import { clientOptionTable, clientSettings, optionsMarkdown } from '@millrace/network-client';
-import { optionsList, ownOptions } from '@millrace/network-client/internal';
+import { optionsList, ownOptions } from '@millrace/network-client';
 import { Simulation } from '@millrace/platform/simulated';
-import { producerOptionTable } from '@millrace/producer';
-import { producerSettings } from '@millrace/producer/internal';
-import { streamsOptionTable } from '@millrace/streams';
+import { producerOptionTable, producerSettings } from '@millrace/producer/internal';
+import { streamsOptionTable } from '@millrace/streams/internal';
 import { expect, test } from 'vitest';
 // @boundaries-ignore No other package needs these settings, so they are not exported.
 import { runSettings } from '../../packages/consumer/src/run/run-options.js';

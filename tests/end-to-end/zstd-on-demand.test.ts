@@ -3,7 +3,7 @@ import { startBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
 import { nodePlatform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
-import { batchCodec } from '@millrace/protocol';
+import { batchCodec } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 
 test('compresses the first batch of the first topic with compression.type=zstd', async () => {

@@ -2,7 +2,7 @@
 import { getHeapStatistics } from 'node:v8';
 import { startBroker } from '@millrace/broker';
 import { Admin, Consumer } from '@millrace/client';
-import { ensureCodec, Reader, RecordBatchBuilder, ZSTD } from '@millrace/protocol';
+import { ensureCodec, Reader, RecordBatchBuilder, ZSTD } from '@millrace/protocol/internal';
 import { produceRequest, produceResponse } from '@millrace/protocol/messages/produce';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { MEBIBYTE } from './process-memory.js';

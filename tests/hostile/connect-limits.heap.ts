@@ -1,6 +1,7 @@
 /** Connect and its connectors at their default limits. Only `small-heap.config.ts` runs this file. */
 import { startBroker } from '@millrace/broker';
-import { decimalSchema, defineSource, JsonData, schemaOf, startWorker, structOf } from '@millrace/connect';
+import { decimalSchema, defineSource, schemaOf, startWorker, structOf } from '@millrace/connect';
+import { JsonData } from '@millrace/connect/internal';
 import { testSource } from '@millrace/connect/testing';
 import { elasticsearchSink } from '@millrace/connect-elasticsearch';
 import { mongoSink, mongoSource } from '@millrace/connect-mongodb';

@@ -5,9 +5,9 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { apiTable } from '@millrace/broker';
+import { apiTable } from '@millrace/broker/internal';
 import { seededRandom } from '@millrace/platform/simulated';
-import { ensureCodec, ErrorCode, Reader, RecordBatchBuilder, updateCrc } from '@millrace/protocol';
+import { ensureCodec, ErrorCode, Reader, RecordBatchBuilder, updateCrc } from '@millrace/protocol/internal';
 import { produceResponse } from '@millrace/protocol/messages/produce';
 import { afterAll, afterEach, beforeAll, beforeEach, expect, test } from 'vitest';
 import { BrokerProcess } from '../processes/broker-program.js';

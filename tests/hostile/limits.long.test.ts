@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { Admin } from '@millrace/admin';
-import { apiTable } from '@millrace/broker';
+import { apiTable } from '@millrace/broker/internal';
 import { encodeMetrics } from '@millrace/network-client';
 import {
   decodeResponseHeader,
@@ -15,7 +15,7 @@ import {
   RecordBatchBuilder,
   Writer,
   ZERO_UUID,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { consumerProtocolSubscription } from '@millrace/protocol/messages/consumer-protocol-subscription';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { BrokerProcess } from '../processes/broker-program.js';

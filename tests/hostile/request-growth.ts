@@ -6,8 +6,9 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { Admin } from '@millrace/admin';
-import { apiTable, startBroker } from '@millrace/broker';
-import { type MessageCodec, uuidFromBytes } from '@millrace/protocol';
+import { startBroker } from '@millrace/broker';
+import { apiTable } from '@millrace/broker/internal';
+import { type MessageCodec, uuidFromBytes } from '@millrace/protocol/internal';
 import { RawClient } from './raw-client.js';
 import { requestFrame } from './requests.js';
 

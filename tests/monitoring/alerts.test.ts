@@ -1,4 +1,4 @@
-import { rules } from '@millrace/rules/internal';
+import { rules } from '@millrace/rules';
 import { expect, test } from 'vitest';
 import { dashboards, monitoringFile } from './queries.js';
 

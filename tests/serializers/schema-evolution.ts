@@ -6,7 +6,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { parseSchema, registryOf, type SchemaReference, type SchemaType } from '@millrace/schema';
 import * as serde from '@millrace/serde';
-import { SchemaValidator } from '@millrace/serde/validation';
+import { SchemaValidator } from '@millrace/serde/internal/validation';
 import avsc from 'avsc';
 import { Draws } from './draws.js';
 import {

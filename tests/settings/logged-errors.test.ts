@@ -2,9 +2,10 @@ import { spawn } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { once } from 'node:events';
 import { afterEach, expect, test, vi } from 'vitest';
-import { apiTable, startBroker } from '@millrace/broker';
+import { startBroker } from '@millrace/broker';
+import { apiTable } from '@millrace/broker/internal';
 import { Consumer, Producer } from '@millrace/client';
-import { publishingErrors } from '@millrace/platform/internal';
+import { publishingErrors } from '@millrace/platform/node';
 import { Simulation } from '@millrace/platform/simulated';
 import { offsetCommitApi } from '@millrace/protocol/messages/offset-commit';
 import {

@@ -1,7 +1,7 @@
 /** The tasks of Connect outlast outages of Kafka, and the transactions that expire in them. */
 import { Admin } from '@millrace/admin';
 import { defineSource } from '@millrace/connect';
-import { startWorkerWithoutApi } from '@millrace/connect/testing';
+import { startWorkerWithoutApi } from '@millrace/connect/internal';
 import { Consumer } from '@millrace/consumer';
 import type { Simulation } from '@millrace/platform/simulated';
 import { expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 /** A source and a sink on one simulated worker, which use every call of a task that needs Kafka. */
 import { DataError, defineSink, defineSource } from '@millrace/connect';
-import { startWorkerWithoutApi } from '@millrace/connect/testing';
+import { startWorkerWithoutApi } from '@millrace/connect/internal';
 import type { Simulation } from '@millrace/platform/simulated';
 import { workerProperties } from '../connect/worker-properties.js';
 import { bootstrapServers } from './connect-broker.js';

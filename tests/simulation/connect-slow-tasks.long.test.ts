@@ -1,7 +1,7 @@
 /** Tasks that take long, or never stop. The REST API has no virtual time, so these tests use the worker's topics. */
 import { Admin } from '@millrace/admin';
 import { defineSink, defineSource } from '@millrace/connect';
-import { startWorkerWithoutApi } from '@millrace/connect/testing';
+import { startWorkerWithoutApi } from '@millrace/connect/internal';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { expect, test } from 'vitest';

@@ -4,7 +4,7 @@
  * The REST API has no virtual time, so this test appends its records to the config topic.
  */
 import { defineSink, defineSource } from '@millrace/connect';
-import { startWorkerWithoutApi } from '@millrace/connect/testing';
+import { startWorkerWithoutApi } from '@millrace/connect/internal';
 import { Producer } from '@millrace/producer';
 import { expect, test } from 'vitest';
 import { workerProperties } from '../connect/worker-properties.js';

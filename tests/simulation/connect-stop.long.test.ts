@@ -1,7 +1,7 @@
 /** A worker stops at a bad moment. */
 import { defineSink, defineSource } from '@millrace/connect';
 import { Admin } from '@millrace/admin';
-import { startWorkerWithoutApi } from '@millrace/connect/testing';
+import { startWorkerWithoutApi } from '@millrace/connect/internal';
 import { Producer } from '@millrace/producer';
 import { expect, test } from 'vitest';
 import { workerProperties } from '../connect/worker-properties.js';

@@ -1,6 +1,6 @@
 /** Whole workers of Connect and their broker in virtual time. `MILLRACE_SEEDS=n` runs more seeds, `MILLRACE_SEED=n` one. */
 import { defineSink, defineSource, RetriableError, type Config, type Connector } from '@millrace/connect';
-import { startWorkerWithoutApi } from '@millrace/connect/testing';
+import { startWorkerWithoutApi } from '@millrace/connect/internal';
 import { httpSink } from '@millrace/connect-http';
 import { Producer } from '@millrace/producer';
 import { expect, test } from 'vitest';

@@ -1,6 +1,6 @@
 /** Reads a simulated disk directly: without file operations, virtual time or faults. */
 import type { SimulatedDisk } from '@millrace/platform/simulated';
-import { batchSizeInBytes, nextBatchSize, RecordReader } from '@millrace/protocol';
+import { batchSizeInBytes, nextBatchSize, RecordReader } from '@millrace/protocol/internal';
 import type { Log } from '@millrace/storage';
 
 export interface DiskRecord {

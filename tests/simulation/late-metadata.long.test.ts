@@ -1,8 +1,9 @@
 /** A new topic reaches the brokers one after the other. Whoever creates a topic and uses it at once may meet a broker that is late. */
 import { Admin } from '@millrace/admin';
-import { format, memberProperties, startNode } from '@millrace/broker';
+import { format, startNode } from '@millrace/broker';
+import { memberProperties } from '@millrace/broker/internal';
 import { loadBrokerConfig } from '@millrace/config';
-import { startWorkerWithoutApi } from '@millrace/connect/testing';
+import { startWorkerWithoutApi } from '@millrace/connect/internal';
 import { Consumer } from '@millrace/consumer';
 import type { Platform } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';

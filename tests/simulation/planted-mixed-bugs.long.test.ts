@@ -1,6 +1,6 @@
 /** Bugs that show only when the features of storage meet. */
 import { expect, test, vi } from 'vitest';
-import { apiTable } from '@millrace/broker';
+import { apiTable } from '@millrace/broker/internal';
 import { runMixed } from './mixed/mixed.js';
 import { features as allFeatures } from './mixed/plan.js';
 import { firstFailure } from './planted-bugs.js';

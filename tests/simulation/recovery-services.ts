@@ -1,7 +1,7 @@
 /** The services of the simulation of recovery, with default options. Each reports the partitions in which it makes progress. */
 import { Kafka } from '@millrace/client';
 import { defineSink, defineSource } from '@millrace/connect';
-import { startWorkerWithoutApi } from '@millrace/connect/testing';
+import { startWorkerWithoutApi } from '@millrace/connect/internal';
 import { Kafka as Kafkajs, logLevel } from '@millrace/kafkajs';
 import type { Platform, Random } from '@millrace/platform';
 import { KafkaStreams, StreamsBuilder, text } from '@millrace/streams';

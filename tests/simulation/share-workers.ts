@@ -4,7 +4,8 @@
  * Other seeds choose `retries`, `deadLetter` and `handlerTimeoutMs`. Then no job at all may be lost, however often the workers restart.
  * A third kind reads with `poll` or `for await`. It may repeat a job only if a poll takes longer than a lock, and must then warn.
  */
-import { format, memberProperties, startNode } from '@millrace/broker';
+import { format, startNode } from '@millrace/broker';
+import { memberProperties } from '@millrace/broker/internal';
 import {
   Kafka,
   type ConsumerRecord,

@@ -1,7 +1,6 @@
 /** Loads modules that are otherwise loaded on first use, because that takes real time while the simulation continues. */
-import { apiTable } from '@millrace/broker';
-import { loadBalancing, loadTieredStorage } from '@millrace/broker/internal';
-import { codecByName, ensureCodec } from '@millrace/protocol';
+import { apiTable, loadBalancing, loadTieredStorage } from '@millrace/broker/internal';
+import { codecByName, ensureCodec } from '@millrace/protocol/internal';
 
 export async function warmUp(): Promise<void> {
   for (const api of apiTable) await api.load();

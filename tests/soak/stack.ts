@@ -1,7 +1,7 @@
 /** Three nodes, a registry, a Streams application, a Connect worker, the console and Prometheus, each as a process. */
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { memberProperties } from '@millrace/broker';
+import { memberProperties } from '@millrace/broker/internal';
 import { buildSync } from 'esbuild';
 import { workerProperties } from '../connect/worker-properties.js';
 import { freePort } from '../processes/free-port.js';

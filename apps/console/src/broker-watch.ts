@@ -4,7 +4,7 @@
  */
 import { Admin, type ClientOptions, type ClusterDescription } from '@millrace/client';
 import { type Network, NetworkError, nodePlatform, type Platform, type Timer, TLS_FAILED } from '@millrace/platform';
-import { type Address, addressText, remoteAddressOf } from '@millrace/text/internal/address';
+import { type Address, addressText, remoteAddressOf } from '@millrace/text/address';
 import type { ClusterStatus } from './api.js';
 import { ConsoleError } from './errors.js';
 import { SilentAddresses } from './silent-addresses.js';

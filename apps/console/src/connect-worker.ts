@@ -1,6 +1,6 @@
 /** Calls the REST API of a Kafka Connect worker. */
 import { httpClient, type HttpClient, type HttpOptions } from '@millrace/platform';
-import { requestLimitMs } from '@millrace/platform/internal/request-limit';
+import { requestLimitMs } from '@millrace/platform/request-limit';
 import { ConsoleError } from './errors.js';
 import { loginHeaders, serviceUrl, shownUrl } from './service-address.js';
 

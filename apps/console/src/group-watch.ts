@@ -1,7 +1,7 @@
 /** Consumer groups, streams groups and share groups, and how far they are behind. */
 import type { Admin, GroupListing } from '@millrace/client';
 import type { Clock } from '@millrace/platform';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import type { GroupPartition, GroupRow, History } from './api.js';
 import type { BrokerWatch } from './broker-watch.js';
 import { type ClusterWatch, sum } from './cluster-watch.js';

@@ -3,7 +3,7 @@
  * changes. With a host name of its own that resolves to 127.0.0.1 it could also read the responses (DNS rebinding).
  */
 import { isIP } from 'node:net';
-import { withoutBrackets } from '@millrace/text/internal/address';
+import { withoutBrackets } from '@millrace/text/address';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Role } from './api.js';
 import { ConsoleError } from './errors.js';

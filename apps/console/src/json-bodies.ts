@@ -1,5 +1,5 @@
 /** Limits the values in the JSON that users send. The largest body could otherwise become a gigabyte of objects. */
-import { hasMoreJsonValues } from '@millrace/text/internal';
+import { hasMoreJsonValues } from '@millrace/text';
 import type { FastifyInstance } from 'fastify';
 import { ConsoleError } from './errors.js';
 

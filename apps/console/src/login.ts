@@ -1,6 +1,6 @@
 /** Who uses the console, and what they may do. */
 import type { Clock, Random } from '@millrace/platform';
-import type { Users } from '@millrace/schema-registry/users';
+import type { Users } from '@millrace/schema-registry/internal/users';
 import type { FastifyRequest } from 'fastify';
 import { roles, type Role } from './api.js';
 import { cookieOf } from './cookies.js';

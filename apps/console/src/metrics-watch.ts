@@ -3,7 +3,7 @@
  * Millrace has by itself and Apache Kafka with the JMX exporter.
  */
 import { httpClient, type Clock, type HttpClient, type HttpOptions } from '@millrace/platform';
-import { requestLimitMs } from '@millrace/platform/internal/request-limit';
+import { requestLimitMs } from '@millrace/platform/request-limit';
 import type { BrokerCharts, History } from './api.js';
 import { Measurements } from './measurements.js';
 import { loginHeaders, serviceUrl, shownUrl } from './service-address.js';

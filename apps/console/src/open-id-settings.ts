@@ -1,6 +1,6 @@
 /** The properties file of `--openid`. */
 import { parseProperties } from '@millrace/config';
-import { httpSettings, readPrefixedHttpSettings, type HttpSettings } from '@millrace/key-stores/internal/http-settings';
+import { httpSettings, readPrefixedHttpSettings, type HttpSettings } from '@millrace/key-stores/http-settings';
 import { nodeClock, nodeFiles } from '@millrace/platform';
 import type { Role } from './api.js';
 import { isThisMachine, serviceUrl } from './service-address.js';

@@ -1,6 +1,6 @@
 /** Logs in at an OpenID provider, by the authorization code flow with PKCE. The tokens are checked and then dropped. */
 import { httpClient, type HttpRequest } from '@millrace/platform';
-import { requestLimitMs } from '@millrace/platform/internal/request-limit';
+import { requestLimitMs } from '@millrace/platform/request-limit';
 import * as client from 'openid-client';
 import { roles, type Role } from './api.js';
 import { ConsoleError } from './errors.js';

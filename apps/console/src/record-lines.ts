@@ -4,7 +4,7 @@
  */
 import type { Part } from '@millrace/serde';
 import { parseJson } from '@millrace/text';
-import { hasMoreJsonValues } from '@millrace/text/internal';
+import { hasMoreJsonValues } from '@millrace/text';
 import { decoders, type Decoder } from './api.js';
 import { MAX_JSON_VALUES } from './json-bodies.js';
 import type { Decoded, DecodedRecord, RecordDecoder, ShownRecord, View } from './record-content.js';

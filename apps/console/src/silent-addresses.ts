@@ -1,6 +1,6 @@
 /** A network on which connections to silent addresses fail at once, also those that are open already. */
 import type { Connection, ConnectOptions, Network } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 
 interface Link {
   readonly address: string;

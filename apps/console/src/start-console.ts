@@ -1,12 +1,12 @@
 /** Starts the console: the pages, and the API that they use. */
 import { Admin, type ClientOptions, Producer } from '@millrace/client';
 import { Doctor } from '@millrace/doctor';
-import { withAddressMap } from '@millrace/network-client/internal';
-import { readStores } from '@millrace/network-client/internal/properties';
+import { withAddressMap } from '@millrace/network-client';
+import { readStores } from '@millrace/network-client/properties';
 import { httpClient, nodeClock, nodePlatform, nodeRandom, type HttpOptions } from '@millrace/platform';
-import { addShutdown } from '@millrace/platform/internal';
-import { requestLimitMs } from '@millrace/platform/internal/request-limit';
-import { Users } from '@millrace/schema-registry/users';
+import { addShutdown } from '@millrace/platform/node';
+import { requestLimitMs } from '@millrace/platform/request-limit';
+import { Users } from '@millrace/schema-registry/internal/users';
 import { SchemaRegistryClient } from '@millrace/serde/registry';
 import { fastify, type FastifyInstance } from 'fastify';
 import { createSecureContext } from 'node:tls';

@@ -1,6 +1,6 @@
 /** Reads `GET /topology` from instances of `@millrace/streams`, and makes rates of their counters. */
 import { httpClient, type Clock, type HttpClient, type HttpOptions } from '@millrace/platform';
-import { requestLimitMs } from '@millrace/platform/internal/request-limit';
+import { requestLimitMs } from '@millrace/platform/request-limit';
 import type { TopologyStatus } from '@millrace/streams';
 import { Measurements } from './measurements.js';
 import { serviceUrl } from './service-address.js';

@@ -1,7 +1,7 @@
 /** Logins, roles and HTTPS. No cluster is needed for them. */
 import { request } from 'node:https';
 import { createCertificate } from '@millrace/key-stores';
-import { hashPassword } from '@millrace/schema-registry/users';
+import { hashPassword } from '@millrace/schema-registry/internal/users';
 import { afterEach, expect, test } from 'vitest';
 import type { ConsoleSettings } from '../src/api.js';
 import { type ConsoleOptions, type RunningConsole, startConsole } from '../src/index.js';

@@ -1,6 +1,6 @@
 /** What Bitnami's image makes of its own variables: defaults, TLS stores and users. */
 import { type BrokerConfig, isSasl, parseList, tlsListeners } from '@millrace/config';
-import { jaasText } from '@millrace/config/internal';
+import { jaasText } from '@millrace/config';
 import { configSoFar, type GivenSettings, jaasSetting, saslListeners, supply } from './given-settings.js';
 import { type Machine, secretText, variableOf } from './machine.js';
 

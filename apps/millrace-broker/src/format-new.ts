@@ -1,17 +1,11 @@
 /** `--format-if-new`. A node begins a quorum only if its settings prove that it is the only controller: a wrong guess splits the cluster. */
-import {
-  directoriesOf,
-  format,
-  type FormatOptions,
-  formattedClusterId,
-  StartCancelledError,
-  unformattedDirectories,
-} from '@millrace/broker';
+import { format, type FormatOptions, StartCancelledError } from '@millrace/broker';
+import { directoriesOf, formattedClusterId, unformattedDirectories } from '@millrace/broker/internal';
 import type { Address, BrokerConfig } from '@millrace/config';
-import { isOfBitnami, parseInitialVoters } from '@millrace/config/internal';
+import { isOfBitnami, parseInitialVoters } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
-import { addressText } from '@millrace/text/internal/address';
+import { sleep } from '@millrace/platform/waiting';
+import { addressText } from '@millrace/text/address';
 import { scramUsers } from './bitnami.js';
 import { type Machine, variableOf } from './machine.js';
 

@@ -1,6 +1,6 @@
 /** The settings that a container gets without being given them. */
 import { type BrokerConfig, type Endpoint, listenerNameOf, parseList, propertiesRecord } from '@millrace/config';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { configSoFar, type GivenSettings, supply } from './given-settings.js';
 import type { Machine } from './machine.js';
 

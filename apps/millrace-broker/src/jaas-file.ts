@@ -1,6 +1,6 @@
 /** Reads the logins of listeners from the JAAS file that `KAFKA_OPTS` names. As in Apache Kafka, `sasl.jaas.config` of a listener wins. */
 import { type JaasConfig, saslMechanisms } from '@millrace/config';
-import { isOfBitnami, jaasText, parseJaasFile } from '@millrace/config/internal';
+import { isOfBitnami, jaasText, parseJaasFile } from '@millrace/config';
 import { configSoFar, type GivenSettings, jaasSetting, saslListeners, supply } from './given-settings.js';
 import type { Machine } from './machine.js';
 

@@ -1,6 +1,6 @@
 /** Strimzi's config providers: `${secrets:namespace/name:key}` is a value of a Secret or ConfigMap, read with the service account of the pod. */
 import { httpClient } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { Machine } from './machine.js';
 
 const ACCOUNT_DIRECTORY = '/var/run/secrets/kubernetes.io/serviceaccount';

@@ -1,6 +1,6 @@
 /** Loads the settings, and does with the environment what the start scripts of Apache's, Confluent's and Bitnami's images do. */
 import { loadBrokerConfig, type LoadedBrokerConfig } from '@millrace/config';
-import { isOfBitnami } from '@millrace/config/internal';
+import { isOfBitnami } from '@millrace/config';
 import type { BrokerArguments } from './arguments.js';
 import { addBitnamiSettings } from './bitnami.js';
 import type { GivenSettings } from './given-settings.js';

@@ -1,13 +1,14 @@
 /** Runs a node. The exit code is 0 after a clean shutdown, and 1 if the node could not start or failed. */
-import { directoriesOf, type RunningNode, StartError, startNode, type StartNodeOptions } from '@millrace/broker';
+import { type RunningNode, StartError, startNode, type StartNodeOptions } from '@millrace/broker';
+import { directoriesOf } from '@millrace/broker/internal';
 import type { BrokerConfig } from '@millrace/config';
-import { furtherProcessesProblem } from '@millrace/config/internal/processes-folder';
+import { furtherProcessesProblem } from '@millrace/config/processes-folder';
 import type { Platform } from '@millrace/platform';
 import { formatNew } from './format-new.js';
 import { type Command, type CommandProcess, runCommand } from './run-command.js';
 
 // The program must call the copy that is bundled with the broker.
-export { shareNameLookups } from '@millrace/platform/internal';
+export { shareNameLookups } from '@millrace/platform/node';
 export * from './processes/node-parts.js';
 
 /** What the node needs of its process. */
@@ -68,7 +69,7 @@ export async function recordValidation(platform: Platform, config: BrokerConfig)
   const urls = config.text('confluent.schema.registry.url');
   if (urls === null || urls === '') return {};
   const { brokerValidator } = await import('@millrace/serde/internal/broker-validator');
-  const { readPrefixedHttpSettings } = await import('@millrace/key-stores/internal/http-settings');
+  const { readPrefixedHttpSettings } = await import('@millrace/key-stores/http-settings');
   try {
     const http = readPrefixedHttpSettings('confluent.', (name) => config.text(name as Parameters<typeof config.text>[0]), platform);
     const userInfo = config.text('confluent.basic.auth.user.info');

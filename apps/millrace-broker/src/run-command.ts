@@ -1,7 +1,8 @@
 /** What a single node and a supervisor do alike: they read the arguments and the settings, and turn an error into one line and exit code 1. */
-import { directoriesOf, logOptions, StartCancelledError } from '@millrace/broker';
+import { StartCancelledError } from '@millrace/broker';
+import { directoriesOf, logOptions } from '@millrace/broker/internal';
 import { type BrokerConfig, problemText } from '@millrace/config';
-import { MILLRACE_VERSION } from '@millrace/config/internal/version';
+import { MILLRACE_VERSION } from '@millrace/config/version';
 import { nodePlatform, type Platform } from '@millrace/platform';
 import { type BrokerArguments, parseArguments, usage } from './arguments.js';
 import { loadSettings } from './load-settings.js';

@@ -5,13 +5,16 @@ import { elasticsearchSink, openSearchSink } from '@millrace/connect-elasticsear
 import { httpSink, httpSource, webhookSource } from '@millrace/connect-http';
 import { mirrorCheckpoint, mirrorHeartbeat, mirrorSource } from '@millrace/connect-mirror';
 import { mongoSink, mongoSource } from '@millrace/connect-mongodb';
-import { debeziumMariadbSource, debeziumMysqlSource, mysqlDialect, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
-import { debeziumPostgresSource, postgresCdcSource, postgresDialect, postgresSink, postgresSource } from '@millrace/connect-postgres';
+import { debeziumMariadbSource, debeziumMysqlSource, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
+import { mysqlDialect } from '@millrace/connect-mysql/internal';
+import { debeziumPostgresSource, postgresCdcSource, postgresSink, postgresSource } from '@millrace/connect-postgres';
+import { postgresDialect } from '@millrace/connect-postgres/internal';
 import { redisSink, redisStreamSource } from '@millrace/connect-redis';
 import { s3Sink } from '@millrace/connect-s3';
 import { avroConverter, jsonSchemaConverter, protobufConverter } from '@millrace/connect-schema-registry';
 import { defineDebeziumJdbcSink, defineJdbcSink, defineJdbcSource } from '@millrace/connect-sql';
-import { sqliteDialect, sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
+import { sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
+import { sqliteDialect } from '@millrace/connect-sqlite/internal';
 
 const dialects = [postgresDialect, mysqlDialect, sqliteDialect];
 

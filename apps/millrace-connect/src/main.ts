@@ -2,8 +2,8 @@
 import { setTimeout } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { startWorker } from '@millrace/connect';
-import { startMirrorMaker } from '@millrace/connect-mirror';
-import { shareNameLookups } from '@millrace/platform/internal';
+import { startMirrorMaker } from '@millrace/connect-mirror/internal';
+import { shareNameLookups } from '@millrace/platform/node';
 import { builtInConnectors, builtInConverters } from './built-in.js';
 import { readConnector, readProperties } from './read-files.js';
 import { serveWorkerMetrics } from './serve-metrics.js';

@@ -1,7 +1,8 @@
 /** Serves the metrics of the worker and its clients, as a broker does: on `metrics.port`, and by the Java agent in `KAFKA_OPTS`. */
-import { readOptions, type Config } from '@millrace/connect';
+import type { Config } from '@millrace/connect';
+import { readOptions } from '@millrace/connect/internal';
 import { nodePlatform, shareMetrics } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 
 const options = {
   'metrics.port': { type: 'INT', default: null, check: '[0,...,65535]', doc: 'The port for Prometheus. 0 picks a free port.' },

@@ -1,4 +1,4 @@
-import { shareNameLookups } from '@millrace/platform/internal';
+import { shareNameLookups } from '@millrace/platform/node';
 import { runRegistry } from './run-registry.js';
 
 const MAX_EXIT_MS = 1_000;

@@ -1,5 +1,5 @@
 /** Runs a registry from its arguments. The exit code is 0 after a normal stop and 1 if the registry could not start. */
-import { MILLRACE_VERSION } from '@millrace/config/internal/version';
+import { MILLRACE_VERSION } from '@millrace/config/version';
 import { nodeFiles } from '@millrace/platform';
 import { startRegistry } from '@millrace/schema-registry';
 import { decodeText } from '@millrace/text/decode-text';

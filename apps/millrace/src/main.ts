@@ -1,4 +1,4 @@
-import { shareNameLookups } from '@millrace/platform/internal';
+import { shareNameLookups } from '@millrace/platform/node';
 import { nodeIo } from './cli/node-io.js';
 import { runTool } from './run-tool.js';
 

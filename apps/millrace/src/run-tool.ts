@@ -1,5 +1,5 @@
 /** From the arguments of the process to an exit code. */
-import { editDistance } from '@millrace/text/internal/edit-distance';
+import { editDistance } from '@millrace/text/edit-distance';
 import type { ToolIo } from './cli/io.js';
 import { oneLine } from './cli/one-line.js';
 import { styled } from './cli/output.js';

@@ -1,11 +1,12 @@
 /** Backups of a broker in virtual time: runs that are killed at each file call, and transactions that race with the cut. */
 import { Admin } from '@millrace/admin';
-import { apiTable, format, startNode } from '@millrace/broker';
+import { format, startNode } from '@millrace/broker';
+import { apiTable } from '@millrace/broker/internal';
 import { loadBrokerConfig } from '@millrace/config';
 import { Consumer } from '@millrace/consumer';
 import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
-import { codecByName, ensureCodec } from '@millrace/protocol';
+import { codecByName, ensureCodec } from '@millrace/protocol/internal';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { backup } from '../src/tools/backup/backup.js';

@@ -1,6 +1,7 @@
 import { consumerTable, producerTable } from '@millrace/config';
-import { consumerOptionTable } from '@millrace/consumer';
-import { Producer, producerOptionTable } from '@millrace/producer';
+import { consumerOptionTable } from '@millrace/consumer/internal';
+import { Producer } from '@millrace/producer';
+import { producerOptionTable } from '@millrace/producer/internal';
 import { expect, test } from 'vitest';
 import { clientSettings } from '../src/cli/client-settings.js';
 import { consumerOptions } from '../src/tools/console/connect-consumer.js';

@@ -3,7 +3,7 @@
  * safe change is neither refused nor reported, and a tool makes an unsafe one only with --allow-lockout.
  */
 import { connect } from 'node:tls';
-import { reportedLoginProblems } from '@millrace/config/internal';
+import { reportedLoginProblems } from '@millrace/config';
 import { startConsole } from '@millrace/console';
 import { Consumer } from '@millrace/consumer';
 import type { Random } from '@millrace/platform';

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { startBroker } from '@millrace/broker';
 import { parseJaasConfig } from '@millrace/config';
-import { jaasText } from '@millrace/config/internal';
+import { jaasText } from '@millrace/config';
 import { propertiesRecord } from '@millrace/config/properties';
 import fc from 'fast-check';
 import { afterAll, expect, test } from 'vitest';

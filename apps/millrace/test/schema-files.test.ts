@@ -2,7 +2,7 @@
 import { normalize } from 'node:path';
 import { crc32, deflateRawSync } from 'node:zlib';
 import { startBroker } from '@millrace/broker';
-import { codecById, ensureCodec, ZSTD } from '@millrace/protocol';
+import { codecById, ensureCodec, ZSTD } from '@millrace/protocol/internal';
 import { parseSchema } from '@millrace/schema';
 import { startRegistry } from '@millrace/schema-registry';
 import { SchemaRegistryClient } from '@millrace/serde/registry';

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { createTopic, deleteTopic } from '../macro/broker-calls.js';
 import type { BrokersRun } from '../macro/measure-brokers.js';
 import { startMillrace } from '../macro/millrace-process.js';

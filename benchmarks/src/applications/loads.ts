@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { Admin } from '@millrace/admin';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { RunningBroker } from '../macro/millrace-process.js';
 import { processorMs } from '../macro/resident-memory.js';
 import { MIB } from '../profile.js';

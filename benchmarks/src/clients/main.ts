@@ -2,7 +2,7 @@
 import { rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
-import { addressText, remoteAddressOf } from '@millrace/text/internal/address';
+import { addressText, remoteAddressOf } from '@millrace/text/address';
 import type { Address } from '../arguments.js';
 import { ratioChart } from '../chart.js';
 import { ChildModule } from '../load/child-process.js';

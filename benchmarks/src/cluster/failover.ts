@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { fromBeginning } from '../consumer-options.js';
 import type { RunningBroker } from '../macro/millrace-process.js';
 import { inTurns } from '../macro/target.js';

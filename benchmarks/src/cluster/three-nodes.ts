@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Admin } from '@millrace/admin';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { type BrokerCommand, freePorts, HOST, propertyPath, type RunningBroker, startBroker } from '../macro/millrace-process.js';
 import { processorMs } from '../macro/resident-memory.js';
 

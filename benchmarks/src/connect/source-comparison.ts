@@ -8,7 +8,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as wait } from 'node:timers/promises';
 import { Admin } from '@millrace/admin';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 import { workDirectory } from '../work-directory.js';
 

@@ -1,11 +1,11 @@
 /** The kinds of state that clients leave on a broker. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Admin } from '@millrace/admin';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { Producer } from '@millrace/producer';
 import { RecordBatchBuilder } from '@millrace/protocol';
 import { produceApi } from '@millrace/protocol/messages/produce';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { Address } from '../arguments.js';
 import { call, createTopic, isServed } from '../macro/broker-calls.js';
 

@@ -2,7 +2,7 @@
  * Complete requests that are encoded before the measurement and sent again and again. Produce and Fetch use version 12, the
  * last one with topic names, so no topic IDs are needed.
  */
-import { codecByName, type CodecName, encodeRequestFrame, ensureCodec, RecordBatchBuilder } from '@millrace/protocol';
+import { codecByName, type CodecName, encodeRequestFrame, ensureCodec, RecordBatchBuilder } from '@millrace/protocol/internal';
 import { fetchRequest } from '@millrace/protocol/messages/fetch';
 import { produceRequest } from '@millrace/protocol/messages/produce';
 

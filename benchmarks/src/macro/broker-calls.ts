@@ -6,7 +6,7 @@ import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
 import { deleteTopicsApi } from '@millrace/protocol/messages/delete-topics';
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { metadataApi } from '@millrace/protocol/messages/metadata';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { RETENTION_MS } from '../applications/application.js';
 import type { Address } from '../arguments.js';
 

@@ -1,6 +1,6 @@
 /** Runs all measurements of brokers, the least disturbing ones first. */
 import { join } from 'node:path';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { BenchOptions, Part } from '../arguments.js';
 import { apacheProgram } from '../cluster/three-nodes.js';
 import type { MachineLimits } from '../limits/measure-limits.js';

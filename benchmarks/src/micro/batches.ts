@@ -1,5 +1,5 @@
 /** Work on record batches: checksum, validation in the broker, building in the producer, reading in the consumer. */
-import { BatchValidation, crc32c, RecordBatchBuilder, RecordReader, validateProduceRecords } from '@millrace/protocol';
+import { BatchValidation, crc32c, RecordBatchBuilder, RecordReader, validateProduceRecords } from '@millrace/protocol/internal';
 import { encodeBatch, RECORD_BYTES } from '../load/request-frames.js';
 import { KIB, MIB, sizeName } from '../profile.js';
 import type { MicroTask } from './timing.js';

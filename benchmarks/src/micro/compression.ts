@@ -1,5 +1,5 @@
 /** Compresses and decompresses JSON. The inputs take turns, because a CPU learns the branches for a single one. */
-import { codecByName } from '@millrace/protocol';
+import { codecByName } from '@millrace/protocol/internal';
 import { eventText } from '../applications/application.js';
 import { KIB, sizeName } from '../profile.js';
 import type { MicroTask } from './timing.js';

@@ -1,6 +1,6 @@
 /** Runs all measurements of the schema registry. */
 import { Producer } from '@millrace/producer';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { Address } from '../arguments.js';
 import { measureBareNode, type BareNode } from '../limits/bare-node.js';
 import type { RegistryJob, RegistryWork } from '../load/jobs.js';

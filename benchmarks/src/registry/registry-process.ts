@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import http from 'node:http';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { Address } from '../arguments.js';
 import { freePorts, stopProcess, type BrokerCommand } from '../macro/millrace-process.js';
 

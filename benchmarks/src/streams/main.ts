@@ -5,7 +5,7 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 import { ratioWithRange } from '../percentiles.js';
 import { writeInput } from './input.js';

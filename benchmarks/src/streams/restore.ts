@@ -9,7 +9,7 @@ import { pathToFileURL } from 'node:url';
 import { parseArgs } from 'node:util';
 import { Admin } from '@millrace/admin';
 import { Producer } from '@millrace/producer';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 import { keyOf } from './input.js';
 import type { RestoreResult } from './restore-subject.js';

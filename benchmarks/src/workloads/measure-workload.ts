@@ -1,7 +1,7 @@
 /** Runs the rounds of a workload on a cluster, and records who used the CPU meanwhile. */
 import { statfsSync } from 'node:fs';
 import { cpus } from 'node:os';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { groupOf, type NodeApplication, type NodeResult } from '../applications/node-processes.js';
 import { type Destination, onOwnTopic } from '../applications/own-topic.js';
 import type { RunningBroker } from '../macro/millrace-process.js';

@@ -2,18 +2,9 @@
  * Random values for an Avro schema. The rules are in the property `arg.properties` of a type, with the names of Confluent's Avro random generator:
  * `{"type": "string", "arg.properties": {"regex": "User_[1-9]"}}`.
  */
-import {
-  ConfigError,
-  decimalSchema,
-  JsonData,
-  schemaOf,
-  timestampSchema,
-  type Data,
-  type Schema,
-  type SchemaType,
-} from '@millrace/connect';
-import { replaceLongFractions, requireDecimal, withScale } from '@millrace/connect/internal';
-import { plainText } from '@millrace/text/internal/decimal';
+import { ConfigError, type Data, decimalSchema, type Schema, schemaOf, type SchemaType, timestampSchema } from '@millrace/connect';
+import { JsonData, replaceLongFractions, requireDecimal, withScale } from '@millrace/connect/internal';
+import { plainText } from '@millrace/text/decimal';
 
 export type AvroJson = string | readonly AvroJson[] | { readonly type: AvroJson; readonly [property: string]: unknown };
 

@@ -1,13 +1,13 @@
 /** Random records, to try things out. The options are those of Confluent's connector. */
 import {
   ConfigError,
-  defineSource,
-  schemaOf,
-  textOf,
   type DataObject,
+  defineSource,
   type OptionTable,
+  schemaOf,
   type SourceConnector,
   type SourceRecord,
+  textOf,
 } from '@millrace/connect';
 import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { decodeText, parseJsonKeepingDigits } from '@millrace/text';

@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { JsonData, readOptions, textOf, type DataObject, type SourcePosition, type SourceRecord } from '@millrace/connect';
+import { textOf, type DataObject, type SourcePosition, type SourceRecord } from '@millrace/connect';
+import { JsonData, readOptions } from '@millrace/connect/internal';
 import { nodePlatform } from '@millrace/platform';
 import { expect, test } from 'vitest';
 import { datagenSource } from '../src/index.js';

@@ -1,6 +1,7 @@
 /** A record as an action of a bulk request. Each action has an ID, so a repeated one creates no second document. */
 import { isUtf8 } from 'node:buffer';
-import { DataError, isDataObject, jsonText, memberOf, textOf, type Data, type DataObject, type SinkRecord } from '@millrace/connect';
+import { DataError, jsonText, textOf, type Data, type DataObject, type SinkRecord } from '@millrace/connect';
+import { isDataObject, memberOf } from '@millrace/connect/internal';
 import { parseJsonKeepingDigits } from '@millrace/text';
 import { documentOf } from './document.js';
 import { isUpsert, usesDataStream, type Options } from './options.js';

@@ -1,5 +1,6 @@
 /** Values as documents, and schemas as the mappings of those documents. */
-import { isDataObject, JsonData, logicalNames, memberOf, textOf, type Data, type Schema } from '@millrace/connect';
+import { textOf, type Data, type Schema } from '@millrace/connect';
+import { isDataObject, JsonData, logicalNames, memberOf } from '@millrace/connect/internal';
 
 export interface Mapping {
   readonly type?: string;

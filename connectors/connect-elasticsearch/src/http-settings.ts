@@ -32,7 +32,7 @@ export function withCommonNames(config: Config): Config {
 
 /** @throws ConfigError */
 export async function httpOptionsOf({ config, options, platform }: Context): Promise<HttpOptions & { readonly readTimeoutMs: number }> {
-  const { readPrefixedHttpSettings } = await import('@millrace/key-stores/internal/http-settings');
+  const { readPrefixedHttpSettings } = await import('@millrace/key-stores/http-settings');
   const common = withCommonNames(config);
   const isSecure = options['connection.url'].some((url) => url.startsWith('https:'));
   const setting = (name: string): string | undefined => {

@@ -1,6 +1,6 @@
 /** Requests to the cluster. OpenSearch's driver works with both products, while Elastic's refuses OpenSearch. */
 import { RetriableError, type Data } from '@millrace/connect';
-import { httpAgents } from '@millrace/platform/internal/http-agents';
+import { httpAgents } from '@millrace/platform/http-agents';
 import { parseJsonKeepingDigits } from '@millrace/text';
 import type { Client } from '@opensearch-project/opensearch';
 import { httpOptionsOf } from './http-settings.js';

@@ -1,6 +1,6 @@
 /** Keeps the stored value of a field for which change data capture sends its placeholder. */
-import { isDataObject, memberOf, type Data, type DataObject } from '@millrace/connect';
-import { isUnavailable } from '@millrace/connect/internal';
+import type { Data, DataObject } from '@millrace/connect';
+import { isDataObject, isUnavailable, memberOf } from '@millrace/connect/internal';
 
 export function hasPlaceholder(document: Data): document is DataObject {
   return isDataObject(document) && Object.values(document).some((member) => isUnavailable(member) || hasPlaceholder(member));

@@ -1,5 +1,6 @@
 /** The sink for Elasticsearch and OpenSearch on a real OpenSearch server. */
-import { dateSchema, decimalSchema, parseJson, schemaOf, structOf, type Config, type Data } from '@millrace/connect';
+import { type Config, type Data, dateSchema, decimalSchema, schemaOf, structOf } from '@millrace/connect';
+import { parseJson } from '@millrace/connect/internal';
 import { elasticsearchSink, openSearchSink } from '../src/index.js';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { javaOpenSearch, titled } from '@millrace/tests/compatibility/foreign-programs.js';

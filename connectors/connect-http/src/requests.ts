@@ -2,9 +2,9 @@
 import { ConfigError, RetriableError, type OptionsOf, type TaskContext } from '@millrace/connect';
 import { isAuto } from '@millrace/connect/internal';
 import { KeyStoreError } from '@millrace/key-stores';
-import { readHttpSettings } from '@millrace/key-stores/internal/http-settings';
+import { readHttpSettings } from '@millrace/key-stores/http-settings';
 import { httpClient, type HttpClient } from '@millrace/platform';
-import { requestLimitMs } from '@millrace/platform/internal/request-limit';
+import { requestLimitMs } from '@millrace/platform/request-limit';
 import { textOfBody, type Body } from './body.js';
 
 /** Returns what is wrong with `http.url`. */

@@ -3,7 +3,6 @@ import {
   ConfigError,
   DataError,
   defineSink,
-  JsonData,
   jsonText,
   type OptionTable,
   type SinkConnector,
@@ -11,7 +10,7 @@ import {
   type SinkRecord,
   type SinkTask,
 } from '@millrace/connect';
-import { MILLRACE_VERSION } from '@millrace/connect/internal';
+import { JsonData, MILLRACE_VERSION } from '@millrace/connect/internal';
 import { headersOf, RefusedError, requestOptions, Requests, urlProblem } from './requests.js';
 import { unsupported } from './unsupported.js';
 

@@ -3,10 +3,10 @@ import { isUtf8 } from 'node:buffer';
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import {
-  defineSource,
-  schemaOf,
   type Data,
+  defineSource,
   type OptionTable,
+  schemaOf,
   type SourceConnector,
   type SourceContext,
   type SourceRecord,

@@ -6,15 +6,14 @@ import { runInNewContext } from 'node:vm';
 import {
   decimalSchema,
   jsonText,
-  readOptions,
   schemaOf,
-  structOf,
-  timestampSchema,
   type SinkRecord,
   type SourcePosition,
   type SourceRecord,
+  structOf,
+  timestampSchema,
 } from '@millrace/connect';
-import { enforceRules } from '@millrace/connect/internal';
+import { enforceRules, readOptions } from '@millrace/connect/internal';
 import { nodePlatform } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
 import { seeds } from '@millrace/tests/settings/seeds.js';

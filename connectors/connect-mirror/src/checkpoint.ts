@@ -3,7 +3,7 @@ import type { Admin } from '@millrace/admin';
 import { defineSource, type SourceConnector, type SourceContext, type SourceRecord } from '@millrace/connect';
 import type { Consumer } from '@millrace/consumer';
 import { partitionKey } from '@millrace/network-client';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { MirrorMetrics } from './metrics.js';
 import { OffsetTranslation } from './offset-syncs.js';
 import { Clients, clusterOptions, ensureCompactedTopic, nameFilter, topicFilterOptions } from './options.js';

@@ -1,9 +1,9 @@
 /** The periodic work of a task. The failure of one chore, topic or group never holds up the others. */
 import { KafkaError, NetworkError } from '@millrace/admin';
 import type { OptionTable, TaskContext } from '@millrace/connect';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { backoffMs } from '@millrace/platform/internal/waiting';
-import { WarningLimit } from '@millrace/platform/internal/warnings';
+import { logFailure } from '@millrace/platform/log-failure';
+import { backoffMs } from '@millrace/platform/waiting';
+import { WarningLimit } from '@millrace/platform/warnings';
 
 const FIRST_RETRY_MS = 1_000;
 const MAX_RETRY_MS = 60_000;

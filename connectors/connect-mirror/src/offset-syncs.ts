@@ -1,6 +1,6 @@
 /** Which offset of a copy belongs to which offset of its source: written by the source connector, and read by the checkpoints. */
 import type { Logger } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import type { Producer } from '@millrace/producer';
 import { partitionKey, type TopicPartition } from '@millrace/network-client';
 import { encodeOffsetSync, type OffsetSync } from './records.js';

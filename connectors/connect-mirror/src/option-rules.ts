@@ -1,5 +1,6 @@
 /** The options of Apache's MirrorMaker that the table of a connector lacks, and the checks that all three connectors share. */
-import { clientOptionsOf, type Config, type OptionProblem, type OptionsOf, type UnsupportedOption } from '@millrace/connect';
+import type { Config, OptionProblem, OptionsOf, UnsupportedOption } from '@millrace/connect';
+import { clientOptionsOf } from '@millrace/connect/internal';
 import { clientProperties, nameFilter, type clusterOptions } from './options.js';
 import { replicationPolicy } from './replication-policy.js';
 

@@ -1,12 +1,15 @@
 /** What the three connectors have in common: options, filters and clients for both clusters. */
-import { translateJavaPattern } from '@millrace/config/internal';
-import { Admin, adminOptionTable, type AdminOptions } from '@millrace/admin';
-import { createCompactedTopic } from '@millrace/admin/internal';
-import { clientOptionsOf, type Config, type TaskContext } from '@millrace/connect';
-import { Consumer, consumerOptionTable, type ConsumerOptions } from '@millrace/consumer';
+import { translateJavaPattern } from '@millrace/config/patterns';
+import { Admin, type AdminOptions } from '@millrace/admin';
+import { adminOptionTable, createCompactedTopic } from '@millrace/admin/internal';
+import type { Config, TaskContext } from '@millrace/connect';
+import { clientOptionsOf } from '@millrace/connect/internal';
+import { Consumer, type ConsumerOptions } from '@millrace/consumer';
+import { consumerOptionTable } from '@millrace/consumer/internal';
 import { ErrorCode } from '@millrace/network-client';
 import type { Logger, Platform } from '@millrace/platform';
-import { Producer, producerOptionTable, type ProducerOptions } from '@millrace/producer';
+import { Producer, type ProducerOptions } from '@millrace/producer';
+import { producerOptionTable } from '@millrace/producer/internal';
 import { RE2JS } from 're2js';
 
 export const clusterOptions = {

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin } from '@millrace/admin';
 import { startBroker } from '@millrace/broker';
-import { startMirrorMaker } from '../src/index.js';
+import { startMirrorMaker } from '../src/internal.js';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { expect, test } from 'vitest';

@@ -1,7 +1,7 @@
 import { startBroker } from '@millrace/broker';
 import { nodePlatform } from '@millrace/platform';
 import { expect, test } from 'vitest';
-import { startMirrorMaker } from '../src/index.js';
+import { startMirrorMaker } from '../src/internal.js';
 
 test("the first flow that copies topics has Kafka's names of metrics, and the others have a label", async () => {
   const properties = { 'group.initial.rebalance.delay.ms': 0 };

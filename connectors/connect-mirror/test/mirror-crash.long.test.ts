@@ -1,6 +1,6 @@
 /** MirrorMaker with exactly-once support is killed while it copies 100,000 records. */
 import { startBroker } from '@millrace/broker';
-import { startMirrorMaker } from '../src/index.js';
+import { startMirrorMaker } from '../src/internal.js';
 import { Producer } from '@millrace/producer';
 import { expect, onTestFinished, test } from 'vitest';
 import { freePort } from '@millrace/tests/processes/free-port.js';

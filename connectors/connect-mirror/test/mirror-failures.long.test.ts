@@ -1,7 +1,7 @@
 /** MirrorMaker when a task stops, and when a cluster refuses single topics or groups. */
 import { Admin } from '@millrace/admin';
 import { startBroker } from '@millrace/broker';
-import { startMirrorMaker } from '../src/index.js';
+import { startMirrorMaker } from '../src/internal.js';
 import { Consumer } from '@millrace/consumer';
 import { nodePlatform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';

@@ -1,7 +1,7 @@
 /** MirrorMaker 2 between two clusters: records, topics with their settings, and a consumer that moves to the copy. */
 import { Admin } from '@millrace/admin';
 import { startBroker, type RunningBroker } from '@millrace/broker';
-import { startMirrorMaker, type RunningMirrorMaker } from '../src/index.js';
+import { startMirrorMaker, type RunningMirrorMaker } from '../src/internal.js';
 import { Consumer, type ConsumerRecord } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { afterAll, beforeAll, expect, test } from 'vitest';

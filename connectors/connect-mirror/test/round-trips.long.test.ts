@@ -1,6 +1,7 @@
 /** MirrorMaker with 100 topics and groups, in a simulation where both clusters are far away. */
 import { Admin } from '@millrace/admin';
-import { embeddedDefaults, formatIfNew, startNode } from '@millrace/broker';
+import { startNode } from '@millrace/broker';
+import { embeddedDefaults, formatIfNew } from '@millrace/broker/internal';
 import { loadBrokerConfig } from '@millrace/config';
 import { testSource } from '@millrace/connect/testing';
 import { Simulation } from '@millrace/platform/simulated';

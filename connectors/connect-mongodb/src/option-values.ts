@@ -1,5 +1,5 @@
 /** Options whose values are JSON, patterns or the names of Java classes. */
-import { translateJavaPattern } from '@millrace/config/internal';
+import { translateJavaPattern } from '@millrace/config/patterns';
 import { ConfigError } from '@millrace/connect';
 import { RE2JS } from 're2js';
 import { readJson } from './bson/read-json.js';

@@ -2,9 +2,8 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { parseJson } from '@millrace/connect';
-import { Plugins, connectorOptions, sinkOptions } from '@millrace/connect/internal';
-import { testSink, testSource, unclassifiedOptions } from '@millrace/connect/testing';
+import { connectorOptions, parseJson, Plugins, sinkOptions, unclassifiedOptions } from '@millrace/connect/internal';
+import { testSink, testSource } from '@millrace/connect/testing';
 import { seededRandom } from '@millrace/platform/simulated';
 import { javaMongoConnector, quickJvm, titled } from '@millrace/tests/compatibility/foreign-programs.js';
 import { missingMongodb, MongodbServer } from '@millrace/tests/connect/mongodb-server.js';

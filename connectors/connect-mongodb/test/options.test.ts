@@ -1,5 +1,4 @@
-import { readOptions } from '@millrace/connect';
-import { enforceRules } from '@millrace/connect/internal';
+import { enforceRules, readOptions } from '@millrace/connect/internal';
 import { expect, test } from 'vitest';
 import { mongoSink, mongoSource } from '../src/index.js';
 import { sourceOptions } from '../src/source/options.js';

@@ -1,6 +1,6 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { readOptions } from '@millrace/connect';
+import { readOptions } from '@millrace/connect/internal';
 import { testSource } from '@millrace/connect/testing';
 import { createCertificate } from '@millrace/key-stores';
 import { titled } from '@millrace/tests/compatibility/foreign-programs.js';

@@ -1,16 +1,16 @@
 /** The types of MySQL in Connect's data model, and back. */
-import { decimalSchema, isDataObject, schemaOf, type SchemaType } from '@millrace/connect';
+import { decimalSchema, schemaOf, type SchemaType } from '@millrace/connect';
+import { isDataObject } from '@millrace/connect/internal';
+import type { Cell, Column } from '@millrace/connect-sql';
 import {
   documentOf,
   JSON_SCHEMA,
   scalarOf,
   standardType,
-  timeType,
+  jdbcTimeType,
   wholeNumber,
-  type Cell,
-  type Column,
   type StandardType,
-} from '@millrace/connect-sql';
+} from '@millrace/connect-sql/internal';
 import type { FieldPacket } from 'mysql2';
 
 type Reader = Omit<Column, 'name' | 'write'>;
@@ -171,8 +171,8 @@ function plain(type: SchemaType, read: Column['read'] = (value) => value): Reade
 }
 
 /** A date with a zero for its month or day is not in the calendar, and becomes null. */
-function temporal(kind: Parameters<typeof timeType>[0], precision: number): Reader {
-  const { schema, read } = timeType(kind, precision, true);
+function temporal(kind: Parameters<typeof jdbcTimeType>[0], precision: number): Reader {
+  const { schema, read } = jdbcTimeType(kind, precision, true);
   return { schema, read: (value) => (/^\d{4}-(?:00|\d\d-00)/.test(String(value)) ? null : read(String(value))) };
 }
 

@@ -1,17 +1,8 @@
 /** Connections with mysql2. Values go through prepared statements, so nothing depends on how the server reads escapes. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import {
-  inBatches,
-  isNetworkError,
-  type Column,
-  type Connection,
-  type Login,
-  type Result,
-  type Row,
-  type Server,
-  type ServerUrl,
-} from '@millrace/connect-sql';
+import type { Column, Connection, Login, Result, Row } from '@millrace/connect-sql';
+import { inBatches, isNetworkError, type Server, type ServerUrl } from '@millrace/connect-sql/internal';
 import { decodeText } from '@millrace/text/decode-text';
 import type { Connection as Client, FieldPacket, SslOptions } from 'mysql2';
 import { columnOf } from './columns.js';

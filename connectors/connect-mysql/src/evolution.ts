@@ -1,5 +1,6 @@
 /** How the sink reads and changes the columns of MySQL and MariaDB. */
-import { capacityOf as standardCapacity, JSON_SCHEMA, type Capacity, type Connection, type Evolution } from '@millrace/connect-sql';
+import type { Capacity, Connection, Evolution } from '@millrace/connect-sql';
+import { capacityOf as standardCapacity, JSON_SCHEMA } from '@millrace/connect-sql/internal';
 
 /** These are limits in bytes. The server's error names the column if a value has fewer characters but more bytes. */
 const textLengths = new Map(Object.entries({ tinytext: 255, text: 65_535, mediumtext: 16_777_215, longtext: Infinity }));

@@ -1,6 +1,6 @@
 /** The URLs of the JDBC drivers for MySQL and MariaDB. */
 import { isIP } from 'node:net';
-import { parseServerUrl, type DriverParameters, type ServerUrl } from '@millrace/connect-sql';
+import { parseServerUrl, type DriverParameters, type ServerUrl } from '@millrace/connect-sql/internal';
 
 const flag = /true|false/;
 const utc = /UTC|GMT|Etc.UTC/;

@@ -1,6 +1,6 @@
 /** One database feeds Debezium and our connector. MILLRACE_SEEDS sets the number of seeds. */
 import { jsonText } from '@millrace/connect';
-import { unclassifiedOptions } from '@millrace/connect/testing';
+import { unclassifiedOptions } from '@millrace/connect/internal';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { javaDebeziumMysql } from '@millrace/tests/compatibility/foreign-programs.js';
 import { differences } from '@millrace/tests/connect/debezium/compare-records.js';

@@ -1,6 +1,5 @@
 /** What statements do to definitions, and how GTIDs and options are read. */
-import { readOptions } from '@millrace/connect';
-import { enforceRules } from '@millrace/connect/internal';
+import { enforceRules, readOptions } from '@millrace/connect/internal';
 import { describe, expect, test } from 'vitest';
 import { GtidSet } from '../src/binlog/gtids.js';
 import { Setup } from '../src/cdc/setup.js';

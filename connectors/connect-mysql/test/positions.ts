@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { createCertificate } from '@millrace/key-stores';
 import { expect, onTestFinished, test } from 'vitest';
 import { RunningCapture } from '@millrace/tests/connect/debezium/running-capture.js';
-import { mysqlDialect } from '../src/index.js';
+import { mysqlDialect } from '../src/internal.js';
 import { connectors, type Stack } from './servers.js';
 
 const TABLE = 'CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)';

@@ -1,6 +1,6 @@
 /** The types of PostgreSQL in the records of the polling source. Schemas have the names that Debezium gives them. */
-import { decimalSchema, schemaOf, type Data, type SchemaType } from '@millrace/connect';
-import { timeType, wholeNumber, type ValueType } from '@millrace/connect-sql';
+import { type Data, decimalSchema, schemaOf, type SchemaType } from '@millrace/connect';
+import { jdbcTimeType, wholeNumber, type ValueType } from '@millrace/connect-sql/internal';
 import { parse as parseArray } from 'postgres-array';
 
 export const TYPE_MOD_HEADER = 4;
@@ -67,13 +67,13 @@ export function typeOf(typeOid: number, typeMod: number): ValueType {
     case 2950:
       return plain('string', String, 'io.debezium.data.Uuid');
     case 1082:
-      return timeType('date', precision, isOptional);
+      return jdbcTimeType('date', precision, isOptional);
     case 1083:
-      return timeType('time', precision, isOptional);
+      return jdbcTimeType('time', precision, isOptional);
     case 1114:
-      return timeType('timestamp', precision, isOptional);
+      return jdbcTimeType('timestamp', precision, isOptional);
     case 1184:
-      return timeType('timestamptz', precision, isOptional);
+      return jdbcTimeType('timestamptz', precision, isOptional);
     case 1266:
       return plain('string', (text) => text.replace(/([+-]\d\d)$/, '$1:00'), 'io.debezium.time.ZonedTime');
     case 1700: {

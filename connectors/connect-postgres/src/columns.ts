@@ -1,6 +1,8 @@
 /** The columns of the polling source and the sink. The type of a column decides how a cell is written. */
-import { decimalSchema, isDataObject, logicalNames, schemaOf, textOf, type Data, type DataObject, type Schema } from '@millrace/connect';
-import { documentOf, JSON_SCHEMA, scalarOf, standardType, type Cell, type Column } from '@millrace/connect-sql';
+import { type Data, type DataObject, decimalSchema, type Schema, schemaOf, textOf } from '@millrace/connect';
+import { isDataObject, logicalNames } from '@millrace/connect/internal';
+import type { Cell, Column } from '@millrace/connect-sql';
+import { documentOf, JSON_SCHEMA, scalarOf, standardType } from '@millrace/connect-sql/internal';
 import type { FieldDef } from 'pg';
 import { TYPE_MOD_HEADER, typeOf } from './column-types.js';
 

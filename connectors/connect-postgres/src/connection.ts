@@ -3,7 +3,7 @@ import { createPrivateKey } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import type { OptionsOf } from '@millrace/connect';
-import { isNetworkError } from '@millrace/connect-sql';
+import { isNetworkError } from '@millrace/connect-sql/internal';
 import { decodeText } from '@millrace/text/decode-text';
 import type { Client, ClientConfig } from 'pg';
 

@@ -1,6 +1,7 @@
 /** PostgreSQL for the polling source and the sink. Parameters are sent as text, which the server converts to the type of their column. */
 import type { SinkConnector, SourceConnector } from '@millrace/connect';
-import { defineSqlSink, defineSqlSource, onConflict, quoted, type Connection, type Dialect, type Login } from '@millrace/connect-sql';
+import { defineSqlSink, defineSqlSource, type Connection, type Dialect, type Login } from '@millrace/connect-sql';
+import { onConflict, quoted } from '@millrace/connect-sql/internal';
 import { columnOf, columnType, DURATION } from './columns.js';
 import { connect, isTemporary, literal } from './connection.js';
 import { evolution } from './evolution.js';

@@ -1,5 +1,6 @@
 /** How the sink reads and changes the columns of PostgreSQL. */
-import { capacityOf, quoted, type Capacity, type ColumnDefinition, type Evolution } from '@millrace/connect-sql';
+import type { Capacity, ColumnDefinition, Evolution } from '@millrace/connect-sql';
+import { capacityOf, quoted } from '@millrace/connect-sql/internal';
 
 /** A domain counts as its base type. Servers before version 12 have no `attgenerated`. */
 const COLUMNS = `SELECT attname,

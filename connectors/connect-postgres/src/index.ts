@@ -1,3 +1,3 @@
 /** Connectors for PostgreSQL. */
 export { debeziumPostgresSource, postgresCdcSource } from './cdc-source.js';
-export { postgresDialect, postgresSink, postgresSource } from './dialect.js';
+export { postgresSink, postgresSource } from './dialect.js';

@@ -1,5 +1,5 @@
 /** The URLs of PostgreSQL's JDBC driver. */
-import { parseServerUrl, type DriverParameters, type ServerUrl } from '@millrace/connect-sql';
+import { parseServerUrl, type DriverParameters, type ServerUrl } from '@millrace/connect-sql/internal';
 import type { ClientConfig } from 'pg';
 
 const text = /[^\0]*/;

@@ -1,6 +1,6 @@
 /** The result of one statement in parts of limited size. */
-import { inBatches, type Result, type Row } from '@millrace/connect-sql';
-import { Inbox } from '@millrace/connect-sql/internal';
+import type { Result, Row } from '@millrace/connect-sql';
+import { inBatches, Inbox } from '@millrace/connect-sql/internal';
 import type { Client, FieldDef, QueryArrayConfig } from 'pg';
 import { columnOf } from './columns.js';
 

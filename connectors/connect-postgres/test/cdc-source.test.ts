@@ -1,5 +1,5 @@
 /** What change data capture decides without a server. The long tests have one. */
-import { readOptions } from '@millrace/connect';
+import { readOptions } from '@millrace/connect/internal';
 import { testSource } from '@millrace/connect/testing';
 import { expect, test } from 'vitest';
 import { parseMessage } from '../src/cdc/pgoutput.js';

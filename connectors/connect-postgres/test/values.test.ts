@@ -1,6 +1,6 @@
 /** Values of PostgreSQL become Connect's data, and the same values again. The long tests do it with a server. */
-import { parseJson } from '@millrace/connect';
-import { documentOf } from '@millrace/connect-sql';
+import { parseJson } from '@millrace/connect/internal';
+import { documentOf } from '@millrace/connect-sql/internal';
 import { expect, test } from 'vitest';
 import { postgresDialect } from '../src/dialect.js';
 import { typeOf } from '../src/column-types.js';

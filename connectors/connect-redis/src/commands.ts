@@ -1,17 +1,6 @@
 /** The commands for one record. */
-import {
-  DataError,
-  isDataObject,
-  JsonData,
-  jsonText,
-  logicalNames,
-  memberOf,
-  textOf,
-  type Data,
-  type Schema,
-  type SinkRecord,
-} from '@millrace/connect';
-import { compareDecimals, isUnavailable, requireDecimal } from '@millrace/connect/internal';
+import { DataError, jsonText, textOf, type Data, type Schema, type SinkRecord } from '@millrace/connect';
+import { compareDecimals, isDataObject, isUnavailable, JsonData, logicalNames, memberOf, requireDecimal } from '@millrace/connect/internal';
 import type { Command } from './connection.js';
 import { commandOf, isCollection, keyspaceOf, type Options } from './sink-options.js';
 

@@ -1,6 +1,6 @@
 /** The options that the source and the sink share. */
 import { ConfigError, type OptionsOf, type UnsupportedOption } from '@millrace/connect';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 
 export const connectionOptions = {
   'redis.uri': {

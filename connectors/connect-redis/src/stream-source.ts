@@ -1,17 +1,17 @@
 /** The entries of a Redis stream as records. Options and records are those of Redis's own connector. */
 import { isUtf8 } from 'node:buffer';
 import {
-  defineSource,
-  RetriableError,
-  schemaOf,
-  structOf,
   type ConnectHeader,
   type DataObject,
+  defineSource,
   type OptionTable,
+  RetriableError,
   type Schema,
-  type SourceContext,
+  schemaOf,
   type SourceConnector,
+  type SourceContext,
   type SourceRecord,
+  structOf,
 } from '@millrace/connect';
 import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import { checkConnection, connectionOptions, unsupportedForConnection, urlOf } from './connection-options.js';

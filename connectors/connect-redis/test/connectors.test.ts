@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
-import { decimalSchema, readOptions, structOf, type SinkRecord, type SourcePosition, type SourceRecord } from '@millrace/connect';
-import { enforceRules } from '@millrace/connect/internal';
+import { decimalSchema, type SinkRecord, type SourcePosition, type SourceRecord, structOf } from '@millrace/connect';
+import { enforceRules, readOptions } from '@millrace/connect/internal';
 import { nodePlatform } from '@millrace/platform';
 import { afterEach, beforeEach, expect, test } from 'vitest';
 import { Connection } from '../src/connection.js';

@@ -1,6 +1,6 @@
 /** The Redis connectors without a worker, on a real server that demands TLS and a client certificate. */
 import { spawnSync } from 'node:child_process';
-import { readOptions } from '@millrace/connect';
+import { readOptions } from '@millrace/connect/internal';
 import { redisSink, redisStreamSource } from '../src/index.js';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { titled } from '@millrace/tests/compatibility/foreign-programs.js';

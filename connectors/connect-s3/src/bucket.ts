@@ -9,8 +9,8 @@ import {
   type S3ServiceException,
 } from '@aws-sdk/client-s3';
 import { ConfigError, RetriableError } from '@millrace/connect';
-import { readPrefixedHttpSettings, type HttpSettings } from '@millrace/key-stores/internal/http-settings';
-import { httpAgents } from '@millrace/platform/internal/http-agents';
+import { readPrefixedHttpSettings, type HttpSettings } from '@millrace/key-stores/http-settings';
+import { httpAgents } from '@millrace/platform/http-agents';
 import type { Fingerprint } from './fingerprint.js';
 import { hasPrefix, type Format } from './format.js';
 import type { Context, Options } from './options.js';

@@ -1,7 +1,8 @@
 /** The interface of file formats, and the two that write one record after the other. */
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
-import { DataError, JsonData, jsonText, type Schema, type SinkRecord } from '@millrace/connect';
+import { DataError, jsonText, type Schema, type SinkRecord } from '@millrace/connect';
+import { JsonData } from '@millrace/connect/internal';
 import type { Options } from './options.js';
 
 /** A record as a format stores it. */

@@ -1,16 +1,7 @@
 /** The keys of files: `<topics.dir>/<topic>/<directory of the partitioner>/<topic>+<partition>+<first offset><extension>`. */
-import {
-  ConfigError,
-  DataError,
-  isDataObject,
-  memberOf,
-  simpleDateFormat,
-  textOf,
-  type Data,
-  type Schema,
-  type SinkRecord,
-} from '@millrace/connect';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { ConfigError, DataError, textOf, type Data, type Schema, type SinkRecord } from '@millrace/connect';
+import { isDataObject, memberOf, simpleDateFormat } from '@millrace/connect/internal';
+import { DAY_MS } from '@millrace/text/time-units';
 import { simpleName, type Options } from './options.js';
 import { fieldSchema } from './projection.js';
 

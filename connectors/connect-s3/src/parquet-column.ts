@@ -1,5 +1,6 @@
 /** Connect's types as those of Parquet. Lists, maps and annotations follow LogicalTypes.md of apache/parquet-format. */
-import { DataError, isDataObject, logicalNames, memberOf, primitiveOf, textOf, type Data, type Schema } from '@millrace/connect';
+import { DataError, textOf, type Data, type Schema } from '@millrace/connect';
+import { isDataObject, logicalNames, memberOf, primitiveOf } from '@millrace/connect/internal';
 import type { ParquetWriter } from 'hyparquet-writer';
 
 type Element = ParquetWriter['schema'][number];

@@ -1,6 +1,7 @@
 /** `schema.compatibility`: writes a value with the schema of the open file, so that a mix of versions does not give many small files. */
 import { isDeepStrictEqual } from 'node:util';
-import { isDataObject, memberOf, type Data, type Schema, type SchemaType } from '@millrace/connect';
+import type { Data, Schema, SchemaType } from '@millrace/connect';
+import { isDataObject, memberOf } from '@millrace/connect/internal';
 
 /** Only the conversions that keep every value. */
 const widerTypes: Partial<Record<SchemaType, readonly SchemaType[]>> = {

@@ -2,7 +2,8 @@
 import { execFileSync } from 'node:child_process';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { decimalSchema, parseJson, schemaOf, structOf, timestampSchema } from '@millrace/connect';
+import { decimalSchema, schemaOf, structOf, timestampSchema } from '@millrace/connect';
+import { parseJson } from '@millrace/connect/internal';
 import { s3Sink } from '../src/index.js';
 import { expect, onTestFinished, test } from 'vitest';
 import { javaFormats, javaTools, quickJvm, titled } from '@millrace/tests/compatibility/foreign-programs.js';

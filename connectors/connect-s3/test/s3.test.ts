@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { createServer, type IncomingHttpHeaders } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { dateSchema, decimalSchema, schemaOf, structOf, timeSchema, timestampSchema, type Config } from '@millrace/connect';
+import { type Config, dateSchema, decimalSchema, schemaOf, structOf, timeSchema, timestampSchema } from '@millrace/connect';
 import { seededRandom } from '@millrace/platform/simulated';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { s3Sink } from '../src/index.js';

@@ -1,5 +1,6 @@
 /** Avro, with Connect's schemas as Confluent's converter writes them: what Avro does not have is in properties such as `connect.name`. */
-import { jsonText, parseJson, type ConverterPlugin } from '@millrace/connect';
+import { jsonText, type ConverterPlugin } from '@millrace/connect';
+import { parseJson } from '@millrace/connect/internal';
 import { avroDeserializer, avroSerializer, type RegisteredSchema } from '@millrace/serde';
 import { parseRegistered } from '@millrace/serde/internal';
 import { readerOf } from './avro-reader.js';

@@ -1,5 +1,6 @@
 /** Avro's schemas and values as those of Connect. */
-import { DataError, logicalOf, schemaOf, structOf, type Data, type DataObject, type Schema, type SchemaType } from '@millrace/connect';
+import { type Data, DataError, type DataObject, type Schema, schemaOf, type SchemaType, structOf } from '@millrace/connect';
+import { logicalOf } from '@millrace/connect/internal';
 import {
   DEFAULT_NAME,
   ENUM,

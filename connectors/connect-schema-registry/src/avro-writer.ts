@@ -1,16 +1,7 @@
 /** Connect's schemas and values as those of Avro. */
 import { isDeepStrictEqual } from 'node:util';
-import {
-  DataError,
-  memberOf,
-  primitiveOf,
-  structOf,
-  type Data,
-  type DataObject,
-  type Field,
-  type Schema,
-  type SchemaType,
-} from '@millrace/connect';
+import { type Data, DataError, type DataObject, type Field, type Schema, type SchemaType, structOf } from '@millrace/connect';
+import { memberOf, primitiveOf } from '@millrace/connect/internal';
 import {
   DEFAULT_NAME,
   ENUM,

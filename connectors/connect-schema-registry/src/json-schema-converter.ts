@@ -3,16 +3,16 @@
  * values are those of Kafka's JsonConverter.
  */
 import {
-  DataError,
-  JsonData,
-  jsonText,
-  schemaOf,
   type ConverterPlugin,
   type Data,
+  DataError,
   type Field,
+  jsonText,
   type Schema,
+  schemaOf,
   type SchemaType,
 } from '@millrace/connect';
+import { JsonData } from '@millrace/connect/internal';
 import { parseJsonKeepingDigits } from '@millrace/text';
 import { jsonSerializer, type RegisteredSchema } from '@millrace/serde';
 import { parseRegistered } from '@millrace/serde/internal';

@@ -24,22 +24,22 @@ import {
   StringValueSchema,
 } from '@bufbuild/protobuf/wkt';
 import {
+  type ConverterPlugin,
+  type Data,
   DataError,
   dateSchema,
   decimalSchema,
-  logicalOf,
-  primitiveOf,
-  schemaOf,
-  timeSchema,
-  timestampSchema,
-  type ConverterPlugin,
-  type Data,
   type Schema,
   type SchemaAndValue,
+  schemaOf,
   type SchemaType,
+  timeSchema,
+  timestampSchema,
 } from '@millrace/connect';
+import { logicalOf, primitiveOf } from '@millrace/connect/internal';
 import { parseSchema, registryOf } from '@millrace/schema';
-import { fetchReferences, protobufDeserializer, protobufSerializer } from '@millrace/serde';
+import { protobufDeserializer, protobufSerializer } from '@millrace/serde';
+import { fetchReferences } from '@millrace/serde/internal';
 import { protobufRules } from './confluent-options.js';
 import { messageWriter, scalarOf } from './protobuf-writer.js';
 import { registryConverter } from './registry-converter.js';

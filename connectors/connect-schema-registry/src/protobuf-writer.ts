@@ -1,6 +1,7 @@
 /** Connect's structs as Protobuf messages: the text of a `.proto` file, and its values as plain objects. */
 import { isDeepStrictEqual } from 'node:util';
-import { DataError, isDataObject, memberOf, primitiveOf, type Data, type Field, type Schema, type SchemaType } from '@millrace/connect';
+import { DataError, type Data, type Field, type Schema, type SchemaType } from '@millrace/connect';
+import { isDataObject, memberOf, primitiveOf } from '@millrace/connect/internal';
 import { validFieldNames, validFullName } from './names.js';
 
 export interface MessageWriter {

@@ -4,8 +4,6 @@
  */
 import {
   DataError,
-  NotLoaded,
-  readOptions,
   RetriableError,
   type Converter,
   type ConverterPlugin,
@@ -16,7 +14,7 @@ import {
   type SchemaAndValue,
   type UnsupportedOption,
 } from '@millrace/connect';
-import { MILLRACE_VERSION } from '@millrace/connect/internal';
+import { MILLRACE_VERSION, NotLoaded, readOptions } from '@millrace/connect/internal';
 import { RegistryError, type RegisteredSchema, type SerializerOptions } from '@millrace/serde';
 import { refusalOf } from './refused-schema.js';
 import { registryOptions, serializerOptions } from './registry-options.js';

@@ -1,7 +1,8 @@
 /** The options that all converters with a schema registry have. */
-import { ConfigError, converterType, readOptions, type Config, type OptionTable } from '@millrace/connect';
+import { ConfigError, type Config, type OptionTable } from '@millrace/connect';
+import { converterType, readOptions } from '@millrace/connect/internal';
 import { KeyStoreError } from '@millrace/key-stores';
-import { changesTls, readHttpSettings } from '@millrace/key-stores/internal/http-settings';
+import { changesTls, readHttpSettings } from '@millrace/key-stores/http-settings';
 import { nodeClock, nodeFiles, type HttpOptions } from '@millrace/platform';
 import {
   recordNameStrategy,

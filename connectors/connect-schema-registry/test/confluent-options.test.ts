@@ -1,4 +1,4 @@
-import { unclassifiedOptions } from '@millrace/connect/testing';
+import { unclassifiedOptions } from '@millrace/connect/internal';
 import { expect, test } from 'vitest';
 import { avroConverter, jsonSchemaConverter, protobufConverter } from '../src/index.js';
 

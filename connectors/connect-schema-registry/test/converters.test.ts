@@ -1,17 +1,17 @@
 import { readFileSync } from 'node:fs';
 import {
+  type Converter,
+  type ConverterPlugin,
+  type Data,
   dateSchema,
   decimalSchema,
-  NotLoaded,
+  type Schema,
   schemaOf,
   structOf,
   timeSchema,
   timestampSchema,
-  type Converter,
-  type ConverterPlugin,
-  type Data,
-  type Schema,
 } from '@millrace/connect';
+import { NotLoaded } from '@millrace/connect/internal';
 import { parseSchema } from '@millrace/schema';
 import { protobufSerializer, SchemaRegistryClient, type RegisteredSchema, type SchemaToRegister } from '@millrace/serde';
 import { beforeEach, describe, expect, test, vi } from 'vitest';

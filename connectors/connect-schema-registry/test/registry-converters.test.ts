@@ -6,10 +6,10 @@ import {
   defineSink,
   defineSource,
   schemaOf,
+  type SinkRecord,
   startWorker,
   structOf,
   timestampSchema,
-  type SinkRecord,
 } from '@millrace/connect';
 import { avroConverter } from '../src/index.js';
 import { Consumer } from '@millrace/consumer';

@@ -1,5 +1,5 @@
 /** Converts between instants and what a database without time zones stores for them. A wall time is that value, read as if it were in UTC. */
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 
 const GREGORIAN_START_MS = Date.UTC(1582, 9, 15);
 /** Intl takes no times beyond the range of Date. */

@@ -1,7 +1,7 @@
 /** Which values a column stores unchanged. Databases round numbers and times without an error, so the sink has to know. */
 import type { Data } from '@millrace/connect';
-import { compareDecimals, parseDecimal, withScale, type Decimal } from '@millrace/text/internal/decimal';
-import { shortestFloat } from '@millrace/text/internal/java-numbers';
+import { compareDecimals, parseDecimal, withScale, type Decimal } from '@millrace/text/decimal';
+import { shortestFloat } from '@millrace/text/java-numbers';
 import { scalarOf, standardType, type Cell } from './cells.js';
 
 export type Capacity =

@@ -1,5 +1,6 @@
 /** Connect's data as the values of columns. */
-import { decimalSchema, isDataObject, jsonText, logicalOf, type Data, type Schema, type SchemaAndValue } from '@millrace/connect';
+import { decimalSchema, jsonText, type Data, type Schema, type SchemaAndValue } from '@millrace/connect';
+import { isDataObject, logicalOf } from '@millrace/connect/internal';
 import { parseJsonKeepingDigits } from '@millrace/text';
 import { textOfTime } from './times.js';
 

@@ -3,7 +3,7 @@
  * first wrote the column, that is a migration: the column is widened, or the task fails. Any other rounding gets a warning.
  */
 import { isUtf8 } from 'node:buffer';
-import { decimalSchema, schemaOf, type Schema } from '@millrace/connect';
+import { decimalSchema, type Schema, schemaOf } from '@millrace/connect';
 import { typeTextOf } from '@millrace/connect/internal';
 import { contains, fitOf, isPlainText, type Capacity, type Fit } from './capacity.js';
 import { scalarOf, standardType, type Cell } from './cells.js';

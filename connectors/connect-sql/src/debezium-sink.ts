@@ -1,6 +1,6 @@
 /** The sink with the class name, the options and the defaults of Debezium's JDBC connector. */
-import { defineSink, readOptions, type OptionsOf, type SinkConnector, type UnsupportedOption } from '@millrace/connect';
-import { MILLRACE_VERSION } from '@millrace/connect/internal';
+import { defineSink, type OptionsOf, type SinkConnector, type UnsupportedOption } from '@millrace/connect';
+import { MILLRACE_VERSION, readOptions } from '@millrace/connect/internal';
 import { connectionOptions, dialectOf, type ConnectionTable } from './connection.js';
 import type { Dialect } from './dialect.js';
 import { settingsOf, sinkOptions, type SinkSettings } from './sink-options.js';

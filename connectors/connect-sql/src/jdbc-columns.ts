@@ -1,6 +1,7 @@
 /** Columns with the types that Confluent's JDBC source gives them. */
-import { dateSchema, logicalNames, schemaOf, timeSchema, timestampSchema, type Data, type Schema } from '@millrace/connect';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { type Data, dateSchema, type Schema, schemaOf, timeSchema, timestampSchema } from '@millrace/connect';
+import { logicalNames } from '@millrace/connect/internal';
+import { DAY_MS } from '@millrace/text/time-units';
 import { Calendar } from './calendar.js';
 import { standardType, wholeNumber } from './cells.js';
 import type { Column } from './dialect.js';

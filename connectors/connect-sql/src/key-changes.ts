@@ -2,7 +2,8 @@
  * Debezium sends a change of the key as a deletion, a tombstone and an insert. Written one by one, they would lose the large values that the
  * insert does not repeat, and the rows that refer to this one. So the sink joins them.
  */
-import { isDataObject, memberOf, textOf, type Data, type SinkRecord } from '@millrace/connect';
+import { textOf, type Data, type SinkRecord } from '@millrace/connect';
+import { isDataObject, memberOf } from '@millrace/connect/internal';
 import { OLD_KEY } from './row-changes.js';
 
 /** Records that are written together: one, or those of a change of the key. */

@@ -1,6 +1,6 @@
 /** The task of a source. It continues after each interruption of the connection, and a table that fails does not stop the others. */
 import { ConfigError, type OptionTable, type SourceContext, type SourceRecord } from '@millrace/connect';
-import { backoffMs } from '@millrace/platform/internal/waiting';
+import { backoffMs } from '@millrace/platform/waiting';
 import { connect, reasonOf } from './connection.js';
 import type { Connection, Dialect } from './dialect.js';
 import { findOrigins, type Origin } from './origins.js';

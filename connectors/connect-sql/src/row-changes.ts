@@ -1,5 +1,6 @@
 /** Turns records into the changes of tables. */
-import { isDataObject, memberOf, schemaOf, TableError, type DataObject, type Schema, type SinkRecord } from '@millrace/connect';
+import { type DataObject, type Schema, schemaOf, type SinkRecord, TableError } from '@millrace/connect';
+import { isDataObject, memberOf } from '@millrace/connect/internal';
 import { documentOf, type Cell } from './cells.js';
 import { timestampCell } from './sink-cells.js';
 import type { SinkSettings } from './sink-options.js';

@@ -1,5 +1,5 @@
 /** Turns the rows of a result into records. */
-import { schemaOf, type DataObject, type Schema, type SourcePosition, type SourceRecord } from '@millrace/connect';
+import { type DataObject, type Schema, schemaOf, type SourcePosition, type SourceRecord } from '@millrace/connect';
 import { standardType, wholeNumber } from './cells.js';
 import type { Column, Row } from './dialect.js';
 import { jdbcColumn, withKafkaTimes } from './jdbc-columns.js';

@@ -1,5 +1,5 @@
 /** The URLs of JDBC. A parameter works, is known to have no meaning here, or is an error. */
-import { withoutBrackets } from '@millrace/text/internal/address';
+import { withoutBrackets } from '@millrace/text/address';
 
 /** The parts of a URL. Database, user and password are empty if it has none. */
 export interface Server {

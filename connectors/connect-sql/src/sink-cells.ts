@@ -1,6 +1,7 @@
 /** Adapts a cell to the column that stores it, by the settings of the sink. */
-import { logicalNames, schemaOf } from '@millrace/connect';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { schemaOf } from '@millrace/connect';
+import { logicalNames } from '@millrace/connect/internal';
+import { DAY_MS } from '@millrace/text/time-units';
 import { JSON_SCHEMA, scalarOf, standardType, type Cell } from './cells.js';
 import type { SinkSettings } from './sink-options.js';
 import type { TargetColumn } from './target-table.js';

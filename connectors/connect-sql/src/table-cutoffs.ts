@@ -2,8 +2,8 @@
  * Applies truncate events that come in every partition of a topic. The first task that reads one empties the table and notes its cutoff.
  * From then on all tasks leave out the records below the cutoff, which lag or are redelivered.
  */
-import { isDataObject, type SinkRecord, type TopicLayout } from '@millrace/connect';
-import type { Cutoff } from '@millrace/connect/internal';
+import type { SinkRecord, TopicLayout } from '@millrace/connect';
+import { type Cutoff, isDataObject } from '@millrace/connect/internal';
 import type { CutoffNote } from './column-notes.js';
 import { topicOf } from './key-changes.js';
 import { eventOf } from './row-changes.js';

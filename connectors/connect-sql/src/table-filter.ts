@@ -1,5 +1,5 @@
 /** Selects tables by `table.include.list` and `table.exclude.list`. */
-import { patternSizeProblem, translateJavaPattern } from '@millrace/config/internal';
+import { patternSizeProblem, translateJavaPattern } from '@millrace/config/patterns';
 import { RE2JS } from 're2js';
 
 export interface TableName {

@@ -1,7 +1,5 @@
 /** A table of the sink: finds, creates and extends it. */
 import {
-  isDataObject,
-  memberOf,
   RetriableError,
   TableError,
   type DamageOptions,
@@ -10,6 +8,7 @@ import {
   type TableProblem,
   type TopicLayout,
 } from '@millrace/connect';
+import { isDataObject, memberOf } from '@millrace/connect/internal';
 import { scalarOf, type Cell } from './cells.js';
 import type { ColumnNotes } from './column-notes.js';
 import { ColumnReview } from './column-review.js';

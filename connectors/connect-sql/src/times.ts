@@ -1,6 +1,6 @@
 /** Dates and times between the text of SQL and Connect's data. Schemas have Debezium's names, because Kafka's types lose microseconds. */
-import { schemaOf, type Data, type Schema, type SchemaType } from '@millrace/connect';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { type Data, type Schema, schemaOf, type SchemaType } from '@millrace/connect';
+import { DAY_MS } from '@millrace/text/time-units';
 
 /** The schema of a column, and how its text becomes a value. */
 export interface ValueType {
@@ -19,7 +19,7 @@ const MIN_TIMESTAMP = -9_223_372_036_832_400_000n;
  * The type of a column with dates or times. The text of a `timestamptz` must be in UTC.
  * @param precision digits after the seconds: values are milliseconds up to 3, and microseconds above
  */
-export function timeType(kind: 'date' | 'time' | 'timestamp' | 'timestamptz', precision: number, isOptional: boolean): ValueType {
+export function jdbcTimeType(kind: 'date' | 'time' | 'timestamp' | 'timestamptz', precision: number, isOptional: boolean): ValueType {
   const named = (name: string, type: SchemaType, read: ValueType['read']): ValueType => ({
     schema: schemaOf(type, { isOptional, name: `io.debezium.time.${name}`, version: 1 }),
     read,

@@ -1,5 +1,6 @@
 /** Debezium's placeholders for a large value that an update did not change, so that it is not in the log of the database. */
-import { isDataObject, memberOf, type Data } from '@millrace/connect';
+import type { Data } from '@millrace/connect';
+import { isDataObject, memberOf } from '@millrace/connect/internal';
 
 export const UNAVAILABLE = '__debezium_unavailable_value';
 /** The UUID of version 3 for this text. */

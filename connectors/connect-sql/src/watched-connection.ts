@@ -4,7 +4,7 @@
  */
 import { Socket } from 'node:net';
 import type { Logger, Timer, Timers } from '@millrace/platform';
-import { withTimeout } from '@millrace/platform/internal/waiting';
+import { withTimeout } from '@millrace/platform/waiting';
 import { AbandonedSessions } from './abandoned-sessions.js';
 import type { Connection, Dialect, Login, Result, ServerSession } from './dialect.js';
 import { SecondConnection } from './second-connection.js';

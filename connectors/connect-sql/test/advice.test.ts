@@ -1,4 +1,4 @@
-import { readOptions } from '@millrace/connect';
+import { readOptions } from '@millrace/connect/internal';
 import { expect, test } from 'vitest';
 import { gapRemedyOf, oldRowsRemedy, signalAdvice } from '../src/capture/advice.js';
 import { captureOptions } from '../src/capture/options.js';

@@ -1,4 +1,5 @@
-import { testSink, unclassifiedOptions } from '@millrace/connect/testing';
+import { unclassifiedOptions } from '@millrace/connect/internal';
+import { testSink } from '@millrace/connect/testing';
 import { expect, test } from 'vitest';
 import { defineDebeziumJdbcSink, defineJdbcSink, defineJdbcSource } from '../src/index.js';
 

@@ -1,6 +1,7 @@
 /** The types of SQLite in Connect's data model, and back. A column can hold any value, whatever its declared type is. */
-import { schemaOf, type Data, type SchemaType } from '@millrace/connect';
-import { scalarOf, standardType, timeType, wholeNumber, type Cell, type Column, type Row, type StandardType } from '@millrace/connect-sql';
+import { type Data, schemaOf, type SchemaType } from '@millrace/connect';
+import type { Cell, Column, Row } from '@millrace/connect-sql';
+import { scalarOf, standardType, jdbcTimeType, wholeNumber, type StandardType } from '@millrace/connect-sql/internal';
 
 /** The first match counts, as in the rules for affinity at sqlite.org/datatype3.html. Everything else is text. */
 const declaredTypes: readonly (readonly [RegExp, SchemaType])[] = [
@@ -30,7 +31,7 @@ export function columnType(cell: Cell): string {
 export function columnOf({ name, type: declared }: { readonly name: string; readonly type?: string | null }): Column {
   const type = declaredTypes.find(([pattern]) => pattern.test(declared ?? ''))?.[1] ?? 'string';
   const time = /^(?:DATETIME|TIMESTAMP)/i.test(declared ?? '') ? 'timestamp' : /^DATE$/i.test(declared ?? '') ? 'date' : null;
-  const jdbc = time === null ? {} : { schema: timeType(time, 3, true).schema };
+  const jdbc = time === null ? {} : { schema: jdbcTimeType(time, 3, true).schema };
   return { name, schema: schemaOf(type, { isOptional: true }), jdbc, read: (value) => read(type, value), write };
 }
 

@@ -1,5 +1,6 @@
 /** How the sink reads and changes the columns of SQLite. */
-import { quoted, type Capacity, type Evolution } from '@millrace/connect-sql';
+import type { Capacity, Evolution } from '@millrace/connect-sql';
+import { quoted } from '@millrace/connect-sql/internal';
 import { hasConstraints } from './constraints.js';
 
 /** The values of `hidden` for virtual and stored columns. */

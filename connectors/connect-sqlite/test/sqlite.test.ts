@@ -1,6 +1,7 @@
 /** The connectors for SQLite, on a file. */
 import { existsSync, writeFileSync } from 'node:fs';
-import { decimalSchema, readOptions, schemaOf, type Config } from '@millrace/connect';
+import { type Config, decimalSchema, schemaOf } from '@millrace/connect';
+import { readOptions } from '@millrace/connect/internal';
 import { defineSqlSink, type Dialect } from '@millrace/connect-sql';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { idsOf, testSink, testSource } from '@millrace/tests/connect/sql-contract.js';

@@ -1,5 +1,5 @@
 /** ACLs: which users may do what. Brokers obey them if they have an authorizer. */
-import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType } from '@millrace/protocol';
+import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType } from '@millrace/protocol/internal';
 import { createAclsApi } from '@millrace/protocol/messages/create-acls';
 import { deleteAclsApi } from '@millrace/protocol/messages/delete-acls';
 import { describeAclsApi, type DescribeAclsRequest } from '@millrace/protocol/messages/describe-acls';

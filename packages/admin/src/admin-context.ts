@@ -1,9 +1,9 @@
 /** Sends the requests of the admin calls to the right broker, with retries, and makes errors of their error codes. */
 import { addressText, type Api, type ChannelOptions, type NetworkClient, type Versioned } from '@millrace/network-client';
-import { withTimeout } from '@millrace/network-client/internal';
+import { withTimeout } from '@millrace/network-client';
 import { NetworkError } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
-import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
+import { sleep } from '@millrace/platform/waiting';
+import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol/internal';
 
 const NO_CONTROLLER = 'no controller is active. Do most of the controllers run, and can they reach each other?';
 

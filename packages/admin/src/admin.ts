@@ -1,5 +1,5 @@
 /** The admin client. Each call checks its arguments here and does its work in a file of its own. */
-import { numberOption, type OptionTable } from '@millrace/config/internal/options';
+import { numberOption, type OptionTable } from '@millrace/config/options';
 import {
   ClientMetrics,
   clientOptionTable,
@@ -18,8 +18,8 @@ import {
   type TopicPartition,
   type VersionRange,
 } from '@millrace/network-client';
-import { abortable, checkHealth, checkSharedOptions } from '@millrace/network-client/internal';
-import { warn } from '@millrace/platform/internal/warnings';
+import { abortable, checkHealth, checkSharedOptions } from '@millrace/network-client';
+import { warn } from '@millrace/platform/warnings';
 import { createAcls, deleteAcls, describeAcls, type Acl, type AclFilter, type DeletedAcls } from './acls.js';
 import type { AdminContext, ItemResult, QuotaOptions } from './admin-context.js';
 import { alterReplicaLogDirs, type ReplicaMove } from './alter-replica-log-dirs.js';

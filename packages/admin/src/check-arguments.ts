@@ -2,9 +2,9 @@
  * Checks the arguments of every call before anything is sent. TypeScript finds most of these mistakes; this is for JavaScript, for
  * values from outside, and for calls written for another client. Whether a value makes sense is for the broker to judge.
  */
-import { valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/options';
 import { offsetTimestamps } from '@millrace/network-client';
-import { checkSignal } from '@millrace/network-client/internal';
+import { checkSignal } from '@millrace/network-client';
 import { aclOperations, aclResourceTypes } from './acls.js';
 
 /** @throws TypeError that begins with `where`, says what was expected and shows the value */

@@ -1,5 +1,5 @@
 /** Delegation tokens (KIP-48): workers log in with the token of a user instead of the user's password. */
-import { fromBase64, toBase64 } from '@millrace/protocol';
+import { fromBase64, toBase64 } from '@millrace/protocol/internal';
 import { createDelegationTokenApi } from '@millrace/protocol/messages/create-delegation-token';
 import { describeDelegationTokenApi, type DescribeDelegationTokenResponse } from '@millrace/protocol/messages/describe-delegation-token';
 import { expireDelegationTokenApi } from '@millrace/protocol/messages/expire-delegation-token';

@@ -1,4 +1,4 @@
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import { deleteTopicsApi, type DeleteTopicsRequest } from '@millrace/protocol/messages/delete-topics';
 import { sendToController, sendWithinQuota, itemError, type AdminContext, type ItemResult, type QuotaOptions } from './admin-context.js';
 

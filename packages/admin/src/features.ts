@@ -1,5 +1,5 @@
 /** Versions of APIs, and levels of features (KIP-584): those that brokers support and those in force. */
-import { MILLRACE_VERSION } from '@millrace/config/internal/version';
+import { MILLRACE_VERSION } from '@millrace/config/version';
 import { SupportedVersions, type VersionRange } from '@millrace/network-client';
 import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
 import { updateFeaturesApi, type UpdateFeaturesRequest } from '@millrace/protocol/messages/update-features';

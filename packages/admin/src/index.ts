@@ -1,6 +1,6 @@
 /** A Kafka admin client; see README.md. */
 export type { Acl, AclAction, AclFilter, AclResource, DeletedAcls } from './acls.js';
-export { Admin, adminOptionTable, type AdminOptions } from './admin.js';
+export { Admin, type AdminOptions } from './admin.js';
 export type { ItemResult, QuotaOptions } from './admin-context.js';
 export type { ReplicaMove } from './alter-replica-log-dirs.js';
 export type { ConfigChanges, ConfigChange } from './alter-configs.js';
@@ -46,5 +46,4 @@ export type {
 } from '@millrace/network-client';
 export type { Health, HealthOptions, SignalOptions } from '@millrace/network-client';
 export { ErrorCode, KafkaError, NetworkError, type ClientEvent, type ClientEvents, type ClientLogger } from '@millrace/network-client';
-export * from './deprecated.js';
-export { silenceWarnings, type WarningCode } from '@millrace/platform/internal/warnings';
+export { silenceWarnings, type WarningCode } from '@millrace/platform/warnings';

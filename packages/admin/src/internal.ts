@@ -12,3 +12,4 @@ export { describeConfigs, sources as configSources } from './describe-configs.js
 export { findKip848Group } from './describe-consumer-groups.js';
 export { listGroups } from './list-groups.js';
 export { alterPartitionReassignments, listPartitionReassignments } from './partition-reassignments.js';
+export { adminOptionTable } from './admin.js';

@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
-import { optionsList, ownOptions } from '@millrace/network-client/internal';
+import { optionsList, ownOptions } from '@millrace/network-client';
 import { expect, test } from 'vitest';
-import { adminOptionTable } from '../src/index.js';
+import { adminOptionTable } from '../src/internal.js';
 
 const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
 

@@ -3,7 +3,7 @@
  * predecessor by their marks. The driver calls `look`, and again after the time that it returns.
  */
 import type { Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import { movesTowards, revert } from './cancel.js';
 import type { ClusterPort } from './cluster-port.js';
 import { canFinish, crammedBrokers, fullBrokers, healthOf } from './cluster-health.js';

@@ -1,6 +1,6 @@
 /** Plans, reaches or cancels a goal through the admin API. Nothing is stored outside the cluster, so any machine can continue a run. */
 import { nodePlatform, type Platform } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import { adminPort, type BalanceAdmin } from './admin-port.js';
 import { canRevert, movesTowards, revert } from './cancel.js';
 import { crammedBrokers } from './cluster-health.js';

@@ -1,5 +1,5 @@
 /** The settings of the nodes of a cluster on one machine: `startCluster` runs them in one process, `millrace cluster` in one each. */
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 
 export interface ClusterMember {
   readonly id: number;

@@ -1,10 +1,7 @@
 /** A Kafka broker and controller: `startBroker` and `startCluster` for tests and tools, `startNode` for a node with its own configuration. */
-export { type ClusterMember, memberProperties } from './cluster-layout.js';
-export { directoriesOf, format, formattedClusterId, type FormatOptions, formatRecords, unformattedDirectories } from './node/format.js';
+export { format, type FormatOptions } from './node/format.js';
 export type { ApiRow } from './apis/handler.js';
-export { apiTable } from './apis/table.js';
-export { logOptions } from './dynamic-config/node-settings.js';
-export { embeddedDefaults, formatIfNew, problemsText, type RunningBroker, startBroker, type StartBrokerOptions } from './start-broker.js';
+export { type RunningBroker, startBroker, type StartBrokerOptions } from './start-broker.js';
 export { type ClusterNode, type RunningCluster, startCluster, type StartClusterOptions } from './start-cluster.js';
 export type { RecordPart, RecordProblem, RecordValidator } from './record-validation/record-validator.js';
 export { StartCancelledError, StartError } from './start-error.js';

@@ -9,12 +9,12 @@ import {
   type SettingsInput,
 } from '@millrace/config';
 import type { ProviderSources } from '@millrace/config/config-providers';
-import { checkOptionNames, dotted, type OptionNames } from '@millrace/config/internal/options';
-import { furtherProcessesProblem } from '@millrace/config/internal/processes-folder';
+import { checkOptionNames, dotted, type OptionNames } from '@millrace/config/options';
+import { furtherProcessesProblem } from '@millrace/config/processes-folder';
 import { type Files, type LogLevel, nodeFiles, nodePlatform, type Platform } from '@millrace/platform';
 import { memoryFiles, type MemoryFiles } from '@millrace/platform/memory';
 import { decodeText } from '@millrace/text/decode-text';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { directoriesOf, format, unformattedDirectories } from './node/format.js';
 import type { RecordValidator } from './record-validation/record-validator.js';
 import { StartError } from './start-error.js';

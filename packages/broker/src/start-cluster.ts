@@ -1,9 +1,9 @@
 /** Starts a whole cluster inside this process, in memory, for tests. */
 import { loadBrokerConfig, type SettingsInput } from '@millrace/config';
-import { type OptionNames } from '@millrace/config/internal/options';
+import { type OptionNames } from '@millrace/config/options';
 import { type LogLevel, nodeFiles, nodePlatform } from '@millrace/platform';
 import { memoryFiles, type MemoryFiles } from '@millrace/platform/memory';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { RequestInterceptor } from './apis/handler.js';
 import { type ClusterMember, memberProperties } from './cluster-layout.js';
 import { format } from './node/format.js';

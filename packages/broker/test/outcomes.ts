@@ -1,4 +1,4 @@
-import { errorName } from '@millrace/protocol';
+import { errorName } from '@millrace/protocol/internal';
 
 /** The names of all errors in a response, at any depth. */
 export function errorsIn(value: unknown): string[] {

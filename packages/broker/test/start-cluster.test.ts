@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from 'vitest';
-import { embeddedDefaults, type RunningCluster, StartError, startBroker, startCluster, type StartClusterOptions } from '../src/index.js';
+import { type RunningCluster, StartError, startBroker, startCluster, type StartClusterOptions } from '../src/index.js';
+import { embeddedDefaults } from '../src/internal.js';
 
 const started: RunningCluster[] = [];
 

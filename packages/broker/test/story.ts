@@ -6,7 +6,7 @@ import { loadBrokerConfig } from '@millrace/config';
 import { BrokerConnection, openConnection, type Api, type SaslOptions } from '@millrace/network-client';
 import type { Connection } from '@millrace/platform';
 import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
-import { ensureCodec, RecordBatchBuilder, RecordReader, type Decoded, type RecordBatchOptions } from '@millrace/protocol';
+import { ensureCodec, RecordBatchBuilder, RecordReader, type Decoded, type RecordBatchOptions } from '@millrace/protocol/internal';
 import { apiTable } from '../src/apis/table.js';
 import type { RecordValidator } from '../src/record-validation/record-validator.js';
 import { embeddedDefaults, formatIfNew, problemsText } from '../src/start-broker.js';

@@ -1,6 +1,6 @@
 /** One place for the options that all clients of an application share. */
 import { Admin, type AdminOptions } from '@millrace/admin';
-import { checkOptions, refuseKafkajsOptions } from '@millrace/config/internal/options';
+import { checkOptions, refuseKafkajsOptions } from '@millrace/config/options';
 import { Consumer, ShareConsumer, type ConsumerOptions, type ShareConsumerOptions } from '@millrace/consumer';
 import { clientOptionTable, clientSettings, type ClientOptions, type Health, type HealthOptions } from '@millrace/network-client';
 import { Producer, type Data, type ProducerOptions } from '@millrace/producer';

@@ -1,3 +1,3 @@
 /** Consumers and producers as streams of Node.js. */
-export * from '@millrace/consumer/node-streams';
-export * from '@millrace/producer/node-streams';
+export { consumerStream, ConsumerStream, type ConsumerStreamOptions } from '@millrace/consumer/node-streams';
+export { producerStream, type ProducerStreamOptions, type RecordSender } from '@millrace/producer/node-streams';

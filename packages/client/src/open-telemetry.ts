@@ -2,7 +2,7 @@
  * Traces and metrics of clients for OpenTelemetry, by its semantic conventions for messaging. The context of a trace travels in the headers
  * of records, as `traceparent`.
  */
-import { isError } from '@millrace/network-client/internal';
+import { isError } from '@millrace/network-client';
 import {
   context,
   metrics,

@@ -1,15 +1,18 @@
-import { optionNames, ownOptions } from '@millrace/network-client/internal';
+import { adminOptionTable } from '@millrace/admin/internal';
+import { consumerOptionTable, shareConsumerOptionTable } from '@millrace/consumer/internal';
+import { optionNames, ownOptions } from '@millrace/network-client';
+import { producerOptionTable } from '@millrace/producer/internal';
 import { expect, test } from 'vitest';
 import * as client from '../src/index.js';
 
 const { Admin, Consumer, Producer, ShareConsumer } = client;
 
 test('the names that clients accept for each other are those of their tables', () => {
-  const { bootstrapControllers: _, ...admin } = ownOptions(client.adminOptionTable);
+  const { bootstrapControllers: _, ...admin } = ownOptions(adminOptionTable);
   expect(optionNames).toEqual({
-    producer: Object.keys(ownOptions(client.producerOptionTable)),
-    consumer: Object.keys(ownOptions(client.consumerOptionTable)),
-    shareConsumer: Object.keys(ownOptions(client.shareConsumerOptionTable)),
+    producer: Object.keys(ownOptions(producerOptionTable)),
+    consumer: Object.keys(ownOptions(consumerOptionTable)),
+    shareConsumer: Object.keys(ownOptions(shareConsumerOptionTable)),
     admin: Object.keys(admin),
   });
 });

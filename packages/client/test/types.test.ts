@@ -1,4 +1,7 @@
 /** The compiler checks this file with `exactOptionalPropertyTypes`. */
+import { adminOptionTable } from '@millrace/admin/internal';
+import { consumerOptionTable, shareConsumerOptionTable } from '@millrace/consumer/internal';
+import { producerOptionTable } from '@millrace/producer/internal';
 import { expect, expectTypeOf, test } from 'vitest';
 import * as client from '../src/index.js';
 
@@ -28,10 +31,10 @@ test('an option can come from a variable that is not set', async () => {
         .map((name) => [name, undefined]),
     );
   const clients = [
-    kafka.consumer({ ...allUnset(client.consumerOptionTable), groupId: 'g', groupInstanceId: unset }),
-    kafka.shareConsumer({ ...allUnset(client.shareConsumerOptionTable), groupId: 'g', clientRack: unset }),
-    kafka.producer({ ...allUnset(client.producerOptionTable), transactionalId: unset }),
-    kafka.admin(allUnset(client.adminOptionTable)),
+    kafka.consumer({ ...allUnset(consumerOptionTable), groupId: 'g', groupInstanceId: unset }),
+    kafka.shareConsumer({ ...allUnset(shareConsumerOptionTable), groupId: 'g', clientRack: unset }),
+    kafka.producer({ ...allUnset(producerOptionTable), transactionalId: unset }),
+    kafka.admin(allUnset(adminOptionTable)),
   ];
   for (const one of clients) await expect(one.close()).resolves.toBeUndefined();
 });

@@ -1,5 +1,5 @@
 /** Rules between the settings of a node, as in Apache Kafka. A violation stops the start. */
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { brokerConfig, endpointNamed, ProblemCollector, type BrokerLayers, type BrokerConfig } from './broker-config.js';
 import { type Endpoint, parseConnectionOverrides } from './listeners.js';
 import { parseOffsetRange, SKIP_ABORT_SETTING, SKIP_COMMIT_SETTING, SKIP_DAMAGED_SETTING } from './offset-ranges.js';

@@ -28,8 +28,6 @@ export interface BrokerConfig extends BrokerSettings, NodeListeners {
   readonly metadataLogDir: string;
   /** All settings from the file, the environment and the command line, including unknown ones. */
   readonly originals: ReadonlyMap<string, string>;
-  /** @deprecated Use `withDynamicSettings`, which also checks the settings against each other. */
-  withDynamic(dynamicBroker: ReadonlyMap<string, string>, dynamicDefault: ReadonlyMap<string, string>): ReadBrokerConfig;
 }
 
 export interface ReadBrokerConfig {
@@ -56,7 +54,6 @@ export function brokerConfig(layers: BrokerLayers): ReadBrokerConfig {
     logDirs,
     metadataLogDir: plainPath(settings.stringOrNull('metadata.log.dir') ?? logDirs[0] ?? ''),
     originals: new Map([...layers.static].map(([name, { text }]) => [name, text])),
-    withDynamic: (dynamicBroker, dynamicDefault) => brokerConfig({ dynamicBroker, dynamicDefault, static: layers.static }),
   };
   return { config, problems, unknown };
 }

@@ -1,5 +1,5 @@
 /** The first voters of a dynamic quorum (KIP-853). */
-import { addressOf } from '@millrace/text/internal/address';
+import { addressOf } from '@millrace/text/address';
 
 export interface InitialVoter {
   id: number;

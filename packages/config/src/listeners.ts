@@ -1,5 +1,5 @@
 /** Parses listeners and addresses: `NAME://host:port`, `host:port`, `id@host:port`. */
-import { addressOf } from '@millrace/text/internal/address';
+import { addressOf } from '@millrace/text/address';
 
 /** In the order of Kafka's numbers for them, which begin at 0. */
 export const securityProtocols: readonly string[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];

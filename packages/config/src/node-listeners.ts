@@ -1,5 +1,5 @@
 /** The listeners of a node, separated by role. */
-import { addressOf } from '@millrace/text/internal/address';
+import { addressOf } from '@millrace/text/address';
 import type { BrokerConfig, ProblemCollector } from './broker-config.js';
 import { listenerNameOf, parseListeners, parseProtocolMap, securityProtocols, type Endpoint } from './listeners.js';
 import type { BrokerSettings } from './typed-settings.js';

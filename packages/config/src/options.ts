@@ -1,5 +1,5 @@
 /** Tables of client options. Defaults, checks and the documentation all come from the same rows. */
-import { editDistance } from '@millrace/text/internal/edit-distance';
+import { editDistance } from '@millrace/text/edit-distance';
 
 export interface OptionRow {
   /** The type as TypeScript writes it. Values of 'number', 'boolean' and 'string' are checked. */

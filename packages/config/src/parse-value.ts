@@ -1,5 +1,5 @@
 /** Parses text by Kafka's types. */
-import { doubleOf, doubleText } from '@millrace/text/internal/java-numbers';
+import { doubleOf, doubleText } from '@millrace/text/java-numbers';
 import { allowedByCheck, canonicalChoice, checkValue } from './check.js';
 import type { Setting, SettingType, SettingValue } from './setting.js';
 

@@ -1,5 +1,5 @@
 /** The HTTP settings that need no file. `readHttpSettings` of `@millrace/key-stores` adds TLS to them. */
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 
 /** Every runtime has it, but this package is compiled without the types of any. */
 declare const URL: { canParse(text: string): boolean };

@@ -1,4 +1,4 @@
-/** The SASL settings of listeners and clients, as values. The exchanges themselves are in `@millrace/protocol/sasl`. */
+/** The SASL settings of listeners and clients, as values. The exchanges themselves are in `@millrace/protocol/internal/sasl`. */
 import type { BrokerConfig } from './broker-config.js';
 import { type JaasConfig, parseJaasConfig } from './jaas.js';
 import { type OAuthLogin, type SettingText, tokenLogin, type TokenRules, tokenRules, type UnsecuredLogin } from './oauth-settings.js';

@@ -1,6 +1,6 @@
 /** Generates the reference of the REST API from the routes, and the names of the worker's settings from its tables. */
 import { fileURLToPath } from 'node:url';
-import { settingNames } from '@millrace/config/internal';
+import { settingNames } from '@millrace/config';
 import { loggerRoutes } from '../src/http/logger-routes.js';
 import { apiRoutes } from '../src/http/server.js';
 import { distributedTable, standaloneTable } from '../src/settings/worker-settings.js';

@@ -18,18 +18,13 @@ export {
   type TaskContext,
   type TopicLayout,
 } from './connector.js';
-export { converterType, type Converter, type ConverterPlugin } from './converters/converter.js';
-export { jsonText, parseJson } from '@millrace/text';
-export { JsonData, type JsonDataOptions } from './data/json-data.js';
-export { logicalOf, primitiveOf } from './data/logical.js';
+export type { Converter, ConverterPlugin } from './converters/converter.js';
+export { jsonText } from '@millrace/text';
 export { textOf } from './data/text.js';
-export { ConfigError, DataError, NotLoaded, RetriableError, TableError, type TableProblem } from './errors.js';
+export { ConfigError, DataError, RetriableError, TableError, type TableProblem } from './errors.js';
 export {
   dateSchema,
   decimalSchema,
-  isDataObject,
-  logicalNames,
-  memberOf,
   schemaOf,
   structOf,
   timeSchema,
@@ -41,8 +36,6 @@ export {
   type SchemaAndValue,
   type SchemaType,
 } from './data/schema.js';
-export { readOptions, type Config, type OptionRow, type OptionsOf, type OptionTable } from './options/option.js';
+export type { Config, OptionRow, OptionsOf, OptionTable } from './options/option.js';
 export type { OptionProblem, OptionRules, UnsupportedOption } from './options/option-rules.js';
 export { startWorker, type RunningWorker, type StartWorkerOptions } from './start-worker.js';
-export { simpleDateFormat } from './transforms/simple-date-format.js';
-export { clientOptionsOf } from './worker/client-options.js';

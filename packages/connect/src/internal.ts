@@ -1,8 +1,8 @@
 /** What only Millrace's own packages need. It may change in any release. */
-export { MILLRACE_VERSION } from '@millrace/config/internal/version';
+export { MILLRACE_VERSION } from '@millrace/config/version';
 export { connectorOptions, sinkOptions, sourceOptions } from './options/connector-options.js';
 export { Plugins } from './plugins.js';
-export { compareDecimals, plainText, withScale } from '@millrace/text/internal/decimal';
+export { compareDecimals, plainText, withScale } from '@millrace/text/decimal';
 export { cutoffHeader, cutoffOf, type Cutoff } from './cutoff.js';
 export { requireDecimal } from './data/decimal.js';
 export { describeChange, fieldChanges, typeTextOf, type FieldChange } from './data/field-changes.js';
@@ -15,3 +15,14 @@ export { distributedTable, standaloneTable, unknownWorkerSettings } from './sett
 export { startWorkerWithInternalApi } from './start-worker.js';
 export { configWithPrefix, isAuto } from './options/option.js';
 export { reportDamageTo } from './worker/damage-reports.js';
+export { converterType } from './converters/converter.js';
+export { parseJson } from '@millrace/text';
+export { JsonData } from './data/json-data.js';
+export { logicalOf, primitiveOf } from './data/logical.js';
+export { NotLoaded } from './errors.js';
+export { isDataObject, logicalNames, memberOf } from './data/schema.js';
+export { readOptions } from './options/option.js';
+export { simpleDateFormat } from './transforms/simple-date-format.js';
+export { clientOptionsOf } from './worker/client-options.js';
+export { unclassifiedOptions } from './options/option-rules.js';
+export { startWorkerWithoutApi } from './start-worker.js';

@@ -1,6 +1,6 @@
 /** Named loggers whose levels change while the worker runs (KIP-495). A level applies to its name and to all names below it. */
 import type { Clock, LogFields, Logger, LogLevel } from '@millrace/platform';
-import { publishingErrors } from '@millrace/platform/internal';
+import { publishingErrors } from '@millrace/platform/node';
 
 /** As the REST API shows it. `last_modified` is in milliseconds since the epoch, and null until somebody sets the level. */
 export interface LoggerLevel {

@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import type { TlsOptions } from 'node:tls';
 import { Admin } from '@millrace/admin';
 import { problemText, settingTexts, type SettingsInput } from '@millrace/config';
-import { checkOptionNames, type OptionNames } from '@millrace/config/internal/options';
+import { checkOptionNames, type OptionNames } from '@millrace/config/options';
 import { nodePlatform, type Metrics, type Platform } from '@millrace/platform';
 import type { FastifyInstance } from 'fastify';
 import type { Connector } from './connector.js';

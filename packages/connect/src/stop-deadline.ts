@@ -2,7 +2,7 @@
  * The one deadline of a worker that stops. Its requests, tasks and internal topics wait for Kafka in turn, so their own limits would add up.
  * It ends only waits for Kafka: a sink that is still writing may finish, and then gets the time again for its last commit.
  */
-import { abortable } from '@millrace/network-client/internal';
+import { abortable } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 
 /** Added to the time of the tasks, for their last offsets and for leaving the group. With the defaults, `docker stop` leaves enough time. */

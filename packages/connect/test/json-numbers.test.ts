@@ -1,7 +1,8 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { jsonConverter } from '../src/converters/json-converter.js';
-import { JsonData, jsonText } from '../src/index.js';
+import { jsonText } from '../src/index.js';
+import { JsonData } from '../src/internal.js';
 
 const converter = jsonConverter.create({ 'decimal.format': 'NUMERIC' });
 const decimal = (scale: number) =>

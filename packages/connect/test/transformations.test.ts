@@ -1,7 +1,8 @@
 /** What the comparison with Java in tests/connect/plugin-oracle.long.test.ts cannot show: older options, deliberate differences, and refusals. */
 import { describe, expect, test, vi } from 'vitest';
 import { jsonConverter } from '../src/converters/json-converter.js';
-import { dateSchema, decimalSchema, schemaOf, simpleDateFormat, structOf, timestampSchema } from '../src/index.js';
+import { dateSchema, decimalSchema, schemaOf, structOf, timestampSchema } from '../src/index.js';
+import { simpleDateFormat } from '../src/internal.js';
 import { validateConnector } from '../src/options/validate-connector.js';
 import { Plugins } from '../src/plugins.js';
 import { connectRecordOf } from '../src/worker/conversion.js';

@@ -1,7 +1,7 @@
 /** The options of single calls, which all consumers have. */
-import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/internal/options';
+import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/options';
 import type { SignalOptions } from '@millrace/network-client';
-import { checkSignal } from '@millrace/network-client/internal';
+import { checkSignal } from '@millrace/network-client';
 
 export interface PollOptions extends SignalOptions {
   /** How long to wait for records. Default 1000. */

@@ -11,8 +11,8 @@ import {
   type NetworkClient,
   type OffsetToCommit,
 } from '@millrace/network-client';
-import { TraceChannel, type IdentifiedOffset } from '@millrace/network-client/internal';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { TraceChannel, type IdentifiedOffset } from '@millrace/network-client';
+import { logFailure } from '@millrace/platform/log-failure';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { ConsumerSettings } from './consumer-options.js';
 import type { GroupMembership } from './group/group-membership.js';

@@ -1,6 +1,6 @@
 /** The consumer under our own API and that of kafkajs: its membership, positions, fetches, commit queue and run loop. */
 import { ClientMetrics, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
-import { ChangeSignal, TimeSlice } from '@millrace/network-client/internal';
+import { ChangeSignal, TimeSlice } from '@millrace/network-client';
 import type { Measurement } from '@millrace/platform';
 import { Assignment } from './assignment.js';
 import type { GroupMembershipOperation } from './call-options.js';

@@ -1,7 +1,7 @@
 /** The options of a consumer. Names and defaults are Kafka's, in camelCase. */
-import { booleanOption, numberOption, type OptionTable, valueText } from '@millrace/config/internal/options';
+import { booleanOption, numberOption, type OptionTable, valueText } from '@millrace/config/options';
 import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
-import { checkSharedOptions } from '@millrace/network-client/internal';
+import { checkSharedOptions } from '@millrace/network-client';
 import { assignors, type Assignor, type AssignorName } from './assignors/index.js';
 import type { StreamsGroupMember } from './group/streams-group-membership.js';
 

@@ -1,5 +1,5 @@
 /** The records that `poll` returns. */
-import type { RecordHeader, RecordRun, RecordView, TimestampType } from '@millrace/protocol';
+import type { RecordHeader, RecordRun, TimestampType } from '@millrace/protocol';
 
 type Encoding = 'ascii' | 'base64' | 'base64url' | 'binary' | 'hex' | 'latin1' | 'utf-8' | 'utf8' | 'utf16le';
 
@@ -24,20 +24,16 @@ export class ConsumerRecord {
   readonly leaderEpoch: number;
   /** How often the record was delivered to its share group, this time included. Null outside of share groups. */
   readonly deliveryCount: number | null;
-  readonly #run: RecordParts;
+  readonly #run: RecordRun;
   readonly #at: number;
 
   /** `at` is the record's position in the run. */
-  constructor(fetched: FetchedRun, at: number, deliveryCount?: number | null);
-  /** @deprecated Records come from `poll`. */
-  constructor(topic: string, partition: number, leaderEpoch: number, view: RecordView);
-  constructor(source: FetchedRun | string, at: number, deliveryCount: number | null = null, view?: RecordView) {
-    const isRun = typeof source !== 'string';
-    this.topic = isRun ? source.topic : source;
-    this.partition = isRun ? source.partition : at;
-    this.leaderEpoch = isRun ? source.leaderEpoch : deliveryCount!;
-    this.deliveryCount = isRun ? deliveryCount : null;
-    this.#run = isRun ? source.run : partsOfView(view!);
+  constructor(fetched: FetchedRun, at: number, deliveryCount: number | null = null) {
+    this.topic = fetched.topic;
+    this.partition = fetched.partition;
+    this.leaderEpoch = fetched.leaderEpoch;
+    this.deliveryCount = deliveryCount;
+    this.#run = fetched.run;
     this.#at = at;
   }
 
@@ -93,18 +89,6 @@ Object.defineProperty(ConsumerRecord.prototype, Symbol.for('nodejs.util.inspect.
   value(this: ConsumerRecord) {
     return this.toJSON();
   },
-});
-
-type RecordParts = Pick<RecordRun, 'timestampType' | 'offsetAt' | 'timestampAt' | 'exactTimestampAt' | 'keyAt' | 'valueAt' | 'headersAt'>;
-
-const partsOfView = (view: RecordView): RecordParts => ({
-  timestampType: view.timestampType,
-  offsetAt: () => view.offset,
-  timestampAt: () => view.timestamp,
-  exactTimestampAt: () => BigInt(view.timestamp),
-  keyAt: () => view.key,
-  valueAt: () => view.value,
-  headersAt: () => view.headers,
 });
 
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });

@@ -1,5 +1,5 @@
 /** A Kafka consumer, alone or in a consumer group. Only one `poll` may run at a time; all else may be called at any time. */
-import { checkedNumber } from '@millrace/config/internal/options';
+import { checkedNumber } from '@millrace/config/options';
 import {
   checkOffsets,
   checkPartition,
@@ -20,8 +20,8 @@ import {
   type SignalOptions,
   type TopicPartition,
 } from '@millrace/network-client';
-import { abortable, checkHealth, checkSignal, onAbort, signalOf, waitForFarewell } from '@millrace/network-client/internal';
-import { warn } from '@millrace/platform/internal/warnings';
+import { abortable, checkHealth, checkSignal, onAbort, signalOf, waitForFarewell } from '@millrace/network-client';
+import { warn } from '@millrace/platform/warnings';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { closeSettings, pollSettings, type ConsumerCloseOptions, type GroupMembershipOperation, type PollOptions } from './call-options.js';
 import { ConsumerCore } from './consumer-core.js';

@@ -1,7 +1,7 @@
 /** A consumer retries a fetch that has timed out without an error, so one that never succeeds would look like an idle topic. */
 import type { NetworkClient } from '@millrace/network-client';
 import { NetworkError } from '@millrace/platform';
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 
 /** A single timeout is usual when a broker fails. */
 const TIMEOUTS_UNTIL_WARNING = 2;

@@ -1,5 +1,5 @@
 /** The records fetched for a partition. A batch is checked when its first record is taken. */
-import { batchPartitionLeaderEpoch, controlRecordType, RecordReader } from '@millrace/protocol';
+import { batchPartitionLeaderEpoch, controlRecordType, RecordReader } from '@millrace/protocol/internal';
 import { AbortedTransactions, type AbortedTransaction } from './aborted-transactions.js';
 import { ConsumerRecord, type FetchedRun } from './consumer-record.js';
 

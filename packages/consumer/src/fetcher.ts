@@ -12,9 +12,9 @@ import {
   type FetchTarget,
   type NetworkClient,
 } from '@millrace/network-client';
-import { type ChangeSignal, pacedRefresh } from '@millrace/network-client/internal';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
+import { type ChangeSignal, pacedRefresh } from '@millrace/network-client';
+import { logFailure } from '@millrace/platform/log-failure';
+import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { fetchApi, type FetchResponse } from '@millrace/protocol/messages/fetch';
 import type { Assignment } from './assignment.js';
 import { BrokerFetches } from './broker-fetches.js';

@@ -1,8 +1,8 @@
 /** Reads a topic from its beginning and through all failures, as the registry and Connect do with the topics that have their state. */
 import type { TopicPartition } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { sleep } from '@millrace/platform/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { Consumer, ConsumerRecord } from './index.js';
 

@@ -10,3 +10,7 @@ export type { RunStrategy } from './run/run-loop.js';
 export { Runner } from './run/runner.js';
 export { SlowCalls } from './run/slow-calls.js';
 export { followTopic } from './follow-topic.js';
+export { consumerOptionTable } from './consumer-options.js';
+export { shareConsumerOptionTable } from './share/share-consumer-options.js';
+export { shareRunOptionTable } from './share/share-run-options.js';
+export { runOptionTable } from './run/run-options.js';

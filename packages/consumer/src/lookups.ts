@@ -9,7 +9,7 @@ import {
   type SignalOptions,
   type TopicPartition,
 } from '@millrace/network-client';
-import { abortable, signalOf } from '@millrace/network-client/internal';
+import { abortable, signalOf } from '@millrace/network-client';
 import type { ConsumerSettings } from './consumer-options.js';
 import { ensureTopic } from './subscription.js';
 import { partitionsOf } from './topic-refresher.js';

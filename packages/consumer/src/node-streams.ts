@@ -1,9 +1,9 @@
 /** A consumer as a stream of Node.js. This is an entry of its own, so that the package still runs in browsers. */
 import { AsyncResource } from 'node:async_hooks';
 import { type Duplex, Readable, type Writable } from 'node:stream';
-import { checkOptionNames, valueText } from '@millrace/config/internal/options';
-import { checkSignal, recordOutputs, recordScopes } from '@millrace/network-client/internal';
-import { warn } from '@millrace/platform/internal/warnings';
+import { checkOptionNames, valueText } from '@millrace/config/options';
+import { checkSignal, recordOutputs, recordScopes } from '@millrace/network-client';
+import { warn } from '@millrace/platform/warnings';
 import type { ConsumerRecord } from './consumer-record.js';
 import type { Consumer } from './consumer.js';
 import { feeds, type RecordFeed } from './record-feed.js';

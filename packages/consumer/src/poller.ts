@@ -1,6 +1,6 @@
 /** The poll behind every way of reading: takes part in the group, commits when that is due, fetches, and waits for records. */
 import type { Committer, NetworkClient } from '@millrace/network-client';
-import { abortable, type ChangeSignal, type TimeSlice } from '@millrace/network-client/internal';
+import { abortable, type ChangeSignal, type TimeSlice } from '@millrace/network-client';
 import type { PollSettings } from './call-options.js';
 import type { Commits } from './commits.js';
 import type { PollMetrics } from './consumer-metrics.js';

@@ -10,8 +10,8 @@ import {
   type CommittedOffset,
   type NetworkClient,
 } from '@millrace/network-client';
-import { withTimeout, type ChangeSignal } from '@millrace/network-client/internal';
-import { warn } from '@millrace/platform/internal/warnings';
+import { withTimeout, type ChangeSignal } from '@millrace/network-client';
+import { warn } from '@millrace/platform/warnings';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { Assignment } from './assignment.js';
 import type { AutoOffsetReset, ConsumerSettings } from './consumer-options.js';

@@ -3,7 +3,7 @@
  * The other ways of reading only hand records out, so their spans stay open until the application shows that it is done.
  */
 import type { Instrumentation, NetworkClient, ProcessingClient } from '@millrace/network-client';
-import { TraceChannel } from '@millrace/network-client/internal';
+import { TraceChannel } from '@millrace/network-client';
 import { byPartition, heldBytes, type ConsumerRecord } from './consumer-record.js';
 
 /** A pipeline may never mark its records, and a span keeps its record. Above these limits the oldest span ends. */

@@ -1,6 +1,6 @@
 /** The records of a consumer one by one, for `for await` and for Node streams. */
 import type { Platform } from '@millrace/platform';
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 import type { ConsumerRecord } from './consumer-record.js';
 import type { HandedOut } from './handed-out.js';
 import type { ProcessSpans } from './process-spans.js';

@@ -1,6 +1,6 @@
 /** The subscription of a consumer, with the retry topics of `run`. It tells the metadata and the group about each change. */
 import type { NetworkClient } from '@millrace/network-client';
-import type { ChangeSignal } from '@millrace/network-client/internal';
+import type { ChangeSignal } from '@millrace/network-client';
 import type { Assignment } from './assignment.js';
 import type { ConsumerSettings } from './consumer-options.js';
 import type { GroupMembership } from './group/group-membership.js';

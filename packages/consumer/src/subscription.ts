@@ -1,6 +1,6 @@
 /** What a consumer reads: topics by name, topics by pattern, or chosen partitions. */
-import { valueText } from '@millrace/config/internal/options';
-import { isRegExp } from '@millrace/platform/internal/value-kinds';
+import { valueText } from '@millrace/config/options';
+import { isRegExp } from '@millrace/platform/value-kinds';
 
 export interface TopicPattern {
   /**

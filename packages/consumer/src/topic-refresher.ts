@@ -1,10 +1,10 @@
 /** Keeps the metadata of the subscribed topics fresh, and looks again and again for topics that do not exist yet. */
 import type { NetworkClient, TopicPartition } from '@millrace/network-client';
-import { type ChangeSignal, pacedRefresh } from '@millrace/network-client/internal';
+import { type ChangeSignal, pacedRefresh } from '@millrace/network-client';
 import { NetworkError, TLS_FAILED } from '@millrace/platform';
-import { Backoff } from '@millrace/platform/internal/waiting';
-import { warn } from '@millrace/platform/internal/warnings';
-import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
+import { Backoff } from '@millrace/platform/waiting';
+import { warn } from '@millrace/platform/warnings';
+import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol/internal';
 import { isMissing } from './topic-ids.js';
 
 /** Apache Kafka reports a topic as unknown while it creates it automatically. */

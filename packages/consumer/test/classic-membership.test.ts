@@ -1,4 +1,7 @@
-import { heartbeat, joinGroup, leaveGroup, syncGroup } from '@millrace/network-client';
+import { heartbeatApi as heartbeat } from '@millrace/protocol/messages/heartbeat';
+import { joinGroupApi as joinGroup } from '@millrace/protocol/messages/join-group';
+import { leaveGroupApi as leaveGroup } from '@millrace/protocol/messages/leave-group';
+import { syncGroupApi as syncGroup } from '@millrace/protocol/messages/sync-group';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { expect, test } from 'vitest';

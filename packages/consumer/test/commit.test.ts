@@ -1,4 +1,4 @@
-import { joinGroup } from '@millrace/network-client';
+import { joinGroupApi as joinGroup } from '@millrace/protocol/messages/join-group';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';

@@ -1,5 +1,9 @@
 /** What a member of a classic group does after each response of its coordinator, as Kafka's own consumer does. */
-import { heartbeat, joinGroup, leaveGroup, syncGroup, type Api } from '@millrace/network-client';
+import { type Api } from '@millrace/network-client';
+import { heartbeatApi as heartbeat } from '@millrace/protocol/messages/heartbeat';
+import { joinGroupApi as joinGroup } from '@millrace/protocol/messages/join-group';
+import { leaveGroupApi as leaveGroup } from '@millrace/protocol/messages/leave-group';
+import { syncGroupApi as syncGroup } from '@millrace/protocol/messages/sync-group';
 import { ErrorCode } from '@millrace/protocol';
 import { offsetFetchApi } from '@millrace/protocol/messages/offset-fetch';
 import { expect, test } from 'vitest';

@@ -1,5 +1,5 @@
 import { inspect } from 'node:util';
-import { buildEndTransactionMarker, RecordBatchBuilder } from '@millrace/protocol';
+import { buildEndTransactionMarker, RecordBatchBuilder } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import { PolledRecords, type ConsumerRecord } from '../src/consumer-record.js';
 import { FetchedRecords } from '../src/fetched-records.js';

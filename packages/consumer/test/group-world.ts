@@ -1,5 +1,9 @@
 /** A consumer group of one member on a fake broker; the test decides what is assigned. */
-import { heartbeat, joinGroup, leaveGroup, syncGroup, type TopicPartition } from '@millrace/network-client';
+import { type TopicPartition } from '@millrace/network-client';
+import { heartbeatApi as heartbeat } from '@millrace/protocol/messages/heartbeat';
+import { joinGroupApi as joinGroup } from '@millrace/protocol/messages/join-group';
+import { leaveGroupApi as leaveGroup } from '@millrace/protocol/messages/leave-group';
+import { syncGroupApi as syncGroup } from '@millrace/protocol/messages/sync-group';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { RecordBatchBuilder } from '@millrace/protocol';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { optionsList, ownOptions } from '@millrace/network-client/internal';
+import { optionsList, ownOptions } from '@millrace/network-client';
 import { expect, test } from 'vitest';
 import { consumerOptionTable } from '../src/consumer-options.js';
-import { shareConsumerOptionTable, shareRunOptionTable } from '../src/index.js';
+import { shareConsumerOptionTable, shareRunOptionTable } from '../src/internal.js';
 import { runOptionTable } from '../src/run/run-options.js';
 
 const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');

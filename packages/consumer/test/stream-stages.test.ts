@@ -1,6 +1,6 @@
 /** When a record counts as processed in a pipeline with several stages. */
 import { PassThrough } from 'node:stream';
-import { recordOutputs } from '@millrace/network-client/internal';
+import { recordOutputs } from '@millrace/network-client';
 import { expect, test } from 'vitest';
 import type { Consumer, ConsumerOptions, ConsumerRecord } from '../src/index.js';
 import { consumerStream, type ConsumerStream } from '../src/node-streams.js';

@@ -1,6 +1,6 @@
 /** AlterPartitionReassignments (KIP-455, KIP-860): moves partitions to other brokers, or cancels that. Each partition stands alone. */
 import { type MetadataRecord, targetReplicationFactor, type TopicImage } from '@millrace/metadata';
-import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import type {
   AlterPartitionReassignmentsRequest,
   AlterPartitionReassignmentsRequestReassignablePartition,

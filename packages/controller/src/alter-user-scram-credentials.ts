@@ -7,7 +7,7 @@ import type {
   AlterUserScramCredentialsRequestScramCredentialUpsertion,
   AlterUserScramCredentialsResponse,
 } from '@millrace/protocol/messages/alter-user-scram-credentials';
-import { MAX_SCRAM_ITERATIONS, MIN_SCRAM_ITERATIONS, scramCredentialKeys, scramMechanismOf } from '@millrace/protocol/sasl';
+import { MAX_SCRAM_ITERATIONS, MIN_SCRAM_ITERATIONS, scramCredentialKeys, scramMechanismOf } from '@millrace/protocol/internal/sasl';
 import type { ControllerState } from './controller-state.js';
 import type { Decision } from './decision.js';
 import { isRefused, type Refused, refused } from './refused.js';

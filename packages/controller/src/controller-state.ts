@@ -1,6 +1,6 @@
 /** What decisions are made from: the working image, the settings of the controller, and the broker sessions. */
 import { type BrokerRegistration, ConfigResourceType, ELIGIBLE_LEADER_REPLICAS_FEATURE, type MetadataImage } from '@millrace/metadata';
-import { DirectoryId } from '@millrace/protocol';
+import { DirectoryId } from '@millrace/protocol/internal';
 import type { BrokerSessions } from './broker-sessions.js';
 import type { ControllerOptions } from './controller-options.js';
 

@@ -164,11 +164,6 @@ export class Controller implements ControllerState {
     this.#working = this.#uncommitted.at(-1) ?? this.#committed;
   }
 
-  /** @deprecated Use `revertLastBatch`. */
-  takeBack(): void {
-    this.revertLastBatch();
-  }
-
   /** Everything below the high watermark is committed. */
   commit(highWatermark: number): void {
     let count = 0;
@@ -272,11 +267,6 @@ export class Controller implements ControllerState {
   #holdElections(election: PeriodicElection): Decision<null> {
     const { records, response: mayNeedMore } = election === 'preferred' ? balanceLeaders(this) : electUncleanLeaders(this);
     return { records, events: [{ type: 'electionsHeld', election, isComplete: !mayNeedMore }], response: null };
-  }
-
-  /** @deprecated Use `runDueTask`. */
-  fenceStaleBroker(context: DecisionContext): Decision<number | null> {
-    return fenceStaleBroker(this, context);
   }
 
   /** The election has taken a part of the session already. If the node lives, its broker needs the other half to find this controller. */

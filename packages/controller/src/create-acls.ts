@@ -1,7 +1,15 @@
 /** CreateAcls: adds ACLs to the metadata log. An ACL that exists already is not added again. */
 import { type AccessControlEntry, metadataRecord, type MetadataRecord, metadataVersionName, supportsHostRanges } from '@millrace/metadata';
 import { isHostRange } from '@millrace/metadata/authorizer';
-import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_RESOURCE, ErrorCode } from '@millrace/protocol';
+import {
+  aclName,
+  AclOperation,
+  AclPatternType,
+  AclPermission,
+  AclResourceType,
+  CLUSTER_RESOURCE,
+  ErrorCode,
+} from '@millrace/protocol/internal';
 import type { CreateAclsRequest, CreateAclsRequestAclCreation, CreateAclsResponse } from '@millrace/protocol/messages/create-acls';
 import type { ControllerState } from './controller-state.js';
 import type { Decision, DecisionContext } from './decision.js';

@@ -1,6 +1,6 @@
 /** CreateTopics: each topic is created or refused independently. The records of all created topics form one batch. */
 import { ConfigResourceType, metadataRecord, type MetadataRecord, partitionRecord, type PartitionRegistration } from '@millrace/metadata';
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import type {
   CreateTopicsRequest,
   CreateTopicsRequestCreatableTopic,

@@ -7,7 +7,7 @@ import { ErrorCode } from '@millrace/protocol';
 import type { CreateDelegationTokenRequest, CreateDelegationTokenResponse } from '@millrace/protocol/messages/create-delegation-token';
 import type { ExpireDelegationTokenRequest, ExpireDelegationTokenResponse } from '@millrace/protocol/messages/expire-delegation-token';
 import type { RenewDelegationTokenRequest, RenewDelegationTokenResponse } from '@millrace/protocol/messages/renew-delegation-token';
-import { delegationTokenHmac, isDelegationTokenHmac } from '@millrace/protocol/sasl';
+import { delegationTokenHmac, isDelegationTokenHmac } from '@millrace/protocol/internal/sasl';
 import type { ControllerState } from './controller-state.js';
 import { type Decision, type DecisionContext, refusal } from './decision.js';
 

@@ -1,7 +1,7 @@
 /** DeleteAcls: deletes the ACLs that match filters. */
 import { metadataRecord } from '@millrace/metadata';
 import { type AclFilter, matchesAcl } from '@millrace/metadata/authorizer';
-import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import type {
   DeleteAclsRequest,
   DeleteAclsResponse,

@@ -1,6 +1,6 @@
 /** DeleteTopics, by name or by ID. */
 import { metadataRecord, type MetadataRecord } from '@millrace/metadata';
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import type {
   DeleteTopicsRequest,
   DeleteTopicsResponse,

@@ -1,6 +1,6 @@
 /** ElectLeaders (KIP-183, KIP-460), and the elections that the controller starts by itself. */
 import { type MetadataRecord, NO_LEADER, type PartitionRegistration, type TopicImage } from '@millrace/metadata';
-import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import type {
   ElectLeadersRequest,
   ElectLeadersResponse,

@@ -8,3 +8,15 @@ export { bootstrapRecords, type BootstrapOptions } from './bootstrap.js';
 export { checkTopicName } from './topic-name.js';
 export { isActive } from './controller-state.js';
 export { placeReplicas, type Placement, type PlacementRequest } from './replica-placement.js';
+export { hasOnlineDirectory } from './controller-state.js';
+export { aclFilterProblem } from './delete-acls.js';
+export { type LogEndReport, uncleanRecoveryFeature } from './unclean-recovery.js';
+export {
+  fastFailoverFeature,
+  noSigns,
+  type Observation,
+  observe,
+  PROBE_INTERVAL_MS,
+  type ProcessSigns,
+  verdictOn,
+} from './process-signs.js';

@@ -9,7 +9,7 @@ import {
   type FeatureRange,
   supportsDirectoryAssignment,
 } from '@millrace/metadata';
-import { ErrorCode, isReservedUuid } from '@millrace/protocol';
+import { ErrorCode, isReservedUuid } from '@millrace/protocol/internal';
 import type { BrokerRegistrationRequest, BrokerRegistrationResponse } from '@millrace/protocol/messages/broker-registration';
 import { type ControllerState, elrEnabled } from './controller-state.js';
 import { type Decision, type DecisionContext, refusal } from './decision.js';

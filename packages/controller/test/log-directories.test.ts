@@ -1,5 +1,5 @@
 import { metadataRecord } from '@millrace/metadata';
-import { DirectoryId, ErrorCode } from '@millrace/protocol';
+import { DirectoryId, ErrorCode } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import { Cluster, directoryOf } from './cluster.js';
 

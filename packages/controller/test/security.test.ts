@@ -1,5 +1,5 @@
-import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType, ErrorCode } from '@millrace/protocol';
-import { saltedPassword, ScramClient, ScramServer } from '@millrace/protocol/sasl';
+import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
+import { saltedPassword, ScramClient, ScramServer } from '@millrace/protocol/internal/sasl';
 import { describe, expect, test } from 'vitest';
 import { Cluster } from './cluster.js';
 

@@ -1,5 +1,5 @@
 import { metadataRecord } from '@millrace/metadata';
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import { describe, expect, test } from 'vitest';
 import { checkTopicName } from '../src/index.js';
 import { Cluster, config, directoryOf, typesOf } from './cluster.js';

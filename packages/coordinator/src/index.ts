@@ -51,4 +51,3 @@ export {
   type SharePartitionLimits,
 } from './share-partition/share-partition.js';
 export type { StateChange } from './share-partition/in-flight-ranges.js';
-export * from './deprecated.js';

@@ -1,5 +1,5 @@
 /** The records of `__consumer_offsets`. A key is an int16 type and a struct, a value is an int16 version and a struct. */
-import { type Decoded, Reader, Writer, ZERO_UUID } from '@millrace/protocol';
+import { type Decoded, Reader, Writer, ZERO_UUID } from '@millrace/protocol/internal';
 import { groupMetadataKey, type GroupMetadataValue, groupMetadataValue } from './generated/group-metadata.js';
 import { legacyOffsetCommitKey, legacyOffsetCommitValue } from './generated/legacy-offset-commit.js';
 import { decodeGroupRecord, encodeGroupRecord, type GroupRecord, groupRecordType } from './group-records.js';
@@ -29,8 +29,6 @@ export interface GroupMetadataRecord {
 export interface ForeignRecord {
   readonly type: 'foreign';
   readonly recordType: number;
-  /** @deprecated Always null: the records of every kind of group have types of their own. */
-  readonly groupId?: string | null;
   readonly keyBytes: Uint8Array;
   readonly valueBytes: Uint8Array | null;
 }
@@ -87,7 +85,7 @@ export function decodeCoordinatorRecord(keyBytes: Uint8Array, valueBytes: Uint8A
     default: {
       const type = groupRecordType(recordType);
       if (type !== undefined) return decodeGroupRecord(type, reader, valueBytes === null ? null : new Reader(valueBytes));
-      return { type: 'foreign', recordType, groupId: null, keyBytes, valueBytes };
+      return { type: 'foreign', recordType, keyBytes, valueBytes };
     }
   }
 }

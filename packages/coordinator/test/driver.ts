@@ -1,5 +1,5 @@
 import { brokerConfig, groupConfig, type Settings } from '@millrace/config';
-import { uuidFromBytes } from '@millrace/protocol';
+import { uuidFromBytes } from '@millrace/protocol/internal';
 import {
   type CoordinatorRecord,
   defaultGroupConfig,

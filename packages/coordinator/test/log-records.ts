@@ -1,4 +1,4 @@
-import { controlRecordType, type RecordReader } from '@millrace/protocol';
+import { controlRecordType, type RecordReader } from '@millrace/protocol/internal';
 
 export interface LogRecord {
   readonly offset: number;

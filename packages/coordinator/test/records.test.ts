@@ -1,4 +1,4 @@
-import { errors, MAX_REQUEST_ELEMENTS, ProtocolError, Writer } from '@millrace/protocol';
+import { errors, MAX_REQUEST_ELEMENTS, ProtocolError, Writer } from '@millrace/protocol/internal';
 import { consumerProtocolSubscription } from '@millrace/protocol/messages/consumer-protocol-subscription';
 import { expect, test } from 'vitest';
 import { groupMetadataValue } from '../src/generated/group-metadata.js';
@@ -80,7 +80,7 @@ test.each([0, 1, 2, 3, 4])('a group record of version %i restores the group', (v
 });
 
 test('keeps records of unknown types unchanged', () => {
-  const record = { type: 'foreign', recordType: 99, groupId: null, keyBytes: Uint8Array.of(0, 99, 1), valueBytes: bytes('?') } as const;
+  const record = { type: 'foreign', recordType: 99, keyBytes: Uint8Array.of(0, 99, 1), valueBytes: bytes('?') } as const;
   expect(decodeCoordinatorRecord(record.keyBytes, record.valueBytes)).toEqual(record);
   expect(encodeCoordinatorRecord(record)).toEqual({ key: record.keyBytes, value: record.valueBytes });
   const driver = new Driver();

@@ -1,6 +1,6 @@
 /** Decoded requests with defaults for the fields that a test does not set. */
 import type { Decoded } from '@millrace/protocol';
-import { Writer, ZERO_UUID } from '@millrace/protocol';
+import { Writer, ZERO_UUID } from '@millrace/protocol/internal';
 import { consumerProtocolSubscription } from '@millrace/protocol/messages/consumer-protocol-subscription';
 import type { HeartbeatRequest } from '@millrace/protocol/messages/heartbeat';
 import type { JoinGroupRequest } from '@millrace/protocol/messages/join-group';

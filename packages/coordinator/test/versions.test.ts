@@ -1,5 +1,5 @@
 /** Every response can be encoded in every version of its API: fields that a version does not have are left out. */
-import { type MessageCodec, Writer, ZERO_UUID } from '@millrace/protocol';
+import { type MessageCodec, Writer, ZERO_UUID } from '@millrace/protocol/internal';
 import { deleteGroupsResponse } from '@millrace/protocol/messages/delete-groups';
 import { describeGroupsResponse } from '@millrace/protocol/messages/describe-groups';
 import { heartbeatResponse } from '@millrace/protocol/messages/heartbeat';

@@ -8,12 +8,12 @@ import {
   reportedUnreachableControllers,
   requestCheck,
   UNREACHABLE_CONTROLLERS_ENTRY,
-} from '@millrace/config/internal';
+} from '@millrace/config';
 import { type Network, nodePlatform, nodeTimers, type Timers, type Tls } from '@millrace/platform';
 import type { ReportedFinding } from '@millrace/rules';
-import { type Arguments, type ClusterFacts, findingsOf, incomplete, isUp, missingVoters, named, valueOf } from '@millrace/rules/internal';
+import { type Arguments, type ClusterFacts, findingsOf, incomplete, isUp, missingVoters, named, valueOf } from '@millrace/rules';
 import { shellWord } from '@millrace/text';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { hangingTransactions, withOpenTransactions } from './hanging-transactions.js';
 import { within } from './limited-calls.js';
 import { type CertificateReading, readCertificates } from './read-certificates.js';

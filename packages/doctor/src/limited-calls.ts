@@ -1,7 +1,7 @@
 /** Calls of the admin client that give up on a dead broker sooner than the client would. */
 import type { Admin } from '@millrace/admin';
 import { NetworkError, type Timers } from '@millrace/platform';
-import { type Address, addressText } from '@millrace/text/internal/address';
+import { type Address, addressText } from '@millrace/text/address';
 
 type Call<T> = (signal: AbortSignal) => Promise<T>;
 

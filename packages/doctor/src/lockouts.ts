@@ -1,9 +1,9 @@
 /** Which changes of SCRAM credentials and ACLs would lock the nodes out of their own cluster. Every tool that makes such a change asks here. */
 import type { Acl, Admin } from '@millrace/admin';
-import { BROKER_USERS_ENTRY, type BrokerUsers, type NodeUser, reportedBrokerUsers } from '@millrace/config/internal';
+import { BROKER_USERS_ENTRY, type BrokerUsers, type NodeUser, reportedBrokerUsers } from '@millrace/config';
 import { type AccessControlEntry, ImmutableMap } from '@millrace/metadata';
 import { StandardAuthorizer } from '@millrace/metadata/authorizer';
-import { AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_RESOURCE } from '@millrace/protocol';
+import { AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_RESOURCE } from '@millrace/protocol/internal';
 
 /** A broker that has just died must not delay a change for long. */
 const TIMEOUT_MS = 5000;

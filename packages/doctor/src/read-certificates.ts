@@ -2,8 +2,8 @@
 import { parseListeners, parseProtocolMap } from '@millrace/config';
 import type { QuorumDescription } from '@millrace/admin';
 import { type Network, NetworkError, type PresentedCertificate, type Tls } from '@millrace/platform';
-import { type BrokerFacts, type CertificateFacts, isUp, valueOf } from '@millrace/rules/internal';
-import { addressText } from '@millrace/text/internal/address';
+import { type BrokerFacts, type CertificateFacts, isUp, valueOf } from '@millrace/rules';
+import { addressText } from '@millrace/text/address';
 
 interface TlsListener {
   readonly nodeId: number;

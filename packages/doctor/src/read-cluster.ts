@@ -5,10 +5,11 @@
 import type { Admin, ClusterDescription, ConfigEntry, LogDirDescription, QuorumDescription } from '@millrace/admin';
 import type { Machine } from '@millrace/balancer';
 import { type ClusterState, clusterState, MACHINES_ENTRY, machinesOf, reportedMachines } from '@millrace/balancer/internal';
-import { LOGIN_PROBLEMS_ENTRY, NODE_USERS_ENTRY, SLOWNESS_ENTRY, STRAY_DIRECTORIES_ENTRY } from '@millrace/config/internal';
+import { LOGIN_PROBLEMS_ENTRY, NODE_USERS_ENTRY } from '@millrace/config';
+import { SLOWNESS_ENTRY, STRAY_DIRECTORIES_ENTRY } from '@millrace/config/offset-ranges';
 import { NetworkError, type Timers, TLS_FAILED } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
-import { type BrokerFacts, type ClusterFacts, incomplete, liveReplicas, replicationOf, valueOf } from '@millrace/rules/internal';
+import { sleep } from '@millrace/platform/waiting';
+import { type BrokerFacts, type ClusterFacts, incomplete, liveReplicas, replicationOf, valueOf } from '@millrace/rules';
 import { unlessRefused, within } from './limited-calls.js';
 
 export interface ClusterReading extends Omit<ClusterFacts, 'nowMs' | 'certificates' | 'hangingTransactions' | 'canReach'> {

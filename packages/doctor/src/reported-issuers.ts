@@ -1,6 +1,6 @@
 /** Adds the CAs that the nodes report to the certificates that their handshakes have shown. */
-import type { LoginReport } from '@millrace/config/internal';
-import type { CertificateFacts } from '@millrace/rules/internal';
+import type { LoginReport } from '@millrace/config';
+import type { CertificateFacts } from '@millrace/rules';
 
 export function withReportedIssuers(presented: readonly CertificateFacts[], reports: readonly LoginReport[]): CertificateFacts[] {
   const certificates = presented.map((certificate) => ({ ...certificate, listeners: [...certificate.listeners] }));

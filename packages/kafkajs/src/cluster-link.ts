@@ -1,7 +1,7 @@
 /** The way from one producer, consumer or admin client to the cluster. Unlike our own clients, it can connect again after `disconnect`. */
 import type { AdminContext } from '@millrace/admin/internal';
 import { type BrokerAddress, clientSettings, type ClientSettings, NetworkClient, parseBootstrapServers } from '@millrace/network-client';
-import type { ConnectionHooks } from '@millrace/network-client/internal';
+import type { ConnectionHooks } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { amount, checkFilledList, checkName, MAX_INT32 } from './arguments.js';
 import { KafkaJSConnectionError, KafkaJSNonRetriableError } from './errors.js';

@@ -11,7 +11,7 @@ import {
   ensureValidBatch,
   nextBatchSize,
   updateCrc,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { CompressionTypes } from './constants.js';
 
 interface Codec {

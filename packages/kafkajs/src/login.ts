@@ -1,9 +1,9 @@
 /** Translates the option `sasl` into a mechanism for our connections. */
 import type { BrokerAddress, TokenLogin } from '@millrace/network-client';
-import { type Authenticator, authenticatorOf, callProvider, type SaslExchange, withTimeout } from '@millrace/network-client/internal';
+import { type Authenticator, authenticatorOf, callProvider, type SaslExchange, withTimeout } from '@millrace/network-client';
 import { NetworkError, type Platform } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
-import { SaslError } from '@millrace/protocol/sasl-clients';
+import { SaslError } from '@millrace/protocol/internal/sasl-clients';
 import { amount } from './arguments.js';
 import { KafkaJSSASLAuthenticationError } from './errors.js';
 import { translateAs, translateError } from './translate-error.js';

@@ -1,6 +1,6 @@
 /** Reports the requests of a client as events, and gives their failures the details that kafkajs has. */
 import type { BrokerConnection } from '@millrace/network-client';
-import type { ConnectionHooks, ObservedRequest } from '@millrace/network-client/internal';
+import type { ConnectionHooks, ObservedRequest } from '@millrace/network-client';
 import { type Clock, NetworkError } from '@millrace/platform';
 import { KafkaJSConnectionClosedError, KafkaJSRequestTimeoutError } from './errors.js';
 import type { Events } from './events.js';

@@ -1,5 +1,5 @@
 /** The option `retry`: a number of attempts with growing waits between them. */
-import type { RetryRule } from '@millrace/network-client/internal';
+import type { RetryRule } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { MAX_INT32, refuse } from './arguments.js';
 import { KafkaJSNumberOfRetriesExceeded } from './errors.js';

@@ -1,9 +1,9 @@
 /** Connections for the options `ssl` and `socketFactory`, which take the options and sockets of Node.js as they are. */
 import { isIP } from 'node:net';
 import { connect as connectTls, type ConnectionOptions } from 'node:tls';
-import { onAbort } from '@millrace/network-client/internal';
+import { onAbort } from '@millrace/network-client';
 import { type Connection, type ConnectOptions, type Network, NetworkError, type Platform } from '@millrace/platform';
-import { NodeConnection } from '@millrace/platform/internal';
+import { NodeConnection } from '@millrace/platform/node';
 import { KafkaJSConnectionError } from './errors.js';
 import { translateAs } from './translate-error.js';
 import type { ISocketFactory, KafkaConfig } from './types/client.js';

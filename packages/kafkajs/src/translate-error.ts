@@ -1,6 +1,6 @@
 /** Turns the errors of our clients into those that programs for kafkajs expect. */
 import { NetworkError } from '@millrace/platform';
-import { ErrorCode, errorMessage, errorName, isRetriable, KafkaError } from '@millrace/protocol';
+import { ErrorCode, errorMessage, errorName, isRetriable, KafkaError } from '@millrace/protocol/internal';
 import { KafkaJSConnectionError, KafkaJSNonRetriableError, KafkaJSProtocolError } from './errors.js';
 
 /** Kafka has renamed these since kafkajs took its names. */

@@ -1,7 +1,7 @@
 /** Creates certificates for development and tests. For production, use the authority of your organization. */
 import { generateKeyPairSync, randomBytes } from 'node:crypto';
 import { isIP } from 'node:net';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 import forge from 'node-forge';
 
 /** A private key and its certificate, in PEM. */

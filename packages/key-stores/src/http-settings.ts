@@ -1,5 +1,5 @@
 /** The settings for TLS, proxy and timeouts that each HTTP client of a server, connector or tool takes, with Confluent's names. */
-import { readProxyAndTimeouts, type ProxyAndTimeouts } from '@millrace/config/internal/proxy-and-timeouts';
+import { readProxyAndTimeouts, type ProxyAndTimeouts } from '@millrace/config/proxy-and-timeouts';
 import { KeyStoreError } from './key-store.js';
 import { readTls, tlsSettings, type ReadFile, type Tls } from './read-tls.js';
 

@@ -1,5 +1,5 @@
 /** `ssl.principal.mapping.rules`: the first rule that matches the name in a certificate makes the name of the principal. */
-import { JavaReplacement, translateJavaPattern } from '@millrace/config/internal';
+import { JavaReplacement, translateJavaPattern } from '@millrace/config/patterns';
 
 /** Returns null if no rule matches. Such a client must not connect. */
 export type PrincipalMapper = (distinguishedName: string) => string | null;

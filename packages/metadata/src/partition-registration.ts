@@ -1,5 +1,5 @@
 /** The state of a partition in the metadata, and how records change it. */
-import { type Decoded, DirectoryId } from '@millrace/protocol';
+import { type Decoded, DirectoryId } from '@millrace/protocol/internal';
 import type { PartitionChangeRecord, PartitionRecord } from './generated/index.js';
 
 /** No broker leads the partition. */

@@ -5,3 +5,5 @@ export { type MetricsServer, type MetricsServerOptions, startMetricsServer } fro
 export { type ExporterConfig, ExporterConfigError, readExporterConfig } from './jmx-exporter/exporter-config.js';
 export { JmxExporter } from './jmx-exporter/jmx-exporter.js';
 export { familyText, type MetricFamily } from './prometheus-text.js';
+export { listen, metricsReader } from './java-agent.js';
+export { mergeMetrics } from './merge-metrics.js';

@@ -4,7 +4,7 @@
  */
 import type { Platform } from '@millrace/platform';
 import { decodeText } from '@millrace/text/decode-text';
-import { addressText, withoutBrackets } from '@millrace/text/internal/address';
+import { addressText, withoutBrackets } from '@millrace/text/address';
 import { ExporterConfigError, readExporterConfig } from './jmx-exporter/exporter-config.js';
 import { JmxExporter } from './jmx-exporter/jmx-exporter.js';
 import { defaultRules } from './default-rules.js';

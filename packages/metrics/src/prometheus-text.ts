@@ -1,5 +1,5 @@
 /** Prometheus' text format, in the same order and notation as the Java client library writes it. */
-import { doubleText } from '@millrace/text/internal/java-numbers';
+import { doubleText } from '@millrace/text/java-numbers';
 
 export interface MetricFamily {
   /** Without the suffix `_total` of counters. */

@@ -1,6 +1,6 @@
 /** The metrics of this process as MBeans. */
 import type { Metrics } from '@millrace/platform';
-import { doubleText } from '@millrace/text/internal/java-numbers';
+import { doubleText } from '@millrace/text/java-numbers';
 import type { MBean, MBeanAttribute } from './mbean.js';
 
 export function registryBeans(metrics: Metrics, onProblem: (problem: string) => void = () => {}): MBean[] {

@@ -1,6 +1,6 @@
 /** Compares with the Java agent beside Apache's broker, line by line. `record/compare-agent.ts` wrote the data. */
 import { readdirSync, readFileSync } from 'node:fs';
-import { doubleText } from '@millrace/text/internal/java-numbers';
+import { doubleText } from '@millrace/text/java-numbers';
 import { expect, test } from 'vitest';
 import { data, exportedLines, kafkaLines, readCompressed } from './record/apache-beans.js';
 

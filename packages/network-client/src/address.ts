@@ -1,7 +1,7 @@
 /** Addresses of brokers: `host:port` lists from settings, nodes from metadata, and the map that leads through a tunnel. */
-import { valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/options';
 import type { ConnectOptions, Network, Platform } from '@millrace/platform';
-import { addressText, remoteAddressOf } from '@millrace/text/internal/address';
+import { addressText, remoteAddressOf } from '@millrace/text/address';
 
 export interface BrokerAddress {
   readonly host: string;

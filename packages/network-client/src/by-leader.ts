@@ -1,5 +1,5 @@
 /** Groups partitions by the broker that leads them. */
-import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
+import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol/internal';
 import type { ClusterView } from './cluster-view.js';
 import { partitionText, type TopicPartition } from './topic-partition.js';
 

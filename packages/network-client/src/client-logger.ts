@@ -1,5 +1,5 @@
 /** The `logger` and `logLevel` options: any logger with four methods becomes the platform's. */
-import { valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/options';
 import { isError, type LogFields, type Logger, type LogLevel } from '@millrace/platform';
 
 /** Where a client writes its log. `console` is one, and so is a logger of pino or Fastify. */

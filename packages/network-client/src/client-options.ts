@@ -1,12 +1,5 @@
 /** Options that every client takes: where the cluster is, how long things may take, and the outside world. */
-import {
-  booleanOption,
-  checkSupported,
-  numberOption,
-  valueText,
-  type OptionRow,
-  type OptionTable,
-} from '@millrace/config/internal/options';
+import { booleanOption, checkSupported, numberOption, valueText, type OptionRow, type OptionTable } from '@millrace/config/options';
 import { GATEWAY_BOOTSTRAP, gatewayNetwork, type LogLevel, type Platform } from '@millrace/platform';
 import { runtime } from '#runtime';
 import { parseBootstrapServers, withAddressMap, type BrokerAddress } from './address.js';
@@ -21,7 +14,7 @@ export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SS
 
 const protocols: readonly SecurityProtocol[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
 
-/** Defaults and meanings are in `clientOptionTable`. */
+/** Defaults and meanings are in docs/reference/client-options.md. */
 export interface ClientOptions {
   /** `host:port`, several separated by commas or as a list. */
   bootstrapServers?: string | readonly string[] | undefined;
@@ -81,8 +74,6 @@ export interface ControllerOptions {
 export interface ClientSettings {
   /** The nodes are controllers. */
   usesControllers: boolean;
-  /** @deprecated Use `usesControllers`. */
-  asksControllers?: boolean;
   bootstrap: readonly BrokerAddress[];
   clientId: string;
   sasl: SaslOptions | null;
@@ -248,7 +239,6 @@ export function clientSettings(options: ClientOptions & ControllerOptions, defau
     throw new RangeError('connectionsMaxIdleMs=0: expected at least 1, or -1 to keep idle connections');
   return {
     usesControllers: bootstrapControllers !== undefined,
-    asksControllers: bootstrapControllers !== undefined,
     bootstrap: servers === undefined ? [GATEWAY_BOOTSTRAP] : parseBootstrapServers(servers),
     clientId,
     sasl: loginOf(options),

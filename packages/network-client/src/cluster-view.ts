@@ -1,6 +1,6 @@
 /** An immutable view of the cluster from Metadata responses. The leader of a partition never goes back to an earlier epoch. */
 import type { Decoded } from '@millrace/protocol';
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import type { MetadataResponse } from '@millrace/protocol/messages/metadata';
 import type { BrokerNode } from './address.js';
 

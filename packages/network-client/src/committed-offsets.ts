@@ -1,6 +1,6 @@
 /** Reads and writes the committed offsets of a group. */
-import { checkedNumber, valueText } from '@millrace/config/internal/options';
-import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
+import { checkedNumber, valueText } from '@millrace/config/options';
+import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { offsetCommitApi, type OffsetCommitRequest, type OffsetCommitResponse } from '@millrace/protocol/messages/offset-commit';
 import { offsetFetchApi, type OffsetFetchRequest } from '@millrace/protocol/messages/offset-fetch';
 import { ZERO_TOPIC_ID } from './cluster-view.js';

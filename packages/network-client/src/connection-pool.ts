@@ -3,7 +3,7 @@
  * other, so a request that may wait there (Fetch, JoinGroup, Produce) gets a channel of its own. After a failure the next attempt waits.
  */
 import { NetworkError, type LogFields } from '@millrace/platform';
-import { Backoff, sleep, backoffMs } from '@millrace/platform/internal/waiting';
+import { Backoff, sleep, backoffMs } from '@millrace/platform/waiting';
 import type { KafkaError } from '@millrace/protocol';
 import { addressText, type BrokerAddress, type BrokerNode } from './address.js';
 import type { BrokerConnection, ConnectionSettings } from './broker-connection.js';

@@ -1,5 +1,5 @@
 /** Finds the broker that coordinates a group or a transactional ID (FindCoordinator), and caches it until `forget`. */
-import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
+import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
 import { metadataApi } from '@millrace/protocol/messages/metadata';
 import type { BrokerNode } from './address.js';

@@ -3,7 +3,7 @@
  * a retry, and it keeps naming itself as the coordinator. Only another broker knows that the cluster has replaced it.
  */
 import type { Clock } from '@millrace/platform';
-import { ErrorCode, isRetriable } from '@millrace/protocol';
+import { ErrorCode, isRetriable } from '@millrace/protocol/internal';
 
 /** A healthy coordinator finishes the previous transaction, and a failover reaches all brokers, in less time. */
 export const DOUBT_AFTER_MS = 2_000;

@@ -3,9 +3,9 @@
  * belong to the protocol type: consumers use them to assign partitions, schema registries to elect a leader.
  */
 import { NetworkError, type Timer } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { sleep } from '@millrace/platform/internal/waiting';
-import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
+import { logFailure } from '@millrace/platform/log-failure';
+import { sleep } from '@millrace/platform/waiting';
+import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { heartbeatApi } from '@millrace/protocol/messages/heartbeat';
 import { joinGroupApi, type JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import { leaveGroupApi } from '@millrace/protocol/messages/leave-group';

@@ -1,5 +1,5 @@
 /** The health call of all clients, for probes of readiness. */
-import { checkedNumber, checkOptionNames } from '@millrace/config/internal/options';
+import { checkedNumber, checkOptionNames } from '@millrace/config/options';
 import type { NetworkClient } from './network-client.js';
 import { abortable, checkSignal, type SignalOptions } from './signals.js';
 

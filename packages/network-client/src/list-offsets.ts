@@ -1,5 +1,5 @@
 /** Looks up offsets by timestamp at the leaders of the partitions (ListOffsets). */
-import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
+import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { listOffsetsApi, type ListOffsetsRequest, type ListOffsetsResponse } from '@millrace/protocol/messages/list-offsets';
 import { byLeader } from './by-leader.js';
 import { isRetriableFailure } from './retry.js';
@@ -42,8 +42,6 @@ export interface ListOffsetsOptions {
   readCommitted?: boolean;
   /** Called for each offset when it comes, even if another partition is still missing or fails. */
   onResponse?: (response: OffsetResponse) => void;
-  /** @deprecated Use `onResponse`. */
-  onAnswer?: (response: OffsetResponse) => void;
 }
 
 /** Returns the offsets in the order of the questions. @throws KafkaError naming the partition, NetworkError */
@@ -78,7 +76,7 @@ async function lookUpRound(
       const failures = await sendToLeaders(client, [...open.values()], options, (response) => {
         if (!open.delete(partitionKey(response.topic, response.partition))) return;
         found.push(response);
-        (options.onResponse ?? options.onAnswer)?.(response);
+        options.onResponse?.(response);
       });
       const last = failures.find((failure) => !isRetriableFailure(failure)) ?? failures[0];
       if (last !== undefined) throw last;

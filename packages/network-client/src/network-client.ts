@@ -1,7 +1,7 @@
 /** Sends requests to the right broker of a cluster: connections, metadata, coordinators and retries. */
 import { NetworkError, type Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { Backoff } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { Backoff } from '@millrace/platform/waiting';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import { addressText, type BrokerNode } from './address.js';
 import type { Api } from './api.js';

@@ -1,9 +1,9 @@
 /** The tokens of OAUTHBEARER logins: fetches them from an OAuth provider (KIP-768, KIP-1139, KIP-1258), or makes unsigned ones for tests. */
 import { httpClient, NetworkError, type HttpClient, type HttpOptions, type Platform } from '@millrace/platform';
-import { requestLimitMs } from '@millrace/platform/internal/request-limit';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
-import { fromBase64, toBase64, toBase64Url } from '@millrace/protocol';
-import { SaslError } from '@millrace/protocol/sasl-clients';
+import { requestLimitMs } from '@millrace/platform/request-limit';
+import { backoffMs, sleep } from '@millrace/platform/waiting';
+import { fromBase64, toBase64, toBase64Url } from '@millrace/protocol/internal';
+import { SaslError } from '@millrace/protocol/internal/sasl-clients';
 import { decodeText } from '@millrace/text/decode-text';
 import type { SignJWT } from 'jose';
 import { runtime } from '#runtime';

@@ -1,5 +1,5 @@
 /** Connects to a broker, agrees on versions with it (KIP-35, KIP-511), and logs in. */
-import { MILLRACE_VERSION } from '@millrace/config/internal/version';
+import { MILLRACE_VERSION } from '@millrace/config/version';
 import { NetworkError, type Connection } from '@millrace/platform';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import { apiVersionsApi, type ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';

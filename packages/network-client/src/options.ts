@@ -13,5 +13,5 @@ export {
   optionsMarkdown,
   similarOption,
   valueText,
-} from '@millrace/config/internal/options';
-export { isDate, isPromise, isRegExp } from '@millrace/platform/internal/value-kinds';
+} from '@millrace/config/options';
+export { isDate, isPromise, isRegExp } from '@millrace/platform/value-kinds';

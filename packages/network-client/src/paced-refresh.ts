@@ -1,5 +1,5 @@
 /** Requests metadata in the background, one request at a time and with a pause after each, however often it is started. */
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import type { NetworkClient } from './network-client.js';
 
 interface RefreshOwner {

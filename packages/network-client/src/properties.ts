@@ -1,6 +1,6 @@
 /** Translates Kafka's client properties into options, for the tools, Connect and the registry. The clients themselves never load this. */
 import { clientLogin, type Settings } from '@millrace/config';
-import { dotted, type OptionRow } from '@millrace/config/internal/options';
+import { dotted, type OptionRow } from '@millrace/config/options';
 import type { ClientOptions, SecurityProtocol } from './client-options.js';
 import { sslOptionsOf } from './ssl-options.js';
 

@@ -1,6 +1,6 @@
 /** Which failures are worth a retry, and the one loop that retries requests. */
 import { NetworkError, type Platform, TLS_FAILED } from '@millrace/platform';
-import { isRetriable, KafkaError } from '@millrace/protocol';
+import { isRetriable, KafkaError } from '@millrace/protocol/internal';
 import { ChangeSignal } from './waits.js';
 
 /** True for a broken or refused connection, unless TLS refused it, and for the errors that Kafka calls retriable. */

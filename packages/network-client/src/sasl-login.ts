@@ -1,11 +1,18 @@
 /** Logs in on a connection (KIP-43, KIP-152), and again before the session ends (KIP-368). */
-import { valueText } from '@millrace/config/internal/options';
-import { checkHttpOptions } from '@millrace/config/internal/http-options';
+import { valueText } from '@millrace/config/options';
+import { checkHttpOptions } from '@millrace/config/http-options';
 import { httpClient, NetworkError, type Platform } from '@millrace/platform';
-import { ErrorCode, KafkaError, toBase64Url } from '@millrace/protocol';
+import { ErrorCode, KafkaError, toBase64Url } from '@millrace/protocol/internal';
 import { saslAuthenticateApi } from '@millrace/protocol/messages/sasl-authenticate';
 import { saslHandshakeApi } from '@millrace/protocol/messages/sasl-handshake';
-import { OAuthBearerClient, type pbkdf2, PlainClient, type SaslClient, SaslError, ScramClient } from '@millrace/protocol/sasl-clients';
+import {
+  OAuthBearerClient,
+  type pbkdf2,
+  PlainClient,
+  type SaslClient,
+  SaslError,
+  ScramClient,
+} from '@millrace/protocol/internal/sasl-clients';
 import { runtime } from '#runtime';
 import type { BrokerConnection } from './broker-connection.js';
 import { type OAuthLogin, type Token, TokenSource, type UnsecuredLogin } from './oauth-tokens.js';

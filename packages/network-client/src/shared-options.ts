@@ -1,5 +1,5 @@
 /** One object of options may serve a producer, a consumer and an admin client. Each takes its own, and leaves those of the others. */
-import { checkOptions, checkSupported, type OptionTable } from '@millrace/config/internal/options';
+import { checkOptions, checkSupported, type OptionTable } from '@millrace/config/options';
 
 type ClientKind = 'producer' | 'consumer' | 'shareConsumer' | 'admin';
 

@@ -1,5 +1,5 @@
 /** Calls that wait take an AbortSignal, and reject with its reason when it is aborted. */
-import { checkOptionNames, valueText } from '@millrace/config/internal/options';
+import { checkOptionNames, valueText } from '@millrace/config/options';
 
 export interface SignalOptions {
   /** Ends the wait: the call rejects with the reason of the signal. */

@@ -3,7 +3,7 @@
  * wait for `requestTimeoutMs` although other brokers have long taken over. Silence alone ends nothing: the broker may only be slow.
  */
 import { NetworkError, type Timer } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import { ErrorCode } from '@millrace/protocol';
 import { metadataApi } from '@millrace/protocol/messages/metadata';
 import { addressText, type BrokerNode } from './address.js';

@@ -1,5 +1,5 @@
 /** TLS of a client: Kafka's `ssl.*` settings as options, and connections that use them. */
-import { checkOptionNames, refuseKafkajsOptions, valueText } from '@millrace/config/internal/options';
+import { checkOptionNames, refuseKafkajsOptions, valueText } from '@millrace/config/options';
 import { NetworkError, TLS_FAILED, type Network, type Platform, type Tls } from '@millrace/platform';
 import { runtime } from '#runtime';
 

@@ -3,8 +3,8 @@
  * metrics and the interval. Brokers without a receiver do not announce the APIs, and then nothing is sent.
  */
 import type { MetricSample, Timer } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { codecById, ensureCodec, ErrorCode, KafkaError, ZERO_UUID, type Decoded } from '@millrace/protocol';
+import { logFailure } from '@millrace/platform/log-failure';
+import { codecById, ensureCodec, ErrorCode, KafkaError, ZERO_UUID, type Decoded } from '@millrace/protocol/internal';
 import {
   getTelemetrySubscriptionsApi,
   type GetTelemetrySubscriptionsResponse,

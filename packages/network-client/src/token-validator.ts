@@ -1,13 +1,13 @@
 /** Checks tokens for the broker and the registry: signed ones with the public keys of their issuer (KIP-768), or unsigned ones for development. */
 import { fileURLToPath } from 'node:url';
 import type { SignedTokenRules, TokenRules, UnsecuredTokenRules } from '@millrace/config';
-import { readPrefixedHttpSettings, type HttpSettings } from '@millrace/key-stores/internal/http-settings';
+import { readPrefixedHttpSettings, type HttpSettings } from '@millrace/key-stores/http-settings';
 import { httpClient, type HttpClient, type Platform } from '@millrace/platform';
-import { fetchAfterLookup } from '@millrace/platform/internal';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { requestLimitMs } from '@millrace/platform/internal/request-limit';
-import { backoffMs } from '@millrace/platform/internal/waiting';
-import { type AcceptedToken, TokenRefused } from '@millrace/protocol/sasl';
+import { fetchAfterLookup } from '@millrace/platform/node';
+import { logFailure } from '@millrace/platform/log-failure';
+import { requestLimitMs } from '@millrace/platform/request-limit';
+import { backoffMs } from '@millrace/platform/waiting';
+import { type AcceptedToken, TokenRefused } from '@millrace/protocol/internal/sasl';
 import { decodeText } from '@millrace/text/decode-text';
 import { createLocalJWKSet, errors, type JSONWebKeySet, type JWTPayload, jwtVerify, type JWTVerifyGetKey, UnsecuredJWT } from 'jose';
 

@@ -1,5 +1,5 @@
 /** A partition of a topic, its text forms, grouping by topic, and checks of those that applications pass. */
-import { checkedNumber, valueText } from '@millrace/config/internal/options';
+import { checkedNumber, valueText } from '@millrace/config/options';
 
 export interface TopicPartition {
   readonly topic: string;

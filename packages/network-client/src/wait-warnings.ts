@@ -1,7 +1,7 @@
 /** Logs what a client waits for. Its retries hide these failures from the program, so without a line a stall would look like an idle client. */
 import { NetworkError } from '@millrace/platform';
-import { WarningLimit } from '@millrace/platform/internal/warnings';
-import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { WarningLimit } from '@millrace/platform/warnings';
+import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import type { EventEmitter } from './client-events.js';
 import type { ClientSettings } from './client-options.js';
 

@@ -1,6 +1,6 @@
 /** How the clients wait for a change, and for a promise with a timeout. */
 import type { Timers } from '@millrace/platform';
-import { withTimeout } from '@millrace/platform/internal/waiting';
+import { withTimeout } from '@millrace/platform/waiting';
 import { runtime } from '#runtime';
 import { abortable, onAbort } from './signals.js';
 

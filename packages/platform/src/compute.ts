@@ -4,9 +4,9 @@ import type { Timers } from './timers.js';
 export interface Compute {
   /**
    * Returns what the task returns for `input`, which must not change until then. Rejects if the task throws. An error from
-   * another thread has only its message. A string is the name of a task of the deprecated `registerTask`.
+   * another thread has only its message.
    */
-  run<I, O>(task: Task<I, O> | string, input: I): Promise<O>;
+  run<I, O>(task: Task<I, O>, input: I): Promise<O>;
 }
 
 /** A function of plain data without state. */

@@ -25,5 +25,4 @@ export { nodeNetwork, type NodeNetworkOptions } from './node/node-network.js';
 export { nodeCompute } from './node/node-compute.js';
 export { nodeClock, nodePlatform, nodeRandom, shareMetrics, type NodePlatformOptions } from './node/node-platform.js';
 export { nodeTimers } from './node/node-timers.js';
-export { registerTask, writeHighWaterBytes } from './deprecated.js';
 export { shareNameLookups } from './node/name-lookups.js';

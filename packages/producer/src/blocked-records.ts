@@ -3,8 +3,8 @@
  * They wait in queues, so that records of a partition keep their order.
  */
 import { partitionKey, partitionText, type NetworkClient } from '@millrace/network-client';
-import { onAbort, TimeSlice } from '@millrace/network-client/internal';
-import { ErrorCode, errorMessage, isRetriable, KafkaError } from '@millrace/protocol';
+import { onAbort, TimeSlice } from '@millrace/network-client';
+import { ErrorCode, errorMessage, isRetriable, KafkaError } from '@millrace/protocol/internal';
 import type { ProducerBatch } from './producer-batch.js';
 import type { ProducerMetrics } from './producer-metrics.js';
 import type { ProducerRecord } from './producer-record.js';

@@ -1,7 +1,7 @@
 /** Warns of members of records that are not sent, such as a misspelt `header`. They are no error, because programs pass objects with more. */
-import { similarOption, valueText } from '@millrace/config/internal/options';
+import { similarOption, valueText } from '@millrace/config/options';
 import type { Logger } from '@millrace/platform';
-import { hasWarned, warn } from '@millrace/platform/internal/warnings';
+import { hasWarned, warn } from '@millrace/platform/warnings';
 
 /** The number of names that a stream remembers, and their length. Further ones get no warning. */
 const MAX_NAMES = 32;

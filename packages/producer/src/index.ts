@@ -1,6 +1,6 @@
 /** A Kafka producer; see README.md. */
 export { Producer } from './producer.js';
-export { producerOptionTable, type ProducerOptions } from './producer-options.js';
+export type { ProducerOptions } from './producer-options.js';
 export type { Data, ProducerRecord, RecordHeaders, RecordMetadata, TopicRecord } from './producer-record.js';
 export { Transaction, type OffsetSource } from './transaction.js';
 export { TransactionError } from './transaction-error.js';
@@ -11,4 +11,4 @@ export { ErrorCode, KafkaError, NetworkError } from '@millrace/network-client';
 export type { Health, HealthOptions, SignalOptions } from '@millrace/network-client';
 export type { ClientEvent, ClientEvents, ClientLogger, ClientOptions, LogLevel, OffsetToCommit } from '@millrace/network-client';
 export { bytes, json, SerdeError, text, type Serde, type Serializer } from '@millrace/serialization';
-export { silenceWarnings, type WarningCode } from '@millrace/platform/internal/warnings';
+export { silenceWarnings, type WarningCode } from '@millrace/platform/warnings';

@@ -3,3 +3,4 @@ export type { ProducerBatch } from './producer-batch.js';
 export { ProducerCore } from './producer-core.js';
 export { producerSettings } from './producer-options.js';
 export { encoderWith, keyBytes, valueBytes } from './text-bytes.js';
+export { producerOptionTable } from './producer-options.js';

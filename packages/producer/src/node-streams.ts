@@ -1,8 +1,8 @@
 /** A producer as a stream of Node.js. This is an entry of its own, so that the package still runs in browsers. */
 import { AsyncResource } from 'node:async_hooks';
 import { Writable, type WritableOptions } from 'node:stream';
-import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/internal/options';
-import { checkSignal, type RecordOutputs, recordOutputs, recordScopes, TimeSlice } from '@millrace/network-client/internal';
+import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/options';
+import { checkSignal, type RecordOutputs, recordOutputs, recordScopes, TimeSlice } from '@millrace/network-client';
 import { nodeClock, nodeTimers } from '@millrace/platform';
 import { copyMisspelt } from './ignored-members.js';
 import type { ProducerRecord, RecordMetadata } from './producer-record.js';

@@ -1,8 +1,8 @@
 /** Calls `onError`, and lets `flush` and `close` wait for the promises that it returns, also if it calls them itself. */
-import { CallContext, ChangeSignal, RunningCalls } from '@millrace/network-client/internal';
+import { CallContext, ChangeSignal, RunningCalls } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { isPromise } from '@millrace/platform/internal/value-kinds';
-import { warn } from '@millrace/platform/internal/warnings';
+import { isPromise } from '@millrace/platform/value-kinds';
+import { warn } from '@millrace/platform/warnings';
 
 export interface OnErrorCall {
   /** How many calls in a row have sent these records to the closed producer. */

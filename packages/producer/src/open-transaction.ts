@@ -3,7 +3,7 @@
  * comes to `fail`: a transaction that lacks a record can only be aborted.
  */
 import type { OffsetToCommit } from '@millrace/network-client';
-import { ErrorCode, isRetriable, KafkaError } from '@millrace/protocol';
+import { ErrorCode, isRetriable, KafkaError } from '@millrace/protocol/internal';
 import type { PartitionQueue } from './partition-queue.js';
 import { abortable, contentFailure, coordinatorFailure, fatal, TransactionError } from './transaction-error.js';
 import type { ConsumerGroupMetadata, TransactionRequests } from './transaction-requests.js';

@@ -3,7 +3,7 @@
  * A batch gets its sequence when it is first sent and keeps it for retries, so that the broker recognizes a duplicate. This class
  * decides which batch may be sent next; the sender sends it.
  */
-import { incrementSequence } from '@millrace/protocol';
+import { incrementSequence } from '@millrace/protocol/internal';
 import type { ProducerBatch } from './producer-batch.js';
 import type { ProducerIdentity } from './producer-identity.js';
 

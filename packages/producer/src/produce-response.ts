@@ -1,5 +1,5 @@
 /** What the error code of a partition in a Produce response means for its batch. */
-import { ErrorCode, isRetriable } from '@millrace/protocol';
+import { ErrorCode, isRetriable } from '@millrace/protocol/internal';
 import type { ProducerIdentity } from './producer-identity.js';
 
 export type BatchOutcome =

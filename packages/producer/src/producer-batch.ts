@@ -7,7 +7,7 @@ import {
   writeInt64,
   type RecordBatchOptions,
   type RecordHeader,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { NativePromises } from './native-promises.js';
 import type { ProducerRecord, RecordMetadata } from './producer-record.js';
 

@@ -1,7 +1,7 @@
 /** The producer under our own API and that of kafkajs: the order of calls, the queues, the sender, and the life cycle of transactions. */
 import type { ClusterView, NetworkClient } from '@millrace/network-client';
-import { abortable, isError } from '@millrace/network-client/internal';
-import { ensureCodec, ErrorCode } from '@millrace/protocol';
+import { abortable, isError } from '@millrace/network-client';
+import { ensureCodec, ErrorCode } from '@millrace/protocol/internal';
 import { BlockedRecords } from './blocked-records.js';
 import { OpenTransaction } from './open-transaction.js';
 import type { ProducerBatch } from './producer-batch.js';

@@ -4,7 +4,7 @@
  * only the transaction coordinator raises it, between transactions.
  */
 import type { NetworkClient } from '@millrace/network-client';
-import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
+import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol/internal';
 import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
 
 const MAX_EPOCH = 32_767;

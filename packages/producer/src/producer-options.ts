@@ -1,7 +1,7 @@
 /** The options of a producer. Names and defaults are Kafka's, in camelCase. */
-import { booleanOption, checkedNumber, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
+import { booleanOption, checkedNumber, numberOption, valueText, type OptionTable } from '@millrace/config/options';
 import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
-import { checkSharedOptions } from '@millrace/network-client/internal';
+import { checkSharedOptions } from '@millrace/network-client';
 import type { CodecName } from '@millrace/protocol';
 import type { Serde, Serializer } from '@millrace/serialization';
 import { REMEMBERED_BATCHES } from './partition-queue.js';

@@ -1,5 +1,5 @@
 /** The producer: takes records, and resolves when brokers have acknowledged them. */
-import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/internal/options';
+import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/options';
 import {
   ClientMetrics,
   clientSettings,
@@ -11,9 +11,9 @@ import {
   type SignalOptions,
   type TracedRecord,
 } from '@millrace/network-client';
-import { abortable, checkHealth, checkSignal, isTopicMissing, onAbort, serialized, signalOf } from '@millrace/network-client/internal';
-import { warn } from '@millrace/platform/internal/warnings';
-import { BATCH_HEADER_BYTES, codecByName, encodeRecordSize, ErrorCode, KafkaError, partitionForKey } from '@millrace/protocol';
+import { abortable, checkHealth, checkSignal, isTopicMissing, onAbort, serialized, signalOf } from '@millrace/network-client';
+import { warn } from '@millrace/platform/warnings';
+import { BATCH_HEADER_BYTES, codecByName, encodeRecordSize, ErrorCode, KafkaError, partitionForKey } from '@millrace/protocol/internal';
 import type { BlockedRecords } from './blocked-records.js';
 import { IgnoredMembers } from './ignored-members.js';
 import type { OpenTransaction } from './open-transaction.js';

@@ -1,6 +1,6 @@
 /** Collects records in batches per partition, within `bufferMemory`. A record is encoded only once, into the bytes that are sent. */
 import type { Clock, Random } from '@millrace/platform';
-import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millrace/protocol/internal';
 import { BatchSizes, type SizeSettings } from './batch-sizes.js';
 import { PartitionQueue } from './partition-queue.js';
 import { StickyPartition } from './partitioner.js';

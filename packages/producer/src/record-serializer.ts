@@ -1,6 +1,6 @@
 /** Turns the keys and values of records into bytes, with the serializers that the producer was given. */
-import { serialized } from '@millrace/network-client/internal';
-import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { serialized } from '@millrace/network-client';
+import { isPromise } from '@millrace/platform/value-kinds';
 import type { Serde, Serializer } from '@millrace/serialization';
 import { ensureData, headerEntries, isHeaderMap, type Data, type ProducerRecord } from './producer-record.js';
 

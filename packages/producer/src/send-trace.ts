@@ -1,6 +1,6 @@
 /** Shows a record that is being sent to the option `instrumentation` and to the tracing channel. */
 import type { NetworkClient, TracedRecord } from '@millrace/network-client';
-import { TraceChannel } from '@millrace/network-client/internal';
+import { TraceChannel } from '@millrace/network-client';
 import { headerEntries, type Data, type ProducerRecord, type RecordHeaders } from './producer-record.js';
 
 const channel = new TraceChannel('send');

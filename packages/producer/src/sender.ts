@@ -9,10 +9,10 @@ import {
   type BrokerNode,
   type NetworkClient,
 } from '@millrace/network-client';
-import { DOUBT_AFTER_MS, pacedRefresh } from '@millrace/network-client/internal';
+import { DOUBT_AFTER_MS, pacedRefresh } from '@millrace/network-client';
 import type { Timer } from '@millrace/platform';
-import { warn, WarningLimit } from '@millrace/platform/internal/warnings';
-import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
+import { warn, WarningLimit } from '@millrace/platform/warnings';
+import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { produceApi, type ProduceResponse } from '@millrace/protocol/messages/produce';
 import type { ResponseTimes } from './batch-sizes.js';
 import { Compressor } from './compressor.js';

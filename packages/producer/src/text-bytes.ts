@@ -1,5 +1,5 @@
 /** Encodes texts into reused memory until they are in a batch: new memory for each takes longer than all else that `send` does. */
-import { textWriter } from '@millrace/network-client/internal';
+import { textWriter } from '@millrace/network-client';
 import type { RecordHeader } from '@millrace/protocol';
 import { headerEntries, type Data, type RecordHeaders } from './producer-record.js';
 

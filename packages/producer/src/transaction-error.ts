@@ -1,5 +1,5 @@
 /** Failures of transactions, sorted as Kafka's TransactionManager does: some end the transaction, others end the producer. */
-import { ErrorCode, isRetriable, KafkaError } from '@millrace/protocol';
+import { ErrorCode, isRetriable, KafkaError } from '@millrace/protocol/internal';
 
 /** Why a transaction failed. Its `code` and `name` are Kafka's. */
 export class TransactionError extends KafkaError {

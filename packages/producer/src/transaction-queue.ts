@@ -1,7 +1,7 @@
 /** A producer has one transaction at a time, so concurrent calls of `producer.transaction` take turns, in the order of the calls. */
-import { abortable, withTimeout } from '@millrace/network-client/internal';
+import { abortable, withTimeout } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 
 /** A nested call waits for itself. Only an asynchronous context could tell, and that slows down all promises, so a long wait is logged. */

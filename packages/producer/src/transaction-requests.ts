@@ -15,9 +15,9 @@ import {
   type TopicPartition,
   type Versioned,
 } from '@millrace/network-client';
-import { CommitTopics } from '@millrace/network-client/internal';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
-import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol';
+import { CommitTopics } from '@millrace/network-client';
+import { backoffMs, sleep } from '@millrace/platform/waiting';
+import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { addOffsetsToTxnApi } from '@millrace/protocol/messages/add-offsets-to-txn';
 import { addPartitionsToTxnApi, type AddPartitionsToTxnRequest } from '@millrace/protocol/messages/add-partitions-to-txn';
 import { endTxnApi } from '@millrace/protocol/messages/end-txn';

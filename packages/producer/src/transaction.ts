@@ -1,7 +1,7 @@
 /** A transaction as the application sees it: records and consumer offsets that become visible together, or not at all. */
-import { checkedNumber, valueText } from '@millrace/config/internal/options';
+import { checkedNumber, valueText } from '@millrace/config/options';
 import { checkOffsets, partitionKey, type OffsetToCommit, type SignalOptions } from '@millrace/network-client';
-import { abortable, signalOf } from '@millrace/network-client/internal';
+import { abortable, signalOf } from '@millrace/network-client';
 import type { AsMember, OpenTransaction } from './open-transaction.js';
 import type { Data, ProducerRecord, RecordMetadata, TopicRecord } from './producer-record.js';
 import type { ConsumerGroupMetadata } from './transaction-requests.js';

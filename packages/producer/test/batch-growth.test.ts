@@ -1,4 +1,4 @@
-import { batchRecordCount, ErrorCode } from '@millrace/protocol';
+import { batchRecordCount, ErrorCode } from '@millrace/protocol/internal';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { describe, expect, test } from 'vitest';
 import { batchSizeAfterResponse } from '../src/batch-growth.js';

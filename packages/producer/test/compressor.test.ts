@@ -1,4 +1,4 @@
-import { batchCodec, ErrorCode } from '@millrace/protocol';
+import { batchCodec, ErrorCode } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import { ProducerWorld } from './producer-world.js';
 

@@ -9,7 +9,7 @@ import {
   ErrorCode,
   incrementSequence,
   RecordReader,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 
 interface ProducerState {
   epoch: number;

@@ -1,5 +1,5 @@
 import { FakeBroker } from '@millrace/network-client/fake-broker';
-import { batchProducerEpoch, ErrorCode } from '@millrace/protocol';
+import { batchProducerEpoch, ErrorCode } from '@millrace/protocol/internal';
 import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
 import { produceApi } from '@millrace/protocol/messages/produce';
 import { expect, test } from 'vitest';

@@ -1,5 +1,5 @@
 /** Options that depend on each other, and what they make the producer send. */
-import { batchProducerId } from '@millrace/protocol';
+import { batchProducerId } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import type { ProducerOptions } from '../src/index.js';
 import { ProducerWorld } from './producer-world.js';

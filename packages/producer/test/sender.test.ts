@@ -1,4 +1,4 @@
-import { batchBaseSequence, batchProducerEpoch, ErrorCode, KafkaError } from '@millrace/protocol';
+import { batchBaseSequence, batchProducerEpoch, ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import { ProducerWorld, type Fault } from './producer-world.js';
 

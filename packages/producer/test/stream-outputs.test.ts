@@ -1,6 +1,6 @@
 /** A consumer's stream commits a record only when the producer's stream reports that all chunks made from it are written. */
 import { finished } from 'node:stream/promises';
-import { recordOutputs } from '@millrace/network-client/internal';
+import { recordOutputs } from '@millrace/network-client';
 import { expect, test } from 'vitest';
 import { producerStream } from '../src/node-streams.js';
 

@@ -1,4 +1,4 @@
-import { batchProducerEpoch, ErrorCode, errorName, isTransactional } from '@millrace/protocol';
+import { batchProducerEpoch, ErrorCode, errorName, isTransactional } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import { TransactionError } from '../src/index.js';
 import { TransactionWorld, type Trouble } from './transaction-world.js';

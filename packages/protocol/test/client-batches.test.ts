@@ -1,7 +1,7 @@
 /** Batches as other clients have compressed them; client-batches/record.go makes them. Those of Java's client are among the vectors. */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { batchCodec, BatchValidation, nextBatchSize, RecordReader, validateBatch } from '../src/index.ts';
+import { batchCodec, BatchValidation, nextBatchSize, RecordReader, validateBatch } from '../src/internal.ts';
 
 /** The values repeat after more than 64 KiB, which makes Go's snappy use offsets of four bytes. */
 const valuesOf = (length: number) =>

@@ -1,7 +1,7 @@
 /** What a consumer reads from old formats, and from a broker that sends damaged batches. */
 import { gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { codecById, decompressBatch, RecordBatchBuilder, RecordReader, type RecordReaderOptions } from '../src/index.js';
+import { codecById, decompressBatch, RecordBatchBuilder, RecordReader, type RecordReaderOptions } from '../src/internal.js';
 import { legacyMessage, type LegacyFields } from './legacy-message.js';
 
 const utf8 = (text: string): Uint8Array => new TextEncoder().encode(text);

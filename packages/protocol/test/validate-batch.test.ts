@@ -10,7 +10,7 @@ import {
   updateCrc,
   validateBatch,
   validateProduceRecords,
-} from '../src/index.js';
+} from '../src/internal.js';
 import { legacyMessage } from './legacy-message.js';
 
 const key = Uint8Array.of(1);

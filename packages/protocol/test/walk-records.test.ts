@@ -3,7 +3,7 @@ import { byForm } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { CHUNK_BYTES, LOOK_AHEAD_BYTES } from '../src/crc/crc32c-wasm-memory.js';
 import { Crc32cWasm } from '../src/crc/crc32c-wasm.js';
-import { BATCH_HEADER_BYTES, RecordBatchBuilder } from '../src/index.js';
+import { BATCH_HEADER_BYTES, RecordBatchBuilder } from '../src/internal.js';
 import { RecordCursor } from '../src/records/record-cursor.js';
 import { RecordWalk, walkRecords } from '../src/records/walk-records.js';
 

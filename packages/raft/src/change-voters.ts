@@ -2,8 +2,8 @@
  * The leader changes the voters (KIP-853), one change at a time. The new set applies as soon as its VotersRecord is in the log, and its
  * own majority commits it. The checks and their order are Kafka's.
  */
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
-import { addressText } from '@millrace/text/internal/address';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
+import { addressText } from '@millrace/text/address';
 import { quorumRules } from './quorum-rules.js';
 import { newProgress, type RaftCore } from './raft-core.js';
 import type { ControlRecord, KraftVersionRange } from './raft-api.js';

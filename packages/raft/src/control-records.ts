@@ -7,7 +7,7 @@ import {
   Reader,
   RecordBatchBuilder,
   Writer,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import {
   kRaftVersionRecord,
   leaderChangeMessage,

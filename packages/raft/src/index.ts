@@ -45,4 +45,3 @@ export {
   snapshotIdFromFileName,
   writeSnapshot,
 } from './snapshot-file.js';
-export * from './deprecated.js';

@@ -1,5 +1,5 @@
 /** The rules that make the quorum safe, separate from everything else. They are in one object, so that a test can break one of them. */
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import { majority, type ReplicaKey, type VoterSet } from './voter-set.js';
 
 export interface LogEnd {

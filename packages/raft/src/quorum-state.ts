@@ -1,5 +1,5 @@
 /** The epoch, vote and leader of a node, which it must not forget. They are stored as JSON in the file `quorum-state`. */
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import type { ReplicaKey } from './voter-set.js';
 
 /** The durable state of a node. It must be on disk before the node sends a response that depends on it. */

@@ -49,19 +49,15 @@ export interface RaftOptions {
   readonly node: ReplicaKey;
   readonly clusterId: string;
   /** The listeners of this node, as other nodes reach them; empty for a node that is only a broker. */
-  readonly endpoints?: readonly VoterEndpoint[];
+  readonly endpoints: readonly VoterEndpoint[];
   /** The listener that every voter must have: the first of `controller.listener.names`. */
-  readonly listenerName?: string;
+  readonly listenerName: string;
   /** The static voters or those of the snapshot, then every change in the log after it. */
-  readonly voterHistory?: readonly VotersEntry[];
+  readonly voterHistory: readonly VotersEntry[];
   /** The number of `controller.quorum.bootstrap.servers`. Requests to them have the IDs that `bootstrapServerId` returns. */
-  readonly bootstrapServers?: number;
+  readonly bootstrapServers: number;
   /** `controller.quorum.auto.join.enable`: whether a controller that is not a voter makes itself one. */
-  readonly autoJoin?: boolean;
-  /** @deprecated Use `voterHistory`. */
-  readonly voters?: VoterSet;
-  /** @deprecated Use `voterHistory`. */
-  readonly kraftVersion?: number;
+  readonly autoJoin: boolean;
   readonly quorumState: QuorumState;
   readonly log: LogState;
   readonly timeouts: RaftTimeouts;
@@ -111,13 +107,7 @@ export type RaftEvent =
   /** This node wrote a snapshot of its own. */
   | { readonly type: 'snapshotCreated'; readonly id: SnapshotId }
   /** This node installed a fetched snapshot, after which its log begins. */
-  | { readonly type: 'snapshotInstalled'; readonly id: SnapshotId; readonly voters?: VoterSet; readonly kraftVersion?: number }
-  /** @deprecated Use `response`. */
-  | { readonly type: 'answer'; readonly from: number; readonly request: RaftRequest; readonly answer: RaftResponse }
-  /** @deprecated Use `noResponse`. */
-  | { readonly type: 'noAnswer'; readonly from: number; readonly request: RaftRequest }
-  /** @deprecated Pass the voters with `logAppended`. */
-  | { readonly type: 'votersChanged'; readonly voters: VoterSet; readonly kraftVersion: number }
+  | { readonly type: 'snapshotInstalled'; readonly id: SnapshotId; readonly voters: VoterSet; readonly kraftVersion: number }
   /** Segments before a snapshot were deleted. */
   | { readonly type: 'logStartMoved'; readonly offset: number }
   /** The response to a `describeVoter` effect; null if the node did not respond. */
@@ -142,13 +132,7 @@ export type ControlRecord =
 export type RaftEffect =
   | { readonly type: 'persistQuorumState'; readonly state: QuorumState }
   | { readonly type: 'send'; readonly to: number; readonly request: RaftRequest }
-  | {
-      readonly type: 'respond';
-      readonly token: number;
-      readonly response: RaftResponse;
-      /** @deprecated Use `response`. It is set only with the deprecated option `voters`. */
-      readonly answer?: RaftResponse;
-    }
+  | { readonly type: 'respond'; readonly token: number; readonly response: RaftResponse }
   /** Send ApiVersions to a new voter, and then `voterDescribed`. */
   | { readonly type: 'describeVoter'; readonly voter: ReplicaKey; readonly endpoints: readonly VoterEndpoint[] }
   /** Append a control batch with these records (see `controlBatch`). The next event must be `logAppended`; after a flush comes `logFlushed`. */

@@ -2,11 +2,10 @@
  * The state of a node and the transitions between its roles. A transition first adds `persistQuorumState`, so that responses and
  * requests that depend on the new state come after it in the effects.
  */
-import type { CompleteOptions } from './earlier-driver.js';
 import { ErrorCode } from '@millrace/protocol';
 import { EpochHistory } from './epoch-history.js';
 import type { QuorumState } from './quorum-state.js';
-import type { ControlRecord, RaftEffect } from './raft-api.js';
+import type { ControlRecord, RaftEffect, RaftOptions } from './raft-api.js';
 import type { FetchResponse, RaftRequest } from './raft-messages.js';
 import { quorumRules } from './quorum-rules.js';
 import type { Campaign, Farewell, Leader, ReplicaProgress, Role } from './roles.js';
@@ -14,7 +13,7 @@ import { VoterHistory } from './voter-history.js';
 import { type ReplicaKey, sameVoter, supportedKraftVersions, type Voter, type VoterSet, votersToRecord } from './voter-set.js';
 
 export class RaftCore {
-  readonly options: CompleteOptions;
+  readonly options: RaftOptions;
   readonly log: EpochHistory;
   readonly voterHistory: VoterHistory;
   quorumState: QuorumState;
@@ -28,7 +27,7 @@ export class RaftCore {
   effects: RaftEffect[] = [];
   #reportedLeaderId = -1;
 
-  constructor(options: CompleteOptions) {
+  constructor(options: RaftOptions) {
     this.options = options;
     this.log = new EpochHistory(options.log);
     this.voterHistory = new VoterHistory(options.voterHistory);

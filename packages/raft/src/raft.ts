@@ -1,5 +1,4 @@
 /** One node of the quorum. `step` takes an event and the time, and returns effects and the next deadline. */
-import { completeOptions, presentEvent, type PresentEvent, withAnswer } from './earlier-driver.js';
 import { followHighWatermark, handleFetchResponse, handleFetchSnapshotResponse, handleRefusal, retryFetch } from './follow-leader.js';
 import { handleFetch, updateHighWatermark } from './handle-fetch.js';
 import { handleFetchSnapshot } from './handle-fetch-snapshot.js';
@@ -20,11 +19,9 @@ import { handleVoterChangeResponse } from './voter-requests.js';
 
 export class Raft {
   readonly #core: RaftCore;
-  readonly #needsAnswers: boolean;
 
   constructor(options: RaftOptions) {
-    this.#core = new RaftCore(completeOptions(options));
-    this.#needsAnswers = options.voters !== undefined;
+    this.#core = new RaftCore(options);
   }
 
   get role(): Role {
@@ -89,17 +86,16 @@ export class Raft {
   step(event: RaftEvent, now: number): StepResult {
     const core = this.#core;
     core.effects = [];
-    const [before, present] = [standingOf(core), presentEvent(event, core.voterHistory.latest)];
-    apply(core, present, now);
+    const before = standingOf(core);
+    apply(core, event, now);
     const between = standingOf(core);
     runTimers(core, now);
-    const logEvents = [...roleEvents(before, between, core.node.id, present), ...roleEvents(between, standingOf(core), core.node.id, null)];
-    const effects = this.#needsAnswers ? core.effects.map(withAnswer) : core.effects;
-    return { effects, deadline: nextDeadline(core), ...(logEvents.length > 0 && { logEvents }) };
+    const logEvents = [...roleEvents(before, between, core.node.id, event), ...roleEvents(between, standingOf(core), core.node.id, null)];
+    return { effects: core.effects, deadline: nextDeadline(core), ...(logEvents.length > 0 && { logEvents }) };
   }
 }
 
-function apply(core: RaftCore, event: PresentEvent, now: number): void {
+function apply(core: RaftCore, event: RaftEvent, now: number): void {
   switch (event.type) {
     case 'start':
       return start(core, now);
@@ -113,10 +109,6 @@ function apply(core: RaftCore, event: PresentEvent, now: number): void {
       return handleNoResponse(core, event, now);
     case 'logAppended':
       return appended(core, event, now);
-    case 'votersChanged':
-      core.voterHistory.append(core.log.endOffset - 1, { voters: event.voters, kraftVersion: event.kraftVersion });
-      votersChanged(core, now);
-      return updateHighWatermark(core);
     case 'logFlushed':
       return flushed(core, event.offset);
     case 'snapshotCreated':
@@ -180,7 +172,7 @@ function handleResponse(core: RaftCore, from: number, request: RaftRequest, resp
     handleVoterChangeResponse(core, response, now);
 }
 
-function handleNoResponse(core: RaftCore, { from, request, isRefused }: Extract<PresentEvent, { type: 'noResponse' }>, now: number): void {
+function handleNoResponse(core: RaftCore, { from, request, isRefused }: Extract<RaftEvent, { type: 'noResponse' }>, now: number): void {
   if (request.type === 'vote') retryVote(core, from, request, now);
   else if (request.type === 'endQuorumEpoch') retryFarewell(core, from, request, now);
   else if (core.fetchInFlight === request) {
@@ -210,7 +202,7 @@ function flushed(core: RaftCore, offset: number): void {
   if (core.role.name === 'follower' && core.log.flushedOffset === core.log.endOffset) core.fetchInFlight = null;
 }
 
-function installed(core: RaftCore, { id, voters, kraftVersion }: Extract<PresentEvent, { type: 'snapshotInstalled' }>): void {
+function installed(core: RaftCore, { id, voters, kraftVersion }: Extract<RaftEvent, { type: 'snapshotInstalled' }>): void {
   core.log.startAfter(id);
   core.voterHistory.restart({ offset: id.endOffset - 1, voters, kraftVersion });
   core.advanceHighWatermark(id.endOffset);

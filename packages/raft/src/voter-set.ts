@@ -1,5 +1,5 @@
 /** The voters of the quorum (KIP-853). */
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import type { VotersRecord } from './generated/index.js';
 
 /** Identifies a node of the quorum by its ID and by the directory of its metadata log. */

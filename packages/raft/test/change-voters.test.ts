@@ -1,5 +1,5 @@
 /** Adding, removing and updating voters (KIP-853), on the leader and on the nodes that ask for it. */
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import { describe, expect, test } from 'vitest';
 import {
   type AddVoterMessage,

@@ -12,9 +12,9 @@ import {
   S3ServiceException,
   UploadPartCommand,
 } from '@aws-sdk/client-s3';
-import { readPrefixedHttpSettings, type HttpSettings } from '@millrace/key-stores/internal/http-settings';
+import { readPrefixedHttpSettings, type HttpSettings } from '@millrace/key-stores/http-settings';
 import { nodeClock, nodeFiles } from '@millrace/platform';
-import { httpAgents } from '@millrace/platform/internal/http-agents';
+import { httpAgents } from '@millrace/platform/http-agents';
 import type { ObjectContent, RemoteStore, StoreSettings } from '@millrace/remote-storage';
 
 const CONNECT_TIMEOUT_MS = 10_000;

@@ -2,7 +2,7 @@
  * The records of `__remote_log_metadata`. The key is null. The value has frame version 1, record type and version as unsigned varints, and
  * then the message.
  */
-import { type MessageCodec, partitionForKey, ProtocolError, Reader, readInt32, uuidToBytes, Writer } from '@millrace/protocol';
+import { type MessageCodec, partitionForKey, ProtocolError, Reader, readInt32, uuidToBytes, Writer } from '@millrace/protocol/internal';
 import { remoteLogSegmentMetadataRecord as added, remoteLogSegmentMetadataUpdateRecord as updated } from '@millrace/storage/tiering';
 import type { RemoteSegment, TopicIdPartition } from './remote-segments.js';
 

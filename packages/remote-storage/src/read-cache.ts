@@ -3,8 +3,8 @@
  * loaded. So a slow store does not delay the other partitions of a fetch, and the code of fetches is the same as for local records.
  */
 import type { Clock } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { batchMagic, batchSizeInBytes, ErrorCode, isTransactional, ProtocolError } from '@millrace/protocol';
+import { logFailure } from '@millrace/platform/log-failure';
+import { batchMagic, batchSizeInBytes, ErrorCode, isTransactional, ProtocolError } from '@millrace/protocol/internal';
 import type { Log, RecordsSlice, RemoteRead, RemoteReads } from '@millrace/storage';
 import { decodeProducerSnapshot, lastOffsetOf, type ProducerEntry, type ReplicaRead } from '@millrace/storage/tiering';
 import type { RemoteSegments } from './remote-segments.js';

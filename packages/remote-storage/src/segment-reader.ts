@@ -9,7 +9,7 @@ import {
   ProtocolError,
   readInt32,
   readInt64,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { type Log, StorageError, type TimestampOffset } from '@millrace/storage';
 import {
   decodeLeaderEpochs,

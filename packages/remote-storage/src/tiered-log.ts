@@ -4,7 +4,7 @@
  * safe whatever another broker records meanwhile.
  */
 import type { Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import type { Log } from '@millrace/storage';
 import { encodeLeaderEpochs, type LogSegment, snapshotAt } from '@millrace/storage/tiering';
 import type { SegmentEvent } from './metadata-records.js';

@@ -1,5 +1,5 @@
 /** A cluster as plain data: the input of the rules. */
-import { type LoginReport, reportedDeniedNodes, reportedLoginProblems } from '@millrace/config/internal';
+import { type LoginReport, reportedDeniedNodes, reportedLoginProblems } from '@millrace/config';
 import type { Finding } from './finding.js';
 import type { Replication } from './spare-replicas.js';
 import type { CheckedVoter } from './stop-check.js';

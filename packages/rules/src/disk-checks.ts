@@ -1,5 +1,5 @@
 /** Full and failed disks, and damaged logs. */
-import { formatOffsetRange, reportedDamage, reportedUnwritable, STRAY_DIRECTORIES_ENTRY } from '@millrace/config/internal';
+import { formatOffsetRange, reportedDamage, reportedUnwritable, STRAY_DIRECTORIES_ENTRY } from '@millrace/config/offset-ranges';
 import { type ClusterFacts, isOnFailedDisk, machineOf, valueOf } from './cluster-facts.js';
 import { type Finding, named, remedy } from './finding.js';
 

@@ -1,5 +1,5 @@
 /** Finds the node whose truststore lacks a CA that the other nodes have. */
-import type { LoginProblem } from '@millrace/config/internal';
+import type { LoginProblem } from '@millrace/config';
 import { type ClusterFacts, machineOf } from './cluster-facts.js';
 
 interface ReportedProblem {

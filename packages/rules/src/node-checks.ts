@@ -1,6 +1,6 @@
 /** Brokers that are down or slow, and the quorum. */
-import { SLOWNESS_ENTRY } from '@millrace/config/internal';
-import { addressText } from '@millrace/text/internal/address';
+import { SLOWNESS_ENTRY } from '@millrace/config/offset-ranges';
+import { addressText } from '@millrace/text/address';
 import { type BrokerFacts, type ClusterFacts, isUp, loginsOf, machineOf, type QuorumFacts, valueOf } from './cluster-facts.js';
 import { counted, type Finding, named, remedy } from './finding.js';
 import { hasExpiredCertificate, isDenied } from './security-checks.js';

@@ -1,6 +1,6 @@
 /** Certificates, and the logins that each node tries in order to prove that it could connect again. */
-import { type LoginProblem, loginProblemText, reportedNodeUsers } from '@millrace/config/internal';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { type LoginProblem, loginProblemText, reportedNodeUsers } from '@millrace/config';
+import { DAY_MS } from '@millrace/text/time-units';
 import { type ClusterFacts, isUp, loginsOf, machineOf, valueOf } from './cluster-facts.js';
 import { type Finding, named, remedy } from './finding.js';
 import { forgottenTruststore } from './forgotten-truststore.js';

@@ -1,6 +1,6 @@
-import { SLOWNESS_ENTRY } from '@millrace/config/internal';
+import { SLOWNESS_ENTRY } from '@millrace/config/offset-ranges';
 import { expect, test } from 'vitest';
-import { findingsOf, partitionReasons, riskOfFactor, stopsWritesWhileCopied } from '../src/internal.js';
+import { findingsOf, partitionReasons, riskOfFactor, stopsWritesWhileCopied } from '../src/index.js';
 
 const broker = (nodeId, configs = []) => ({
   nodeId,

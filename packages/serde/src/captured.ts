@@ -2,7 +2,7 @@
  * Copies a value before a serializer waits, because the caller may change it as soon as `serialize` returns. The schema may be unknown
  * yet, so the copy must look to every encoder and rule as the value did, also if the value is wrong.
  */
-import { hasMembers } from '@millrace/serialization/internal';
+import { hasMembers } from '@millrace/serialization';
 
 /** What an encoder reads of an instance of a class: `toJSON` or its own members, or the members and getters that a schema may name. */
 export type Reads = 'json' | ((name: string) => boolean);

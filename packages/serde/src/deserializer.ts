@@ -4,7 +4,7 @@
  */
 import type { Rule } from '@millrace/schema';
 import { SerdeError, type HeadersToRead, type SerdeErrorReason } from '@millrace/serialization';
-import type { InputDeserializer, InputSerializer } from '@millrace/serialization/internal';
+import type { InputDeserializer, InputSerializer } from '@millrace/serialization';
 import { BoundedMap } from './bounded-map.js';
 import type { Codec, Decode, SchemaFormat } from './codec.js';
 import { readingRules, type ReadingRules } from './decryption.js';

@@ -1,15 +1,37 @@
 /** Serializers for topics, with and without a schema registry; see README.md. */
-export * from './registry/index.js';
+export {
+  type Association,
+  type CompatibilityResponse,
+  type Dek,
+  type DekAlgorithm,
+  type DekName,
+  DekRegistry,
+  type Fetch,
+  type FetchInit,
+  type FetchResponse,
+  type Kek,
+  type LookupOptions,
+  type RegisteredSchema,
+  type RegisterOptions,
+  type RegistryAuth,
+  RegistryError,
+  type SchemaInContext,
+  type SchemaRegistry,
+  SchemaRegistryClient,
+  type SchemaRegistryOptions,
+  type SchemaToRegister,
+  type SubjectConfig,
+  type SubjectVersion,
+} from './registry/index.js';
 export { avroDeserializer, avroSerializer, type AvroDeserializerOptions, type AvroSerializerOptions } from './avro/avro-serde.js';
 export type { AvroLong, AvroValueOptions } from './avro/avro-options.js';
-export {
-  avroLogicalTypes,
-  type AvroBase,
-  type AvroDuration,
-  type AvroLogicalType,
-  type AvroLogicalTypeName,
-  type LogicalTypePlace,
-  type ValueKind,
+export type {
+  AvroBase,
+  AvroDuration,
+  AvroLogicalType,
+  AvroLogicalTypeName,
+  LogicalTypePlace,
+  ValueKind,
 } from './avro/logical-types/logical-types.js';
 export { jsonDeserializer, jsonSerializer, type JsonDeserializerOptions, type JsonSerializerOptions } from './json/json-serde.js';
 export type { JsonValueOptions } from './json/json-codec.js';
@@ -63,10 +85,8 @@ export {
 export type { AvroSchemaLiteral, AvroType } from './types/avro-type.js';
 export type { JsonSchemaLiteral, JsonType } from './types/json-type.js';
 export { RuleError, type RuleAction, type RuleContext, type RuleExecutor, type RuleMode, type RuleOptions } from './rules/rule-context.js';
-export { isPrimitive, type Field, type FieldType, type FieldVisitor } from './rules/field-visitor.js';
-export { overTaggedFields } from './rules/tagged-fields.js';
+export type { Field, FieldType, FieldVisitor } from './rules/field-visitor.js';
 export { fieldEncryption } from './encryption/field-encryption.js';
 export type { DekStoreOptions } from './encryption/dek-store.js';
 export { localKms, type Kms, type LocalKmsOptions } from './encryption/kms.js';
-export * from './deprecated.js';
-export { silenceWarnings, type WarningCode } from '@millrace/platform/internal/warnings';
+export { silenceWarnings, type WarningCode } from '@millrace/platform/warnings';

@@ -7,7 +7,7 @@ export {
   type JsonTextEncoder,
   type JsonTextOptions,
 } from './json-text/json-text.js';
-export { parseRegistered } from './references.js';
+export { fetchReferences, parseRegistered } from './references.js';
 export { AvroOutput } from './avro/avro-bytes.js';
 export { avroTypeOptions } from './avro/avro-options.js';
 export { avroWriter } from './avro/write-avro.js';
@@ -21,3 +21,4 @@ export { plannedSchema } from './json/planned-schema.js';
 export { isStandardSchema } from './json/standard-schema.js';
 export { formatChanges } from './json/format-changes.js';
 export { httpOf } from './registry/client-http.js';
+export { avroLogicalTypes } from './avro/logical-types/logical-types.js';

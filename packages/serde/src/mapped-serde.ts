@@ -1,5 +1,5 @@
 /** Puts a library's conversion or validation in front of a serializer, or behind a deserializer. Null stays null. */
-import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { isPromise } from '@millrace/platform/value-kinds';
 import {
   SerdeError,
   type Deserializer,
@@ -8,7 +8,7 @@ import {
   type Part,
   type Serializer,
 } from '@millrace/serialization';
-import type { InputDeserializer } from '@millrace/serialization/internal';
+import type { InputDeserializer } from '@millrace/serialization';
 import { messageOf, ValueError } from './serde-error.js';
 
 /** It may return a promise. It throws a ValueError if the value is wrong; any other error is not blamed on the record. */

@@ -1,6 +1,6 @@
 /** Fetches all schemas that a schema refers to, because compiling it cannot wait for the registry. */
-import { MAX_REFERENCED_SCHEMAS, parseSchema, type AnySchema, type ResolveReference, type SchemaReference } from '@millrace/schema';
-import { contextPrefix, referencesWithin, resolverWithin } from '@millrace/schema/internal';
+import { parseSchema, type AnySchema, type ResolveReference, type SchemaReference } from '@millrace/schema';
+import { contextPrefix, MAX_REFERENCED_SCHEMAS, referencesWithin, resolverWithin } from '@millrace/schema/internal';
 import type { SchemaInContext, SchemaRegistry, SubjectVersion } from './registry/registry-api.js';
 
 type Versions = Pick<SchemaRegistry, 'version' | 'latestVersion'>;

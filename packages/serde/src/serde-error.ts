@@ -1,5 +1,5 @@
 /** Errors of codecs, which know the place in the value but not the topic, and the text of values in messages. */
-import { className, hasMembers, pathText } from '@millrace/serialization/internal';
+import { className, hasMembers, pathText } from '@millrace/serialization';
 
 /** Thrown by codecs for a wrong value. Serializers turn it into a SerdeError with the topic. */
 export class ValueError extends Error {

@@ -1,5 +1,5 @@
 /** Options that the serializers and deserializers of all formats share. */
-import { valueText, type OptionNames } from '@millrace/config/internal/options';
+import { valueText, type OptionNames } from '@millrace/config/options';
 import { nodeClock, nodeTimers, type Clock, type Timers } from '@millrace/platform';
 import type { SchemaReference, Metadata, RuleSet } from '@millrace/schema';
 import type { Part } from '@millrace/serialization';

@@ -4,7 +4,7 @@
  */
 import type { AnySchema, Rule } from '@millrace/schema';
 import { SerdeError, type HeadersToWrite, type SerdeErrorReason } from '@millrace/serialization';
-import type { InputSerializer } from '@millrace/serialization/internal';
+import type { InputSerializer } from '@millrace/serialization';
 import { captured, namesIn, type Reads } from './captured.js';
 import type { Codec, SchemaFormat } from './codec.js';
 import type { OwnSchema, OwnSchemas } from './own-schema.js';

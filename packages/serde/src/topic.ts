@@ -2,7 +2,7 @@
  * A topic as one type: how its keys and values are written and read. `encode` returns what a producer sends, `decode` takes what
  * a consumer received, so the topic, the part and the types cannot be mixed up.
  */
-import { checkOptionNames, valueText } from '@millrace/config/internal/options';
+import { checkOptionNames, valueText } from '@millrace/config/options';
 import {
   json,
   SerdeError,
@@ -14,7 +14,7 @@ import {
   type Serde,
   type Serializer,
 } from '@millrace/serialization';
-import { headerEntries } from '@millrace/serialization/internal';
+import { headerEntries } from '@millrace/serialization';
 import {
   isStandardSchema,
   standardDeserializer,

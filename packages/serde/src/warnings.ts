@@ -1,5 +1,5 @@
 /** Serializers have no logger, so their warnings go to `onWarning` or to the process. */
-import { warn, type WarningCode, type WarningOptions } from '@millrace/platform/internal/warnings';
+import { warn, type WarningCode, type WarningOptions } from '@millrace/platform/warnings';
 import { shown } from './serde-error.js';
 
 export type Warn = (code: WarningCode, message: string, options?: WarningOptions) => void;

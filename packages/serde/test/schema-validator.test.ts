@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { avroSerializer, jsonSerializer, protobufSerializer } from '@millrace/serde';
-import { SchemaValidator } from '@millrace/serde/validation';
+import { SchemaValidator } from '@millrace/serde/internal/validation';
 import { FakeRegistry } from './fake-registry.js';
 
 const AVRO = '{"type":"record","name":"a.R","fields":[{"name":"x","type":"int"},{"name":"s","type":"string"}]}';

@@ -1,6 +1,6 @@
 /** Finds the numbers of a JSON text that `JSON.parse` rounds. Before Node.js 22, a reviver does not get the text of a number. */
-import { parseExactJson, type JsonPath } from '@millrace/text/internal/json-parser';
-import { digitsOf, isExactNumber } from '@millrace/text/internal/number-text';
+import { parseExactJson, type JsonPath } from '@millrace/text/json-parser';
+import { digitsOf, isExactNumber } from '@millrace/text/number-text';
 import type { ValueProblem } from './values.js';
 
 /** A double keeps every number with at most 15 digits and an exponent below 100. Matches may lie inside of strings. */

@@ -2,7 +2,7 @@
  * int64 values in bytes. A value that is stored again is kept as two halves (high signed, low unsigned), because a number has only
  * 53 exact bits. For comparisons with a limit the nearest number is enough.
  */
-import { readInt32 } from '@millrace/protocol';
+import { readInt32 } from '@millrace/protocol/internal';
 
 const TWO32 = 2 ** 32;
 

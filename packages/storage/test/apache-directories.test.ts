@@ -1,6 +1,6 @@
 /** Opens data directories of Apache Kafka 4.4.0 and compares their content with what Kafka's own clients read. */
 import { memoryFiles } from '@millrace/platform/memory';
-import { batchPartitionLeaderEpoch, RecordReader } from '@millrace/protocol';
+import { batchPartitionLeaderEpoch, RecordReader } from '@millrace/protocol/internal';
 import { defaultLogConfig, LogManager, readMetaProperties, StorageError, type Log, type LogConfig } from '@millrace/storage';
 import { describe, expect, test } from 'vitest';
 import { bytesAt, environmentOver } from './world.js';

@@ -1,6 +1,6 @@
 /** Large batches are checked and searched in another thread, with the same results as small ones. */
 import { runSteps } from '@millrace/platform';
-import { batchCodec, batchMaxTimestamp, errorName, ProtocolError, setMaxTimestamp, updateCrc } from '@millrace/protocol';
+import { batchCodec, batchMaxTimestamp, errorName, ProtocolError, setMaxTimestamp, updateCrc } from '@millrace/protocol/internal';
 import { decompressTask, type LogConfig, mayBeLarge } from '@millrace/storage';
 import { expect, test } from 'vitest';
 import { fill, withLogs } from './simulated-logs.js';

@@ -10,7 +10,7 @@ import {
   RecordBatchBuilder,
   RecordReader,
   type RecordBatchOptions,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import {
   defaultLogConfig,
   defaultLogCleanerSettings,

@@ -1,6 +1,6 @@
 /** Random transactions and plain writes on a compacted log, and what a read_committed consumer must see of them after any cleaning. */
 import type { Platform, Random } from '@millrace/platform';
-import { buildEndTransactionMarker, controlRecordType, RecordBatchBuilder, RecordReader } from '@millrace/protocol';
+import { buildEndTransactionMarker, controlRecordType, RecordBatchBuilder, RecordReader } from '@millrace/protocol/internal';
 import type { Log } from '@millrace/storage';
 import { expect } from 'vitest';
 import { bytesAt } from './world.js';

@@ -1,6 +1,6 @@
 /** Files that a copy or a restore has put on top of others. */
 import { openLog } from '@millrace/storage';
-import { repairLog } from '@millrace/storage/internal';
+import { repairLog } from '@millrace/storage';
 import { expect, test } from 'vitest';
 import { asClient, batchOf, logOptions, memoryEnvironment, newLog, recordsFrom, START_MS } from './world.js';
 

@@ -1,8 +1,8 @@
 /** Whatever happens to one file of a log, readers get what they got before, or an error until the repair. A skip decides no transaction by guessing. */
 import { seededRandom, Simulation } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker } from '@millrace/protocol';
+import { buildEndTransactionMarker } from '@millrace/protocol/internal';
 import { openLog } from '@millrace/storage';
-import { repairLog } from '@millrace/storage/internal';
+import { repairLog } from '@millrace/storage';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { asClient, asCoordinator, batchOf, bytesAt, logOptions, memoryEnvironment, newLog, START_MS } from './world.js';

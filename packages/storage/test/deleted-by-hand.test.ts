@@ -1,8 +1,8 @@
 /** An operator frees space on one broker. If its log then began later or had a gap, the other replicas and the consumers would follow it. */
 import { seededRandom } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker } from '@millrace/protocol';
+import { buildEndTransactionMarker } from '@millrace/protocol/internal';
 import { openLog } from '@millrace/storage';
-import { repairLog } from '@millrace/storage/internal';
+import { repairLog } from '@millrace/storage';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { DiskSpace } from '../src/directory/disk-space.js';

@@ -1,4 +1,4 @@
-import { codecById, ensureCodec, ZSTD } from '@millrace/protocol';
+import { codecById, ensureCodec, ZSTD } from '@millrace/protocol/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { asClient, batchOf, newLog } from './world.js';
 

@@ -1,6 +1,6 @@
 /** A full disk refuses the records of clients, stays online, and frees what it can at once. */
 import { FileError } from '@millrace/platform';
-import { errorName } from '@millrace/protocol';
+import { errorName } from '@millrace/protocol/internal';
 import { isDiskFull, type Log, StorageError } from '@millrace/storage';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect, test, vi } from 'vitest';

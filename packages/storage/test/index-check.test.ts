@@ -1,5 +1,5 @@
 /** Verification finds a wrong index of aborted transactions in a log of Apache Kafka, which has no summary to confirm it. */
-import { repairLog } from '@millrace/storage/internal';
+import { repairLog } from '@millrace/storage';
 import { expect, test } from 'vitest';
 import { overwrite, segmentPath, withLogs } from './simulated-logs.js';
 

@@ -1,6 +1,6 @@
 /** What a start makes of the files that a crash, a bad disk or an operator has left. */
 import { readTopicId, writeTopicId } from '@millrace/storage';
-import { repairLog } from '@millrace/storage/internal';
+import { repairLog } from '@millrace/storage';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect, test } from 'vitest';
 import {

@@ -1,5 +1,5 @@
 /** In which order and at which pace the cleaner works, and what stops it. */
-import { updateCrc } from '@millrace/protocol';
+import { updateCrc } from '@millrace/protocol/internal';
 import { defaultLogCleanerSettings, type Log } from '@millrace/storage';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect, test } from 'vitest';

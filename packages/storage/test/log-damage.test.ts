@@ -2,7 +2,7 @@
 import { seededRandom, Simulation } from '@millrace/platform/simulated';
 import { RecordReader } from '@millrace/protocol';
 import { openLog } from '@millrace/storage';
-import { LogScrubber, repairLog } from '@millrace/storage/internal';
+import { LogScrubber, repairLog } from '@millrace/storage';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { withLogs } from './simulated-logs.js';

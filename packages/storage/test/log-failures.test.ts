@@ -1,6 +1,6 @@
 /** A failed file call takes the log and its log directory offline. Callers get an error and no exception. */
 import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
+import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol/internal';
 import { defaultLogConfig, formatDirectory, LogManager, type Log } from '@millrace/storage';
 import { describe, expect, test } from 'vitest';
 import { asClient, asCoordinator, batchOf, drain, START_MS } from './world.js';

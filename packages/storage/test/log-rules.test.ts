@@ -1,5 +1,5 @@
 /** The everyday rules of one log, as Kafka's UnifiedLog has them: retention, leader epochs, truncation and the appends of a follower. */
-import { errorName } from '@millrace/protocol';
+import { errorName } from '@millrace/protocol/internal';
 import { describe, expect, test } from 'vitest';
 import { defaultLogConfig, type Log, type LogConfig } from '../src/index.js';
 import { asClient, asCoordinator, batchOf, drain, newLog, START_MS, valuesFrom } from './world.js';

@@ -1,5 +1,5 @@
 /** When the scrubber finds damage that no reader has met. */
-import { LogScrubber } from '@millrace/storage/internal';
+import { LogScrubber } from '@millrace/storage';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect, test } from 'vitest';
 import { withLogs } from './simulated-logs.js';

@@ -1,7 +1,7 @@
 /** A log whose oldest records are only in remote storage. */
 import { ErrorCode } from '@millrace/protocol';
 import { type Log, restartLike } from '@millrace/storage';
-import { repairLog } from '@millrace/storage/internal';
+import { repairLog } from '@millrace/storage';
 import { decodeProducerSnapshot, snapshotAt } from '@millrace/storage/tiering';
 import { expect, test, vi } from 'vitest';
 import { contentOf, fill, lasting, type Logs, parseBatch, segmentPath, segmentsOnDisk, withLogs } from './simulated-logs.js';

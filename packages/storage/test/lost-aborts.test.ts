@@ -1,8 +1,8 @@
 /** A log loses the files that say which transactions were aborted. Their records must never reach a read_committed consumer. */
 import { Simulation } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker } from '@millrace/protocol';
+import { buildEndTransactionMarker } from '@millrace/protocol/internal';
 import { openLog } from '@millrace/storage';
-import { repairLog } from '@millrace/storage/internal';
+import { repairLog } from '@millrace/storage';
 import { decodeProducerSnapshot } from '@millrace/storage/tiering';
 import { describe, expect, test } from 'vitest';
 import { asClient, asCoordinator, batchOf, logOptions, memoryEnvironment, newLog } from './world.js';

@@ -1,7 +1,7 @@
 /** The limit on the producers of all logs, through a log manager. */
 import { seededRandom } from '@millrace/platform/simulated';
 import type { MemoryLogger } from '@millrace/platform/memory';
-import { buildEndTransactionMarker, crc32c, ErrorCode } from '@millrace/protocol';
+import { buildEndTransactionMarker, crc32c, ErrorCode } from '@millrace/protocol/internal';
 import { defaultLogConfig, formatDirectory, type Log, type LogEnvironment, LogManager } from '@millrace/storage';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, onTestFinished, test } from 'vitest';

@@ -1,5 +1,5 @@
 /** The rules for sequences, epochs, markers and snapshots of producers, through the log that applies them. */
-import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
+import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol/internal';
 import { type Log, type LogEnvironment, openLog } from '@millrace/storage';
 import { describe, expect, test } from 'vitest';
 import { asClient, asCoordinator, batchOf, bytesAt, logOptions, memoryEnvironment, newLog, START_MS } from './world.js';

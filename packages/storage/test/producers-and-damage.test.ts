@@ -1,6 +1,6 @@
 import { memoryFiles } from '@millrace/platform/memory';
 import { Simulation } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
+import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol/internal';
 import { openLog, type Log } from '@millrace/storage';
 import { describe, expect, test } from 'vitest';
 import {

@@ -1,4 +1,4 @@
-import { batchDamage, updateCrc } from '@millrace/protocol';
+import { batchDamage, updateCrc } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 // @boundaries-ignore The checksum is not a part of the codec's public interface.
 import { xxhash32 } from '../../protocol/src/compression/xxhash32.js';

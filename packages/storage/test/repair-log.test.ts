@@ -1,7 +1,7 @@
 /** Which replica a repair copies from, what it gives up, and how it ends the transactions whose markers are lost. */
-import { batchLastOffset } from '@millrace/protocol';
+import { batchLastOffset } from '@millrace/protocol/internal';
 import type { Log } from '@millrace/storage';
-import { type OffsetRange, repairLog, type RepairSource, withoutLastAfterGap } from '@millrace/storage/internal';
+import { type OffsetRange, repairLog, type RepairSource, withoutLastAfterGap } from '@millrace/storage';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { describe, expect, test } from 'vitest';
 import { contentOf, overwrite, parseBatch, segmentPath, withLogs, wordsOf } from './simulated-logs.js';

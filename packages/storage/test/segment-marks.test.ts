@@ -1,6 +1,6 @@
 /** A segment with a mark need not be durable before the next one is written, because recovery finds out if it has lost its end. */
 import { memoryFiles } from '@millrace/platform/memory';
-import { setBaseOffset } from '@millrace/protocol';
+import { setBaseOffset } from '@millrace/protocol/internal';
 import { openLog, type Log } from '@millrace/storage';
 import { expect, test, vi } from 'vitest';
 import { asClient, batchOf, environmentOver, logOptions, valuesFrom } from './world.js';

@@ -1,7 +1,7 @@
 /** Logs in two simulated log directories, and a short notation for their batches. */
 import type { Files, Platform } from '@millrace/platform';
 import { type SimulatedNode, Simulation } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker, RecordBatchBuilder, RecordReader } from '@millrace/protocol';
+import { buildEndTransactionMarker, RecordBatchBuilder, RecordReader } from '@millrace/protocol/internal';
 import { defaultLogConfig, formatDirectory, type Log, type LogConfig, LogManager, type LogManagerOptions } from '@millrace/storage';
 import { bytesAt, START_MS } from './world.js';
 

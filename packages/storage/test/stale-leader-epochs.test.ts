@@ -1,6 +1,6 @@
 /** A leader epoch checkpoint that is older than its log and its recovery point, which only a copy or a restore can cause. */
 import { openLog } from '@millrace/storage';
-import { repairLog } from '@millrace/storage/internal';
+import { repairLog } from '@millrace/storage';
 import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { expect, test } from 'vitest';
 import { asClient, batchOf, logOptions, memoryEnvironment, newLog, valuesFrom } from './world.js';

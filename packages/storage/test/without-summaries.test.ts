@@ -1,8 +1,8 @@
 /** Damage that a directory of Apache Kafka or of release 0.4 already has when it is first opened. */
 import { Simulation } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
+import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol/internal';
 import { openLog } from '@millrace/storage';
-import { repairLog } from '@millrace/storage/internal';
+import { repairLog } from '@millrace/storage';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { asClient, asCoordinator, batchOf, bytesAt, logOptions, memoryEnvironment, newLog, START_MS, valuesFrom } from './world.js';

@@ -1,5 +1,5 @@
 /** Checks for programs without types. A mistake that shows only with the first record would make a dead letter of every record. */
-import { valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/options';
 
 /** `what` names the operator and the argument. @throws TypeError */
 export function checkFunction(what: string, given: unknown): void {

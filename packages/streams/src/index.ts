@@ -63,19 +63,17 @@ export type { NodeStatus, TopologyStatus } from './runtime/topology-status.js';
 export { serveQueries, type QueryServer, type QueryServerOptions } from './runtime/query-server.js';
 export { KafkaStreams, type KeyQueryMetadata, type QueryOptions, type StreamsState } from './runtime/kafka-streams.js';
 export type { InstanceMetadata } from './runtime/task-assignor.js';
-export {
-  streamsOptionTable,
-  type ProcessingGuarantee,
-  type RecordingLevel,
-  type RestoreProgress,
-  type StreamsGroupProtocol,
-  type StreamsOptions,
+export type {
+  ProcessingGuarantee,
+  RecordingLevel,
+  RestoreProgress,
+  StreamsGroupProtocol,
+  StreamsOptions,
 } from './runtime/streams-options.js';
 export type {
   FailedAttempt,
   FailedAttemptHandler,
   FailedRecord,
-  FailedRecordHandler,
   FailedRecordResponse,
   LateRecord,
   LateRecordHandler,
@@ -110,4 +108,4 @@ export {
   type Windowed,
 } from './windows.js';
 export { bytes, json, SerdeError, text, type Serde } from '@millrace/serialization';
-export { silenceWarnings, type WarningCode } from '@millrace/platform/internal/warnings';
+export { silenceWarnings, type WarningCode } from '@millrace/platform/warnings';

@@ -1,5 +1,5 @@
 /** Where functions of the application may return promises, and what happens where they may not. */
-import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { isPromise } from '@millrace/platform/value-kinds';
 import { checkFunction } from './arguments.js';
 import { ProgramError } from './streams-error.js';
 

@@ -1,7 +1,7 @@
 /** Serdes of Kafka Streams, beside those of `@millrace/serialization`, and their use inside a task. */
-import { valueText } from '@millrace/config/internal/options';
-import { isPromise } from '@millrace/platform/internal/value-kinds';
-import { partitionForKey } from '@millrace/protocol';
+import { valueText } from '@millrace/config/options';
+import { isPromise } from '@millrace/platform/value-kinds';
+import { partitionForKey } from '@millrace/protocol/internal';
 import { json, SerdeError, text, type Serde } from '@millrace/serialization';
 import { UnexpectedPromise } from './promises.js';
 import { StreamsError } from './streams-error.js';

@@ -1,5 +1,5 @@
 /** The topics of `TopologyTestDriver`. */
-import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { isPromise } from '@millrace/platform/value-kinds';
 import type { RecordHeader } from '@millrace/protocol';
 import type { Deserializer, Serializer } from '@millrace/serialization';
 import { now } from './serdes.js';

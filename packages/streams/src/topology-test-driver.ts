@@ -2,7 +2,7 @@
  * Runs a topology in a test: without brokers, timers and waiting. As with Java's driver, all topics have one partition, and each record is
  * processed to its end before the next one. That happens before `pipeInput` returns, unless a function or a serde returns a promise: then await it.
  */
-import { checkOptionNames, valueText } from '@millrace/config/internal/options';
+import { checkOptionNames, valueText } from '@millrace/config/options';
 import { nodePlatform } from '@millrace/platform';
 import { SerdeError, type Deserializer, type Serde, type Serializer } from '@millrace/serialization';
 import { prepareSerdes } from './runtime/prepare-serdes.js';

@@ -1,5 +1,5 @@
 /** The windows of aggregations and joins. Times are milliseconds since the epoch. */
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 
 /** Milliseconds, or text such as '500ms', '30s', '5m', '1h', '7d' and '5 minutes'. */
 export type Duration = number | string;

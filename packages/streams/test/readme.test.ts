@@ -1,7 +1,8 @@
 import { readFileSync } from 'node:fs';
-import { optionsList, ownOptions } from '@millrace/network-client/internal';
+import { optionsList, ownOptions } from '@millrace/network-client';
 import { expect, test } from 'vitest';
-import { json, streamsOptionTable, StreamsBuilder, text, timeWindowed, TimeWindows, TopologyTestDriver } from '../src/index.js';
+import { json, StreamsBuilder, text, timeWindowed, TimeWindows, TopologyTestDriver } from '../src/index.js';
+import { streamsOptionTable } from '../src/internal.js';
 
 const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
 

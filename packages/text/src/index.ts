@@ -12,3 +12,4 @@ export {
   type Json,
 } from './exact-json.js';
 export { shellWord } from './shell-word.js';
+export { hasMoreJsonValues, MAX_SCHEMA_PARTS, schemaPartsOf } from './json-values.js';

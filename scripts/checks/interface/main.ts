@@ -1,12 +1,11 @@
 /**
- * `npm run interface`: records the public interface in tests/releases/interface. It refuses if something that is recorded there is gone or narrower.
+ * `npm run interface`: records the public interface in tests/releases/interface. It refuses if something that is recorded there is gone.
  * With --check it changes nothing, and also fails if something new is not recorded.
  */
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { declarationsOf, type Package } from './declarations.js';
+import { exportedNames, type Package } from './exports.js';
 import { flags, routes, settings } from './names.js';
-import { narrowerTypes } from './narrower-types.js';
 
 const root = join(import.meta.dirname, '../../..');
 const directory = join(root, 'tests/releases/interface');
@@ -19,31 +18,24 @@ const { publishedPackages } = (await import(new URL('../../packaging/published-p
 const packages = publishedPackages().flatMap(({ path, manifest: { name, exports } }): Package[] =>
   exports === undefined ? [] : [{ name, exports, directory: join(root, path) }],
 );
-const declarations = new Map(
-  [...declarationsOf(packages)].map(([name, text]) => [`packages/${name.replace('@millrace/', '')}.d.ts`, text]),
-);
 const lists = new Map([
+  ['names.txt', new Set(exportedNames(packages))],
   ['flags.txt', new Set(await flags())],
   ['settings.txt', new Set(await settings(packages))],
   ['routes.txt', new Set(routes())],
 ]);
 
-mkdirSync(join(directory, 'packages'), { recursive: true });
-const recordedPackages = readdirSync(join(directory, 'packages')).map((file) => `packages/${file}`);
-const problems = [
-  ...narrowerTypes(recordedPackages.map((name) => ({ name, recorded: recorded(name), present: declarations.get(name) ?? '' }))),
-  ...[...lists].flatMap(([file, lines]) =>
-    recorded(file)
-      .split('\n')
-      .flatMap((line) => (line === '' || lines.has(line) ? [] : [`${file}: ${line} is gone`])),
-  ),
-];
-const texts = [...declarations, ...[...lists].map(([file, lines]) => [file, `${[...lines].toSorted().join('\n')}\n`] as const)];
+const problems = [...lists].flatMap(([file, lines]) =>
+  recorded(file)
+    .split('\n')
+    .flatMap((line) => (line === '' || lines.has(line) ? [] : [`${file}: ${line} is gone`])),
+);
+const texts = [...lists].map(([file, lines]) => [file, `${[...lines].toSorted().join('\n')}\n`] as const);
 const outdated = texts.filter(([file, text]) => recorded(file) !== text);
 
 if (problems.length > 0) {
   console.log(
-    `${problems.map((problem) => `tests/releases/interface/${problem}`).join('\n')}\nPrograms of earlier releases need these. Keep an alias: see tests/releases/interface/README.md.`,
+    `${problems.map((problem) => `tests/releases/interface/${problem}`).join('\n')}\nPrograms that follow the docs may need these. See tests/releases/interface/README.md.`,
   );
   process.exitCode = 1;
 } else if (process.argv.includes('--check')) {

@@ -14,7 +14,7 @@ import { sinkOptions, sourceOptions } from '../../../packages/connect/src/option
 import { Plugins } from '../../../packages/connect/src/plugins.js';
 import { distributedTable, standaloneTable } from '../../../packages/connect/src/settings/worker-settings.js';
 import { routes as registryRoutes } from '../../../packages/schema-registry/src/http/routes/table.js';
-import type { Package } from './declarations.js';
+import type { Package } from './exports.js';
 
 const root = join(import.meta.dirname, '../../..');
 

@@ -1,4 +1,4 @@
-import { patternSize, patternSizeProblem, translateJavaPattern } from '@millrace/config/internal';
+import { patternSize, patternSizeProblem, translateJavaPattern } from '@millrace/config/patterns';
 import { RE2JS } from 're2js';
 import { expect, test } from 'vitest';
 import { randomPatterns, translatedResults } from './random-patterns.js';

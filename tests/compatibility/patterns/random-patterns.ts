@@ -1,5 +1,5 @@
 /** Patterns from pieces of Java's syntax, valid or not, and what the translated ones match. */
-import { translateJavaPattern } from '@millrace/config/internal';
+import { translateJavaPattern } from '@millrace/config/patterns';
 import { seededRandom } from '@millrace/platform/simulated';
 import { RE2JS } from 're2js';
 

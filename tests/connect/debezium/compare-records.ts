@@ -1,5 +1,6 @@
 /** Compares our records with Debezium's: topics, keys, values, headers and all their schemas. */
-import { JsonData, jsonText, parseJson, type Data, type Schema, type SourceRecord } from '@millrace/connect';
+import { jsonText, type Data, type Schema, type SourceRecord } from '@millrace/connect';
+import { JsonData, parseJson } from '@millrace/connect/internal';
 import type { TextRecord } from './debezium.js';
 
 const data = new JsonData({ isNumeric: false, usesDefaults: false });

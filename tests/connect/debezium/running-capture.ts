@@ -1,6 +1,7 @@
 /** Runs a source of changes without a worker. Each batch counts as written, and its last offset as stored. */
 import { setTimeout as wait } from 'node:timers/promises';
-import { readOptions, type SourceConnector, type SourcePosition, type SourceRecord } from '@millrace/connect';
+import type { SourceConnector, SourcePosition, SourceRecord } from '@millrace/connect';
+import { readOptions } from '@millrace/connect/internal';
 import { nodePlatform } from '@millrace/platform';
 import { onTestFinished } from 'vitest';
 

@@ -3,7 +3,8 @@
  * late and in the middle of batches, as a worker stores them.
  */
 import { setTimeout as wait } from 'node:timers/promises';
-import { readOptions, type SourceConnector, type SourcePosition, type SourceRecord } from '@millrace/connect';
+import type { SourceConnector, SourcePosition, SourceRecord } from '@millrace/connect';
+import { readOptions } from '@millrace/connect/internal';
 import { nodePlatform, type Random } from '@millrace/platform';
 
 const IDLE_MS = 15;

@@ -1,6 +1,6 @@
 /** One random configuration and input for each of Kafka's plugins, by simple class name. */
-import { dateSchema, isDataObject, jsonText, schemaOf, simpleDateFormat, structOf, timeSchema, timestampSchema } from '@millrace/connect';
-import { Plugins } from '@millrace/connect/internal';
+import { dateSchema, jsonText, schemaOf, structOf, timeSchema, timestampSchema } from '@millrace/connect';
+import { isDataObject, Plugins, simpleDateFormat } from '@millrace/connect/internal';
 import { fieldNames, type RandomData } from './random-data.js';
 
 const jsonConverter = new Plugins().converters.find('JsonConverter');

@@ -1,5 +1,5 @@
 /** The differences from Java that the manual lists, by their titles there. Each function says whether it explains one difference of one case. */
-import { logicalNames } from '@millrace/connect';
+import { logicalNames } from '@millrace/connect/internal';
 
 const partOf = ({ plugin, record, data }) =>
   data ?? (plugin.endsWith('$Key') ? { schema: record.keySchema, value: record.key } : { schema: record.valueSchema, value: record.value });

@@ -1,5 +1,6 @@
 /** Seeded schemas, values and records, with many values at the edges of their types. */
-import { dateSchema, decimalSchema, logicalNames, schemaOf, structOf, timeSchema, timestampSchema } from '@millrace/connect';
+import { dateSchema, decimalSchema, schemaOf, structOf, timeSchema, timestampSchema } from '@millrace/connect';
+import { logicalNames } from '@millrace/connect/internal';
 
 export const fieldNames = ['id', 'at', 'price', 'a.b', 'größe', '__proto__', 'first name'];
 const DAY = 86_400_000;

@@ -1,5 +1,5 @@
 /** Data on its way to Java and back. No converter takes part: all but strings, booleans and null are `[kind, content]`, with numbers as text. */
-import { logicalNames, memberOf } from '@millrace/connect';
+import { logicalNames, memberOf } from '@millrace/connect/internal';
 
 export function recordWire({ keySchema, key, valueSchema, value, headers, ...rest }) {
   return {

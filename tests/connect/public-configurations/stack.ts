@@ -1,7 +1,7 @@
 /** The program millrace-connect and the servers around it. Each server starts when the first test needs it. */
 import { writeFileSync } from 'node:fs';
 import { startBroker } from '@millrace/broker';
-import { parseJson } from '@millrace/connect';
+import { parseJson } from '@millrace/connect/internal';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { startRegistry } from '@millrace/schema-registry';

@@ -4,7 +4,8 @@
  */
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
-import { apiTable, startBroker } from '@millrace/broker';
+import { startBroker } from '@millrace/broker';
+import { apiTable } from '@millrace/broker/internal';
 import { Simulation } from '@millrace/platform/simulated';
 
 const fromProject = createRequire(resolve('package.json'));

@@ -1,7 +1,7 @@
 /** Damages the files of replicas in the ways in which disks and file system repairs do. Each batch stays intact in all other replicas. */
 import { basename, dirname } from 'node:path/posix';
 import type { SimulatedDisk } from '@millrace/platform/simulated';
-import { batchLastOffset } from '@millrace/protocol';
+import { batchLastOffset } from '@millrace/protocol/internal';
 import type { Log } from '@millrace/storage';
 import type { BrokerHost } from '../broker-host.js';
 import { contentOf, namesOn } from '../disk-image.js';

@@ -1,6 +1,6 @@
 /** Reads segments straight from a simulated disk, and continues after damaged bytes. */
 import type { SimulatedDisk } from '@millrace/platform/simulated';
-import { BATCH_HEADER_BYTES, BATCH_LOG_OVERHEAD, batchDamage, RecordReader } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, BATCH_LOG_OVERHEAD, batchDamage, RecordReader } from '@millrace/protocol/internal';
 import type { Log } from '@millrace/storage';
 import { contentOf } from '../disk-image.js';
 

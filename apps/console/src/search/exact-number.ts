@@ -2,7 +2,7 @@
  * Numbers for expressions. Each value has exactly one form: a double if its shortest text has the same value, a bigint for other whole
  * numbers, and a `Decimal` for the rest. So numbers of different forms are never equal, which `in` relies on.
  */
-import { compareDecimals, parseDecimal, plainText, withScale } from '@millrace/text/internal/decimal';
+import { compareDecimals, parseDecimal, plainText, withScale } from '@millrace/text/decimal';
 
 /** Beyond this, a short text such as `1e999999999` would need a huge bigint. */
 const MAX_EXPONENT = 2_000;

@@ -1,6 +1,6 @@
 /** Filters in Google's Common Expression Language (CEL), over the typed values of a record. An expression cannot run code. */
 import { Environment } from '@marcbachmann/cel-js';
-import { PatternCache, patternSizeProblem } from '@millrace/config/internal';
+import { PatternCache, patternSizeProblem } from '@millrace/config/patterns';
 import { JsonNumber, readJson } from '@millrace/text';
 import { RE2JS } from 're2js';
 import { calculate, compare, Decimal, exactNumber, type ExactNumber } from './exact-number.js';

@@ -1,14 +1,8 @@
 /** A value to begin with when somebody writes a record with a schema. It has every field, so that nobody needs to look up their names. */
 import { type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf';
 import { isWrapperDesc } from '@bufbuild/protobuf/wkt';
-import {
-  type AvroTypeNode,
-  JsonNumber as SchemaNumber,
-  type JsonSchema,
-  type JsonValue,
-  logicalTypeOf,
-  schemaDocuments,
-} from '@millrace/schema';
+import { type AvroTypeNode, JsonNumber as SchemaNumber, type JsonSchema, type JsonValue } from '@millrace/schema';
+import { logicalTypeOf, schemaDocuments } from '@millrace/schema/internal';
 import { branchName } from '@millrace/serde/internal';
 import { type Json, JsonNumber } from '@millrace/text';
 

@@ -3,15 +3,8 @@ import { type DescField, type DescMessage, type Message, type Registry, ScalarTy
 import { isWrapperDesc } from '@bufbuild/protobuf/wkt';
 import type { ConsumerRecord } from '@millrace/client';
 import { registryOf } from '@millrace/schema';
-import {
-  avroDeserializer,
-  avroLogicalTypes,
-  type AvroLogicalType,
-  type Part,
-  protobufDeserializer,
-  type SchemaRegistryClient,
-} from '@millrace/serde';
-import { JsonTextDecoder, parseRegistered } from '@millrace/serde/internal';
+import { avroDeserializer, type AvroLogicalType, type Part, protobufDeserializer, type SchemaRegistryClient } from '@millrace/serde';
+import { avroLogicalTypes, JsonTextDecoder, parseRegistered } from '@millrace/serde/internal';
 import { TypedLeaf } from './trees.js';
 
 /** JSON Schema has its text, and the others a tree; see trees.ts. */

@@ -3,7 +3,7 @@ import { Admin, type AdminOptions } from '@millrace/admin';
 import { type BrokerConfig, endpointNamed, interNodeLogin } from '@millrace/config';
 import { sslOptionsOf } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 
 export class BrokerAdmin extends Admin {
   /**

@@ -1,7 +1,7 @@
 /** Finds derived IDs and ports that something else has, before a process is created with them. */
 import type { BrokerConfig, Endpoint } from '@millrace/config';
 import type { Network } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { BrokerView, ClusterView } from './messages.js';
 import { type Steps } from './process-settings.js';
 

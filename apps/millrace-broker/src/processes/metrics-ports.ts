@@ -1,7 +1,7 @@
 /** The metrics and checks of all processes, on the ports that a single node would have. */
 import type { BrokerConfig } from '@millrace/config';
 import { type AgentArgument, familyText, type MetricFamily, type MetricsServer } from '@millrace/metrics';
-import { listen, mergeMetrics } from '@millrace/metrics/internal';
+import { listen, mergeMetrics } from '@millrace/metrics';
 import type { CheckResult } from './messages.js';
 import type { SupervisedProcess } from './supervised-process.js';
 

@@ -2,7 +2,8 @@
 import type { nodeChecks } from '@millrace/broker/internal';
 import type { Platform } from '@millrace/platform';
 
-export { format, logOptions } from '@millrace/broker';
+export { format } from '@millrace/broker';
+export { logOptions } from '@millrace/broker/internal';
 export { nodePlatform } from '@millrace/platform';
 export { brokerHeartbeatApi } from '@millrace/protocol/messages/broker-heartbeat';
 export { formatNew } from '../format-new.js';
@@ -16,5 +17,5 @@ export async function loadNodeChecks(): Promise<typeof nodeChecks> {
 }
 
 export async function loadMetricsReader(platform: Platform, rulesFile: string | null): Promise<() => Promise<string>> {
-  return (await import('@millrace/metrics/internal')).metricsReader(platform, rulesFile);
+  return (await import('@millrace/metrics')).metricsReader(platform, rulesFile);
 }

@@ -2,9 +2,9 @@
  * The directories of the further processes, and the file that remembers them between starts. Every directory that exists gets its process,
  * whatever the file says. The file adds what directories cannot tell: that one is missing, and that replicas have yet to move.
  */
-import { directoriesOf } from '@millrace/broker';
+import { directoriesOf } from '@millrace/broker/internal';
 import type { BrokerConfig } from '@millrace/config';
-import { directoryOfProcess, PROCESSES_FOLDER } from '@millrace/config/internal/processes-folder';
+import { directoryOfProcess, PROCESSES_FOLDER } from '@millrace/config/processes-folder';
 import { FileError, type Files, type Platform } from '@millrace/platform';
 import { makeDurableDirectory, readMetaProperties } from '@millrace/storage';
 import { MAX_PROCESSES } from './process-flags.js';

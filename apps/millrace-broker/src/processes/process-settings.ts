@@ -1,8 +1,8 @@
 /** Derives the settings of each process from those of the file. The first process is the node of the file, and the others are only brokers. */
 import { extname } from 'node:path';
 import { type BrokerConfig, type Endpoint, loadBrokerConfig, problemText } from '@millrace/config';
-import { directoryOfProcess } from '@millrace/config/internal/processes-folder';
-import { addressText } from '@millrace/text/internal/address';
+import { directoryOfProcess } from '@millrace/config/processes-folder';
+import { addressText } from '@millrace/text/address';
 import type { GivenSettings } from '../given-settings.js';
 
 /** Process n adds n times these to the node ID and to each port. */

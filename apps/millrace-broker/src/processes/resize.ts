@@ -2,8 +2,8 @@
 import { describePlan, type Goal, moveReplicas } from '@millrace/balancer';
 import type { BrokerConfig } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { backoffMs, sleep } from '@millrace/platform/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { BrokerAdmin } from './broker-admin.js';
 import type { ClusterView } from './messages.js';

@@ -1,8 +1,8 @@
 /** A node in a process that a supervisor has started. It stops when the supervisor says so, or is gone. */
 import type { RunningNode } from '@millrace/broker';
-import { PROCESSES_FOLDER } from '@millrace/config/internal/processes-folder';
+import { PROCESSES_FOLDER } from '@millrace/config/processes-folder';
 import type { LogFields, Logger, Platform } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import type * as Broker from '../run-broker.js';
 import type { Calls, Launch, ToProcess, ToSupervisor } from './messages.js';
 

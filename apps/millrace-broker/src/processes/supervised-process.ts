@@ -1,5 +1,5 @@
 /** Keeps the process of one broker running. */
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
+import { backoffMs, sleep } from '@millrace/platform/waiting';
 import type { Calls, Launch } from './messages.js';
 import { type ChildEnvironment, NodeChild } from './node-child.js';
 

@@ -1,5 +1,5 @@
 /** The flag `--map-address`, for brokers behind a tunnel. */
-import { remoteAddressOf } from '@millrace/text/internal/address';
+import { remoteAddressOf } from '@millrace/text/address';
 import { ToolError } from './tool.js';
 
 export type AddressMap = Readonly<Record<string, string>>;

@@ -1,9 +1,9 @@
 /** Translates Kafka's client properties into the options of our clients. */
 import { adminTable, givenRecord, problemText, readSettings, type Settings, type SettingsTable } from '@millrace/config';
-import type { ClientSettings } from '@millrace/config/internal';
-import type { OptionRow } from '@millrace/config/internal/options';
+import type { ClientSettings } from '@millrace/config';
+import type { OptionRow } from '@millrace/config/options';
 import { type ClientOptions, clientOptionTable } from '@millrace/network-client';
-import { readStores, scalarOptions, securityOptions } from '@millrace/network-client/internal/properties';
+import { readStores, scalarOptions, securityOptions } from '@millrace/network-client/properties';
 import { nodeClock, nodeFiles, type Tls } from '@millrace/platform';
 import { mskLogin } from './msk-login.js';
 import { ToolError } from './tool.js';

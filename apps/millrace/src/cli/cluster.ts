@@ -1,7 +1,7 @@
 /** The address of the cluster, and an admin client for it. The client is loaded on first use, so that `--help` stays fast. */
 import type { Admin, ClusterDescription } from '@millrace/admin';
 import type { ConnectOptions, Platform } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { addressMapOf, type AddressMap } from './address-map.js';
 import type { CommonOptions } from './command.js';
 import type { ToolIo } from './io.js';

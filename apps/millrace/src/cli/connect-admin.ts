@@ -1,7 +1,8 @@
 /** Makes the admin client from Kafka's properties. `withAdmin` loads this file on first use. */
-import { Admin, adminOptionTable } from '@millrace/admin';
+import { Admin } from '@millrace/admin';
+import { adminOptionTable } from '@millrace/admin/internal';
 import { adminTable } from '@millrace/config';
-import type { AdminSettings } from '@millrace/config/internal';
+import type { AdminSettings } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
 import { clientOptions, clientSettings } from './client-settings.js';
 export { watchConnections } from './connection-watch.js';

@@ -2,7 +2,7 @@
  * Ends a tool after seconds if it cannot reach its cluster. Its client alone would retry for a minute. Once a broker has responded, the
  * tool keeps retrying, because the broker may come back. If a tool waits for seconds, it says what it waits for.
  */
-import { withAddressMap } from '@millrace/network-client/internal';
+import { withAddressMap } from '@millrace/network-client';
 import {
   NetworkError,
   nodePlatform,
@@ -13,7 +13,7 @@ import {
   type Network,
   type Platform,
 } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { ClusterAddress } from './cluster.js';
 import type { ToolIo } from './io.js';
 import { ToolError } from './tool.js';

@@ -14,7 +14,7 @@ export function httpConfigOption(services: string): Option {
 
 /** @throws ToolError that names the file */
 export async function readHttpConfig(io: ToolIo, file: string): Promise<HttpOptions> {
-  const { httpSettings, readPrefixedHttpSettings } = await import('@millrace/key-stores/internal/http-settings');
+  const { httpSettings, readPrefixedHttpSettings } = await import('@millrace/key-stores/http-settings');
   const { nodeClock, nodeFiles } = await import('@millrace/platform');
   const properties = propertiesFile(io, file);
   const unknown = Object.keys(properties).find((name) => !httpSettings.includes(name));

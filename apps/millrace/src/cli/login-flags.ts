@@ -65,7 +65,7 @@ async function passwordFor(servers: string, io: ToolIo): Promise<string> {
 }
 
 async function jaasOf(loginModule: string, username: string, password: string): Promise<string> {
-  const { jaasText } = await import('@millrace/config/internal');
+  const { jaasText } = await import('@millrace/config');
   const options = new Map(Object.entries({ username, password }));
   // In a profile, a config provider would replace `${…}` in the password. The octal escape of JAAS hides the dollar sign from it.
   return jaasText({ loginModule, options }).replaceAll('${', '\\44{');

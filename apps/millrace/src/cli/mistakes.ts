@@ -1,5 +1,5 @@
 /** Names the right form for a mistyped word, and for the commands, flags and settings of rpk, kcat and librdkafka. */
-import { editDistance } from '@millrace/text/internal/edit-distance';
+import { editDistance } from '@millrace/text/edit-distance';
 import type { Command } from 'commander';
 
 /** The name with the fewest edits, unless more than half of the letters differ. */

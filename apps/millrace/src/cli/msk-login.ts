@@ -3,7 +3,7 @@
  * both forms of them become that. AWS's signer makes the tokens. Users install it themselves, because it brings much of AWS's SDK.
  */
 import { parseJaasConfig } from '@millrace/config';
-import type { ClientSettings } from '@millrace/config/internal';
+import type { ClientSettings } from '@millrace/config';
 import type { ClientOptions } from '@millrace/network-client';
 import { ToolError } from './tool.js';
 

@@ -1,5 +1,5 @@
 /** The interface of a tool, and the error that ends one. */
-import { MILLRACE_VERSION } from '@millrace/config/internal/version';
+import { MILLRACE_VERSION } from '@millrace/config/version';
 import type { Command } from 'commander';
 import type { ToolIo } from './io.js';
 

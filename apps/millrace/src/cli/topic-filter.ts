@@ -1,6 +1,6 @@
 /** Which topics and partitions flags mean: `orders|bills`, `0,3`, or `a:0,b:1-3,c:2-,d`. */
 import type { TopicPartition } from '@millrace/admin';
-import { wholeJavaPattern } from '@millrace/config/internal/patterns';
+import { wholeJavaPattern } from '@millrace/config/patterns';
 import { ToolError } from './tool.js';
 
 /** Several patterns may be separated by commas. */

@@ -1,9 +1,9 @@
 /** `kafka-acls`: adds, removes and lists ACLs. */
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { jsonText, parseJsonFile } from '@millrace/text';
 import type { Acl, AclFilter, Admin } from '@millrace/admin';
 import { isHostRange, whyHostNeverMatches } from '@millrace/metadata/authorizer';
-import { CLUSTER_RESOURCE } from '@millrace/protocol';
+import { CLUSTER_RESOURCE } from '@millrace/protocol/internal';
 import { InvalidArgumentError, type Command } from 'commander';
 import { withAdmin } from '../cli/cluster.js';
 import {

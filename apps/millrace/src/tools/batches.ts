@@ -1,6 +1,6 @@
 /** Requests about many items, so that a tool at a distance does not take a round trip for each. */
 import type { Admin, ConfigDescription, ConfigResource } from '@millrace/admin';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 
 /** A group needs several requests in turn. This many keep the connections of an admin client busy meanwhile. */
 export const GROUPS_AT_ONCE = 50;

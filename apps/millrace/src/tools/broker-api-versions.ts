@@ -1,9 +1,9 @@
 /** `kafka-broker-api-versions`: the API versions that each broker supports. */
 import type { Admin } from '@millrace/admin';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
-import { addressText } from '@millrace/text/internal/address';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
+import { addressText } from '@millrace/text/address';
 import type { Command } from 'commander';
-import { apiByKey, apis } from '@millrace/protocol';
+import { apiByKey, apis } from '@millrace/protocol/internal';
 import { withAdmin, type ClusterNode, nodeJson } from '../cli/cluster.js';
 import { parseFlags, toolCommand, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';

@@ -8,7 +8,7 @@ import {
   requestCheck,
   RESPONDING_BROKERS_ENTRY,
   STOP_REASONS_PREFIX,
-} from '@millrace/config/internal';
+} from '@millrace/config';
 import {
   blockingReasons,
   candidatesOf,
@@ -23,10 +23,10 @@ import {
   quorumReasons,
   type StopFlags,
   type StopReason,
-} from '@millrace/rules/internal';
+} from '@millrace/rules';
 import { NetworkError, nodeTimers, TLS_FAILED } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
-import { addressText } from '@millrace/text/internal/address';
+import { sleep } from '@millrace/platform/waiting';
+import { addressText } from '@millrace/text/address';
 import { describedConfigs, describedTopics, topicNames } from '../cli/admin-results.js';
 import { nodesAt, type ClusterNode } from '../cli/cluster.js';
 import { oneLine } from '../cli/one-line.js';

@@ -24,7 +24,7 @@ export const doctorTool: Tool = {
     const { commandConfig, timeout = DEFAULT_TIMEOUT_MS } = flags;
     const connection = connectionArguments(flags);
     const { Doctor } = await import('@millrace/doctor');
-    const { withAddressMap } = await import('@millrace/network-client/internal');
+    const { withAddressMap } = await import('@millrace/network-client');
     // A request to a frozen broker must leave time to try another one.
     const limits = flags.timeout === undefined ? quickLimits : { 'request.timeout.ms': String(Math.ceil(timeout / 3)) };
     // The client would warn about each dead broker, which the findings name anyway.

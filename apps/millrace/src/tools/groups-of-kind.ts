@@ -1,6 +1,6 @@
 /** What `kafka-share-groups` and `kafka-streams-groups` do alike: listing and deleting groups. */
 import type { Admin } from '@millrace/admin';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { succeeded, withPrintedType } from '../cli/admin-results.js';
 import type { ToolIo } from '../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../cli/output.js';

@@ -11,7 +11,7 @@ import {
   SKIP_COMMIT_SETTING,
   SKIP_DAMAGED_SETTING,
   UNDECIDED_TRANSACTIONS_ENTRY,
-} from '@millrace/config/internal/offset-ranges';
+} from '@millrace/config/offset-ranges';
 import type { Command } from 'commander';
 import { describedConfigs, describedTopics } from '../cli/admin-results.js';
 import { withAdmin } from '../cli/cluster.js';

@@ -44,7 +44,7 @@ export function passwordCheck(flags: CommonOptions, io: ToolIo): PasswordCheck {
   const unsupported = new Set<string>();
   return async (username, mechanism, password) => {
     if (!usesSasl || unsupported.has(mechanism)) return null;
-    const { jaasText } = await import('@millrace/config/internal');
+    const { jaasText } = await import('@millrace/config');
     const loginModule = 'org.apache.kafka.common.security.scram.ScramLoginModule';
     const options = new Map(Object.entries({ username, password }));
     const overrides = { 'sasl.mechanism': mechanism, 'sasl.jaas.config': jaasText({ loginModule, options }) };

@@ -3,7 +3,7 @@
  * The newer program then silently takes the other's new connections.
  */
 import { type Network, NetworkError, nodeNetwork, nodeTimers } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 
 const CONNECT_TIMEOUT_MS = 500;
 

@@ -3,7 +3,7 @@ import type { RecordValidator, RunningBroker } from '@millrace/broker';
 import type { MetricsServer } from '@millrace/metrics';
 import type { LogLevel } from '@millrace/platform';
 import type { RunningRegistry } from '@millrace/schema-registry';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { Command, Option } from 'commander';
 import { keyValues, parseFlags, repeated, toolCommand, wholeNumber } from '../cli/command.js';
 import { LOCAL_NODE, NODE_SERVES, type ToolIo } from '../cli/io.js';
@@ -289,7 +289,7 @@ class LateValidation implements RecordValidator {
     this.#isOver = urls === null;
     if (urls === null) return;
     const { brokerValidator } = await import('@millrace/serde/internal/broker-validator');
-    const { readPrefixedHttpSettings } = await import('@millrace/key-stores/internal/http-settings');
+    const { readPrefixedHttpSettings } = await import('@millrace/key-stores/http-settings');
     const { nodeClock, nodeFiles, nodeRandom, nodeTimers } = await import('@millrace/platform');
     const platform = { clock: nodeClock(), files: nodeFiles(), random: nodeRandom(), timers: nodeTimers() };
     const http = readPrefixedHttpSettings('confluent.', (name) => settings[name], platform);

@@ -3,7 +3,7 @@
  * fields only if they are set. The codecs of the other packages fill in defaults and round an int64, so this file reads the bytes itself.
  */
 import { Reader, type MessageKind } from '@millrace/protocol';
-import { doubleText } from '@millrace/text/internal/java-numbers';
+import { doubleText } from '@millrace/text/java-numbers';
 import { layouts } from '../generated/record-layouts.js';
 
 export interface MessageLayout {

@@ -134,7 +134,10 @@ function startProblem(error: unknown, portFlag: string): string {
 }
 
 async function printHash(io: ToolIo): Promise<number> {
-  const [{ hashPassword }, { nodeRandom }] = await Promise.all([import('@millrace/schema-registry/users'), import('@millrace/platform')]);
+  const [{ hashPassword }, { nodeRandom }] = await Promise.all([
+    import('@millrace/schema-registry/internal/users'),
+    import('@millrace/platform'),
+  ]);
   // Not to standard output, which has the result.
   if (io.isTerminal) io.err('Type the password, then Enter.');
   let text = '';

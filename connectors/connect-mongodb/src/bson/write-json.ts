@@ -1,6 +1,6 @@
 /** Extended JSON with the spaces and escapes of the Java driver. A key must have the same bytes here, or it moves to another partition. */
-import { doubleText } from '@millrace/text/internal/java-numbers';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { doubleText } from '@millrace/text/java-numbers';
+import { DAY_MS } from '@millrace/text/time-units';
 import type { Binary } from 'bson';
 import { Deprecated, msOf, type Document, type Tagged, type Value } from './values.js';
 

@@ -1,5 +1,5 @@
 /** `post.processor.chain`: the steps that change key and value before they are written. */
-import { JavaReplacement, translateJavaPattern } from '@millrace/config/internal';
+import { JavaReplacement, translateJavaPattern } from '@millrace/config/patterns';
 import { ConfigError, DataError } from '@millrace/connect';
 import { RE2JS } from 're2js';
 import { asString, type Document } from '../bson/values.js';

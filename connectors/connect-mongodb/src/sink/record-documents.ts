@@ -1,16 +1,7 @@
 /** The key and the value of a record as documents. */
-import {
-  DataError,
-  isDataObject,
-  logicalNames,
-  memberOf,
-  type Data,
-  type DataObject,
-  type Schema,
-  type SinkRecord,
-} from '@millrace/connect';
-import { javaText } from '@millrace/connect/internal';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DataError, type Data, type DataObject, type Schema, type SinkRecord } from '@millrace/connect';
+import { isDataObject, javaText, logicalNames, memberOf } from '@millrace/connect/internal';
+import { DAY_MS } from '@millrace/text/time-units';
 import { Binary, Decimal128, Double } from 'bson';
 import { readBson } from '../bson/read-bson.js';
 import { readJson } from '../bson/read-json.js';

@@ -1,5 +1,6 @@
 /** How the records of each topic are written, after `topic.override.<topic>.<option>`. */
-import { ConfigError, readOptions, type Config } from '@millrace/connect';
+import { ConfigError, type Config } from '@millrace/connect';
+import { readOptions } from '@millrace/connect/internal';
 import { inOption } from '../option-values.js';
 import { toleranceOf, type Tolerance } from '../tolerance.js';
 import { changeHandlerOf } from './change-handlers.js';

@@ -1,5 +1,5 @@
 /** `output.schema.key` and `output.schema.value`. Unlike in Avro, a name may be a path with dots, and logical types have no effect. */
-import { schemaOf, structOf, type Field, type Schema, type SchemaType } from '@millrace/connect';
+import { type Field, type Schema, schemaOf, type SchemaType, structOf } from '@millrace/connect';
 import { asArray, asDocument, asString, type Document, type Value } from '../bson/values.js';
 import { documentIn } from '../option-values.js';
 import { dataOf } from './data-of.js';

@@ -1,6 +1,6 @@
 /** BSON as Connect's data with a given schema. An integer that would change is refused. */
-import { DataError, logicalNames, logicalOf, type Data, type Schema } from '@millrace/connect';
-import { plainText } from '@millrace/connect/internal';
+import { DataError, type Data, type Schema } from '@millrace/connect';
+import { logicalNames, logicalOf, plainText } from '@millrace/connect/internal';
 import { Binary, Decimal128, Double, Timestamp } from 'bson';
 import { bytesOf } from '../bson/read-bson.js';
 import { asArray, asDocument, msOf, typeOf, valueAt, type Value } from '../bson/values.js';

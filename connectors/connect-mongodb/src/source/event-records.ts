@@ -1,10 +1,10 @@
 /** Turns a change event into the record that the Java connector makes of it. */
 import {
+  type Config,
   ConfigError,
   DataError,
-  schemaOf,
-  type Config,
   type SchemaAndValue,
+  schemaOf,
   type SourcePosition,
   type SourceRecord,
 } from '@millrace/connect';

@@ -1,5 +1,5 @@
 /** `output.schema.infer.value`: the schema of one document, with the names and the order that the Java connector gives it. */
-import { decimalSchema, schemaOf, timestampSchema, type Schema, type SchemaType } from '@millrace/connect';
+import { decimalSchema, type Schema, schemaOf, type SchemaType, timestampSchema } from '@millrace/connect';
 import { Decimal128 } from 'bson';
 import { typeOf, type Document, type Value } from '../bson/values.js';
 import { decimalOf } from './data-of.js';

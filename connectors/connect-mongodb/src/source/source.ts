@@ -1,6 +1,6 @@
 /** Copies existing documents, then follows a change stream. After an outage it continues behind the last record that it has yielded. */
-import { defineSource, readOptions, type SourceConnector, type SourceContext, type SourceRecord } from '@millrace/connect';
-import { MILLRACE_VERSION } from '@millrace/connect/internal';
+import { defineSource, type SourceConnector, type SourceContext, type SourceRecord } from '@millrace/connect';
+import { MILLRACE_VERSION, readOptions } from '@millrace/connect/internal';
 import type { MongoClient } from 'mongodb';
 import { checkConnection, uriOf } from '../connection-options.js';
 import { codeOf, createClient, isTemporary } from '../connection.js';

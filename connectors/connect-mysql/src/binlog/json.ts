@@ -1,5 +1,5 @@
 /** MySQL's binary form of JSON as text without spaces, as Debezium writes it. Numbers keep all their digits. */
-import { doubleText } from '@millrace/text/internal/java-numbers';
+import { doubleText } from '@millrace/text/java-numbers';
 import { Cursor } from '../wire/cursor.js';
 import { fractionText, packedClock, packedDateTime, readDecimal } from './scalars.js';
 

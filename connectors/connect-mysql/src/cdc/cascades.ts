@@ -2,8 +2,7 @@
  * MariaDB, and MySQL before 9.6, do not log the rows that the action of a foreign key changes. They do log the change of the parent, which
  * tells when an action may have run, and on which tables.
  */
-import type { TableName } from '@millrace/connect-sql';
-import { fullName, type Row } from '@millrace/connect-sql/internal';
+import { fullName, type Row, type TableName } from '@millrace/connect-sql/internal';
 import { inflated, type Rows, type TableMap } from '../binlog/events.js';
 import { layoutOf } from '../binlog/layout.js';
 import { mismatchOf } from '../binlog/logged-definition.js';

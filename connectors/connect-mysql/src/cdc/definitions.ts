@@ -1,6 +1,5 @@
 /** The definitions that the server has now, and what records make of a definition. */
-import type { TableName } from '@millrace/connect-sql';
-import { CapturedTable, fullName } from '@millrace/connect-sql/internal';
+import { CapturedTable, fullName, type TableName } from '@millrace/connect-sql/internal';
 import { queryOf, type Event } from '../binlog/events.js';
 import { Catalog } from '../ddl/catalog.js';
 import { effectOf, type Statement } from '../ddl/statements.js';

@@ -1,19 +1,19 @@
 /** What surrounds the rows in a record, and the records of schema changes. */
-import { schemaOf, structOf, type ConnectHeader, type Data, type DataObject, type Schema } from '@millrace/connect';
-import type { TableName } from '@millrace/connect-sql';
+import { type ConnectHeader, type Data, type DataObject, type Schema, schemaOf, structOf } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import {
+  type Change,
   contextHeaders,
+  type Envelope,
   envelopeSchema,
   fullName,
-  sourceHead,
-  topicName,
-  type Change,
-  type Envelope,
   type Operation,
   type SnapshotMark,
+  sourceHead,
+  type TableName,
+  topicName,
   type TransactionCounts,
 } from '@millrace/connect-sql/internal';
-import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import type { Platform } from '@millrace/platform';
 import type { Table } from '../ddl/table.js';
 import { quoted } from '../wire/client.js';

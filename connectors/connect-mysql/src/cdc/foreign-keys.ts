@@ -1,6 +1,5 @@
 /** The foreign keys whose actions can change rows of captured tables. The history has no foreign keys, so they come from the server. */
-import type { TableName } from '@millrace/connect-sql';
-import { fullName } from '@millrace/connect-sql/internal';
+import { fullName, type TableName } from '@millrace/connect-sql/internal';
 import { Tokens, tokensOf } from '../ddl/tokens.js';
 import { textLiteral } from '../wire/client.js';
 import { showCreate } from './definitions.js';

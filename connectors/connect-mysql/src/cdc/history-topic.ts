@@ -1,10 +1,12 @@
 /** The topic that keeps the history. Its clients open when they are needed, because schema changes are rare. */
-import { Admin, adminOptionTable, ErrorCode, type AdminOptions } from '@millrace/admin';
-import { existingTopic } from '@millrace/admin/internal';
-import { clientOptionsOf, type Config, type OptionTable, type TaskContext } from '@millrace/connect';
-import { configWithPrefix } from '@millrace/connect/internal';
-import { Consumer, consumerOptionTable, type ConsumerOptions } from '@millrace/consumer';
-import { Producer, producerOptionTable, type ProducerOptions } from '@millrace/producer';
+import { Admin, ErrorCode, type AdminOptions } from '@millrace/admin';
+import { adminOptionTable, existingTopic } from '@millrace/admin/internal';
+import type { Config, OptionTable, TaskContext } from '@millrace/connect';
+import { clientOptionsOf, configWithPrefix } from '@millrace/connect/internal';
+import { Consumer, type ConsumerOptions } from '@millrace/consumer';
+import { consumerOptionTable } from '@millrace/consumer/internal';
+import { Producer, type ProducerOptions } from '@millrace/producer';
+import { producerOptionTable } from '@millrace/producer/internal';
 import { hasOlderHistory } from './options.js';
 
 export interface HistoryClientOptions {

@@ -3,7 +3,7 @@
  * if a restart writes it again. A snapshot writes all definitions as a baseline, which replaces everything before it once it is complete.
  */
 import type { SourcePosition } from '@millrace/connect';
-import type { TableName } from '@millrace/connect-sql';
+import type { TableName } from '@millrace/connect-sql/internal';
 import { GtidSet } from '../binlog/gtids.js';
 import { Catalog, type DatabaseChange, type OriginChange, type SchemaChange, type TableChange } from '../ddl/catalog.js';
 import { effectOf } from '../ddl/statements.js';

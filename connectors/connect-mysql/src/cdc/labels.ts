@@ -1,5 +1,5 @@
 /** SHOW CREATE TABLE has `?` for each character above U+FFFF in a label of ENUM or SET. The log has only numbers, so changes would have `?` too. */
-import type { TableName } from '@millrace/connect-sql';
+import type { TableName } from '@millrace/connect-sql/internal';
 import { isTemporary } from '../connection.js';
 import { literalOf } from '../ddl/table.js';
 import { readQuoted } from '../ddl/tokens.js';

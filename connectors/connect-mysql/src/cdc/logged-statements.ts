@@ -1,6 +1,5 @@
 /** What a session logs with `binlog_format=STATEMENT` or `MIXED`: writes without their rows, and statements about temporary tables. */
-import type { TableName } from '@millrace/connect-sql';
-import { fullName } from '@millrace/connect-sql/internal';
+import { fullName, type TableName } from '@millrace/connect-sql/internal';
 import type { Effect } from '../ddl/statements.js';
 import { textLiteral } from '../wire/client.js';
 import { lookUp } from './definitions.js';

@@ -1,7 +1,6 @@
 /** Follows the definitions of tables along the log, and knows how to read the rows of each. */
 import type { SourcePosition } from '@millrace/connect';
-import type { TableName } from '@millrace/connect-sql';
-import { fullName } from '@millrace/connect-sql/internal';
+import { fullName, type TableName } from '@millrace/connect-sql/internal';
 import type { TableMap } from '../binlog/events.js';
 import { layoutOf } from '../binlog/layout.js';
 import { mismatchOf } from '../binlog/logged-definition.js';

@@ -1,13 +1,13 @@
 /** Finds the DDL after which a topic no longer gives its table, because the log has no rows for what the statement did. */
-import type { TableName } from '@millrace/connect-sql';
 import {
+  type Cause,
   fullName,
   handleReusedName,
   refreshTable,
   reportOldKeys,
+  type TableName,
   wantsTruncate,
   warnOfRename,
-  type Cause,
 } from '@millrace/connect-sql/internal';
 import type { Catalog, ColumnSource, TableChange } from '../ddl/catalog.js';
 import type { Effect } from '../ddl/statements.js';

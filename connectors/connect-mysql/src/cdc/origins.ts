@@ -1,6 +1,5 @@
 /** Exclusions and masks follow a column through renames, copies with LIKE, and the shadow tables of tools for online schema changes. */
-import type { TableName } from '@millrace/connect-sql';
-import { fullName } from '@millrace/connect-sql/internal';
+import { fullName, type TableName } from '@millrace/connect-sql/internal';
 import type { Catalog, Origin, OriginChange, TableChange } from '../ddl/catalog.js';
 import { isSameName, type Table } from '../ddl/table.js';
 

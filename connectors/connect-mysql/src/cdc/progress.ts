@@ -3,8 +3,7 @@
  * other. It points to the start of the open transaction, and counts what has been read of it.
  */
 import type { SourcePosition } from '@millrace/connect';
-import type { TableName } from '@millrace/connect-sql';
-import { IncrementalSnapshot } from '@millrace/connect-sql/internal';
+import { IncrementalSnapshot, type TableName } from '@millrace/connect-sql/internal';
 import { GtidSet } from '../binlog/gtids.js';
 
 export interface Place {

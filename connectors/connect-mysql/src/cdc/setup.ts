@@ -1,7 +1,6 @@
 /** What MySQL adds to the settings of a task. */
 import { ConfigError, type Config } from '@millrace/connect';
-import type { TableName } from '@millrace/connect-sql';
-import { CaptureSetup, fullName, hides } from '@millrace/connect-sql/internal';
+import { CaptureSetup, fullName, hides, type TableName } from '@millrace/connect-sql/internal';
 import type { Logger } from '@millrace/platform';
 import { historyClientOptions, type HistoryClientOptions } from './history-topic.js';
 import { hasOlderHistory, type CdcOptions } from './options.js';

@@ -1,6 +1,5 @@
 /** MySQL's part of signals and incremental snapshots. */
-import type { TableName } from '@millrace/connect-sql';
-import { fullName, SignalledSnapshots, type LockedSource, type SnapshotJob } from '@millrace/connect-sql/internal';
+import { fullName, type LockedSource, SignalledSnapshots, type SnapshotJob, type TableName } from '@millrace/connect-sql/internal';
 import { kindOf } from '../ddl/table.js';
 import { quoted } from '../wire/client.js';
 import type { ServerError } from '../wire/packets.js';

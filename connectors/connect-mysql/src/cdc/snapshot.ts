@@ -1,6 +1,5 @@
 /** A snapshot is a transaction that sees the tables at one known place in the log. Writers go on while its rows are read. */
-import type { TableName } from '@millrace/connect-sql';
-import { fullName, snapshotMark, StartAgain, type Batches, type Change, type Row } from '@millrace/connect-sql/internal';
+import { type Batches, type Change, fullName, type Row, snapshotMark, StartAgain, type TableName } from '@millrace/connect-sql/internal';
 import { GtidSet } from '../binlog/gtids.js';
 import { isTemporary } from '../connection.js';
 import { textLiteral, type Client } from '../wire/client.js';

@@ -3,8 +3,15 @@
  * and leaves out what the offset counts as done.
  */
 import type { SourceRecord } from '@millrace/connect';
-import type { TableName } from '@millrace/connect-sql';
-import { fullName, maxBytesOf, reportSkippedTruncate, TransactionCounts, type Batches, type Change } from '@millrace/connect-sql/internal';
+import {
+  type Batches,
+  type Change,
+  fullName,
+  maxBytesOf,
+  reportSkippedTruncate,
+  type TableName,
+  TransactionCounts,
+} from '@millrace/connect-sql/internal';
 import { eventTypes, inflated, rewound, rotationOf, rowsOf, tableMapOf, type Event, type Rows, type TableMap } from '../binlog/events.js';
 import { controlOf, Groups, type Group } from '../binlog/groups.js';
 import { GtidSet } from '../binlog/gtids.js';

@@ -1,8 +1,8 @@
 /** The schema and the values of each type of column, as Debezium has them. */
-import { decimalSchema, schemaOf, type Data, type DataObject, type Schema } from '@millrace/connect';
-import { wholeNumber, type ValueType } from '@millrace/connect-sql';
+import { type Data, type DataObject, decimalSchema, type Schema, schemaOf } from '@millrace/connect';
 import {
   binaryType,
+  type CapturedColumn,
   dateType,
   geometrySchema,
   microsOfDay,
@@ -15,9 +15,10 @@ import {
   twoDigits,
   UnfitValue,
   uuidText,
+  type ValueType,
+  wholeNumber,
   withParameters,
   zonedTimestampType,
-  type CapturedColumn,
 } from '@millrace/connect-sql/internal';
 import { isUnsigned, kindOf, labelsOf, type Column, type Kind } from '../ddl/table.js';
 import type { CdcOptions } from './options.js';

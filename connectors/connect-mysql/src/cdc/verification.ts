@@ -2,8 +2,7 @@
  * Decides which definition belongs to logged rows. Names in the log count most. Next comes the server's catalog, unless the table has been
  * altered since. What was parsed from DDL is the fallback.
  */
-import type { TableName } from '@millrace/connect-sql';
-import { fullName } from '@millrace/connect-sql/internal';
+import { fullName, type TableName } from '@millrace/connect-sql/internal';
 import { eventTypes } from '../binlog/events.js';
 import { controlOf } from '../binlog/groups.js';
 import type { Layout } from '../binlog/layout.js';

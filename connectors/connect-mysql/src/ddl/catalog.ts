@@ -1,6 +1,5 @@
 /** The definitions of all tables at one place in the log. Only `apply` changes them, in the same way for the log and for the history. */
-import type { TableName } from '@millrace/connect-sql';
-import { fullName, VacatedNames, type VacatedName } from '@millrace/connect-sql/internal';
+import { fullName, type TableName, type VacatedName, VacatedNames } from '@millrace/connect-sql/internal';
 import type { Table } from './table.js';
 
 export interface TableChange {

@@ -1,5 +1,5 @@
 /** Finds out what a statement does to the definitions of tables. The server has run it, so it is valid. Nothing is changed here. */
-import type { TableName } from '@millrace/connect-sql';
+import type { TableName } from '@millrace/connect-sql/internal';
 import type { Catalog, SchemaChange, TableChange } from './catalog.js';
 import { readCharset } from './column-definition.js';
 import type { Table } from './table.js';

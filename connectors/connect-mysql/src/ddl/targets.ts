@@ -1,5 +1,5 @@
 /** The tables that an INSERT, REPLACE, LOAD, UPDATE or DELETE writes to, without those that it only reads. */
-import type { TableName } from '@millrace/connect-sql';
+import type { TableName } from '@millrace/connect-sql/internal';
 import type { Catalog } from './catalog.js';
 import { isSameName } from './table.js';
 import type { Tokens } from './tokens.js';

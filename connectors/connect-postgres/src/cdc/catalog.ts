@@ -1,5 +1,5 @@
 /** What the catalog of a database says about its tables, columns and types. */
-import type { TableName } from '@millrace/connect-sql';
+import type { TableName } from '@millrace/connect-sql/internal';
 import type { Client } from 'pg';
 import type { Type } from '../types/type.js';
 

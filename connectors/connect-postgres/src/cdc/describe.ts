@@ -1,6 +1,5 @@
 /** Builds the schemas and keys of a table, from the catalog or from its description in the log. */
-import type { TableName } from '@millrace/connect-sql';
-import { CapturedTable, fullName } from '@millrace/connect-sql/internal';
+import { CapturedTable, fullName, type TableName } from '@millrace/connect-sql/internal';
 import type { Client } from 'pg';
 import { capturedColumn } from '../types/column.js';
 import { findAttributes, findKeys, findTypes, type Attribute, type Keys, type Table } from './catalog.js';

@@ -1,21 +1,21 @@
 /** What surrounds the rows in a record: `{ before, after, source, op, ts_ms }`, and more under Debezium's class name. */
-import { schemaOf, structOf, type ConnectHeader, type Data, type DataObject, type Schema } from '@millrace/connect';
-import type { TableName } from '@millrace/connect-sql';
+import { type ConnectHeader, type Data, type DataObject, type Schema, schemaOf, structOf } from '@millrace/connect';
+import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import {
   binaryType,
+  type Change,
   contextHeaders,
+  type Envelope,
   envelopeSchema,
   fullName,
-  sourceHead,
-  topicName,
-  transactionBlock,
-  type Change,
-  type Envelope,
   type Operation,
   type SnapshotMark,
+  sourceHead,
+  type TableName,
+  topicName,
+  transactionBlock,
   type TransactionCounts,
 } from '@millrace/connect-sql/internal';
-import { MILLRACE_VERSION } from '@millrace/connect/internal';
 import type { Platform } from '@millrace/platform';
 import type { CdcOptions } from './options.js';
 import { long } from './progress.js';

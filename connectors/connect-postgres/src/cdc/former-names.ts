@@ -1,7 +1,6 @@
 /** Shows tables to `ProtectedColumns`, as the catalog and the log describe them. */
 import { ConfigError } from '@millrace/connect';
-import type { TableName } from '@millrace/connect-sql';
-import { fullName, hides } from '@millrace/connect-sql/internal';
+import { fullName, hides, type TableName } from '@millrace/connect-sql/internal';
 import { endOfLog, select } from './catalog.js';
 import { originalOf, type SightedColumn } from './protected-columns.js';
 import type { Session } from './session.js';

@@ -3,8 +3,7 @@
  * because the row is gone. A later change or a snapshot then follows. Evaluating the expression instead would run the functions of the table's
  * owner with the privileges of the connector.
  */
-import { quoted } from '@millrace/connect-sql';
-import { completed, fullName, type Row } from '@millrace/connect-sql/internal';
+import { completed, fullName, quoted, type Row } from '@millrace/connect-sql/internal';
 import type { QueryArrayResult } from 'pg';
 import { isTemporary } from '../connection.js';
 import type { Type } from '../types/type.js';

@@ -1,6 +1,5 @@
 /** Reads values from the table that the log lacks. They may be newer than the change, and then a later change has them too. */
-import { quoted } from '@millrace/connect-sql';
-import { completed, fullName, type Row } from '@millrace/connect-sql/internal';
+import { completed, fullName, quoted, type Row } from '@millrace/connect-sql/internal';
 import { isTemporary } from '../connection.js';
 import { findAttributes } from './catalog.js';
 import type { Described } from './describe.js';

@@ -1,7 +1,6 @@
 /** The definition of a table for a query. It is read under the lock of that query, because any earlier one may be out of date. */
 import type { Client } from 'pg';
-import { quoted } from '@millrace/connect-sql';
-import { fullName } from '@millrace/connect-sql/internal';
+import { fullName, quoted } from '@millrace/connect-sql/internal';
 import { select, type Table } from './catalog.js';
 import { describeTable, type Described } from './describe.js';
 import { checkReadable } from './row-security.js';

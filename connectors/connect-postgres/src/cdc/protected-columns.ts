@@ -2,8 +2,7 @@
  * Keeps a column excluded or masked when it or its table gets another name, and in the shadow tables of migrations. PostgreSQL logs no DDL,
  * so offsets keep the names that rules have matched, by OID and column number. Removing a rule from the config releases its columns.
  */
-import type { TableName } from '@millrace/connect-sql';
-import { fullName } from '@millrace/connect-sql/internal';
+import { fullName, type TableName } from '@millrace/connect-sql/internal';
 
 export interface Sighting {
   readonly oid: number;

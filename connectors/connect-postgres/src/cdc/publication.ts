@@ -1,13 +1,14 @@
 /** Keeps the publication and the states of tables in step with the catalog. */
-import { quoted, type TableName } from '@millrace/connect-sql';
 import {
   fullName,
   missedDeletesAdvice,
   ofCopies,
+  quoted,
   reportDamage,
   reportStaleValues,
   reportUndelivered,
   signalAdvice,
+  type TableName,
 } from '@millrace/connect-sql/internal';
 import type { Table } from './catalog.js';
 import { trackProtectedColumns } from './former-names.js';

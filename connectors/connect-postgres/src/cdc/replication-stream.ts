@@ -1,6 +1,5 @@
 /** Reads a logical replication slot, and confirms to the server only what the caller has stored. */
-import { quoted } from '@millrace/connect-sql';
-import { Inbox } from '@millrace/connect-sql/internal';
+import { Inbox, quoted } from '@millrace/connect-sql/internal';
 import type { Platform, Timer } from '@millrace/platform';
 import type { Client, Connection } from 'pg';
 import { literal } from '../connection.js';

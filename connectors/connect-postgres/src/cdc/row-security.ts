@@ -1,6 +1,5 @@
 /** Row-level security filters queries without an error, but not the log. */
-import { quoted, type TableName } from '@millrace/connect-sql';
-import { fullName, reportDamage, signalAdvice } from '@millrace/connect-sql/internal';
+import { fullName, quoted, reportDamage, signalAdvice, type TableName } from '@millrace/connect-sql/internal';
 import { select } from './catalog.js';
 import type { Session } from './session.js';
 

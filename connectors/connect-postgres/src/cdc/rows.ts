@@ -1,6 +1,5 @@
 /** Queries for the rows of a table, and their results in batches of limited size. */
-import { quoted } from '@millrace/connect-sql';
-import { emptyRow, Inbox, sizeOf, type ChunkRange, type Row } from '@millrace/connect-sql/internal';
+import { type ChunkRange, emptyRow, Inbox, quoted, type Row, sizeOf } from '@millrace/connect-sql/internal';
 import type { Client, QueryArrayConfig } from 'pg';
 import { isTemporary } from '../connection.js';
 import type { Table } from './catalog.js';

@@ -1,6 +1,5 @@
 /** Which tables are captured and published at one moment, and to which topics the changes of partitions go. */
-import type { TableName } from '@millrace/connect-sql';
-import { fullName } from '@millrace/connect-sql/internal';
+import { fullName, type TableName } from '@millrace/connect-sql/internal';
 import type { Client } from 'pg';
 import { findTables, select, type Table } from './catalog.js';
 import { originalOf } from './protected-columns.js';

@@ -1,6 +1,6 @@
 /** The connections of a task, and what it knows while they last. After an error, a new session starts at the last offset that the worker got. */
 import { CaptureSession, ServerWatch, type CaptureTask } from '@millrace/connect-sql/internal';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { Client } from 'pg';
 import { connect } from '../connection.js';
 import { select } from './catalog.js';

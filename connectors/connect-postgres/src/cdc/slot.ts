@@ -1,6 +1,5 @@
 /** The replication slot, and the check that it continues a stored offset. */
-import { quoted } from '@millrace/connect-sql';
-import { ALL_TABLES, START_OVER } from '@millrace/connect-sql/internal';
+import { ALL_TABLES, quoted, START_OVER } from '@millrace/connect-sql/internal';
 import type { Client } from 'pg';
 import { literal } from '../connection.js';
 import { select } from './catalog.js';

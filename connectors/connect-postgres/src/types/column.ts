@@ -1,7 +1,6 @@
 /** A column of PostgreSQL with its schema: type, default value and size. */
 import type { Data } from '@millrace/connect';
-import type { ValueType } from '@millrace/connect-sql';
-import { rescaled, type CapturedColumn } from '@millrace/connect-sql/internal';
+import { type CapturedColumn, rescaled, type ValueType } from '@millrace/connect-sql/internal';
 import { valueTypeOf, type Mapping } from './mapping.js';
 import { digitsOf, UNLIMITED } from './numbers.js';
 import type { Type } from './type.js';

@@ -1,7 +1,6 @@
 /** The geometric types of PostgreSQL and PostGIS, with shapes in the format "well-known binary", and the vectors of pgvector. */
-import { schemaOf, type DataObject, type Schema } from '@millrace/connect';
-import type { ValueType } from '@millrace/connect-sql';
-import { dataStruct as struct, geometrySchema as geometry, pointSchema as point } from '@millrace/connect-sql/internal';
+import { type DataObject, type Schema, schemaOf } from '@millrace/connect';
+import { dataStruct as struct, geometrySchema as geometry, pointSchema as point, type ValueType } from '@millrace/connect-sql/internal';
 
 const POINT = 1;
 const LINE_STRING = 2;

@@ -1,6 +1,5 @@
 /** Intervals, and times of the day with a zone. */
-import type { ValueType } from '@millrace/connect-sql';
-import { endlessLong, long, microsOfDay, named } from '@millrace/connect-sql/internal';
+import { endlessLong, long, microsOfDay, named, type ValueType } from '@millrace/connect-sql/internal';
 
 /** A twelfth of 365.25 days. */
 const SECONDS_PER_MONTH = 2_629_800n;

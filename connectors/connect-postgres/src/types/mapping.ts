@@ -1,7 +1,17 @@
 /** Chooses the schema of each type: Debezium's, or that of PostgresCdcSource, which has text for most types that Connect lacks. */
-import { logicalNames, schemaOf } from '@millrace/connect';
-import { wholeNumber, type ValueType } from '@millrace/connect-sql';
-import { binaryType, dateType, named, plain, timestampType, timeType, zonedTimestampType } from '@millrace/connect-sql/internal';
+import { schemaOf } from '@millrace/connect';
+import { logicalNames } from '@millrace/connect/internal';
+import {
+  binaryType,
+  dateType,
+  named,
+  plain,
+  timestampType,
+  timeType,
+  type ValueType,
+  wholeNumber,
+  zonedTimestampType,
+} from '@millrace/connect-sql/internal';
 import type { CdcOptions, Format } from '../cdc/options.js';
 import { typeOf } from '../column-types.js';
 import { geometricTypes } from './geometry.js';

@@ -1,7 +1,7 @@
 /** Decimals, money and bits. */
-import { decimalSchema, primitiveOf, schemaOf, structOf } from '@millrace/connect';
-import type { ValueType } from '@millrace/connect-sql';
-import { named, plain, rescaled, UnfitValue, withParameters } from '@millrace/connect-sql/internal';
+import { decimalSchema, schemaOf, structOf } from '@millrace/connect';
+import { primitiveOf } from '@millrace/connect/internal';
+import { named, plain, rescaled, UnfitValue, type ValueType, withParameters } from '@millrace/connect-sql/internal';
 
 export const UNLIMITED = 2_147_483_647;
 const MOD_HEADER = 4;

@@ -1,7 +1,6 @@
 /** A type of PostgreSQL, and the parts from which its mapping to Connect's data is made. */
-import { schemaOf, type Data } from '@millrace/connect';
-import type { ValueType } from '@millrace/connect-sql';
-import { UnfitValue } from '@millrace/connect-sql/internal';
+import { type Data, schemaOf } from '@millrace/connect';
+import { UnfitValue, type ValueType } from '@millrace/connect-sql/internal';
 import { parse } from 'postgres-array';
 
 /** A domain is described by its base type. */

@@ -1,6 +1,6 @@
 /** One database feeds Debezium and our connector under Debezium's class name. MILLRACE_SEEDS sets the number of seeds. */
 import { debeziumPostgresSource, postgresCdcSource } from '../../src/index.js';
-import { unclassifiedOptions } from '@millrace/connect/testing';
+import { unclassifiedOptions } from '@millrace/connect/internal';
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest';
 import { javaDebezium, titled } from '@millrace/tests/compatibility/foreign-programs.js';
 import { missingPostgres, PostgresServer } from '@millrace/tests/connect/postgres-server.js';

@@ -4,7 +4,8 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { titled } from '@millrace/tests/compatibility/foreign-programs.js';
 import { missingPostgres, PostgresServer } from '@millrace/tests/connect/postgres-server.js';
 import { knownBug } from '@millrace/tests/settings/known-bug.js';
-import { debeziumPostgresSource, postgresCdcSource, postgresDialect } from '../../src/index.js';
+import { debeziumPostgresSource, postgresCdcSource } from '../../src/index.js';
+import { postgresDialect } from '../../src/internal.js';
 import { newDatabase, RunningCapture } from './running-capture.js';
 
 const TABLE = `CREATE TYPE role AS ENUM ('a'); CREATE TABLE t (id int PRIMARY KEY, n int, s varchar(5), roles role[]);

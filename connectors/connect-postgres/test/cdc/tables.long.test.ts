@@ -1,5 +1,5 @@
 /** Which tables, rows and values change data capture passes on, and its kinds of snapshots. */
-import { JsonData } from '@millrace/connect';
+import { JsonData } from '@millrace/connect/internal';
 import { debeziumPostgresSource, postgresCdcSource } from '../../src/index.js';
 import { seededRandom } from '@millrace/platform/simulated';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';

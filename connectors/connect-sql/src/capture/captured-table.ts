@@ -1,13 +1,13 @@
 /** Rows and changes of one table as records in Debezium's format. */
 import {
   ConfigError,
-  DataError,
-  schemaOf,
   type ConnectHeader,
   type Data,
+  DataError,
   type DataObject,
   type Field,
   type Schema,
+  schemaOf,
   type SourceRecord,
 } from '@millrace/connect';
 import type { TableName } from '../table-filter.js';

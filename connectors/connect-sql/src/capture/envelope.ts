@@ -1,5 +1,5 @@
 /** The parts of Debezium's records that are the same for every database. */
-import { schemaOf, structOf, type ConnectHeader, type Schema } from '@millrace/connect';
+import { type ConnectHeader, type Schema, schemaOf, structOf } from '@millrace/connect';
 import type { Platform } from '@millrace/platform';
 import { transactionBlock } from './metadata-records.js';
 import type { CaptureOptions } from './options.js';

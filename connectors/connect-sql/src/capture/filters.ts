@@ -1,5 +1,5 @@
 /** Selects schemas, tables, columns and keys by patterns. A pattern matches a whole name, in any case, in linear time. */
-import { patternSizeProblem, translateJavaPattern } from '@millrace/config/internal';
+import { patternSizeProblem, translateJavaPattern } from '@millrace/config/patterns';
 import { ConfigError, type Config } from '@millrace/connect';
 import type { TableName } from '../table-filter.js';
 import { RE2JS } from 're2js';

@@ -1,6 +1,6 @@
 /** Masks, hashes, shortens and annotates columns. Hashes equal Debezium's, so that they still join with the data that it wrote. */
 import { createHash } from 'node:crypto';
-import { ConfigError, schemaOf, type Config } from '@millrace/connect';
+import { type Config, ConfigError, schemaOf } from '@millrace/connect';
 import { withParameters, type CapturedColumn } from './columns.js';
 import { matcherOf, type Matcher } from './filters.js';
 

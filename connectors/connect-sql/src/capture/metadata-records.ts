@@ -1,5 +1,5 @@
 /** Heartbeats, and the records for the begin and end of transactions. */
-import { schemaOf, structOf, type DataObject, type Schema } from '@millrace/connect';
+import { type DataObject, type Schema, schemaOf, structOf } from '@millrace/connect';
 import type { Change } from './captured-table.js';
 import { topicName } from './names.js';
 import type { CaptureOptions } from './options.js';

@@ -1,5 +1,6 @@
 /** The settings of Debezium's ReselectColumnsPostProcessor: which values of a change are read from the table. */
-import { ConfigError, readOptions, type Config } from '@millrace/connect';
+import { ConfigError, type Config } from '@millrace/connect';
+import { readOptions } from '@millrace/connect/internal';
 import { NameFilter } from './filters.js';
 
 export interface Reselection {

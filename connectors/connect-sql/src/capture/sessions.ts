@@ -1,6 +1,6 @@
 /** A task is a series of sessions with its database. After an interruption, the next one starts at the last offset that the worker got. */
 import type { OptionTable, SourceContext, SourcePosition, SourceRecord, TaskContext } from '@millrace/connect';
-import { backoffMs } from '@millrace/platform/internal/waiting';
+import { backoffMs } from '@millrace/platform/waiting';
 import type { Change } from './captured-table.js';
 import type { IncrementalSnapshot } from './incremental-snapshot.js';
 import { heartbeat } from './metadata-records.js';

@@ -2,11 +2,12 @@
  * Signals from a Kafka topic, for users who cannot write to the database. The position in the topic is a part of the source's offset, so
  * a signal counts as read exactly when its effect is stored.
  */
-import { clientOptionsOf, ConfigError, type Config, type OptionTable, type TaskContext } from '@millrace/connect';
-import { configWithPrefix } from '@millrace/connect/internal';
-import { Consumer, consumerOptionTable, type ConsumerOptions, type ConsumerRecord } from '@millrace/consumer';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { ConfigError, type Config, type OptionTable, type TaskContext } from '@millrace/connect';
+import { clientOptionsOf, configWithPrefix } from '@millrace/connect/internal';
+import { Consumer, type ConsumerOptions, type ConsumerRecord } from '@millrace/consumer';
+import { consumerOptionTable } from '@millrace/consumer/internal';
+import { logFailure } from '@millrace/platform/log-failure';
+import { sleep } from '@millrace/platform/waiting';
 import type { CaptureOptions } from './options.js';
 
 export interface TopicSignal {

@@ -1,5 +1,6 @@
 /** Debezium's signals: rows that users insert into a table to start and stop snapshots. */
-import { isDataObject, parseJson, type Data, type DataObject } from '@millrace/connect';
+import type { Data, DataObject } from '@millrace/connect';
+import { isDataObject, parseJson } from '@millrace/connect/internal';
 import { matcherOf, type Matcher } from './filters.js';
 
 export type Signal =

@@ -1,6 +1,6 @@
 /** Dates and times in each of Debezium's modes. The text is that of a session in UTC with ISO styles. */
 import { dateSchema, timeSchema, timestampSchema } from '@millrace/connect';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 import { wholeNumber } from '../cells.js';
 import type { ValueType } from '../times.js';
 import { UnfitValue } from './columns.js';

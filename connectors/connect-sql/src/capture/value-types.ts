@@ -1,5 +1,5 @@
 /** Debezium's types that several databases have. */
-import { schemaOf, structOf, type Schema, type SchemaType } from '@millrace/connect';
+import { type Schema, schemaOf, type SchemaType, structOf } from '@millrace/connect';
 import type { ValueType } from '../times.js';
 
 const [double, string, bytes, srid] = [schemaOf('float64'), schemaOf('string'), schemaOf('bytes'), schemaOf('int32', { isOptional: true })];

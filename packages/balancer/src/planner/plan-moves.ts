@@ -1,5 +1,5 @@
 /** The planner. It is pure: the same cluster and goal give the same plan, and planning the result of a plan gives no moves. */
-import { riskOfFactor, riskSentence, stopsWritesWhileCopied } from '@millrace/rules/internal';
+import { riskOfFactor, riskSentence, stopsWritesWhileCopied } from '@millrace/rules';
 import { type Cluster, listed, nameOf } from './cluster.js';
 import { LeaderEvener } from './even-leaders.js';
 import { ReplicaEvener } from './even-replicas.js';

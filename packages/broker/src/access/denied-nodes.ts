@@ -1,5 +1,5 @@
 /** The nodes whose fetches the ACLs deny. Such a node may never start, so only the nodes that deny it can report it. */
-import type { DeniedNode } from '@millrace/config/internal';
+import type { DeniedNode } from '@millrace/config';
 import type { Clock } from '@millrace/platform';
 
 /** A denied node tries again at least once a second. */

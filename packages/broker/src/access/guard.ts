@@ -3,8 +3,7 @@
  * handlers see only what is allowed.
  */
 import type { MetadataImage } from '@millrace/metadata';
-import { ZERO_UUID } from '@millrace/protocol';
-import { AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclResourceType, ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import type { ListenerKind } from '../dynamic-config/node-settings.js';
 import type { Access } from './node-authorizer.js';
 

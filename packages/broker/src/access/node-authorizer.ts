@@ -1,6 +1,6 @@
 /** Decides what clients may do on this node, by the ACLs in the metadata log, and logs denials (authorizer.class.name). */
 import type { BrokerConfig } from '@millrace/config';
-import type { DeniedNode, NodeUser } from '@millrace/config/internal';
+import type { DeniedNode, NodeUser } from '@millrace/config';
 import { type AccessControlEntry, type AclsImage, ImmutableMap, type MetadataUpdate } from '@millrace/metadata';
 import {
   hostAddress,
@@ -11,7 +11,7 @@ import {
   whyHostNeverMatches,
 } from '@millrace/metadata/authorizer';
 import type { Clock, LogFields, Logger } from '@millrace/platform';
-import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_RESOURCE } from '@millrace/protocol';
+import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_RESOURCE } from '@millrace/protocol/internal';
 import { AUTHORIZER_LOGGER } from '../dynamic-config/log-levels.js';
 import { ANONYMOUS, CloseConnection } from '../network/client-connection.js';
 import { StartError } from '../start-error.js';

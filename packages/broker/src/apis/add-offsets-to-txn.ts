@@ -1,5 +1,5 @@
 /** AddOffsetsToTxn (KIP-98): the offsets of a group become part of a transaction. */
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import { addOffsetsToTxnApi, type AddOffsetsToTxnResponse } from '@millrace/protocol/messages/add-offsets-to-txn';
 import { denied } from '../access/guard.js';
 import { ensureGroupMetadataTopic } from '../metadata/auto-create-topics.js';

@@ -1,5 +1,5 @@
 /** AddPartitionsToTxn (KIP-98, KIP-890): one transaction from a client, or from version 4 on several from another broker. */
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import { addPartitionsToTxnApi, type AddPartitionsToTxnResponse } from '@millrace/protocol/messages/add-partitions-to-txn';
 import { denied } from '../access/guard.js';
 import { addPartitions } from '../coordinators/transaction-partitions.js';

@@ -1,5 +1,5 @@
 /** AddRaftVoter (KIP-853): adds a voter to the metadata quorum. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { addRaftVoterApi } from '@millrace/protocol/messages/add-raft-voter';
 import { onCluster } from '../access/guard.js';
 import { change } from '../events/requested-changes.js';

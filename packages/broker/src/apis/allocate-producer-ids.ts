@@ -1,5 +1,5 @@
 /** AllocateProducerIds (KIP-730): a broker gets a block of producer IDs. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { allocateProducerIdsApi, type AllocateProducerIdsResponse } from '@millrace/protocol/messages/allocate-producer-ids';
 import { onCluster } from '../access/guard.js';
 import { type ControllerHandler, controllerHandler } from './shared/controller.js';

@@ -1,5 +1,5 @@
 /** AlterClientQuotas (KIP-546): sets and removes quotas. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import {
   alterClientQuotasApi,
   type AlterClientQuotasRequest,

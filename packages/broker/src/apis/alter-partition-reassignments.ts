@@ -1,5 +1,5 @@
 /** AlterPartitionReassignments (KIP-455): begins or cancels moves of replicas between brokers. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import {
   alterPartitionReassignmentsApi,
   type AlterPartitionReassignmentsRequest,

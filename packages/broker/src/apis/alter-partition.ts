@@ -1,5 +1,5 @@
 /** AlterPartition (KIP-497): a leader changes the in-sync replicas of its partitions. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { alterPartitionApi, type AlterPartitionResponse } from '@millrace/protocol/messages/alter-partition';
 import { onCluster } from '../access/guard.js';
 import { type ControllerHandler, controllerHandler } from './shared/controller.js';

@@ -1,5 +1,5 @@
 /** AlterReplicaLogDirs (KIP-113): moves replicas of this broker to other log directories. The response does not wait for the moves. */
-import { AclOperation, type Decoded, ErrorCode } from '@millrace/protocol';
+import { AclOperation, type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import {
   alterReplicaLogDirsApi,
   type AlterReplicaLogDirsRequest,

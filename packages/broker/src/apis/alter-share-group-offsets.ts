@@ -1,6 +1,6 @@
 /** AlterShareGroupOffsets (KIP-932): an empty share group continues at other offsets. */
 import type { ShareOffsetsRefusal, ShareStateInitialization } from '@millrace/coordinator';
-import { AclOperation, AclResourceType, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol/internal';
 import { alterShareGroupOffsetsApi, type AlterShareGroupOffsetsResponse } from '@millrace/protocol/messages/alter-share-group-offsets';
 import { denied, split } from '../access/guard.js';
 import { byError, byKey, indexOf, unlessRefused } from '../events/requested-changes.js';

@@ -1,5 +1,5 @@
 /** AlterUserScramCredentials (KIP-554): sets and deletes the SCRAM credentials of users. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import {
   alterUserScramCredentialsApi,
   type AlterUserScramCredentialsRequest,

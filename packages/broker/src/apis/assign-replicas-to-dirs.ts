@@ -1,5 +1,5 @@
 /** AssignReplicasToDirs (KIP-858): a broker reports which log directories have its replicas. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { assignReplicasToDirsApi, type AssignReplicasToDirsResponse } from '@millrace/protocol/messages/assign-replicas-to-dirs';
 import { onCluster } from '../access/guard.js';
 import { type ControllerHandler, controllerHandler } from './shared/controller.js';

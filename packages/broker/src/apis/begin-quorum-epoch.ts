@@ -1,5 +1,5 @@
 /** BeginQuorumEpoch (KIP-595): a new leader of the quorum announces itself. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { beginQuorumEpochApi } from '@millrace/protocol/messages/begin-quorum-epoch';
 import { onCluster } from '../access/guard.js';
 import { beginFromWire, votingToWire } from '../quorum/raft-wire.js';

@@ -1,5 +1,5 @@
 /** BrokerHeartbeat (KIP-631): a broker keeps its session, and requests to be unfenced or to shut down. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import { onCluster } from '../access/guard.js';
 import { announcementOf } from '../metadata/heartbeat-connections.js';

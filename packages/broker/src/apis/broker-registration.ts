@@ -1,5 +1,5 @@
 /** BrokerRegistration (KIP-631): a broker joins the cluster, and gets its epoch. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { brokerRegistrationApi, type BrokerRegistrationResponse } from '@millrace/protocol/messages/broker-registration';
 import { onCluster } from '../access/guard.js';
 import { type ControllerHandler, controllerHandler } from './shared/controller.js';

@@ -1,5 +1,5 @@
 /** ControllerRegistration (KIP-919): a controller reports its listeners and features. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { controllerRegistrationApi } from '@millrace/protocol/messages/controller-registration';
 import { onCluster } from '../access/guard.js';
 import { type ControllerHandler, controllerHandler, onlyError } from './shared/controller.js';

@@ -1,5 +1,5 @@
 /** CreateAcls (KIP-140): adds ACLs. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import { createAclsApi, type CreateAclsRequest, type CreateAclsResponse } from '@millrace/protocol/messages/create-acls';
 import { onCluster } from '../access/guard.js';
 import { aclFields, change } from '../events/requested-changes.js';

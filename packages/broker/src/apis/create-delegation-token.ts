@@ -1,5 +1,5 @@
 /** CreateDelegationToken (KIP-48, KIP-373): creates a token for the client, or for another owner. */
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import {
   createDelegationTokenApi,
   type CreateDelegationTokenRequest,

@@ -1,5 +1,5 @@
 /** CreatePartitions (KIP-195): adds partitions to topics. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import {
   createPartitionsApi,
   type CreatePartitionsRequest,

@@ -1,7 +1,7 @@
 /** CreateTopics (KIP-4, KIP-464, KIP-525): creates topics, and returns their settings. */
 import { configSourceCodes, describeTopic } from '@millrace/config';
 import type { Controller, Decision } from '@millrace/controller';
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import { createTopicsApi, type CreateTopicsRequest, type CreateTopicsResponse } from '@millrace/protocol/messages/create-topics';
 import { split } from '../access/guard.js';
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';

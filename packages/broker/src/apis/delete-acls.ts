@@ -1,5 +1,5 @@
 /** DeleteAcls (KIP-140): deletes the ACLs that match filters. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import { deleteAclsApi, type DeleteAclsRequest, type DeleteAclsResponse } from '@millrace/protocol/messages/delete-acls';
 import { onCluster } from '../access/guard.js';
 import { aclFields, change } from '../events/requested-changes.js';

@@ -1,5 +1,5 @@
 /** DeleteGroups (KIP-229): deletes groups without members, and their offsets. */
-import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import { deleteGroupsApi, type DeleteGroupsResponse } from '@millrace/protocol/messages/delete-groups';
 import { split } from '../access/guard.js';
 import { change } from '../events/requested-changes.js';

@@ -1,5 +1,5 @@
 /** DeleteRecords (KIP-107): increases the log start offset. Whole segments below it are deleted later. */
-import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol/internal';
 import {
   deleteRecordsApi,
   type DeleteRecordsRequest,

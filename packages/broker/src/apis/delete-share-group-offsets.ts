@@ -1,5 +1,5 @@
 /** DeleteShareGroupOffsets (KIP-932): an empty share group forgets topics. */
-import { AclOperation, AclResourceType, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol/internal';
 import { deleteShareGroupOffsetsApi, type DeleteShareGroupOffsetsResponse } from '@millrace/protocol/messages/delete-share-group-offsets';
 import { denied, split } from '../access/guard.js';
 import { change, unlessRefused } from '../events/requested-changes.js';

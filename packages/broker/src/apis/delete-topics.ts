@@ -1,7 +1,7 @@
 /** DeleteTopics (KIP-4, KIP-516): deletes topics by name, from version 6 on also by ID. */
 import type { Controller, Decision } from '@millrace/controller';
 import type { MetadataImage } from '@millrace/metadata';
-import { AclOperation, AclResourceType, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol/internal';
 import { deleteTopicsApi, type DeleteTopicsRequest, type DeleteTopicsResponse } from '@millrace/protocol/messages/delete-topics';
 import type { Access } from '../access/node-authorizer.js';
 import { change } from '../events/requested-changes.js';

@@ -1,8 +1,8 @@
 /** DescribeAcls: the ACLs that match a filter. */
-import { aclFilterProblem } from '@millrace/controller/internal';
+import { aclFilterProblem } from '@millrace/controller';
 import type { AccessControlEntry } from '@millrace/metadata';
 import { matchesAcl } from '@millrace/metadata/authorizer';
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import {
   describeAclsApi,
   type DescribeAclsResponse,

@@ -1,5 +1,5 @@
 /** DescribeClientQuotas (KIP-546): lists the quotas whose entities match all filters. */
-import { AclOperation, ErrorCode, KafkaError } from '@millrace/protocol';
+import { AclOperation, ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import {
   describeClientQuotasApi,
   type DescribeClientQuotasRequest,

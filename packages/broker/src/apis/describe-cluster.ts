@@ -1,5 +1,5 @@
 /** DescribeCluster (KIP-700, KIP-919, KIP-1073): the brokers or the controllers of the cluster. */
-import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol/internal';
 import {
   describeClusterApi,
   type DescribeClusterRequest,

@@ -9,10 +9,10 @@ import {
   describeGroup,
   describeTopic,
 } from '@millrace/config';
-import { LOGIN_PROBLEMS_ENTRY } from '@millrace/config/internal';
+import { LOGIN_PROBLEMS_ENTRY } from '@millrace/config';
 import { checkTopicName } from '@millrace/controller';
 import { ConfigResourceType } from '@millrace/metadata';
-import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol/internal';
 import {
   describeConfigsApi,
   type DescribeConfigsRequest,

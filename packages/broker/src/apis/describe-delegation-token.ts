@@ -1,8 +1,8 @@
 /** DescribeDelegationToken (KIP-48, KIP-373): the tokens that the client may see, with their passwords. */
 import type { DelegationToken } from '@millrace/metadata';
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import { describeDelegationTokenApi, type DescribeDelegationTokenResponse } from '@millrace/protocol/messages/describe-delegation-token';
-import { delegationTokenHmac } from '@millrace/protocol/sasl';
+import { delegationTokenHmac } from '@millrace/protocol/internal/sasl';
 import { checkedByHandler } from '../access/guard.js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';
 import { asRequester, FIRST_VERSION_WITH_REQUESTER, mayUseTokens } from './shared/delegation-tokens.js';

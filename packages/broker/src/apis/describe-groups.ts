@@ -1,5 +1,5 @@
 /** DescribeGroups (KIP-430, KIP-1043): classic groups with their members. */
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import { describeGroupsApi, type DescribeGroupsResponse } from '@millrace/protocol/messages/describe-groups';
 import { split } from '../access/guard.js';
 import { ALL_GROUP_OPERATIONS, groupContext, OPERATIONS_NOT_REQUESTED, withOperations } from './shared/groups.js';

@@ -1,6 +1,6 @@
 /** DescribeLogDirs (KIP-113, KIP-827, KIP-1066): the size of partitions by log directory, and the free space. */
 import { isAbsolute, resolve } from 'node:path';
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import {
   describeLogDirsApi,
   type DescribeLogDirsResponse,

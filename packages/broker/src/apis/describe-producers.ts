@@ -1,5 +1,5 @@
 /** DescribeProducers (KIP-664): the producers that are known to a partition. */
-import { AclOperation, ErrorCode, errorMessage } from '@millrace/protocol';
+import { AclOperation, ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import {
   describeProducersApi,
   type DescribeProducersResponse,

@@ -1,5 +1,5 @@
 /** DescribeQuorum (KIP-595, KIP-836, KIP-853): the state of the metadata quorum. */
-import { AclOperation, ErrorCode, KafkaError } from '@millrace/protocol';
+import { AclOperation, ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { describeQuorumApi, type DescribeQuorumResponse } from '@millrace/protocol/messages/describe-quorum';
 import { denied } from '../access/guard.js';
 import { type NodeHandler, nodeHandler } from './handler.js';

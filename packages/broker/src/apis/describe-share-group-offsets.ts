@@ -1,6 +1,6 @@
 /** DescribeShareGroupOffsets (KIP-932, KIP-1226): where share groups are in their partitions, and how many records are left. */
 import type { NamedPartitions } from '@millrace/coordinator';
-import { AclOperation, AclResourceType, type Decoded, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol';
+import { AclOperation, AclResourceType, type Decoded, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol/internal';
 import {
   describeShareGroupOffsetsApi,
   type DescribeShareGroupOffsetsRequest,

@@ -1,5 +1,5 @@
 /** DescribeTopicPartitions (KIP-966): describes topics in pages, with their eligible leader replicas. */
-import { AclOperation, AclResourceType, ErrorCode, ZERO_UUID, type Decoded } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, ZERO_UUID, type Decoded } from '@millrace/protocol/internal';
 import type { PartitionRegistration, TopicImage } from '@millrace/metadata';
 import {
   describeTopicPartitionsApi,

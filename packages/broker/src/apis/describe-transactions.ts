@@ -1,5 +1,5 @@
 /** DescribeTransactions (KIP-664): the producers and partitions of transactions that this broker coordinates. */
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import { describeTransactionsApi, type DescribeTransactionsResponse } from '@millrace/protocol/messages/describe-transactions';
 import { split } from '../access/guard.js';
 import { type AnyHandler, handler } from './handler.js';

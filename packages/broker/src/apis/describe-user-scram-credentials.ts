@@ -1,5 +1,5 @@
 /** DescribeUserScramCredentials (KIP-554): names the mechanisms and iterations of users, never their keys. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import {
   describeUserScramCredentialsApi,
   type DescribeUserScramCredentialsResponse,

@@ -1,5 +1,5 @@
 /** ElectLeaders (KIP-183, KIP-460): elects preferred leaders, or leaders that are not in sync. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import { electLeadersApi, type ElectLeadersRequest, type ElectLeadersResponse } from '@millrace/protocol/messages/elect-leaders';
 import { onCluster } from '../access/guard.js';
 import { byError, unlessRefused } from '../events/requested-changes.js';

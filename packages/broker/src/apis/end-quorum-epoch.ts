@@ -1,5 +1,5 @@
 /** EndQuorumEpoch (KIP-595): the leader of the quorum resigns. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { endQuorumEpochApi } from '@millrace/protocol/messages/end-quorum-epoch';
 import { onCluster } from '../access/guard.js';
 import { endFromWire, votingToWire } from '../quorum/raft-wire.js';

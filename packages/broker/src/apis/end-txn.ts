@@ -1,5 +1,5 @@
 /** EndTxn (KIP-98, KIP-890): commits or aborts a transaction. */
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import { endTxnApi, type EndTxnResponse } from '@millrace/protocol/messages/end-txn';
 import { denied } from '../access/guard.js';
 import { type AnyHandler, handler } from './handler.js';

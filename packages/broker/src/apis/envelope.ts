@@ -7,7 +7,7 @@ import {
   KafkaError,
   MAX_REQUEST_ELEMENTS,
   Reader,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { envelopeApi, type EnvelopeResponse } from '@millrace/protocol/messages/envelope';
 import { onCluster, runAllowed } from '../access/guard.js';
 import { Access } from '../access/node-authorizer.js';

@@ -1,5 +1,5 @@
 /** Fetch on a controller listener (KIP-595): voters and observers fetch the metadata log. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import { fetchApi } from '@millrace/protocol/messages/fetch';
 import { denied } from '../access/guard.js';
 import { fetchFromWire, fetchResponseToWire } from '../quorum/raft-wire.js';

@@ -1,5 +1,5 @@
 /** FetchSnapshot (KIP-630): a part of a snapshot, for a node that is behind the start of the metadata log. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import { fetchSnapshotApi } from '@millrace/protocol/messages/fetch-snapshot';
 import { onCluster } from '../access/guard.js';
 import { fetchSnapshotFromWire, fetchSnapshotToWireResponse } from '../quorum/raft-wire.js';

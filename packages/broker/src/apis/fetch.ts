@@ -3,7 +3,7 @@
  * The response refers to ranges of the log, which are read when the socket can take them.
  */
 import type { Timer } from '@millrace/platform';
-import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol/internal';
 import { fetchApi, type FetchRequest, type FetchResponse, type FetchResponsePartitionData } from '@millrace/protocol/messages/fetch';
 import { checkedByHandler, occurrences } from '../access/guard.js';
 import { endpointOf } from '../metadata/endpoints.js';

@@ -1,5 +1,5 @@
 /** FindCoordinator (KIP-699): the coordinator of a group, of a transactional ID, or of a share partition (KIP-932). */
-import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import {
   findCoordinatorApi,
   type FindCoordinatorResponse,

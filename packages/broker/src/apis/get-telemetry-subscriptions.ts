@@ -1,5 +1,5 @@
 /** GetTelemetrySubscriptions (KIP-714): a client learns which metrics it should push. */
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import {
   getTelemetrySubscriptionsApi,
   type GetTelemetrySubscriptionsResponse,

@@ -1,5 +1,5 @@
 /** Heartbeat of a classic member. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { heartbeatApi, type HeartbeatResponse } from '@millrace/protocol/messages/heartbeat';
 import { onGroup } from '../access/guard.js';
 import { groupContext } from './shared/groups.js';

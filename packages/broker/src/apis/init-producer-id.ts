@@ -1,5 +1,5 @@
 /** InitProducerId (KIP-98, KIP-360): the transaction coordinator decides for producers with a transactional ID. */
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import { initProducerIdApi, type InitProducerIdResponse } from '@millrace/protocol/messages/init-producer-id';
 import { denied } from '../access/guard.js';
 import { type AnyHandler, handler } from './handler.js';

@@ -1,5 +1,5 @@
 /** JoinGroup (KIP-394, KIP-345, KIP-814): the response comes when all members have joined. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { joinGroupApi, type JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import { onGroup } from '../access/guard.js';
 import { groupContext } from './shared/groups.js';

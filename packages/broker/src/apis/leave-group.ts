@@ -1,5 +1,5 @@
 /** LeaveGroup (KIP-345): removes one member, or from version 3 on several. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { leaveGroupApi, type LeaveGroupResponse } from '@millrace/protocol/messages/leave-group';
 import { onGroup } from '../access/guard.js';
 import { change, unlessRefused } from '../events/requested-changes.js';

@@ -1,6 +1,6 @@
 /** ListConfigResources (KIP-1142): resources that can have settings. Version 0 lists only client metrics subscriptions. */
 import { ConfigResourceType } from '@millrace/metadata';
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import { listConfigResourcesApi, type ListConfigResourcesResponse } from '@millrace/protocol/messages/list-config-resources';
 import { onCluster } from '../access/guard.js';
 import type { BrokerServices } from './services.js';

@@ -1,5 +1,5 @@
 /** ListGroups (KIP-518, KIP-848): the groups that this broker coordinates. */
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import { listGroupsApi, type ListGroupsResponse } from '@millrace/protocol/messages/list-groups';
 import { groupContext } from './shared/groups.js';
 import { type AnyHandler, handler } from './handler.js';

@@ -1,6 +1,6 @@
 /** ListOffsets (KIP-79, KIP-734, KIP-405): finds an offset by timestamp, or one of the special offsets. */
 import { runSteps, type Steps } from '@millrace/platform';
-import { AclOperation, ErrorCode, ProtocolError, type Decoded } from '@millrace/protocol';
+import { AclOperation, ErrorCode, ProtocolError, type Decoded } from '@millrace/protocol/internal';
 import {
   listOffsetsApi,
   type ListOffsetsRequest,

@@ -1,5 +1,5 @@
 /** ListPartitionReassignments (KIP-455): the moves of replicas that are under way. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import {
   listPartitionReassignmentsApi,
   type ListPartitionReassignmentsResponse,

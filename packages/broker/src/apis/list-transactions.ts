@@ -1,6 +1,6 @@
 /** ListTransactions (KIP-664, KIP-994, KIP-1152): the transactional IDs that this broker coordinates. */
-import { MAX_PATTERN_WORK, patternSize, patternSizeProblem } from '@millrace/config/internal';
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { MAX_PATTERN_WORK, patternSize, patternSizeProblem } from '@millrace/config/patterns';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import { listTransactionsApi, type ListTransactionsResponse } from '@millrace/protocol/messages/list-transactions';
 import { RE2JS, RE2JSSyntaxException } from 're2js';
 import { type AnyHandler, handler, type RequestContext } from './handler.js';

@@ -1,5 +1,5 @@
 /** Metadata (KIP-4, KIP-516, KIP-526): brokers, topics and leaders. Creates missing topics if client and broker allow it. */
-import { AclOperation, AclResourceType, ErrorCode, ZERO_UUID, type Decoded } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, ZERO_UUID, type Decoded } from '@millrace/protocol/internal';
 import type { TopicImage } from '@millrace/metadata';
 import {
   metadataApi,

@@ -1,5 +1,5 @@
 /** OffsetDelete (KIP-496): deletes offsets of topics that the group no longer reads. */
-import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol/internal';
 import { offsetDeleteApi, type OffsetDeleteRequest, type OffsetDeleteResponse } from '@millrace/protocol/messages/offset-delete';
 import { denied, split } from '../access/guard.js';
 import { byError, unlessRefused } from '../events/requested-changes.js';

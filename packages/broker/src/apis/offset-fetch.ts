@@ -1,5 +1,5 @@
 /** OffsetFetch (KIP-447, KIP-709, KIP-848, KIP-516): for one group, from version 8 on for several, from version 10 on with topic IDs. */
-import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol/internal';
 import {
   offsetFetchApi,
   type OffsetFetchRequest,

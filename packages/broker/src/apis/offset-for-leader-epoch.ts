@@ -1,5 +1,5 @@
 /** OffsetForLeaderEpoch (KIP-101, KIP-320): where an epoch of a partition ended. */
-import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol/internal';
 import {
   offsetForLeaderEpochApi,
   type OffsetForLeaderEpochRequest,

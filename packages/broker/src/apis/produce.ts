@@ -1,5 +1,5 @@
 /** Produce (KIP-98, KIP-110, KIP-467, KIP-516): appends one batch per partition, and responds as `acks` requires. */
-import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol/internal';
 import {
   produceApi,
   type ProduceRequest,

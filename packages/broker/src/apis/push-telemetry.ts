@@ -1,5 +1,5 @@
 /** PushTelemetry (KIP-714): a client pushes its metrics. */
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import { pushTelemetryApi, type PushTelemetryResponse } from '@millrace/protocol/messages/push-telemetry';
 import { everybody } from '../access/guard.js';
 import { type AnyHandler, handler } from './handler.js';

@@ -1,5 +1,5 @@
 /** RemoveRaftVoter (KIP-853): removes a voter from the metadata quorum. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { removeRaftVoterApi } from '@millrace/protocol/messages/remove-raft-voter';
 import { onCluster } from '../access/guard.js';
 import { change } from '../events/requested-changes.js';

@@ -1,5 +1,5 @@
 /** The parts of a node that the APIs use. The levels below the APIs name the few that they need in interfaces of their own. */
-import type { ListenerIssuer, LoginProblem, NodeUser } from '@millrace/config/internal';
+import type { ListenerIssuer, LoginProblem, NodeUser } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
 import type { MetadataImage } from '@millrace/metadata';
 import type { LogManager } from '@millrace/storage';

@@ -1,5 +1,5 @@
 /** ShareAcknowledge (KIP-932): a member of a share group has processed records, or gives them back. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import { shareAcknowledgeApi, type ShareAcknowledgeResponse } from '@millrace/protocol/messages/share-acknowledge';
 import { onGroup } from '../access/guard.js';
 import { nodeEndpoints } from '../metadata/endpoints.js';

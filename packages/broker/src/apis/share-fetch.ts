@@ -1,6 +1,6 @@
 /** ShareFetch (KIP-932): a member of a share group acquires records, and can acknowledge earlier ones in the same request. */
-import { sleep } from '@millrace/platform/internal/waiting';
-import { AclOperation, type Decoded, ErrorCode, errorMessage } from '@millrace/protocol';
+import { sleep } from '@millrace/platform/waiting';
+import { AclOperation, type Decoded, ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import { shareFetchApi, type ShareFetchRequest, type ShareFetchResponse } from '@millrace/protocol/messages/share-fetch';
 import { occurrences, onGroup, split } from '../access/guard.js';
 import { nodeEndpoints } from '../metadata/endpoints.js';

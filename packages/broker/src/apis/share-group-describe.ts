@@ -1,5 +1,5 @@
 /** ShareGroupDescribe (KIP-932). */
-import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import { shareGroupDescribeApi, type ShareGroupDescribeResponse } from '@millrace/protocol/messages/share-group-describe';
 import { supportsShareGroups } from '../share-groups/share-groups.js';
 import { mayDescribeGroups, refusedGroup } from './shared/consumer-groups.js';

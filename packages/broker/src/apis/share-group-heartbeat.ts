@@ -1,6 +1,6 @@
 /** ShareGroupHeartbeat (KIP-932): a member joins a share group, gets its partitions, and leaves. */
 import type { ShareGroupHeartbeatResult } from '@millrace/coordinator';
-import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import { beginShareStates } from '../share-groups/share-group-states.js';
 import { supportsShareGroups } from '../share-groups/share-groups.js';

@@ -1,5 +1,5 @@
 /** StreamsGroupDescribe (KIP-1071): streams groups with their topology, members and tasks. */
-import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import { streamsGroupDescribeApi, type StreamsGroupDescribeResponse } from '@millrace/protocol/messages/streams-group-describe';
 import { split } from '../access/guard.js';
 import { ALL_GROUP_OPERATIONS, groupContext, OPERATIONS_NOT_REQUESTED, withOperations } from './shared/groups.js';

@@ -1,7 +1,7 @@
 /** StreamsGroupHeartbeat (KIP-1071): a member joins a streams group, gets its tasks, and leaves. The broker creates missing internal topics. */
 import { checkTopicName } from '@millrace/controller';
 import { type StreamsGroupHeartbeatResult, StreamsStatusCode } from '@millrace/coordinator';
-import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import { streamsGroupHeartbeatApi, type StreamsGroupHeartbeatResponse } from '@millrace/protocol/messages/streams-group-heartbeat';
 import { denied } from '../access/guard.js';
 import { isInternalTopic } from '../internal-topics.js';

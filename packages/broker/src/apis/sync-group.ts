@@ -1,5 +1,5 @@
 /** SyncGroup (KIP-345, KIP-559): the response comes when the leader's assignment is in the log. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import { syncGroupApi, type SyncGroupResponse } from '@millrace/protocol/messages/sync-group';
 import { onGroup } from '../access/guard.js';
 import { groupContext } from './shared/groups.js';

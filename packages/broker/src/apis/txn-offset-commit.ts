@@ -1,5 +1,5 @@
 /** TxnOffsetCommit (KIP-98, KIP-447, KIP-890): the offsets of a group as part of a transaction. */
-import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, type Decoded } from '@millrace/protocol/internal';
 import {
   txnOffsetCommitApi,
   type TxnOffsetCommitRequest,

@@ -1,5 +1,5 @@
 /** UnregisterBroker (KIP-631): removes the registration of a broker. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { unregisterBrokerApi } from '@millrace/protocol/messages/unregister-broker';
 import { onCluster } from '../access/guard.js';
 import { change } from '../events/requested-changes.js';

@@ -1,5 +1,5 @@
 /** UnregisterController: removes the registration of a controller. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { unregisterControllerApi } from '@millrace/protocol/messages/unregister-controller';
 import { onCluster } from '../access/guard.js';
 import { change } from '../events/requested-changes.js';

@@ -1,5 +1,5 @@
 /** UpdateFeatures (KIP-584): changes the finalized levels of features. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import { updateFeaturesApi, type UpdateFeaturesResponse } from '@millrace/protocol/messages/update-features';
 import { onCluster } from '../access/guard.js';
 import { byKey, change, type ItemResult } from '../events/requested-changes.js';

@@ -1,5 +1,5 @@
 /** UpdateRaftVoter (KIP-853): a voter reports its listeners and versions. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { updateRaftVoterApi } from '@millrace/protocol/messages/update-raft-voter';
 import { onCluster } from '../access/guard.js';
 import { updateVoterFromWire } from '../quorum/raft-wire.js';

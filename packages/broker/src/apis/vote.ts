@@ -1,5 +1,5 @@
 /** Vote (KIP-595, KIP-996): a candidate requests the vote of this node. */
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { voteApi } from '@millrace/protocol/messages/vote';
 import { onCluster } from '../access/guard.js';
 import { voteFromWire, votingToWire } from '../quorum/raft-wire.js';

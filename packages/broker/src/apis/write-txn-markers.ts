@@ -1,5 +1,5 @@
 /** WriteTxnMarkers (KIP-98, KIP-1228): a transaction coordinator ends transactions in the partitions of this node. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import { writeTxnMarkersApi, type WriteTxnMarkersResponse } from '@millrace/protocol/messages/write-txn-markers';
 import { denied } from '../access/guard.js';
 import { writeMarker } from '../coordinators/transaction-markers.js';

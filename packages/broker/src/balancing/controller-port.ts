@@ -22,7 +22,7 @@ import {
 } from '@millrace/metadata';
 import { byTopic, type TopicPartition } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { ErrorCode, errorName, KafkaError } from '@millrace/protocol';
+import { ErrorCode, errorName, KafkaError } from '@millrace/protocol/internal';
 import { alterReplicaLogDirsApi } from '@millrace/protocol/messages/alter-replica-log-dirs';
 import { describeLogDirsApi } from '@millrace/protocol/messages/describe-log-dirs';
 import type { ActiveController } from '../metadata/active-controller.js';

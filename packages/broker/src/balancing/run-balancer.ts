@@ -1,7 +1,7 @@
 /** Drives the policy of @millrace/balancer for one term of the active controller. */
 import { AutoBalancer, type AutoBalanceSettings } from '@millrace/balancer/internal';
 import type { BrokerConfig } from '@millrace/config';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import { type BalancingParts, ControllerPort } from './controller-port.js';
 
 /** Resolves when the term has ended, or when the balancer is not wanted and has finished its moves. */

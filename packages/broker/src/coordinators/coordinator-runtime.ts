@@ -11,7 +11,7 @@ import {
   type RequestMeans,
 } from '@millrace/coordinator';
 import type { Platform, Timer } from '@millrace/platform';
-import { ErrorCode, errorName, ProtocolError, RecordBatchBuilder, type RecordReader } from '@millrace/protocol';
+import { ErrorCode, errorName, ProtocolError, RecordBatchBuilder, type RecordReader } from '@millrace/protocol/internal';
 import { logEvents } from '../events/log-event.js';
 import type { CoordinatorMetrics } from '../metrics/coordinator-metrics.js';
 import type { Partition } from '../replication/partition.js';

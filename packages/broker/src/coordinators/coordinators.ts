@@ -1,8 +1,8 @@
 /** The coordinators of one type on this node: one for each partition of their internal topic that this node leads. */
 import type { CoordinatorCore, CoordinatorDecision, RequestMeans } from '@millrace/coordinator';
 import type { Platform } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
-import { ErrorCode, partitionForGroup } from '@millrace/protocol';
+import { sleep } from '@millrace/platform/waiting';
+import { ErrorCode, partitionForGroup } from '@millrace/protocol/internal';
 import type { CoordinatorMetrics } from '../metrics/coordinator-metrics.js';
 import { count } from '../metrics/sums.js';
 import type { Partition } from '../replication/partition.js';

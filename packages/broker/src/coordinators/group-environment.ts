@@ -1,6 +1,6 @@
 /** What group coordinators see of the cluster: topics with the racks of their replicas, and the settings of groups. */
 import { type BrokerConfig, groupConfig } from '@millrace/config';
-import type { GroupSettings as SettingsOfGroup } from '@millrace/config/internal';
+import type { GroupSettings as SettingsOfGroup } from '@millrace/config';
 import type { GroupTopic, GroupTopics } from '@millrace/coordinator';
 import { ConfigResourceType, type MetadataImage, type TopicImage } from '@millrace/metadata';
 

@@ -14,8 +14,8 @@ import type {
 } from '@millrace/coordinator';
 import type { RequestMeans } from '@millrace/coordinator';
 import type { Api } from '@millrace/network-client';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
-import { type Decoded, ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
+import { backoffMs, sleep } from '@millrace/platform/waiting';
+import { type Decoded, ErrorCode, errorMessage, KafkaError } from '@millrace/protocol/internal';
 import { deleteShareGroupStateApi } from '@millrace/protocol/messages/delete-share-group-state';
 import {
   initializeShareGroupStateApi,

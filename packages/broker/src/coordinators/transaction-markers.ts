@@ -1,6 +1,6 @@
 /** Writes the markers that end a transaction: into the partitions of this node, or through the brokers that lead the others. */
 import type { Platform } from '@millrace/platform';
-import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
+import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol/internal';
 import { writeTxnMarkersApi, type WriteTxnMarkersRequestWritableTxnMarker } from '@millrace/protocol/messages/write-txn-markers';
 import { GROUP_METADATA_TOPIC } from '../internal-topics.js';
 import type { BrokerPeers } from '../metadata/broker-peers.js';

@@ -4,7 +4,7 @@
  */
 import type { MetadataImage } from '@millrace/metadata';
 import type { Histogram, Meter, Metrics, Platform } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import { addPartitionsToTxnApi, type AddPartitionsToTxnRequest } from '@millrace/protocol/messages/add-partitions-to-txn';
 import { type Decoded, ErrorCode, KafkaError } from '@millrace/protocol';
 import type { NodeSettings } from '../dynamic-config/node-settings.js';

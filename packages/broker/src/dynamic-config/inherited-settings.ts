@@ -1,6 +1,6 @@
 /** The dynamic settings of a machine apply to all its processes, with the ports and directories of each. */
 import { type BrokerConfig, listenerNameOf, parseList } from '@millrace/config';
-import { directoryOfProcess } from '@millrace/config/internal/processes-folder';
+import { directoryOfProcess } from '@millrace/config/processes-folder';
 import { ConfigResourceType, type MetadataImage } from '@millrace/metadata';
 
 /** Empty for the node of a file. */

@@ -1,6 +1,6 @@
 /** Converts settings to those of the logs and of the log cleaner. */
 import { type BrokerConfig, localRetention, topicConfig } from '@millrace/config';
-import type { TopicSettings } from '@millrace/config/internal';
+import type { TopicSettings } from '@millrace/config';
 import type { LogCleanerSettings, LogConfig, TieringConfig } from '@millrace/storage';
 
 export function logConfig(topic: TopicSettings, broker: BrokerConfig): LogConfig {

@@ -1,8 +1,8 @@
 /** Logs who changed what, and who was refused: in the log of the node, and in the audit log if there is one. */
 import type { LogFields, Logger } from '@millrace/platform';
-import { ErrorCode, errorName } from '@millrace/protocol';
+import { ErrorCode, errorName } from '@millrace/protocol/internal';
 import type { OffsetCommitRequest } from '@millrace/protocol/messages/offset-commit';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { shortened } from './log-event.js';
 import { type RepeatedLines, shows } from './repeated-lines.js';
 import { type Change, claimsToCoordinate, isRoutine, OFFSET_COMMIT } from './requested-changes.js';

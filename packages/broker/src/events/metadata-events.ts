@@ -1,6 +1,6 @@
 /** What a change of the metadata means for the cluster. Every node logs it, so one log is enough to follow brokers and partitions. */
 import { type MetadataUpdate, NO_LEADER, type PartitionRegistration, RECOVERING, type TopicImage } from '@millrace/metadata';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { LogEvent } from './log-event.js';
 
 export function* metadataEvents({ before, image, changes }: MetadataUpdate): Generator<LogEvent> {

@@ -3,7 +3,7 @@ import { brokerTable } from '@millrace/config';
 import { isSecretSetting } from '@millrace/config/secrets';
 import { ConfigResourceType } from '@millrace/metadata';
 import type { LogFields } from '@millrace/platform';
-import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { aclName, AclOperation, AclPatternType, AclPermission, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import type { AlterConfigsResponse } from '@millrace/protocol/messages/alter-configs';
 import type { CreateAclsRequest } from '@millrace/protocol/messages/create-acls';
 import type { CreateTopicsRequest, CreateTopicsResponse } from '@millrace/protocol/messages/create-topics';

@@ -5,7 +5,7 @@
 import { Controller, type ControllerEvent, type ControllerOptions, type Decision, type DecisionContext } from '@millrace/controller';
 import { type MetadataRecord, metadataRecord } from '@millrace/metadata';
 import type { Histogram, Platform, Timer } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { logEvents } from '../events/log-event.js';
 import { BrokerProcesses } from './broker-processes.js';

@@ -2,7 +2,7 @@
 import type { BrokerRegistration, MetadataImage, MetadataUpdate } from '@millrace/metadata';
 import { addressText, type Api, ConnectionPool, type ConnectTimeouts, type SaslOptions, Traffic } from '@millrace/network-client';
 import { type Logger, NetworkError, type Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import { type Decoded, ErrorCode, KafkaError } from '@millrace/protocol';
 import { endpointOf } from './endpoints.js';
 

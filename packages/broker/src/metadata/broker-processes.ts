@@ -2,7 +2,7 @@
  * Collects the signs that the process of a broker has ended. Every controller does that, active or not, because a new active controller
  * could not tell a broker that has crashed from one that has not found it yet.
  */
-import { noSigns, type Observation, observe, PROBE_INTERVAL_MS, type ProcessSigns, verdictOn } from '@millrace/controller/internal';
+import { noSigns, type Observation, observe, PROBE_INTERVAL_MS, type ProcessSigns, verdictOn } from '@millrace/controller';
 import type { MetadataImage } from '@millrace/metadata';
 import { NetworkError, type Platform, type Timer } from '@millrace/platform';
 import { endpointOf } from './endpoints.js';

@@ -7,8 +7,8 @@
  */
 import { isActive } from '@millrace/controller';
 import { NetworkError, type Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { sleep, withTimeout } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { sleep, withTimeout } from '@millrace/platform/waiting';
 import { ErrorCode } from '@millrace/protocol';
 import type { BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';

@@ -2,10 +2,10 @@
  * A tool that changes users or ACLs through a controller must know as whom the brokers authenticate. Neither of them can log in to a broker
  * to ask, so each heartbeat says it.
  */
-import type { BrokerUsers, NodeUser } from '@millrace/config/internal';
+import type { BrokerUsers, NodeUser } from '@millrace/config';
 import { type MetadataImage, scramKey } from '@millrace/metadata';
 import type { UnknownTag } from '@millrace/protocol';
-import { scramMechanisms } from '@millrace/protocol/sasl';
+import { scramMechanisms } from '@millrace/protocol/internal/sasl';
 import { BROKER_USERS_TAG, linesOfTag, type Tagged, tagOfLines } from './tagged-fields.js';
 
 const MAX_REPORT_BYTES = 16 * 1024;

@@ -14,7 +14,7 @@ import {
   type Versioned,
 } from '@millrace/network-client';
 import { NetworkError, type Platform, TLS_FAILED } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import { decodeResponseHeader, ErrorCode, KafkaError, Reader } from '@millrace/protocol';
 import { brokerHeartbeatApi } from '@millrace/protocol/messages/broker-heartbeat';
 import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';

@@ -1,6 +1,6 @@
 /** The time that the caller of a check still waits. Each node passes what is left of it on to the nodes that it asks. */
 import type { Platform } from '@millrace/platform';
-import { sleep, withTimeout } from '@millrace/platform/internal/waiting';
+import { sleep, withTimeout } from '@millrace/platform/waiting';
 
 const MARGIN_SHARE = 0.1;
 const POLL_MS = 50;

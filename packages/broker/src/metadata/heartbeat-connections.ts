@@ -2,11 +2,11 @@
  * A broker keeps a connection to each controller, and replaces it at once when it closes. It announces that in a heartbeat with a tagged
  * field. The end of this connection is then a sign that the process has ended: see `broker-processes.ts`.
  */
-import { fastFailoverFeature } from '@millrace/controller/internal';
+import { fastFailoverFeature } from '@millrace/controller';
 import { type BrokerConnection, ConnectionPool, type ConnectTimeouts, type SaslOptions } from '@millrace/network-client';
 import type { Logger, Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { sleep } from '@millrace/platform/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { brokerHeartbeatApi } from '@millrace/protocol/messages/broker-heartbeat';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.js';

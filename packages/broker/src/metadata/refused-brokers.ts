@@ -3,7 +3,7 @@
  * to ask whether that would work. So its responses to heartbeats carry a ticket, for which the broker checks its logins, and each heartbeat
  * names the last ticket that is done and the controllers that refuse the broker.
  */
-import type { LoginProblem } from '@millrace/config/internal';
+import type { LoginProblem } from '@millrace/config';
 import type { MetadataImage } from '@millrace/metadata';
 import type { UnknownTag } from '@millrace/protocol';
 import { linesOfTag, REFUSING_CONTROLLERS_TAG, type Tagged, tagOfLines } from './tagged-fields.js';

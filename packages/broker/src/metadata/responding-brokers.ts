@@ -2,7 +2,7 @@
  * Which brokers serve requests now. After a crash a broker stays in sync until its session ends. Its next process fetches the metadata log
  * meanwhile, but serves no request.
  */
-import type { LoginProblem } from '@millrace/config/internal';
+import type { LoginProblem } from '@millrace/config';
 import type { MetadataImage } from '@millrace/metadata';
 import { NetworkError, TLS_FAILED } from '@millrace/platform';
 import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';

@@ -1,5 +1,5 @@
 import { isRetriableFailure } from '@millrace/network-client';
-import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import { createTopicsApi, type CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
 import type { TopicCreationParts } from './auto-create-topics.js';
 import { withinRoom } from './partition-room.js';

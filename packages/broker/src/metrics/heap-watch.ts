@@ -1,6 +1,6 @@
 /** Warns before a full heap crashes the node. Groups, transactional IDs and partitions fill it, and the node cannot forget those. */
 import type { Heap, LogFields, Platform, Timer } from '@millrace/platform';
-import { WarningLimit } from '@millrace/platform/internal/warnings';
+import { WarningLimit } from '@millrace/platform/warnings';
 
 const CHECK_INTERVAL_MS = 2000;
 /**

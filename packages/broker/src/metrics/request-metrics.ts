@@ -1,6 +1,6 @@
 /** Kafka's RequestMetrics: number, size, errors and duration of requests by API. */
 import type { Clock, Histogram, Meter, Metrics } from '@millrace/platform';
-import { ErrorCode, errorName } from '@millrace/protocol';
+import { ErrorCode, errorName } from '@millrace/protocol/internal';
 
 const NAME = 'kafka.network:type=RequestMetrics,name=';
 

@@ -1,6 +1,6 @@
 /** Notices a slow disk and a lack of CPU. They show as timeouts everywhere else, whose messages cannot name the cause. */
 import type { Platform, Timer } from '@millrace/platform';
-import { WarningLimit } from '@millrace/platform/internal/warnings';
+import { WarningLimit } from '@millrace/platform/warnings';
 
 export interface MetadataDisk {
   /** How long the current or the last write of the metadata has waited for the disk, and when that ended. */

@@ -5,7 +5,7 @@
 import type { ListenerSasl, SaslMechanismName } from '@millrace/config';
 import { type DelegationToken, type MetadataImage, scramKey } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { decodeRequestHeader, encodeResponseFrame, ErrorCode, type MessageCodec, Reader } from '@millrace/protocol';
+import { decodeRequestHeader, encodeResponseFrame, ErrorCode, type MessageCodec, Reader } from '@millrace/protocol/internal';
 import {
   saslAuthenticateRequest,
   saslAuthenticateResponse,
@@ -28,13 +28,13 @@ import {
   ScramServer,
   scramMechanisms,
   TokenRefused,
-} from '@millrace/protocol/sasl';
+} from '@millrace/protocol/internal/sasl';
 import type { ChangeLog } from '../events/change-log.js';
 import { type ClientConnection, CloseConnection, type RequestRunner, type Respond } from './client-connection.js';
 import type { FrameMemory } from './frame-pool.js';
 import { PendingLogins } from './pending-logins.js';
 import type { Piece } from './response-writer.js';
-import type { TokenValidator } from '@millrace/network-client/internal/token-validator';
+import type { TokenValidator } from '@millrace/network-client/token-validator';
 
 const SASL_HANDSHAKE = 17;
 const API_VERSIONS = 18;

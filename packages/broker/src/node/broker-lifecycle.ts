@@ -1,16 +1,16 @@
 /** Registers this broker with the controller, sends heartbeats until it is unfenced and while it runs, and shuts it down (KIP-631). */
 import { isDeepStrictEqual } from 'node:util';
 import type { BrokerConfig } from '@millrace/config';
-import { uncleanRecoveryFeature } from '@millrace/controller/internal';
+import { uncleanRecoveryFeature } from '@millrace/controller';
 import { machineFeature, type MetadataImage, supportedFeatures, supportsDirectoryAssignment } from '@millrace/metadata';
 import type { Platform, Timer } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { sleep, withTimeout } from '@millrace/platform/internal/waiting';
-import { WarningLimit } from '@millrace/platform/internal/warnings';
-import { ErrorCode, errorName, isRetriable, KafkaError, type UnknownTag } from '@millrace/protocol';
+import { logFailure } from '@millrace/platform/log-failure';
+import { sleep, withTimeout } from '@millrace/platform/waiting';
+import { WarningLimit } from '@millrace/platform/warnings';
+import { ErrorCode, errorName, isRetriable, KafkaError, type UnknownTag } from '@millrace/protocol/internal';
 import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import { brokerRegistrationApi, type BrokerRegistrationRequest } from '@millrace/protocol/messages/broker-registration';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
 import type { LeaderHandovers } from '../replication/leader-handovers.js';
 import { StartError } from '../start-error.js';

@@ -1,7 +1,7 @@
 /** The metrics and the log line that announce the end of a listener's certificate, or of one of its issuers. */
 import type { Validity } from '@millrace/key-stores';
 import type { Platform } from '@millrace/platform';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 
 const WARNING_MS = 30 * DAY_MS;
 /** Automatic renewal usually begins when a third of the lifetime is left. A short-lived certificate is late only after that. */

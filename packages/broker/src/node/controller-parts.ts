@@ -1,5 +1,5 @@
 /** The parts of a node with the role of a controller. */
-import { fastFailoverFeature } from '@millrace/controller/internal';
+import { fastFailoverFeature } from '@millrace/controller';
 import { ConfigResourceType, supportedFeatures } from '@millrace/metadata';
 import type { NodeServices } from '../apis/services.js';
 import { configKnowledge } from '../dynamic-config/config-knowledge.js';

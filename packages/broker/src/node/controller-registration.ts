@@ -1,9 +1,9 @@
 /** Keeps this controller registered (KIP-919). Feature levels are raised only if all registered controllers support them. */
-import { uncleanRecoveryFeature } from '@millrace/controller/internal';
+import { uncleanRecoveryFeature } from '@millrace/controller';
 import { type FeatureRange, type MetadataImage, supportedFeatures, supportsControllerRegistration } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
-import { ErrorCode, errorName } from '@millrace/protocol';
+import { backoffMs, sleep } from '@millrace/platform/waiting';
+import { ErrorCode, errorName } from '@millrace/protocol/internal';
 import { controllerRegistrationApi, type ControllerRegistrationRequest } from '@millrace/protocol/messages/controller-registration';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
 import type { AdvertisedListener } from './broker-lifecycle.js';

@@ -5,8 +5,8 @@
 import { type BrokerConfig, topicConfig, topicTable, withDynamicSettings } from '@millrace/config';
 import { ConfigResourceType, machineIdOf, type MetadataImage } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
-import { ErrorCode, errorName, isRetriable } from '@millrace/protocol';
+import { sleep } from '@millrace/platform/waiting';
+import { ErrorCode, errorName, isRetriable } from '@millrace/protocol/internal';
 import { incrementalAlterConfigsApi } from '@millrace/protocol/messages/incremental-alter-configs';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
 import { StartError } from '../start-error.js';

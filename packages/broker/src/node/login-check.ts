@@ -3,11 +3,11 @@
  * node logs in afresh to the controller and inter-broker listeners, as it would after a restart.
  */
 import { type BrokerConfig, interNodeLogin, type SaslLogin } from '@millrace/config';
-import { type ListenerIssuer, type LoginProblem, loginProblemText, type NodeUser } from '@millrace/config/internal';
+import { type ListenerIssuer, type LoginProblem, loginProblemText, type NodeUser } from '@millrace/config';
 import type { MetadataUpdate } from '@millrace/metadata';
 import { addressText, openConnection } from '@millrace/network-client';
 import { NetworkError, type Platform, type Timer, type Tls, TLS_FAILED } from '@millrace/platform';
-import { sleep, withTimeout } from '@millrace/platform/internal/waiting';
+import { sleep, withTimeout } from '@millrace/platform/waiting';
 import { ErrorCode, KafkaError, type UnknownTag } from '@millrace/protocol';
 import { brokerUsersTags, ReportedUsers } from '../metadata/broker-users.js';
 import { Deadline } from '../metadata/deadline.js';

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { type BrokerConfig, interNodeLogin, listenerSasl, type ListenerSasl, type TokenRules } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
 import type { LoginRules } from '../network/sasl-gate.js';
-import type { TokenValidator } from '@millrace/network-client/internal/token-validator';
+import type { TokenValidator } from '@millrace/network-client/token-validator';
 import { StartError } from '../start-error.js';
 
 /**
@@ -60,7 +60,7 @@ async function validatorOf(platform: Platform, listenerName: string, rules: Toke
     platform.logger.warn(`listener ${listenerName} accepts tokens without a signature, so clients can authenticate as any user. ${advice}`);
   }
   // Loaded only if it is needed.
-  const { tokenValidator } = await import('@millrace/network-client/internal/token-validator');
+  const { tokenValidator } = await import('@millrace/network-client/token-validator');
   try {
     return tokenValidator(platform, rules);
   } catch (error) {

@@ -11,7 +11,7 @@ import {
   type TopicImage,
 } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { DirectoryId, ensureCodec, ZSTD } from '@millrace/protocol';
+import { DirectoryId, ensureCodec, ZSTD } from '@millrace/protocol/internal';
 import { isDiskFull, type Log, type LogConfig, type LogManager, StorageError } from '@millrace/storage';
 import type { GroupCoordinators } from '../coordinators/group-coordinators.js';
 import type { ShareCoordinators } from '../coordinators/share-coordinators.js';

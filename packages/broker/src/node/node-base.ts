@@ -1,7 +1,7 @@
 /** What a node has before it touches its data: its settings, its loggers, its authorizer, and the means to stop. */
 import type { BrokerConfig } from '@millrace/config';
 import type { Logger, Platform } from '@millrace/platform';
-import { publishingErrors } from '@millrace/platform/internal';
+import { publishingErrors } from '@millrace/platform/node';
 import { nodeAuthorizer } from '../access/node-authorizer.js';
 import type { NodeServices } from '../apis/services.js';
 import { DynamicConfig } from '../dynamic-config/dynamic-config.js';

@@ -1,19 +1,11 @@
 /** The pages `/ready`, `/caught-up` and `/can-stop`. */
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { Deadline } from '../metadata/deadline.js';
 import type { NodeServices } from '../apis/services.js';
 import { checkedQuorum } from '../apis/shared/checked-quorum.js';
 import { loginReasons, replicaReasons } from '../apis/shared/stop-reasons.js';
-import {
-  blockingReasons,
-  isVoterInSync,
-  liveReplicas,
-  quorumReasons,
-  type StopFlags,
-  stopPages,
-  type StopReason,
-} from '@millrace/rules/internal';
+import { blockingReasons, isVoterInSync, liveReplicas, quorumReasons, type StopFlags, stopPages, type StopReason } from '@millrace/rules';
 
 /** A request for a page has no timeout. Together these stay below the ten seconds that the hook of the Helm chart waits. */
 const LOGINS_TIMEOUT_MS = 6000;

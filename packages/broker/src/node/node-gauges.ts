@@ -2,7 +2,7 @@
 import { KRAFT_VERSION_FEATURE, supportedFeatures } from '@millrace/metadata';
 import { addAppInfo, mbeanValue } from '@millrace/network-client';
 import { countOf, type MetricSample, type Metrics, sizeOf } from '@millrace/platform';
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import type { Log, LogManager } from '@millrace/storage';
 import type { GroupCoordinators } from '../coordinators/group-coordinators.js';
 import type { BrokerServices, NodeServices } from '../apis/services.js';

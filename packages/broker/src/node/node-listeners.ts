@@ -10,7 +10,7 @@ import {
   securityProtocols,
 } from '@millrace/config';
 import { NetworkError, type Platform } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { AdvertisedListener } from './broker-lifecycle.js';
 import type { NodeServices } from '../apis/services.js';
 import { NetworkMetrics } from '../metrics/network-metrics.js';

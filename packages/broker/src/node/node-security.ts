@@ -5,7 +5,7 @@
 import { X509Certificate } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { tlsListeners, type BrokerConfig } from '@millrace/config';
-import type { ListenerIssuer, LoginProblem } from '@millrace/config/internal';
+import type { ListenerIssuer, LoginProblem } from '@millrace/config';
 import { distinguishedName } from '@millrace/key-stores';
 import type { Connection, ListenerTls, Platform, Timer, Tls } from '@millrace/platform';
 import { ANONYMOUS } from '../network/client-connection.js';

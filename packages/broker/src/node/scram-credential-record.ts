@@ -1,7 +1,13 @@
 /** A SCRAM credential that exists when the cluster starts. */
 import { metadataRecord, type MetadataRecord } from '@millrace/metadata';
 import type { Random } from '@millrace/platform';
-import { MIN_SCRAM_ITERATIONS, saltedPassword, scramCredentialKeys, type ScramMechanism, scramMechanisms } from '@millrace/protocol/sasl';
+import {
+  MIN_SCRAM_ITERATIONS,
+  saltedPassword,
+  scramCredentialKeys,
+  type ScramMechanism,
+  scramMechanisms,
+} from '@millrace/protocol/internal/sasl';
 
 const SALT_BYTES = 24;
 

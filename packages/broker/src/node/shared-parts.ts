@@ -1,7 +1,7 @@
 /** The parts of every node: its log directories, its copy of the metadata log, and the way to the active controller. */
 import { tlsListeners } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import { type Log, LogManager, readMetaProperties } from '@millrace/storage';
 import { allocateProducerIds } from '../apis/allocate-producer-ids.js';
 import { alterPartition } from '../apis/alter-partition.js';

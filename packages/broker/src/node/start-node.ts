@@ -4,7 +4,7 @@
  */
 import type { BrokerConfig } from '@millrace/config';
 import type { Files, Platform } from '@millrace/platform';
-import { ensureCodec, ZSTD } from '@millrace/protocol';
+import { ensureCodec, ZSTD } from '@millrace/protocol/internal';
 import { DiskSpace } from '@millrace/storage';
 import { CONTROLLER_LOGGER, STATE_CHANGE_LOGGER } from '../dynamic-config/log-levels.js';
 import { logEvents } from '../events/log-event.js';

@@ -4,11 +4,11 @@
  */
 import type { MetadataRecord } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
-import { batchCrc, batchPartitionLeaderEpoch, ErrorCode, RecordReader, ZERO_UUID } from '@millrace/protocol';
+import { sleep } from '@millrace/platform/waiting';
+import { batchCrc, batchPartitionLeaderEpoch, ErrorCode, RecordReader, ZERO_UUID } from '@millrace/protocol/internal';
 import type { FetchMessage, FetchResponse, RaftRequest, RaftResponse } from '@millrace/raft';
 import type { Log } from '@millrace/storage';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { readBatches } from '../log-records.js';
 import type { QuorumPeers } from './quorum-peers.js';
 

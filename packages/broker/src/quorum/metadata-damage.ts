@@ -1,6 +1,6 @@
 /** Checks at the start that the snapshots and the log of the metadata still have every committed record. */
 import { FileError, type Platform } from '@millrace/platform';
-import { batchPartitionLeaderEpoch } from '@millrace/protocol';
+import { batchPartitionLeaderEpoch } from '@millrace/protocol/internal';
 import type { SnapshotId } from '@millrace/raft';
 import type { Log } from '@millrace/storage';
 import { readBatches } from '../log-records.js';

@@ -1,7 +1,7 @@
 /** Opens `__cluster_metadata-0`. Only snapshots allow to delete its records, so it has no retention. */
 import type { BrokerConfig } from '@millrace/config';
 import type { Logger, Platform } from '@millrace/platform';
-import { METADATA_TOPIC_ID } from '@millrace/protocol';
+import { METADATA_TOPIC_ID } from '@millrace/protocol/internal';
 import { defaultLogConfig, type Log, makeDurableDirectory, METADATA_TOPIC, openLog } from '@millrace/storage';
 import { StartError } from '../start-error.js';
 import { CommittedOffset } from './committed-offset.js';

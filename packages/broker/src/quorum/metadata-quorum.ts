@@ -6,8 +6,8 @@
 import type { FormerLeader } from '@millrace/controller';
 import type { MetadataImage, MetadataRecord, MetadataUpdate } from '@millrace/metadata';
 import { NetworkError, type Platform, type Timer } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { sleep } from '@millrace/platform/waiting';
 import { type Decoded, ErrorCode, type Records } from '@millrace/protocol';
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@millrace/protocol/messages/describe-quorum';
 import {
@@ -27,7 +27,7 @@ import {
   type VoterSet,
 } from '@millrace/raft';
 import { isDiskFull, type Log } from '@millrace/storage';
-import { directorySyncedMs } from '@millrace/storage/internal';
+import { directorySyncedMs } from '@millrace/storage';
 import { logEvents } from '../events/log-event.js';
 import { QuorumMetrics } from '../metrics/quorum-metrics.js';
 import { HistoryCheck } from './history-check.js';

@@ -2,7 +2,7 @@
 import type { Logger } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { type RaftResponse, type ReplicaKey, sameReplica, type VoterSet } from '@millrace/raft';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { QuorumEndpoint } from './raft-wire.js';
 
 export class QuorumWarnings {

@@ -3,7 +3,7 @@
  * `quorum-peers.ts` sends them, and their files in `apis/` handle them.
  */
 import type { Api, Versioned } from '@millrace/network-client';
-import { type Decoded, ErrorCode, KafkaError, METADATA_TOPIC_ID, type Records } from '@millrace/protocol';
+import { type Decoded, ErrorCode, KafkaError, METADATA_TOPIC_ID, type Records, ZERO_UUID } from '@millrace/protocol/internal';
 import {
   beginQuorumEpochApi,
   type BeginQuorumEpochRequest,
@@ -47,7 +47,6 @@ import type {
   VoteMessage,
   VoterEndpoint,
 } from '@millrace/raft';
-import { ZERO_UUID } from '@millrace/protocol';
 import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
 
 /** The address of a node of the quorum, as in responses. */

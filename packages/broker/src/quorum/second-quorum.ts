@@ -3,7 +3,7 @@
  * cannot tell it from the first controller of a new cluster, so it learns this from the requests of the nodes that have kept their data.
  */
 import type { Platform } from '@millrace/platform';
-import { batchMaxTimestamp, ZERO_UUID } from '@millrace/protocol';
+import { batchMaxTimestamp, ZERO_UUID } from '@millrace/protocol/internal';
 import { bootstrapSnapshotId, type RaftRequest, type ReplicaKey, sameReplica, type VoterSet } from '@millrace/raft';
 import type { Log } from '@millrace/storage';
 import { readBatches } from '../log-records.js';

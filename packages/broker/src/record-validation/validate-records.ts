@@ -1,7 +1,7 @@
 /** Validates the records of a batch against their schemas before it is appended, for topics that require it (KIP-467). */
 import { ConfigResourceType, type MetadataImage } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { ErrorCode, MAX_LISTED_RECORDS, ProtocolError, RecordReader, type RecordView } from '@millrace/protocol';
+import { ErrorCode, MAX_LISTED_RECORDS, ProtocolError, RecordReader, type RecordView } from '@millrace/protocol/internal';
 import { decompressTask } from '@millrace/storage';
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import type { RecordPart, RecordProblem, RecordValidator } from './record-validator.js';

@@ -3,8 +3,8 @@
  * moves the leaderships of the replicas in it.
  */
 import type { Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { ErrorCode, errorName } from '@millrace/protocol';
+import { logFailure } from '@millrace/platform/log-failure';
+import { ErrorCode, errorName } from '@millrace/protocol/internal';
 import type { AssignReplicasToDirsRequest, AssignReplicasToDirsResponse } from '@millrace/protocol/messages/assign-replicas-to-dirs';
 import type { Partition } from './partition.js';
 

@@ -4,7 +4,7 @@
  * nothing may be committed without it.
  */
 import type { Platform } from '@millrace/platform';
-import { ErrorCode, errorName } from '@millrace/protocol';
+import { ErrorCode, errorName } from '@millrace/protocol/internal';
 import type {
   AlterPartitionRequest,
   AlterPartitionResponse,

@@ -1,5 +1,5 @@
 /** A broker tells the controller in each heartbeat where its logs of partitions without a leader end, so that the most complete one can lead. */
-import type { LogEndReport } from '@millrace/controller/internal';
+import type { LogEndReport } from '@millrace/controller';
 import { type MetadataImage, NO_LEADER } from '@millrace/metadata';
 import type { UnknownTag } from '@millrace/protocol';
 import type { Partition } from './partition.js';

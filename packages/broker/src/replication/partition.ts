@@ -7,7 +7,7 @@ import type { PartitionRegistration } from '@millrace/metadata';
 import type { Clock } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { type AppendOptions, type AppendResult, type CheckedBatch, type Log, type LogCopy, OffsetWaiters } from '@millrace/storage';
-import type { OffsetRange } from '@millrace/storage/internal';
+import type { OffsetRange } from '@millrace/storage';
 import { isInternalTopic } from '../internal-topics.js';
 import { type CopyVerdict, FollowerCopies } from './follower-copies.js';
 import { HANDOVER_HOLD_MS, HandoverGate } from './handover-gate.js';

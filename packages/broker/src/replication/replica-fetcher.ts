@@ -14,9 +14,9 @@ import {
   type SaslOptions,
 } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
-import { type Decoded, ErrorCode, errorName, type Records } from '@millrace/protocol';
+import { logFailure } from '@millrace/platform/log-failure';
+import { backoffMs, sleep } from '@millrace/platform/waiting';
+import { type Decoded, ErrorCode, errorName, type Records } from '@millrace/protocol/internal';
 import {
   fetchApi,
   type FetchRequest,
@@ -25,7 +25,7 @@ import {
   type FetchResponsePartitionData,
 } from '@millrace/protocol/messages/fetch';
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
-import { withoutLastAfterGap } from '@millrace/storage/internal';
+import { withoutLastAfterGap } from '@millrace/storage';
 import type { FetcherMeters, ReplicationMetrics } from '../metrics/replication-metrics.js';
 import { PartitionMap } from './partition-map.js';
 import type { Partition } from './partition.js';

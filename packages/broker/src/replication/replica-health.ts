@@ -5,7 +5,7 @@
  */
 import type { UnknownTag } from '@millrace/protocol';
 import type { Log } from '@millrace/storage';
-import { topicsWithReserve } from '@millrace/storage/internal';
+import { topicsWithReserve } from '@millrace/storage';
 import { linesOfTag, REPLICA_HEALTH_TAG, type Tagged, tagOfLines } from '../metadata/tagged-fields.js';
 
 export type ReplicaHealth = 'fit' | 'cannotRead' | 'cannotAppend';

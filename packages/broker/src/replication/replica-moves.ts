@@ -3,8 +3,8 @@
  * has all of them and the controller knows the new directory, it takes the place of the current log. A move continues after a restart.
  */
 import type { Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { sleep } from '@millrace/platform/waiting';
 import { ErrorCode } from '@millrace/protocol';
 import { type Log, type LogCopy, type LogManager, restartLike } from '@millrace/storage';
 import type { Partition } from './partition.js';

@@ -6,11 +6,11 @@ import {
   SKIP_ABORT_SETTING,
   SKIP_COMMIT_SETTING,
   SKIP_DAMAGED_SETTING,
-} from '@millrace/config/internal';
+} from '@millrace/config/offset-ranges';
 import type { MetadataImage } from '@millrace/metadata';
 import { FileError, type Meter, type Platform, type Timer } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { backoffMs } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { backoffMs } from '@millrace/platform/waiting';
 import { ErrorCode } from '@millrace/protocol';
 import { fetchApi, type FetchRequest } from '@millrace/protocol/messages/fetch';
 import { listOffsetsApi, type ListOffsetsRequest } from '@millrace/protocol/messages/list-offsets';
@@ -23,7 +23,7 @@ import {
   repairLog,
   type RepairResult,
   type ReplicaRead,
-} from '@millrace/storage/internal';
+} from '@millrace/storage';
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
 import type { BrokerPeers } from '../metadata/broker-peers.js';
 import type { Partition } from './partition.js';

@@ -1,7 +1,7 @@
 /** Dead-letter topics of share groups (KIP-1191): they get the records that a group has rejected, or could not process. */
 import { type BrokerConfig, topicConfig } from '@millrace/config';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
-import { ErrorCode, errorMessage, isRetriable, KafkaError, RecordBatchBuilder, RecordReader } from '@millrace/protocol';
+import { backoffMs, sleep } from '@millrace/platform/waiting';
+import { ErrorCode, errorMessage, isRetriable, KafkaError, RecordBatchBuilder, RecordReader } from '@millrace/protocol/internal';
 import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
 import { produceApi } from '@millrace/protocol/messages/produce';
 import { readBatches } from '../log-records.js';

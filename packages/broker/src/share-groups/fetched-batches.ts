@@ -1,6 +1,6 @@
 /** Finds the batches in fetched records, and cuts the records to those that were acquired. Reads only the headers of the batches. */
 import type { AcquiredRecords, FetchedBatch } from '@millrace/coordinator';
-import { batchSizeInBytes, controlRecordType, RecordReader } from '@millrace/protocol';
+import { batchSizeInBytes, controlRecordType, RecordReader } from '@millrace/protocol/internal';
 
 const ABORT = 0;
 

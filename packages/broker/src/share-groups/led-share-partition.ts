@@ -11,7 +11,7 @@ import {
   type StateChange,
 } from '@millrace/coordinator';
 import type { Timer } from '@millrace/platform';
-import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import type { ShareAcknowledgeRequestAcknowledgementBatch } from '@millrace/protocol/messages/share-acknowledge';
 import { readShareState, requestShareState, type ShareStateParts, writeShareState } from '../coordinators/share-state.js';
 import type { ShareMetrics, SharePartitionName } from '../metrics/share-metrics.js';

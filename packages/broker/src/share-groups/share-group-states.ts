@@ -1,6 +1,6 @@
 /** Lets the share coordinators begin and delete the state of a group's partitions, and tells the group coordinator what became of it. */
 import type { GroupContext, NamedPartitions, ShareOffsetsRefusal, ShareStateInitialization } from '@millrace/coordinator';
-import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import type { GroupCoordinators } from '../coordinators/group-coordinators.js';
 import { deleteShareState, initializeShareState, requestShareState, type ShareStateParts } from '../coordinators/share-state.js';
 

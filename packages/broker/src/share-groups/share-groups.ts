@@ -1,7 +1,7 @@
 /** The share groups that fetch from this node: the sessions of their members, and the partitions that they share. */
 import type { RefusedAcknowledgement, SharePartitionLimits } from '@millrace/coordinator';
 import type { MetadataImage } from '@millrace/metadata';
-import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import type { ShareAcknowledgeRequestAcknowledgementBatch } from '@millrace/protocol/messages/share-acknowledge';
 import type { GroupSettings } from '../coordinators/group-environment.js';
 import type { ShareMetrics } from '../metrics/share-metrics.js';

@@ -4,7 +4,7 @@
  */
 import { decodeMetrics, type MetricPoint } from '@millrace/network-client';
 import { countOf, Measurement, type MetricSample, type Platform } from '@millrace/platform';
-import { codecById, ErrorCode, ProtocolError } from '@millrace/protocol';
+import { codecById, ErrorCode, ProtocolError } from '@millrace/protocol/internal';
 import { clientLabel } from '../metrics/client-label.js';
 import { type ClientProperties, type ClientSubscription, subscriptionOf, type SubscriptionSource } from './subscriptions.js';
 

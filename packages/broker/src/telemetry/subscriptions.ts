@@ -1,5 +1,5 @@
 /** The subscriptions to client metrics (KIP-714): settings of the type `client-metrics`, which name metrics and choose clients. */
-import { PatternCache, translateJavaPattern } from '@millrace/config/internal';
+import { PatternCache, translateJavaPattern } from '@millrace/config/patterns';
 import { clientMetricsTable } from '@millrace/config';
 import { ConfigResourceType, type MetadataImage } from '@millrace/metadata';
 import { crc32c } from '@millrace/protocol';

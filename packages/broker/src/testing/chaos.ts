@@ -1,7 +1,7 @@
 /** Chooses faults that clients also meet in a healthy cluster: during a rolling restart, a deployment, or a short network outage. */
-import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/internal/options';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { BATCH_HEADER_BYTES, batchBaseSequence, type Decoded, murmur2 } from '@millrace/protocol';
+import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/options';
+import { logFailure } from '@millrace/platform/log-failure';
+import { BATCH_HEADER_BYTES, batchBaseSequence, type Decoded, murmur2 } from '@millrace/protocol/internal';
 import type { ProduceRequest } from '@millrace/protocol/messages/produce';
 import type { RequestContext } from '../apis/handler.js';
 import type { NodeServices } from '../apis/services.js';

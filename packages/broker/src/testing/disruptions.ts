@@ -1,5 +1,5 @@
 /** Failures that change the state of the cluster. They are decisions of the real coordinators and controller, so all consequences are real. */
-import { checkedNumber, checkOptionNames } from '@millrace/config/internal/options';
+import { checkedNumber, checkOptionNames } from '@millrace/config/options';
 import { isActive } from '@millrace/controller';
 import { type MetadataImage, metadataRecord, partitionChangeRecordVersion } from '@millrace/metadata';
 import { ErrorCode, KafkaError } from '@millrace/protocol';

@@ -1,9 +1,9 @@
 /** The running nodes of an embedded broker or cluster. The test helpers read them directly, so they need no credentials and meet no faults. */
-import { checkedNumber } from '@millrace/config/internal/options';
+import { checkedNumber } from '@millrace/config/options';
 import type { GroupCoordinator } from '@millrace/coordinator';
 import type { MetadataImage } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import type { BrokerServices } from '../apis/services.js';
 import type { RunningNode } from '../node/start-node.js';
 

@@ -1,5 +1,5 @@
 /** What a test can inject, and the checks that reject a rule that could never fire. */
-import { checkedNumber, checkOptionNames, similarOption, valueText } from '@millrace/config/internal/options';
+import { checkedNumber, checkOptionNames, similarOption, valueText } from '@millrace/config/options';
 import { ErrorCode } from '@millrace/protocol';
 
 /**

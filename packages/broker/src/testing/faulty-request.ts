@@ -4,7 +4,7 @@
  * whose error code is replaced afterwards.
  */
 import type { Timers } from '@millrace/platform';
-import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import { deniedCode } from '../access/guard.js';
 import { Access } from '../access/node-authorizer.js';
 import type { AnyHandler, RequestContext } from '../apis/handler.js';

@@ -1,6 +1,14 @@
 /** Lets a test wait for records and for groups. Both see a topic as a `read_committed` consumer does. */
-import { checkedNumber, checkOptionNames } from '@millrace/config/internal/options';
-import { batchCodec, ensureCodec, ErrorCode, errorName, type RecordHeader, RecordReader, type RecordView } from '@millrace/protocol';
+import { checkedNumber, checkOptionNames } from '@millrace/config/options';
+import {
+  batchCodec,
+  ensureCodec,
+  ErrorCode,
+  errorName,
+  type RecordHeader,
+  RecordReader,
+  type RecordView,
+} from '@millrace/protocol/internal';
 import { findPartitionById } from '../replication/find-partition.js';
 import type { Partition } from '../replication/partition.js';
 import { fetchedBatches } from '../share-groups/fetched-batches.js';

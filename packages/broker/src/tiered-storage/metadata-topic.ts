@@ -4,7 +4,7 @@
  */
 import type { Api } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { type Decoded, ErrorCode, errorName, ProtocolError, RecordBatchBuilder, RecordReader } from '@millrace/protocol';
+import { type Decoded, ErrorCode, errorName, ProtocolError, RecordBatchBuilder, RecordReader } from '@millrace/protocol/internal';
 import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
 import { fetchApi } from '@millrace/protocol/messages/fetch';
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';

@@ -5,8 +5,8 @@
 import type { BrokerConfig } from '@millrace/config';
 import { ConfigResourceType } from '@millrace/metadata';
 import type { Files, Platform, Timer } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { Backoff, sleep } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { Backoff, sleep } from '@millrace/platform/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { alterPartitionApi } from '@millrace/protocol/messages/alter-partition';
 import {

@@ -1,6 +1,6 @@
 /** The lookups of ListOffsets that need remote storage (KIP-405, KIP-1005, KIP-1023, KIP-1075). */
 import { runSteps } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import { type Decoded, ErrorCode, ProtocolError } from '@millrace/protocol';
 import type { ListOffsetsRequest } from '@millrace/protocol/messages/list-offsets';
 import type { Limiter, SegmentReader } from '@millrace/remote-storage';

@@ -1,7 +1,7 @@
 /** Who may do what, with logins and ACLs as a client sees them. */
 import { type Api, type BrokerConnection, openConnection, type SaslOptions } from '@millrace/network-client';
 import { nodePlatform } from '@millrace/platform';
-import { AclOperation, AclPatternType, AclPermission, AclResourceType, apiByKey } from '@millrace/protocol';
+import { AclOperation, AclPatternType, AclPermission, AclResourceType, apiByKey } from '@millrace/protocol/internal';
 import { consumerGroupHeartbeatApi } from '@millrace/protocol/messages/consumer-group-heartbeat';
 import { createAclsApi } from '@millrace/protocol/messages/create-acls';
 import { deleteAclsApi } from '@millrace/protocol/messages/delete-acls';
@@ -9,7 +9,8 @@ import { describeAclsApi } from '@millrace/protocol/messages/describe-acls';
 import { shareFetchApi } from '@millrace/protocol/messages/share-fetch';
 import { describe, expect, test, vi } from 'vitest';
 import { NodeAuthorizer } from '../../src/access/node-authorizer.js';
-import { apiTable, startCluster } from '../../src/index.js';
+import { startCluster } from '../../src/index.js';
+import { apiTable } from '../../src/internal.js';
 import * as apis from '../apis.js';
 import { patientNodes } from '../patient-nodes.js';
 import { batch, type Properties, type Story, valuesIn, withBroker } from '../story.js';

@@ -1,6 +1,6 @@
 /** A client with permissions for some groups and topics reads and changes only their offsets. */
 import type { BrokerConnection } from '@millrace/network-client';
-import { AclOperation, AclPatternType, AclPermission, AclResourceType } from '@millrace/protocol';
+import { AclOperation, AclPatternType, AclPermission, AclResourceType } from '@millrace/protocol/internal';
 import { alterShareGroupOffsetsApi } from '@millrace/protocol/messages/alter-share-group-offsets';
 import { createAclsApi } from '@millrace/protocol/messages/create-acls';
 import { deleteShareGroupOffsetsApi } from '@millrace/protocol/messages/delete-share-group-offsets';

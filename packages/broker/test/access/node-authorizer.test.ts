@@ -1,7 +1,7 @@
 import { loadBrokerConfig } from '@millrace/config';
 import { ImmutableMap } from '@millrace/metadata';
 import type { Logger } from '@millrace/platform';
-import { AclOperation, AclPatternType, AclPermission, AclResourceType, ZERO_UUID } from '@millrace/protocol';
+import { AclOperation, AclPatternType, AclPermission, AclResourceType, ZERO_UUID } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import type { GuardContext } from '../../src/access/guard.js';
 import { Access, nodeAuthorizer } from '../../src/access/node-authorizer.js';

@@ -1,5 +1,5 @@
 import { ConfigResourceType } from '@millrace/metadata';
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import { mayAlterConfigs } from '../../src/apis/shared/config-refusals.js';
 

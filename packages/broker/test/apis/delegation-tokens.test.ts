@@ -1,6 +1,6 @@
 import { type BrokerConnection, openConnection, type SaslOptions } from '@millrace/network-client';
 import { nodePlatform } from '@millrace/platform';
-import { AclOperation, AclPatternType, AclPermission, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclPatternType, AclPermission, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import { createAclsApi } from '@millrace/protocol/messages/create-acls';
 import { createDelegationTokenApi } from '@millrace/protocol/messages/create-delegation-token';
 import { expireDelegationTokenApi } from '@millrace/protocol/messages/expire-delegation-token';

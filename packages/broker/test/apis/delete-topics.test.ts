@@ -1,5 +1,5 @@
 /** Nothing of a deleted topic affects a new topic of the same name, also not after a crash. */
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import { describe, expect, test } from 'vitest';
 import { createTopics, deleteRecords, deleteTopics, describeConfigs, findCoordinator, offsetCommit, offsetFetch } from '../apis.js';
 import { batch, committedOffset, type Story, withBroker, valuesIn } from '../story.js';

@@ -1,6 +1,6 @@
 import { describe, expect, test, vi } from 'vitest';
 import { requestFrame } from '@millrace/network-client';
-import { decodeResponseHeader, ErrorCode, Reader, RecordBatchBuilder, ZERO_UUID } from '@millrace/protocol';
+import { decodeResponseHeader, ErrorCode, Reader, RecordBatchBuilder, ZERO_UUID } from '@millrace/protocol/internal';
 import { deleteTopics, fetch } from '../apis.js';
 import { batch, joined, withBroker, valuesIn, type Story } from '../story.js';
 

@@ -1,5 +1,5 @@
 /** Requests that a broker refuses as Kafka does, next to the nearest ones that it accepts. */
-import { errorName } from '@millrace/protocol';
+import { errorName } from '@millrace/protocol/internal';
 import { deleteShareGroupOffsetsApi } from '@millrace/protocol/messages/delete-share-group-offsets';
 import { listTransactionsApi } from '@millrace/protocol/messages/list-transactions';
 import { shareFetchApi } from '@millrace/protocol/messages/share-fetch';

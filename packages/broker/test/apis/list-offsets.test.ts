@@ -1,6 +1,6 @@
 /** ListOffsets, OffsetForLeaderEpoch and DeleteRecords. */
 import { describe, expect, test } from 'vitest';
-import { BATCH_HEADER_BYTES, ErrorCode } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, ErrorCode } from '@millrace/protocol/internal';
 import { deleteRecords, findCoordinator, listOffsets, offsetForLeaderEpoch } from '../apis.js';
 import { tellCluster } from '../cluster-story.js';
 import { batch, withBroker, valuesIn, type Story } from '../story.js';

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { batchBaseOffset, batchMagic, ErrorCode, isTransactional, setBaseOffset } from '@millrace/protocol';
+import { batchBaseOffset, batchMagic, ErrorCode, isTransactional, setBaseOffset } from '@millrace/protocol/internal';
 import { withBroker } from '../story.js';
 
 interface Vector {

@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { describe, expect, test } from 'vitest';
 import { requestFrame } from '@millrace/network-client';
-import { batchCodec, batchMaxTimestamp, ErrorCode, updateCrc } from '@millrace/protocol';
+import { batchCodec, batchMaxTimestamp, ErrorCode, updateCrc } from '@millrace/protocol/internal';
 import { describeProducers, findCoordinator, incrementalAlterConfigs, metadata, produce } from '../apis.js';
 import { batch, joined, withBroker, valuesIn, type Story } from '../story.js';
 

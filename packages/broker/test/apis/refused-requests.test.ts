@@ -12,7 +12,7 @@ import { shareFetchApi } from '@millrace/protocol/messages/share-fetch';
 import { shareGroupDescribeApi } from '@millrace/protocol/messages/share-group-describe';
 import { shareGroupHeartbeatApi } from '@millrace/protocol/messages/share-group-heartbeat';
 import { streamsGroupDescribeApi } from '@millrace/protocol/messages/streams-group-describe';
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import { describe, expect, test } from 'vitest';
 import * as apis from '../apis.js';
 import { errorsIn } from '../outcomes.js';

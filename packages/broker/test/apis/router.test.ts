@@ -1,6 +1,6 @@
 import { ErrorCode, ProtocolError } from '@millrace/protocol';
 import { expect, test, vi } from 'vitest';
-import { apiTable } from '../../src/index.js';
+import { apiTable } from '../../src/internal.js';
 import { refusalOf } from '../../src/apis/shared/request-limits.js';
 import { describeCluster } from '../apis.js';
 import { withBroker } from '../story.js';

@@ -1,8 +1,8 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { apiByKey } from '@millrace/protocol';
+import { apiByKey } from '@millrace/protocol/internal';
 import { protocolPage } from '../../scripts/generated.js';
-import { apiTable } from '../../src/index.js';
+import { apiTable } from '../../src/internal.js';
 
 describe('the API table', () => {
   test('is documented in docs/protocol.md', () => {

@@ -1,6 +1,6 @@
 /** APIs that create, describe, change and delete topics. */
 import { describe, expect, test } from 'vitest';
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import { createPartitions, createTopics, deleteTopics, describeLogDirs, describeTopicPartitions, metadata } from '../apis.js';
 import { batch, withBroker, valuesIn, type Story } from '../story.js';
 

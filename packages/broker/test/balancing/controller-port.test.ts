@@ -1,5 +1,5 @@
 /** How the balancer of the active controller reads and changes its cluster. */
-import { errorName, type KafkaError } from '@millrace/protocol';
+import { errorName, type KafkaError } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import { ControllerPort } from '../../src/balancing/controller-port.js';
 import { loadBalancing } from '../../src/internal.js';

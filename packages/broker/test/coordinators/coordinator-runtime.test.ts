@@ -1,5 +1,5 @@
 import { groupConfig } from '@millrace/config';
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { decodeCoordinatorRecord, encodeCoordinatorRecord, GroupCoordinator, noTopics } from '@millrace/coordinator';
 import { CoordinatorMetrics } from '../../src/metrics/coordinator-metrics.js';

@@ -1,6 +1,6 @@
 /** Decisions of the controller that fail. */
 import { metadataRecord } from '@millrace/metadata';
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import { withBroker } from '../story.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';

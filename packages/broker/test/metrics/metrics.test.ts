@@ -1,7 +1,7 @@
 /** Metrics under Kafka's names. */
 import { expect, test } from 'vitest';
 import { Simulation } from '@millrace/platform/simulated';
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import { startBroker } from '../../src/index.js';
 import { QuorumMetrics } from '../../src/metrics/quorum-metrics.js';
 import { alterPartitionReassignments, deleteTopics, fetch as fetchApi, findCoordinator, metadata, offsetCommit, produce } from '../apis.js';

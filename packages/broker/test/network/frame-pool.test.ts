@@ -1,5 +1,5 @@
 import { seededRandom } from '@millrace/platform/simulated';
-import { batchDamage, batchSizeInBytes, ErrorCode, RecordReader } from '@millrace/protocol';
+import { batchDamage, batchSizeInBytes, ErrorCode, RecordReader } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import { FrameAssembler } from '../../src/network/frame-assembler.js';
 import { FramePool, maxPooledBytes, minPooledBytes } from '../../src/network/frame-pool.js';

@@ -11,7 +11,7 @@ import { nodePlatform } from '@millrace/platform';
 import { memoryFiles, memoryLogger } from '@millrace/platform/memory';
 import { saslAuthenticateApi, type SaslAuthenticateResponse } from '@millrace/protocol/messages/sasl-authenticate';
 import { saslHandshakeApi } from '@millrace/protocol/messages/sasl-handshake';
-import { OAuthBearerClient, saltedPassword, ScramClient } from '@millrace/protocol/sasl';
+import { OAuthBearerClient, saltedPassword, ScramClient } from '@millrace/protocol/internal/sasl';
 import { UnsecuredJWT } from 'jose';
 import { expect, test } from 'vitest';
 import { startBroker, startCluster } from '../../src/index.js';

@@ -4,12 +4,12 @@ import type { SignedTokenRules } from '@millrace/config';
 import { openConnection, type SaslOptions } from '@millrace/network-client';
 import { nodePlatform, type Platform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
-import { TokenRefused } from '@millrace/protocol/sasl';
+import { TokenRefused } from '@millrace/protocol/internal/sasl';
 import fc from 'fast-check';
 import { exportJWK, generateKeyPair, type JWTPayload, SignJWT, UnsecuredJWT } from 'jose';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { startBroker } from '../../src/index.js';
-import { tokenValidator } from '@millrace/network-client/internal/token-validator';
+import { tokenValidator } from '@millrace/network-client/token-validator';
 import { metadata } from '../apis.js';
 
 const NOW = 1_800_000_000;

@@ -1,6 +1,6 @@
 /** One of two log directories fails: its partitions are offline, and are not replaced by empty ones. */
 import { describe, expect, test } from 'vitest';
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import { deleteTopics, describeTopicPartitions, findCoordinator, heartbeat, metadata, offsetCommit } from '../apis.js';
 import { batch, committedOffset, withBroker, type Story, valuesIn } from '../story.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';

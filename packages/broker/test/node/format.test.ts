@@ -1,7 +1,8 @@
 import { loadBrokerConfig } from '@millrace/config';
 import { Simulation } from '@millrace/platform/simulated';
 import { expect, test } from 'vitest';
-import { embeddedDefaults, format, formattedClusterId, StartError, startNode, unformattedDirectories } from '../../src/index.js';
+import { format, StartError, startNode } from '../../src/index.js';
+import { embeddedDefaults, formattedClusterId, unformattedDirectories } from '../../src/internal.js';
 import type { Properties } from '../story.js';
 
 const CLUSTER_ID = 'AAAAAAAAAAAAAAAAAAAAAQ';

@@ -1,6 +1,6 @@
 /** A full disk refuses records, loses none, and accepts them again when there is room. */
 import type { SimulatedNode } from '@millrace/platform/simulated';
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import { describe, expect, test } from 'vitest';
 import { readinessProblem } from '../../src/node/node-checks.js';
 import { alterReplicaLogDirs, deleteRecords, deleteTopics, findCoordinator, offsetCommit } from '../apis.js';

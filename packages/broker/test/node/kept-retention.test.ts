@@ -1,7 +1,7 @@
 /** A broker that begins to inherit the dynamic settings of its machine must not lose records because of them. */
 import { ConfigResourceType } from '@millrace/metadata';
 import { Simulation } from '@millrace/platform/simulated';
-import { AclOperation, AclResourceType } from '@millrace/protocol';
+import { AclOperation, AclResourceType } from '@millrace/protocol/internal';
 import { createAclsApi } from '@millrace/protocol/messages/create-acls';
 import { expect, test } from 'vitest';
 import { describeConfigs, incrementalAlterConfigs } from '../apis.js';

@@ -1,7 +1,7 @@
 /** Settings of the file reach the parts of a node. */
 import { BrokerConnection, openConnection } from '@millrace/network-client';
 import { NetworkError } from '@millrace/platform';
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import { consumerGroupDescribeApi } from '@millrace/protocol/messages/consumer-group-describe';
 import { streamsGroupDescribeApi } from '@millrace/protocol/messages/streams-group-describe';
 import { StorageError } from '@millrace/storage';

@@ -1,9 +1,10 @@
 /** If a disk fails during the start, the start fails with the reason and never hangs. */
 import { loadBrokerConfig } from '@millrace/config';
 import { Simulation } from '@millrace/platform/simulated';
-import { ensureCodec } from '@millrace/protocol';
+import { ensureCodec } from '@millrace/protocol/internal';
 import { beforeAll, expect, test } from 'vitest';
-import { apiTable, embeddedDefaults, formatIfNew, startNode } from '../../src/index.js';
+import { startNode } from '../../src/index.js';
+import { apiTable, embeddedDefaults, formatIfNew } from '../../src/internal.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 

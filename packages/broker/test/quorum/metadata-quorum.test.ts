@@ -1,7 +1,7 @@
 import { encodeMetadataRecord, metadataRecord } from '@millrace/metadata';
 import { nodePlatform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
-import { METADATA_TOPIC_ID, RecordBatchBuilder, ZERO_UUID } from '@millrace/protocol';
+import { METADATA_TOPIC_ID, RecordBatchBuilder, ZERO_UUID } from '@millrace/protocol/internal';
 import { defaultTimeouts, type RaftRequest, staticVoters } from '@millrace/raft';
 import { defaultLogConfig, type Log, METADATA_TOPIC, openLog } from '@millrace/storage';
 import { expect, test } from 'vitest';

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import { loadBrokerConfig } from '@millrace/config';
 import { encodeMetadataRecord } from '@millrace/metadata';
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import { snapshotFileName, writeSnapshot } from '@millrace/raft';
 import { quorumOptions } from '../../src/node/part-options.js';
 import { openMetadataLog } from '../../src/quorum/metadata-log.js';

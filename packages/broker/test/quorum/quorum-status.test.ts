@@ -1,5 +1,5 @@
 /** What the metrics say about the last change of the voters. */
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import { defaultTimeouts, initialQuorumState, Raft, staticVoters } from '@millrace/raft';
 import { expect, test } from 'vitest';
 import { quorumStatus } from '../../src/quorum/quorum-status.js';

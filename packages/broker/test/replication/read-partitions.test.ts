@@ -1,6 +1,6 @@
 /** What leaders and followers return to the fetches of replicas and consumers. */
 import { Simulation } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol';
+import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol/internal';
 import { describe, expect, test } from 'vitest';
 import {
   alterPartitionReassignments,

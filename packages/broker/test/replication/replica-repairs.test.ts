@@ -1,6 +1,6 @@
 /** Damage, compaction, transactions, outages and moves in one partition. In the end every replica must give the same committed records. */
 import { seededRandom } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker, ErrorCode, RecordBatchBuilder, RecordReader } from '@millrace/protocol';
+import { buildEndTransactionMarker, ErrorCode, RecordBatchBuilder, RecordReader } from '@millrace/protocol/internal';
 import type { Log } from '@millrace/storage';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';

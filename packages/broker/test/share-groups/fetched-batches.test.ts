@@ -1,4 +1,4 @@
-import { buildEndTransactionMarker } from '@millrace/protocol';
+import { buildEndTransactionMarker } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import { fetchedBatches } from '../../src/share-groups/fetched-batches.js';
 import { batch, joined } from '../story.js';

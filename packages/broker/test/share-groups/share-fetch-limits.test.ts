@@ -1,5 +1,5 @@
 /** How much one ShareFetch returns, and from which partitions of its session. */
-import { errorName } from '@millrace/protocol';
+import { errorName } from '@millrace/protocol/internal';
 import { alterShareGroupOffsetsApi } from '@millrace/protocol/messages/alter-share-group-offsets';
 import { shareFetchApi } from '@millrace/protocol/messages/share-fetch';
 import { expect, test } from 'vitest';

@@ -2,7 +2,7 @@
 import { openConnection } from '@millrace/network-client';
 import { nodePlatform } from '@millrace/platform';
 import { seededRandom } from '@millrace/platform/simulated';
-import { AclOperation, AclPatternType, AclPermission, AclResourceType, errorName } from '@millrace/protocol';
+import { AclOperation, AclPatternType, AclPermission, AclResourceType, errorName } from '@millrace/protocol/internal';
 import { createAclsApi } from '@millrace/protocol/messages/create-acls';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, onTestFinished, test, vi } from 'vitest';

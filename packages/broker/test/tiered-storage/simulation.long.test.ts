@@ -4,7 +4,7 @@
  * `MILLRACE_SEED=7` runs one seed, and `MILLRACE_SEEDS=200` more of them.
  */
 import { seededRandom } from '@millrace/platform/simulated';
-import { controlRecordNames, controlRecordType, ErrorCode, RecordReader } from '@millrace/protocol';
+import { controlRecordNames, controlRecordType, ErrorCode, RecordReader } from '@millrace/protocol/internal';
 import { expect, test } from 'vitest';
 import { alterPartitionReassignments } from '../apis.js';
 import { batch } from '../story.js';

@@ -1,9 +1,9 @@
 /** A simulated cluster with a remote store that takes time and can fail, and its tiered topic `t`. */
-import { pause } from '@millrace/network-client';
+import { sleep } from '@millrace/platform/waiting';
 import { FileError, type Files } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
 import type { SimulatedNode } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker, ErrorCode, RecordReader } from '@millrace/protocol';
+import { buildEndTransactionMarker, ErrorCode, RecordReader } from '@millrace/protocol/internal';
 import type { Log } from '@millrace/storage';
 import { expect } from 'vitest';
 import { alterPartitionReassignments, fetch, incrementalAlterConfigs, listOffsets } from '../apis.js';
@@ -38,7 +38,7 @@ export class SharedDirectory {
     const slowly =
       <Args extends unknown[], T>(call: (...args: Args) => Promise<T>) =>
       async (...args: Args): Promise<T> => {
-        await pause(platform.timers, platform.random.below(this.maxDelayMs));
+        await sleep(platform.timers, platform.random.below(this.maxDelayMs));
         if (this.isDown) throw new FileError('EIO', 'access', '/remote');
         return call(...args);
       };

@@ -1,5 +1,5 @@
 /** Converts the text of a number to a value of Connect's data. */
-import { compareDecimals, parseDecimal, type Decimal } from '@millrace/text/internal/decimal';
+import { compareDecimals, parseDecimal, type Decimal } from '@millrace/text/decimal';
 import { DataError } from '../errors.js';
 
 /** @throws DataError */

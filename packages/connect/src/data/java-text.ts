@@ -1,7 +1,7 @@
 /** Values as the text that Kafka's Java classes make of them. A key must have the same text here, or its row moves to another partition. */
-import { withScale, type Decimal } from '@millrace/text/internal/decimal';
-import { bigDecimalText, doubleText, shortestFloat } from '@millrace/text/internal/java-numbers';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { withScale, type Decimal } from '@millrace/text/decimal';
+import { bigDecimalText, doubleText, shortestFloat } from '@millrace/text/java-numbers';
+import { DAY_MS } from '@millrace/text/time-units';
 import { simpleDateFormat } from '../transforms/simple-date-format.js';
 import { requireDecimal } from './decimal.js';
 import { isDecimal, scaleOf } from './logical.js';

@@ -1,7 +1,7 @@
 /** Values as JSON, in the form that their schema determines. */
 import { JsonNumber } from '@millrace/text';
-import { compareDecimals, withScale } from '@millrace/text/internal/decimal';
-import { doubleText, shortestFloat } from '@millrace/text/internal/java-numbers';
+import { compareDecimals, withScale } from '@millrace/text/decimal';
+import { doubleText, shortestFloat } from '@millrace/text/java-numbers';
 import { DataError } from '../errors.js';
 import { integerOf, requireDecimal } from './decimal.js';
 import { isFloating } from './java-text.js';

@@ -8,8 +8,8 @@ import {
   plainText,
   twosComplement,
   withScale,
-} from '@millrace/text/internal/decimal';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+} from '@millrace/text/decimal';
+import { DAY_MS } from '@millrace/text/time-units';
 import { DataError } from '../errors.js';
 import { logicalNames, type Data, type Schema } from './schema.js';
 

@@ -2,8 +2,8 @@
  * Guesses the type of a text, as Kafka does for headers: `5` is an int8, `true` a boolean, `2026-01-31` a Date, `[1, 2]` an array and `{"a": 1}` a map.
  * Everything else is a string.
  */
-import { compareDecimals, MAX_EXPONENT, parseDecimal, plainText, withScale } from '@millrace/text/internal/decimal';
-import { shortestFloat } from '@millrace/text/internal/java-numbers';
+import { compareDecimals, MAX_EXPONENT, parseDecimal, plainText, withScale } from '@millrace/text/decimal';
+import { shortestFloat } from '@millrace/text/java-numbers';
 import { DataError } from '../errors.js';
 import { integerOf } from './decimal.js';
 import {

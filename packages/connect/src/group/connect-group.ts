@@ -1,8 +1,8 @@
 /** The membership of a distributed worker in the group of its cluster. */
 import { clientSettings, type ClientOptions, type MemberAssignment } from '@millrace/network-client';
-import { RejoiningMember } from '@millrace/network-client/internal';
+import { RejoiningMember } from '@millrace/network-client';
 import { Measurement, type Platform, type Timer } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import type { Decoded } from '@millrace/protocol';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import type { ConfigState } from '../herder/config-state.js';

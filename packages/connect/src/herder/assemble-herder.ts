@@ -1,8 +1,9 @@
 /** Gives a herder the logs, the group and the calls to its leader that the settings of the worker ask for. */
-import { Admin, adminOptionTable } from '@millrace/admin';
+import { Admin } from '@millrace/admin';
+import { adminOptionTable } from '@millrace/admin/internal';
 import type { ClientOptions } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { ConnectGroup } from '../group/connect-group.js';
 import { protocolVersions, type ProtocolName } from '../group/connect-protocol.js';
 import { Herder } from './herder.js';

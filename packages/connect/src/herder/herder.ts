@@ -4,8 +4,8 @@
  * All connectors share that loop, so it waits only briefly for the code of one. It runs again when that code has finished.
  */
 import type { Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { withTimeout } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { withTimeout } from '@millrace/platform/waiting';
 import { watchCall } from '../long-call.js';
 import type { ConfigProviders } from '../options/config-providers.js';
 import type { Config } from '../options/option.js';

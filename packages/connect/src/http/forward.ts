@@ -1,5 +1,5 @@
 /** Requests that only the leader can handle go there, at most two times, because the leader may change on the way. */
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import type { FastifyRequest } from 'fastify';
 import { parseJson } from '@millrace/text';
 import { RequestError } from '../errors.js';

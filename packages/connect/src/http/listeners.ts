@@ -1,7 +1,7 @@
 /** Where the REST API listens, and its certificates (KIP-208). */
 import type { SecureContextOptions, TlsOptions } from 'node:tls';
 import type { Platform, Tls } from '@millrace/platform';
-import { addressText, httpListenerOf } from '@millrace/text/internal/address';
+import { addressText, httpListenerOf } from '@millrace/text/address';
 import { ConfigError } from '../errors.js';
 import { configWithPrefix, type Config } from '../options/option.js';
 

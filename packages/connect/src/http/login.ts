@@ -1,12 +1,7 @@
 /** The login of the REST API, with the files of Apache's `BasicAuthSecurityRestExtension`. */
 import { parseProperties } from '@millrace/config';
-import { parseJaasFile } from '@millrace/config/internal';
-import {
-  BasicAuthentication,
-  storedPassword,
-  TooManyLoginsError,
-  type StoredPassword,
-} from '@millrace/key-stores/internal/basic-authentication';
+import { parseJaasFile } from '@millrace/config';
+import { BasicAuthentication, storedPassword, TooManyLoginsError, type StoredPassword } from '@millrace/key-stores/basic-authentication';
 import type { Logger } from '@millrace/platform';
 import { decodeText } from '@millrace/text/decode-text';
 import { ConfigError, RequestError } from '../errors.js';

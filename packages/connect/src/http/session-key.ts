@@ -1,7 +1,7 @@
 /** Requests between workers are signed with a key from `connect-configs` (KIP-507), so that only workers can write configs of tasks. */
 import { createHmac, timingSafeEqual } from 'node:crypto';
 import type { Platform, Timer } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import { ConfigError, RequestError } from '../errors.js';
 import { sessionKeyRecord, type SessionKey } from '../herder/config-state.js';
 import type { Herder } from '../herder/herder.js';

@@ -1,5 +1,5 @@
 /** What a user can do about the name of a class that this worker lacks. */
-import { similarOption } from '@millrace/config/internal/options';
+import { similarOption } from '@millrace/config/options';
 
 const IN_APACHE = 'Java plugins cannot be loaded, but an Apache worker with another group.id can run them against the same brokers.';
 

@@ -3,7 +3,7 @@
  * wrong at once. The result is the response of `PUT /connector-plugins/{class}/config/validate`.
  */
 import { adminTable, consumerTable, producerTable, type SettingsTable } from '@millrace/config';
-import { similarOption } from '@millrace/config/internal/options';
+import { similarOption } from '@millrace/config/options';
 import type { Logger } from '@millrace/platform';
 import { linearPattern } from '../transforms/topics.js';
 import type { Connector, SourceConnector } from '../connector.js';

@@ -8,8 +8,8 @@ import {
   type Setting,
   type SettingsTable,
 } from '@millrace/config';
-import type { TypedSettings } from '@millrace/config/internal';
-import { similarOption } from '@millrace/config/internal/options';
+import type { TypedSettings } from '@millrace/config';
+import { similarOption } from '@millrace/config/options';
 import type { Files } from '@millrace/platform';
 import type { WorkerNames } from '../generated/setting-names.js';
 import { ConfigProviders } from '../options/config-providers.js';

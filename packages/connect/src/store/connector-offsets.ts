@@ -2,7 +2,7 @@
  * The offsets of one source. With `offsets.storage.topic` they are in a topic of its own, in the cluster that it writes to. The store of the
  * worker then gets a copy and fills in what that topic lacks, so that the setting can be added and removed (KIP-618).
  */
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import type { SourcePosition } from '../connector.js';
 import type { LogRecord } from '../herder/config-state.js';
 import type { Config } from '../options/option.js';

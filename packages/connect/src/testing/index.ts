@@ -1,6 +1,4 @@
 /** Runs a task of a connector in a test, without a broker or a worker; or whole workers in a simulation. */
-export { unclassifiedOptions } from '../options/option-rules.js';
-export { startWorkerWithoutApi } from '../start-worker.js';
 export { testSink, type SinkUnderTest, type TestRecord } from './test-sink.js';
 export { testSource, type SourceUnderTest } from './test-source.js';
 export type { TestOptions } from './test-task.js';

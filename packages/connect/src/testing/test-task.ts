@@ -1,7 +1,7 @@
 /** Prepares a task as a worker does: validation, the division of work, options, converters and transformations. */
 import { settingTexts, type SettingsInput } from '@millrace/config';
 import { metricsRegistry, nodePlatform, type Platform } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import type { Connector, TaskContext } from '../connector.js';
 import { ConfigError } from '../errors.js';
 import { Beans } from '../metrics/beans.js';

@@ -1,6 +1,6 @@
 /** Changes the type of single fields, or of the whole key or value. */
 import { JsonNumber } from '@millrace/text';
-import { withScale } from '@millrace/text/internal/decimal';
+import { withScale } from '@millrace/text/decimal';
 import { ConfigError, DataError } from '../errors.js';
 import { integerOf, nearestFloat, requireDecimal } from '../data/decimal.js';
 import { isFloating, valueText } from '../data/java-text.js';

@@ -1,5 +1,5 @@
 /** The calendar of Java's `Date` in the US locale: Julian until October 1582, with weeks that start on Sunday. Days count from 1970-01-01. */
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 
 const FIRST_GREGORIAN_DAY = -141_427;
 /** Julian years are counted from March of the year 0, so that the leap day is the last one. */

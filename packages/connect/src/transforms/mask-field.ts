@@ -1,6 +1,6 @@
 /** Replaces fields by an empty or fixed value of their type. */
 import { JsonNumber } from '@millrace/text';
-import { plainText, withScale } from '@millrace/text/internal/decimal';
+import { plainText, withScale } from '@millrace/text/decimal';
 import { integerOf, nearestFloat, requireDecimal } from '../data/decimal.js';
 import { isFloating } from '../data/java-text.js';
 import { isDecimal, scaleOf, typeName } from '../data/logical.js';

@@ -1,5 +1,5 @@
 /** Reads dates as Java's lenient `SimpleDateFormat` does: values carry over, the last of two rival fields wins, and text may follow. */
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 import { dayOf, modulo, months, weekdayOf, weekdays, weekStartOf } from './java-calendar.js';
 
 export interface Part {

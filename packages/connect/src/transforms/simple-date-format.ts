@@ -1,5 +1,5 @@
 /** Java's `SimpleDateFormat` in UTC and the US locale. */
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 import { ConfigError } from '../errors.js';
 import { dateOf, dayOf, months, weekdayOf, weekdays, weekStartOf } from './java-calendar.js';
 import { dateParser, type Part } from './parse-date.js';

@@ -1,7 +1,7 @@
 /** Converts timestamps between text, Unix time and Connect's Date, Time and Timestamp. */
 import { JsonNumber } from '@millrace/text';
-import { withScale } from '@millrace/text/internal/decimal';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { withScale } from '@millrace/text/decimal';
+import { DAY_MS } from '@millrace/text/time-units';
 import { ConfigError, DataError } from '../errors.js';
 import { isAuto } from '../options/option.js';
 import { integerOf, requireDecimal } from '../data/decimal.js';

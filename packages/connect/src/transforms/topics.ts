@@ -1,5 +1,5 @@
 /** Transformations of topic names and schema names, and the filter. */
-import { JavaReplacement, translateJavaPattern } from '@millrace/config/internal';
+import { JavaReplacement, translateJavaPattern } from '@millrace/config/patterns';
 import { RE2JS } from 're2js';
 import { dataObject, isDataObject } from '../data/schema.js';
 import { ConfigError, DataError } from '../errors.js';

@@ -1,7 +1,7 @@
 /** Reads the options of clients from Kafka's properties, with the names that are in the tables of the clients. */
 import { adminTable, givenRecord, problemText, readSettings } from '@millrace/config';
 import type { ClientOptions } from '@millrace/network-client';
-import { scalarOptions, securityOptions, type SecurityOptions } from '@millrace/network-client/internal/properties';
+import { scalarOptions, securityOptions, type SecurityOptions } from '@millrace/network-client/properties';
 import { ConfigError } from '../errors.js';
 import { configWithPrefix, listOf, type Config } from '../options/option.js';
 import type { TaskServices } from './task.js';

@@ -1,9 +1,11 @@
 /** The topic for records that a sink has to skip, with the reason in their headers. */
-import { Admin, adminOptionTable, type AdminOptions } from '@millrace/admin';
+import { Admin, type AdminOptions } from '@millrace/admin';
+import { adminOptionTable } from '@millrace/admin/internal';
 import type { ConsumerRecord } from '@millrace/consumer';
 import { sendWhatFits, type Letter } from '@millrace/consumer/internal';
 import { ErrorCode } from '@millrace/protocol';
-import { Producer, producerOptionTable, type ProducerOptions } from '@millrace/producer';
+import { Producer, type ProducerOptions } from '@millrace/producer';
+import { producerOptionTable } from '@millrace/producer/internal';
 import type { sinkOptions } from '../options/connector-options.js';
 import type { Config, OptionsOf } from '../options/option.js';
 import { connectorClientOptions } from './client-options.js';

@@ -1,7 +1,7 @@
 /** What happens when one record cannot be converted, transformed or written: retry, skip and report, or fail. */
-import { abortable } from '@millrace/network-client/internal';
+import { abortable } from '@millrace/network-client';
 import type { Logger, Platform } from '@millrace/platform';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
+import { backoffMs, sleep } from '@millrace/platform/waiting';
 import type { Runnable } from '../herder/status-state.js';
 import { isRetriable, isTableError, type NotLoaded } from '../errors.js';
 import { watchCall } from '../long-call.js';

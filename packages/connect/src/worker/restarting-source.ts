@@ -3,7 +3,7 @@
  * with the same errors, so it is the new `SourceTask` that finds out whether it may write, before its producer fences anyone.
  */
 import type { Timer } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import { TransactionError } from '@millrace/producer';
 import { ErrorCode } from '@millrace/protocol';
 import type { SourceConnector } from '../connector.js';

@@ -1,11 +1,12 @@
 /** Runs a task of a sink: a consumer in the group `connect-<name>` reads records, and converters and transformations prepare them. */
-import { wholeJavaPattern } from '@millrace/config/internal';
-import { Consumer, consumerOptionTable, type ConsumerOptions, type ConsumerRecord } from '@millrace/consumer';
+import { wholeJavaPattern } from '@millrace/config/patterns';
+import { Consumer, type ConsumerOptions, type ConsumerRecord } from '@millrace/consumer';
+import { consumerOptionTable } from '@millrace/consumer/internal';
 import { partitionKey, type OffsetToCommit, type TopicPartition } from '@millrace/network-client';
-import { TimeSlice } from '@millrace/network-client/internal';
+import { TimeSlice } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { sleep } from '@millrace/platform/waiting';
 import type { SinkConnector, SinkRecord, SinkTask as OpenedSink } from '../connector.js';
 import { explainTruncation } from '../cutoff.js';
 import { isRetriable, RetriableError } from '../errors.js';

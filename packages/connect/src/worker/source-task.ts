@@ -3,11 +3,12 @@
  * exactly-once support, records and offsets are written together in transactions.
  */
 import { isRetriableFailure } from '@millrace/network-client';
-import { TimeSlice } from '@millrace/network-client/internal';
+import { TimeSlice } from '@millrace/network-client';
 import type { Timer } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { sleep } from '@millrace/platform/internal/waiting';
-import { Producer, producerOptionTable, type ProducerOptions, type ProducerRecord } from '@millrace/producer';
+import { logFailure } from '@millrace/platform/log-failure';
+import { sleep } from '@millrace/platform/waiting';
+import { Producer, type ProducerOptions, type ProducerRecord } from '@millrace/producer';
+import { producerOptionTable } from '@millrace/producer/internal';
 import type { SourceConnector, SourcePosition, SourceRecord } from '../connector.js';
 import type { Data } from '../data/schema.js';
 import { ConfigError } from '../errors.js';

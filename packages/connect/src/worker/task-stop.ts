@@ -1,6 +1,6 @@
 /** The stop of one task. Its end may never come, so only its successor and the worker's shutdown wait for that. */
 import type { Timers } from '@millrace/platform';
-import { withTimeout } from '@millrace/platform/internal/waiting';
+import { withTimeout } from '@millrace/platform/waiting';
 import { STOP_MARGIN_MS } from '../stop-deadline.js';
 import type { Task } from './task.js';
 

@@ -1,7 +1,7 @@
 /** What source and sink tasks have in common for the worker that runs them. */
 import { isRetriableFailure, type ClientOptions } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import type { LogLevels } from '../log-levels.js';
 import type { TaskMetrics } from '../metrics/task-metrics.js';
 import type { Config } from '../options/option.js';

@@ -9,7 +9,7 @@ import {
   offsetTimestamps,
   type ClientOptions,
 } from '@millrace/network-client';
-import { errorMessage } from '@millrace/protocol';
+import { errorMessage } from '@millrace/protocol/internal';
 import type { TopicLayout } from '../connector.js';
 import type { Config } from '../options/option.js';
 import { connectorClientOptions } from './client-options.js';

@@ -11,8 +11,8 @@ import {
   type NetworkClient,
   type TopicPartition,
 } from '@millrace/network-client';
-import type { ChangeSignal } from '@millrace/network-client/internal';
-import { sleep } from '@millrace/platform/internal/waiting';
+import type { ChangeSignal } from '@millrace/network-client';
+import { sleep } from '@millrace/platform/waiting';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import { withoutMoves } from '../assignors/cooperative-sticky-assignor.js';

@@ -3,7 +3,7 @@
  * and the rebalance listener is called, only there and in `release`.
  */
 import type { Committer, NetworkClient } from '@millrace/network-client';
-import type { ChangeSignal } from '@millrace/network-client/internal';
+import type { ChangeSignal } from '@millrace/network-client';
 import type { RebalanceMetrics } from '../consumer-metrics.js';
 import type { ConsumerSettings } from '../consumer-options.js';
 import type { PartitionState } from '../partition-state.js';

@@ -3,9 +3,9 @@
  * member joins with epoch 0. The responses to its heartbeats have its epoch, and its assignment whenever that changes.
  */
 import { forgetIfMoved, type NetworkClient } from '@millrace/network-client';
-import { leaveGroup } from '@millrace/network-client/internal';
+import { leaveGroup } from '@millrace/network-client';
 import { NetworkError, type Timer } from '@millrace/platform';
-import { Backoff } from '@millrace/platform/internal/waiting';
+import { Backoff } from '@millrace/platform/waiting';
 import type { Logger } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 

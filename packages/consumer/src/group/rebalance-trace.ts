@@ -1,6 +1,6 @@
 /** Shows the rebalances of a member on the tracing channel. One rebalance takes several polls. */
 import type { TopicPartition } from '@millrace/network-client';
-import { TraceChannel, type TraceOutcome } from '@millrace/network-client/internal';
+import { TraceChannel, type TraceOutcome } from '@millrace/network-client';
 
 const channel = new TraceChannel('rebalance');
 

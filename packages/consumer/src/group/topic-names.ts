@@ -1,6 +1,6 @@
 /** The names of assigned topics. Coordinators name them by ID only. */
 import type { NetworkClient, TopicPartition } from '@millrace/network-client';
-import { type ChangeSignal, pacedRefresh } from '@millrace/network-client/internal';
+import { type ChangeSignal, pacedRefresh } from '@millrace/network-client';
 import type { TopicIdPartitions } from './heartbeat-member.js';
 
 export class TopicNames {

@@ -1,7 +1,7 @@
 /** Records that could not be processed, as they are written to a retry topic or a dead-letter topic. */
-import { valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/options';
 import { isError, type LogFields, type Logger, type Platform } from '@millrace/platform';
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 import type { RecordHeader } from '@millrace/protocol';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { ProcessSpans } from '../process-spans.js';

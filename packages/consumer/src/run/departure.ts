@@ -3,7 +3,7 @@
  * It remembers the partitions of the run until it has joined again. The README of this package has the table of calls for each state.
  */
 import { fetchCommitted, partitionKey, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
-import { waitForFarewell } from '@millrace/network-client/internal';
+import { waitForFarewell } from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { Assignment } from '../assignment.js';
 import type { Commits } from '../commits.js';

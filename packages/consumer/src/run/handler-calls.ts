@@ -2,7 +2,7 @@
  * Knows which handler is calling the consumer. A handler passes the consumer itself to `commit`, `sendOffsets` and `close`, so only its
  * asynchronous context can tell.
  */
-import { CallContext } from '@millrace/network-client/internal';
+import { CallContext } from '@millrace/network-client';
 import type { Timers } from '@millrace/platform';
 
 /** How long a handler that ends its own run is given to return, in case that it does not await the end. */

@@ -4,9 +4,9 @@
  * joined again has a valid generation, whichever partitions it had before.
  */
 import { partitionKey, partitionText, type Committer, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
-import type { ChangeSignal } from '@millrace/network-client/internal';
-import { sleep } from '@millrace/platform/internal/waiting';
-import { warn } from '@millrace/platform/internal/warnings';
+import type { ChangeSignal } from '@millrace/network-client';
+import { sleep } from '@millrace/platform/waiting';
+import { warn } from '@millrace/platform/warnings';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { Assignment } from '../assignment.js';
 import type { Commits } from '../commits.js';

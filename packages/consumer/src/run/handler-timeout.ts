@@ -1,6 +1,6 @@
 /** The option `handlerTimeoutMs` of consumers and share consumers. Nothing can stop a handler, so a run only stops waiting for it. */
 import { partitionText } from '@millrace/network-client';
-import { onAbort } from '@millrace/network-client/internal';
+import { onAbort } from '@millrace/network-client';
 import type { Timers } from '@millrace/platform';
 import type { ConsumerRecord } from '../consumer-record.js';
 

@@ -1,8 +1,8 @@
 /** The records of one partition that a run has taken and not finished. A subclass decides in which order they reach which handler. */
 import { partitionText } from '@millrace/network-client';
-import type { HealthProblem, RetryRule } from '@millrace/network-client/internal';
+import type { HealthProblem, RetryRule } from '@millrace/network-client';
 import type { Random, Timer } from '@millrace/platform';
-import { Backoff } from '@millrace/platform/internal/waiting';
+import { Backoff } from '@millrace/platform/waiting';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { Place } from '../handed-out.js';
 import type { PartitionState } from '../partition-state.js';

@@ -1,6 +1,6 @@
 /** Calls the application for records of one partition, and decides what follows a failure: a retry, another topic, or the end of the run. */
 import type { Committer } from '@millrace/network-client';
-import { serialized, type HealthProblem, type TimeSlice } from '@millrace/network-client/internal';
+import { serialized, type HealthProblem, type TimeSlice } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import type { Commits } from '../commits.js';
 import type { ConsumerSettings } from '../consumer-options.js';

@@ -1,6 +1,6 @@
 /** The strategy of `consumer.run`: puts polled records into lanes that keep the order of each partition, or of each key. */
 import { partitionKey, partitionText, type NetworkClient } from '@millrace/network-client';
-import type { HealthProblem } from '@millrace/network-client/internal';
+import type { HealthProblem } from '@millrace/network-client';
 import type { ConsumerCore } from '../consumer-core.js';
 import { EndOffsets } from './end-offsets.js';
 import { KeyLane } from './key-lane.js';

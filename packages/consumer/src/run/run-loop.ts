@@ -1,5 +1,5 @@
 /** The life of `run` in both APIs: polls for a strategy until the stop, and then commits what that has processed. */
-import { abortable, onAbort, waitForFarewell, type HealthProblem } from '@millrace/network-client/internal';
+import { abortable, onAbort, waitForFarewell, type HealthProblem } from '@millrace/network-client';
 import type { PollSettings } from '../call-options.js';
 import type { PolledRecords } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';

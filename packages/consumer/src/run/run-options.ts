@@ -8,8 +8,8 @@ import {
   refuseKafkajsOptions,
   valueText,
   type OptionTable,
-} from '@millrace/config/internal/options';
-import { checkSignal } from '@millrace/network-client/internal';
+} from '@millrace/config/options';
+import { checkSignal } from '@millrace/network-client';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { ensureTopic } from '../subscription.js';
 import { checkDeadLetter, type DeadLetterOptions, type RecordOrigin, type RetryTopic } from './dead-letter.js';
@@ -50,7 +50,7 @@ type TransactionalDeadLetters<Transaction extends RunTransaction> = [Transaction
   ? never
   : { readonly topic: string; readonly producer: TransactionalProducer<Transaction> };
 
-/** Either `eachMessage` or `eachBatch` is required. Defaults and meanings are in `runOptionTable`. */
+/** Either `eachMessage` or `eachBatch` is required. Defaults and meanings are in docs/reference/client-options.md. */
 export interface RunOptions<Transaction extends RunTransaction = never> {
   eachMessage?: (processing: MessageProcessing & InTransaction<Transaction>) => unknown;
   eachBatch?: (processing: BatchProcessing & InTransaction<Transaction>) => unknown;

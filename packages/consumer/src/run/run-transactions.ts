@@ -3,8 +3,8 @@
  * also move without a call: at the start, and past markers and aborted records. The automatic commits send those in transactions too.
  */
 import type { Committer, NetworkClient, OffsetToCommit, SignalOptions } from '@millrace/network-client';
-import { waitForFarewell } from '@millrace/network-client/internal';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { waitForFarewell } from '@millrace/network-client';
+import { sleep } from '@millrace/platform/waiting';
 import { KafkaError } from '@millrace/protocol';
 import type { ConsumerCore } from '../consumer-core.js';
 import type { ConsumerRecord } from '../consumer-record.js';

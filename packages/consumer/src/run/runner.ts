@@ -2,7 +2,7 @@
  * Dispatches the tasks of all lanes within the limit of concurrency, and ends lanes at a stop, a seek and a rebalance. Polls go on
  * meanwhile, so the member stays in its group however long the handlers take.
  */
-import { ChangeSignal } from '@millrace/network-client/internal';
+import { ChangeSignal } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import type { MemoryUser } from '../fetch-memory.js';
 import type { Place } from '../handed-out.js';

@@ -2,7 +2,7 @@
  * The option `callsPerTransaction` of `run`: the calls that are ready run one after the other in one transaction. A failure cannot be
  * attributed to one of them, because a send that nobody awaits fails later. So it counts for none, and their lanes repeat them singly.
  */
-import type { TimeSlice } from '@millrace/network-client/internal';
+import type { TimeSlice } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';

@@ -4,7 +4,7 @@
  */
 import { partitionText, type TopicPartition } from '@millrace/network-client';
 import type { Logger, Timers } from '@millrace/platform';
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 
 /** The warning is late by at most this much, and by at most a tenth of the limit. */
 const LONGEST_INTERVAL_MS = 1_000;

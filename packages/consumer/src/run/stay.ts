@@ -3,9 +3,9 @@
  * delay keeps the process alive. When that has nothing else to do, no commit can follow, and the member leaves.
  */
 import { fetchCommitted, partitionKey, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
-import { beforeExit, withTimeout } from '@millrace/network-client/internal';
+import { beforeExit, withTimeout } from '@millrace/network-client';
 import type { Timer } from '@millrace/platform';
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 import type { Assignment } from '../assignment.js';
 import type { ConsumerSettings } from '../consumer-options.js';
 import type { GroupMembership } from '../group/group-membership.js';

@@ -1,6 +1,6 @@
 /** The handler calls in one transaction of `run`. For the fencing of their offsets they count as one call, which is lost if any of them is. */
 import type { Committer, OffsetToCommit } from '@millrace/network-client';
-import { onAbort } from '@millrace/network-client/internal';
+import { onAbort } from '@millrace/network-client';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
 import type { Interruption } from './failure-policy.js';

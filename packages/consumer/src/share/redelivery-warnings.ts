@@ -1,6 +1,6 @@
 /** Warns of records that may be processed again although the application has acknowledged them. Nothing else shows that, unless it has a callback. */
 import type { Platform } from '@millrace/platform';
-import { warn, WarningLimit } from '@millrace/platform/internal/warnings';
+import { warn, WarningLimit } from '@millrace/platform/warnings';
 import { ErrorCode } from '@millrace/protocol';
 import type { AcknowledgementResult } from './share-source.js';
 

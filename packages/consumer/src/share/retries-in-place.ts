@@ -2,7 +2,7 @@
  * What a share worker with `deadLetter` does with a record. It keeps the lock and the slot during the retries, so these use up no
  * deliveries. The broker discards a record that is released at its last delivery, so such a record becomes a dead letter instead.
  */
-import { abortable, type ChangeSignal } from '@millrace/network-client/internal';
+import { abortable, type ChangeSignal } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { ProcessSpans } from '../process-spans.js';

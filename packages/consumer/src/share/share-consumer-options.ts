@@ -1,13 +1,13 @@
 /** The options of a share consumer. Names and defaults are Kafka's, in camelCase. */
-import { booleanOption, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
+import { booleanOption, numberOption, valueText, type OptionTable } from '@millrace/config/options';
 import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
-import { checkSharedOptions } from '@millrace/network-client/internal';
+import { checkSharedOptions } from '@millrace/network-client';
 import type { AcknowledgementResult } from './share-source.js';
 
 export type ShareAcknowledgementMode = 'implicit' | 'explicit';
 export type ShareAcquireMode = 'batch_optimized' | 'record_limit';
 
-/** Defaults and meanings are in `shareConsumerOptionTable`. */
+/** Defaults and meanings are in docs/reference/client-options.md. */
 export interface ShareConsumerOptions extends ClientOptions {
   /** The share group. Required. */
   groupId: string;

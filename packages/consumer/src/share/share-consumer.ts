@@ -2,7 +2,7 @@
  * A consumer in a share group (KIP-932): the records of a topic are shared like the messages of a queue. Each record goes to one consumer,
  * which acknowledges it, and comes again if that does not happen in time. There can be more consumers than partitions.
  */
-import { valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/options';
 import {
   checkPartition,
   ClientMetrics,
@@ -15,18 +15,9 @@ import {
   type SignalOptions,
   type TopicPartition,
 } from '@millrace/network-client';
-import {
-  abortable,
-  ChangeSignal,
-  checkHealth,
-  checkSignal,
-  onAbort,
-  signalOf,
-  TimeSlice,
-  waitForFarewell,
-} from '@millrace/network-client/internal';
+import { abortable, ChangeSignal, checkHealth, checkSignal, onAbort, signalOf, TimeSlice, waitForFarewell } from '@millrace/network-client';
 import type { Timer } from '@millrace/platform';
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import { closeTimeoutMs, pollSettings, type CloseOptions, type PollOptions } from '../call-options.js';

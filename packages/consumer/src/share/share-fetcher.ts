@@ -3,8 +3,8 @@
  * fetched ahead: the locks of records that wait here would run out, while other consumers could process them.
  */
 import { partitionKey, type BrokerNode, type NetworkClient, type TopicPartition } from '@millrace/network-client';
-import type { ChangeSignal } from '@millrace/network-client/internal';
-import { batchLastOffset, batchSizeInBytes, BATCH_HEADER_BYTES, ErrorCode, KafkaError } from '@millrace/protocol';
+import type { ChangeSignal } from '@millrace/network-client';
+import { batchLastOffset, batchSizeInBytes, BATCH_HEADER_BYTES, ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { FetchedRecords } from '../fetched-records.js';
 import { acknowledgeTypes, type AcknowledgeType, type AcquiredRecords } from './acquired-records.js';

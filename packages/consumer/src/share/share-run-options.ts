@@ -1,5 +1,5 @@
 /** Options of `ShareConsumer.run`. */
-import { checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
+import { checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/options';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { checkDeadLetter, type DeadLetterOptions } from '../run/dead-letter.js';
 import type { RetrySettings } from '../run/lane.js';

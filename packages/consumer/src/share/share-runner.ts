@@ -1,8 +1,8 @@
 /** Processes the records of a share group for `ShareConsumer.run`: several at a time, and in no order. */
-import type { ChangeSignal, HealthProblem } from '@millrace/network-client/internal';
+import type { ChangeSignal, HealthProblem } from '@millrace/network-client';
 import type { LogFields, Platform } from '@millrace/platform';
-import { Backoff } from '@millrace/platform/internal/waiting';
-import { warn } from '@millrace/platform/internal/warnings';
+import { Backoff } from '@millrace/platform/waiting';
+import { warn } from '@millrace/platform/warnings';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { ProcessSpans } from '../process-spans.js';
 import { errorText } from '../run/dead-letter.js';

@@ -3,8 +3,8 @@
  * fetch takes along the acknowledgements that wait.
  */
 import { partitionKey, type BrokerNode, type NetworkClient, type TopicPartition } from '@millrace/network-client';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { ErrorCode, errorMessage, isRetriable, KafkaError, type Decoded } from '@millrace/protocol';
+import { logFailure } from '@millrace/platform/log-failure';
+import { ErrorCode, errorMessage, isRetriable, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import {
   shareAcknowledgeApi,
   type ShareAcknowledgeRequest,

@@ -1,5 +1,5 @@
 // Generated from definitions/group-metadata.api; change that and run `npm run generate`.
-import { type Decoded, messageCodec, type MessageCodec, locate, unexpectedNull, unsupportedField, type Reader, inTagOrder, type UnknownTag, type Writer } from '@millrace/protocol';
+import { type Decoded, messageCodec, type MessageCodec, locate, unexpectedNull, unsupportedField, type Reader, inTagOrder, type UnknownTag, type Writer } from '@millrace/protocol/internal';
 
 /** GroupMetadataKey, versions 0. */
 export interface GroupMetadataKey {

@@ -1,5 +1,5 @@
 // Generated from definitions/legacy-offset-commit.api; change that and run `npm run generate`.
-import { type Decoded, messageCodec, type MessageCodec, locate, type Reader, type Writer } from '@millrace/protocol';
+import { type Decoded, messageCodec, type MessageCodec, locate, type Reader, type Writer } from '@millrace/protocol/internal';
 
 /** LegacyOffsetCommitKey, versions 0. */
 export interface LegacyOffsetCommitKey {

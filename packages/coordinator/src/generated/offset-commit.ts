@@ -1,5 +1,5 @@
 // Generated from definitions/offset-commit.api; change that and run `npm run generate`.
-import { type Decoded, messageCodec, type MessageCodec, locate, unsupportedField, type Reader, inTagOrder, type UnknownTag, ZERO_UUID, type Writer } from '@millrace/protocol';
+import { type Decoded, messageCodec, type MessageCodec, locate, unsupportedField, type Reader, inTagOrder, type UnknownTag, ZERO_UUID, type Writer } from '@millrace/protocol/internal';
 
 /** OffsetCommitKey, versions 0. */
 export interface OffsetCommitKey {

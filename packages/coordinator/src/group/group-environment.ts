@@ -1,4 +1,4 @@
-import type { GroupSettings } from '@millrace/config/internal';
+import type { GroupSettings } from '@millrace/config';
 import type { GroupConfig } from './group-config.js';
 
 /** A topic as the coordinator sees it. The object stays the same until the topic or a rack of its replicas changes. */

@@ -2,7 +2,7 @@
  * The share partitions of one partition of `__share_group_state`: up to which offset a share group has finished a partition, and the state
  * of the records after it. The leader of each partition keeps the state of records in memory and writes it here, to survive a restart.
  */
-import { type Decoded, ErrorCode, errorMessage } from '@millrace/protocol';
+import { type Decoded, ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import type {
   InitializeShareGroupStateRequest,
   InitializeShareGroupStateResponse,

@@ -1,6 +1,6 @@
 /** The admin calls for the offsets of topics and groups. */
 import { byTopic, commitOffsets, listOffsets, type NetworkClient, offsetTimestamps } from '@millrace/network-client';
-import { fetchStoredOffsets } from '@millrace/network-client/internal';
+import { fetchStoredOffsets } from '@millrace/network-client';
 import { checkFilledList, checkList, checkName, offsetNumber } from '../arguments.js';
 import type { ClusterLink } from '../cluster-link.js';
 import { checkedOffsets } from '../consumer/offsets.js';

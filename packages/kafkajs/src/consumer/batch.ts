@@ -13,7 +13,7 @@ import {
   readInt64,
   type RecordHeader,
   timestampType,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { asBuffer } from '../codecs.js';
 import { protocolError } from '../translate-error.js';
 import type { Batch, KafkaMessage } from '../types/consumer.js';

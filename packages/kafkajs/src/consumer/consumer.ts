@@ -1,7 +1,7 @@
 /** `kafka.consumer()`: checks the calls, and starts, stops and restarts the member. */
 import { isRegExp, partitionKey } from '@millrace/network-client';
-import { RetryPolicy } from '@millrace/network-client/internal';
-import { warn } from '@millrace/platform/internal/warnings';
+import { RetryPolicy } from '@millrace/network-client';
+import { warn } from '@millrace/platform/warnings';
 import { describeGroups } from '../admin/groups.js';
 import { checkFilledList, checkFunction, checkList, checkName, refuse, wholeNumber } from '../arguments.js';
 import { ClusterLink, type Shared } from '../cluster-link.js';

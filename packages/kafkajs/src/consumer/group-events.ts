@@ -1,8 +1,8 @@
 /** The events of a consumer about its group and its fetches. Most of their facts come from the requests that the membership and the fetcher send. */
 import type { BrokerConnection, BrokerNode } from '@millrace/network-client';
-import type { ObservedRequest } from '@millrace/network-client/internal';
+import type { ObservedRequest } from '@millrace/network-client';
 import type { Clock } from '@millrace/platform';
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 import { ErrorCode } from '@millrace/protocol';
 import type { Events } from '../events.js';
 import type { RequestWatcher } from '../request-events.js';

@@ -10,8 +10,8 @@ import {
   SlowCalls,
 } from '@millrace/consumer/internal';
 import { byTopic, type NetworkClient, partitionKey, type TopicPartition } from '@millrace/network-client';
-import { waitForFarewell } from '@millrace/network-client/internal';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { waitForFarewell } from '@millrace/network-client';
+import { logFailure } from '@millrace/platform/log-failure';
 import type { ClusterLink, Shared } from '../cluster-link.js';
 import { asBuffer } from '../codecs.js';
 import { KafkaJSNonRetriableError } from '../errors.js';

@@ -1,7 +1,7 @@
 /** Makes one record batch of the messages of one call for one partition. */
 import { valueText } from '@millrace/network-client';
 import { keyBytes, type ProducerBatch, type ProducerCore, valueBytes } from '@millrace/producer/internal';
-import { BATCH_HEADER_BYTES, type RecordHeader } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, type RecordHeader } from '@millrace/protocol/internal';
 import { wholeNumber } from '../arguments.js';
 import type { IHeaders, Message } from '../types/producer.js';
 

@@ -1,7 +1,7 @@
 /** `sendBatch`: checks the call, chooses the partitions, encodes a batch for each, and hands them to our producer. */
 import type { NetworkClient } from '@millrace/network-client';
 import type { ProducerBatch as Batch, ProducerCore } from '@millrace/producer/internal';
-import { ensureCodec } from '@millrace/protocol';
+import { ensureCodec } from '@millrace/protocol/internal';
 import { amount, checkConstant, checkList, checkName, refuse, wholeNumber } from '../arguments.js';
 import type { ClusterLink } from '../cluster-link.js';
 import { compressBatch, isReplaced } from '../codecs.js';

@@ -1,5 +1,5 @@
 /** Selects ACLs, for the requests that describe and delete them. */
-import { ACL_WILDCARD, AclOperation, AclPatternType, AclPermission, AclResourceType } from '@millrace/protocol';
+import { ACL_WILDCARD, AclOperation, AclPatternType, AclPermission, AclResourceType } from '@millrace/protocol/internal';
 import type { AccessControlEntry } from '../security-images.js';
 
 /** Names that are null match everything, and so does the code of ANY. */

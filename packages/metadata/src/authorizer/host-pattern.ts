@@ -1,5 +1,5 @@
 /** Compares client addresses with the hosts of ACLs: `*`, one address, or a range such as `192.168.0.0/24` (KIP-1276). */
-import { ACL_WILDCARD } from '@millrace/protocol';
+import { ACL_WILDCARD } from '@millrace/protocol/internal';
 import ipaddr from 'ipaddr.js';
 
 /** Whether the host of an ACL includes an address that `hostAddress` returned. */

@@ -2,7 +2,7 @@
  * Decides what a principal may do, by the rules of Kafka's StandardAuthorizer. A matching DENY wins over every ALLOW. Without a matching ACL
  * access is denied, unless no ACL is for the resource at all and `allow.everyone.if.no.acl.found` is set.
  */
-import { ACL_WILDCARD, AclOperation, AclPatternType, AclPermission } from '@millrace/protocol';
+import { ACL_WILDCARD, AclOperation, AclPatternType, AclPermission } from '@millrace/protocol/internal';
 import type { AccessControlEntry, AclsImage } from '../security-images.js';
 import { ImmutableMap } from '../immutable-map.js';
 import { type HostPattern, hostPattern } from './host-pattern.js';

@@ -1,5 +1,5 @@
 // Generated from definitions/broker-registration-change-record.api; change that and run `npm run generate`.
-import { type Decoded, messageCodec, type MessageCodec, locate, unexpectedNull, unsupportedField, type Reader, inTagOrder, type UnknownTag, type Writer } from '@millrace/protocol';
+import { type Decoded, messageCodec, type MessageCodec, locate, unexpectedNull, unsupportedField, type Reader, inTagOrder, type UnknownTag, type Writer } from '@millrace/protocol/internal';
 
 /** BrokerRegistrationChangeRecord, versions 0-3. */
 export interface BrokerRegistrationChangeRecord {

@@ -1,5 +1,5 @@
 // Generated from definitions/no-op-record.api; change that and run `npm run generate`.
-import { type Decoded, messageCodec, type MessageCodec, locate, type Reader, inTagOrder, type UnknownTag, type Writer } from '@millrace/protocol';
+import { type Decoded, messageCodec, type MessageCodec, locate, type Reader, inTagOrder, type UnknownTag, type Writer } from '@millrace/protocol/internal';
 
 /** NoOpRecord, versions 0. */
 export interface NoOpRecord {

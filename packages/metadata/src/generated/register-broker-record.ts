@@ -1,5 +1,5 @@
 // Generated from definitions/register-broker-record.api; change that and run `npm run generate`.
-import { type Decoded, messageCodec, type MessageCodec, locate, unexpectedNull, unsupportedField, type Reader, inTagOrder, type UnknownTag, type Writer } from '@millrace/protocol';
+import { type Decoded, messageCodec, type MessageCodec, locate, unexpectedNull, unsupportedField, type Reader, inTagOrder, type UnknownTag, type Writer } from '@millrace/protocol/internal';
 
 /** RegisterBrokerRecord, versions 0-4. */
 export interface RegisterBrokerRecord {

@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { gunzipSync } from 'node:zlib';
-import { AclOperation, AclPermission, AclPatternType, AclResourceType } from '@millrace/protocol';
+import { AclOperation, AclPermission, AclPatternType, AclResourceType } from '@millrace/protocol/internal';
 import fc from 'fast-check';
 import { expect, test, vi } from 'vitest';
 import { type AccessControlEntry, MetadataDelta, MetadataImage, metadataRecord } from '../../src/index.js';

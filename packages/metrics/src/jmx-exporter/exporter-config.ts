@@ -1,5 +1,5 @@
 /** Reads the YAML file of the Prometheus JMX exporter. */
-import { JavaReplacement } from '@millrace/config/internal';
+import { JavaReplacement } from '@millrace/config/patterns';
 import { parse } from 'yaml';
 import { JavaPattern } from './java-pattern.js';
 import { ObjectNamePattern, parseObjectName } from './object-name.js';

@@ -1,5 +1,5 @@
 /** The patterns of rules, matched in linear time by RE2. */
-import { type Groups, type PatternGroups, translateJavaPattern } from '@millrace/config/internal';
+import { type Groups, type PatternGroups, translateJavaPattern } from '@millrace/config/patterns';
 import { RE2JS } from 're2js';
 
 /** A pattern that may occur anywhere in a text such as `kafka.server<type=BrokerTopicMetrics, name=BytesInPerSec><>Count: 5`. */

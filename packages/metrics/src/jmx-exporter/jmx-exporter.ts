@@ -2,7 +2,7 @@
  * Turns MBeans into metrics, as the Java agent of the Prometheus JMX exporter does: the first rule whose pattern matches an
  * attribute decides.
  */
-import type { Groups } from '@millrace/config/internal';
+import type { Groups } from '@millrace/config/patterns';
 import type { MBean, MBeanAttribute } from '../mbean.js';
 import { compareText, type Label, type MetricFamily, type Sample } from '../prometheus-text.js';
 import { canonicalName, type ExporterConfig, type Rule } from './exporter-config.js';

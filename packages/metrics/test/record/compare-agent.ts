@@ -15,7 +15,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
-import { doubleText } from '@millrace/text/internal/java-numbers';
+import { doubleText } from '@millrace/text/java-numbers';
 import { data, exportedLines, kafkaLines, readCompressed } from './apache-beans.js';
 
 const VERSION = '1.0.1';

@@ -1,6 +1,6 @@
 /** Clients in a browser. */
 import { browserLogger, browserPlatform } from '@millrace/platform/browser';
-import { pbkdf2 } from '@millrace/protocol/sasl-clients';
+import { pbkdf2 } from '@millrace/protocol/internal/sasl-clients';
 import type { AsyncContext, Runtime } from './runtime.js';
 
 const utf8 = new TextEncoder();

@@ -5,7 +5,7 @@ import { channel } from 'node:diagnostics_channel';
 import { setImmediate } from 'node:timers';
 import { fileURLToPath } from 'node:url';
 import { nodeLogger, nodePlatform } from '@millrace/platform';
-import { scramMechanisms } from '@millrace/protocol/sasl-clients';
+import { scramMechanisms } from '@millrace/protocol/internal/sasl-clients';
 import type { Runtime } from './runtime.js';
 
 /** They share one listener, because Node.js warns of a leak at eleven. */

@@ -1,7 +1,7 @@
 /** What clients do differently in Node.js and in a browser. The import `#runtime` in package.json selects the implementation. */
 import type { readTls } from '@millrace/key-stores';
 import type { Clock, Logger, LogLevel, Platform } from '@millrace/platform';
-import type { pbkdf2 } from '@millrace/protocol/sasl-clients';
+import type { pbkdf2 } from '@millrace/protocol/internal/sasl-clients';
 import type * as Jose from 'jose';
 
 /** The part of a channel of `node:diagnostics_channel` that clients use. */

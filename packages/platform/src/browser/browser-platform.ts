@@ -1,5 +1,4 @@
 /** What clients need of a platform, in a page or a web worker. Connections come from `gatewayNetwork`. */
-import { runRegistered } from '../deprecated.js';
 import type { Clock } from '../clock.js';
 import type { Files } from '../files.js';
 import { lineLogger } from '../line-logger.js';
@@ -25,7 +24,7 @@ export function browserPlatform(): Platform {
     // Every member of Files is a method.
     files: new Proxy({} as Files, { get: () => noFiles }),
     network: { listen: noTcp, connect: noTcp },
-    compute: { run: async (task, input) => await (typeof task === 'string' ? runRegistered(task, input) : task.run(input)) },
+    compute: { run: async (task, input) => await task.run(input) },
     logger: browserLogger(clock, 'info'),
     metrics: metricsRegistry(clock),
   };

@@ -5,7 +5,7 @@
 import http from 'node:http';
 import https from 'node:https';
 import type { Socket } from 'node:net';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { NetworkError } from '../network.js';
 import { nodeTimers } from '../node/node-timers.js';
 import { openConnection, tlsOptions, type Route } from './connections.js';

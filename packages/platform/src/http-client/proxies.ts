@@ -1,5 +1,5 @@
 import { isIPv4 } from 'node:net';
-import { withoutBrackets } from '@millrace/text/internal/address';
+import { withoutBrackets } from '@millrace/text/address';
 
 /** Chooses the proxy for a URL. The variables and the switch NODE_USE_ENV_PROXY are those of Node.js 24, and work here in every version. */
 export type Environment = Readonly<Record<string, string | undefined>>;

@@ -1,7 +1,7 @@
 /** Reads the certificates of a listener without trusting them. */
 import { isIP } from 'node:net';
 import { connect, type TLSSocket } from 'node:tls';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { type ConnectOptions, NetworkError, type PresentedCertificate } from '../network.js';
 import type { Timers } from '../timers.js';
 import { networkFailure } from './failures.js';

@@ -5,7 +5,7 @@
 import dns, { type LookupAddress, type LookupOptions } from 'node:dns';
 import { isIP, type LookupFunction } from 'node:net';
 import { performance } from 'node:perf_hooks';
-import { withoutBrackets } from '@millrace/text/internal/address';
+import { withoutBrackets } from '@millrace/text/address';
 import { withLookupThread } from './thread-pool.js';
 
 export type Resolve = (host: string, options: LookupOptions) => Promise<LookupAddress[]>;

@@ -3,7 +3,6 @@ import { availableParallelism } from 'node:os';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
 import { Worker } from 'node:worker_threads';
 import type { Compute, Task } from '../compute.js';
-import { runRegistered } from '../deprecated.js';
 import type { Logger } from '../logger.js';
 import { withOwnBytes, type TaskCall, type TaskResult } from './task-worker.js';
 
@@ -31,8 +30,7 @@ interface Thread {
 export function nodeCompute(logger?: Logger): Compute {
   const pools = new Map<Task<never, unknown>['script'], ThreadPool>();
   return {
-    run<I, O>(task: Task<I, O> | string, input: I): Promise<O> {
-      if (typeof task === 'string') return new Promise((resolve) => resolve(runRegistered(task, input)));
+    run<I, O>(task: Task<I, O>, input: I): Promise<O> {
       const pool = pools.get(task.script) ?? new ThreadPool(task.script, logger);
       pools.set(task.script, pool);
       return new Promise<unknown>((resolve, reject) => {

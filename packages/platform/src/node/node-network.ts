@@ -5,7 +5,7 @@
  */
 import net from 'node:net';
 import { setImmediate } from 'node:timers';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import {
   NetworkError,
   WRITE_HIGH_WATER_BYTES,

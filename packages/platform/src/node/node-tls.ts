@@ -12,7 +12,7 @@ import {
   type Server,
   type TLSSocket,
 } from 'node:tls';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { NetworkError, TLS_FAILED, WRITE_HIGH_WATER_BYTES, type ConnectOptions, type ListenerTls, type Tls } from '../network.js';
 import type { Timer, Timers } from '../timers.js';
 import { addressOptions } from './name-lookups.js';

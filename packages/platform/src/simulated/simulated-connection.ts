@@ -2,7 +2,7 @@
  * One end of a simulated connection. Bytes leave the outbox in random pieces, arrive in order, and wait in the inbox while
  * the reader pauses. The view is overwritten after `onBytes`, so that code that keeps it fails in tests.
  */
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { WRITE_HIGH_WATER_BYTES, type Connection, type ConnectionHandler, NetworkError } from '../network.js';
 import type { EventQueue, Life } from './event-queue.js';
 

@@ -1,5 +1,5 @@
 /** The network between simulated hosts. Tests use it to delay, reset and block connections. */
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { NetworkError, type Connection, type ConnectOptions, type Listener, type ListenOptions, type Network } from '../network.js';
 import type { Random } from '../random.js';
 import type { EventQueue, Life } from './event-queue.js';

@@ -1,6 +1,5 @@
 /** A simulated machine. Its disk survives crashes; each start creates a new platform for its process. */
 import type { Task } from '../compute.js';
-import { runRegistered } from '../deprecated.js';
 import type { Files } from '../files.js';
 import { memoryLogger, type MemoryLogger } from '../memory/memory-logger.js';
 import { publishingErrors } from '../node/published-errors.js';
@@ -142,10 +141,10 @@ export class SimulatedNode {
       files: filesOf(this.#calls, timers),
       network: network.networkOf(this.name, life),
       compute: {
-        run: <I, O>(task: Task<I, O> | string, input: I): Promise<O> =>
+        run: <I, O>(task: Task<I, O>, input: I): Promise<O> =>
           new Promise<O>((resolve, reject) => {
             timers.schedule(random.float() * LONGEST_TASK_MS, () => {
-              new Promise<O>((done) => done(typeof task === 'string' ? runRegistered(task, input) : task.run(input))).then(resolve, reject);
+              new Promise<O>((done) => done(task.run(input))).then(resolve, reject);
             });
           }),
       },

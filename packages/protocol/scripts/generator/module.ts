@@ -83,7 +83,7 @@ function imports(text: string, inside: boolean): string {
   const used = runtime.map(
     ([file, names]) => [file, names.filter((name) => new RegExp(`\\b${name.replace('type ', '')}\\b`).test(body))] as const,
   );
-  if (!inside) return `import { ${used.flatMap(([, names]) => names).join(', ')} } from '@millrace/protocol';\n`;
+  if (!inside) return `import { ${used.flatMap(([, names]) => names).join(', ')} } from '@millrace/protocol/internal';\n`;
   return used
     .filter(([, names]) => names.length > 0)
     .map(([file, names]) => {

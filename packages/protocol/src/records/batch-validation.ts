@@ -53,11 +53,6 @@ export class BatchValidation {
   /** The records are valid, but Java consumers cannot decompress them. A broker must compress them again. */
   isUnreadableInJava = false;
 
-  /** @deprecated Use `refusedRecords`. */
-  get recordIndex(): number {
-    return this.refusedRecords[0]?.index ?? -1;
-  }
-
   /** Clears the result. */
   clear(): void {
     this.errorCode = 0;

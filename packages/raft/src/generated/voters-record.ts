@@ -1,5 +1,5 @@
 // Generated from definitions/voters-record.api; change that and run `npm run generate`.
-import { type Decoded, messageCodec, type MessageCodec, locate, unexpectedNull, type Reader, inTagOrder, type UnknownTag, type Writer } from '@millrace/protocol';
+import { type Decoded, messageCodec, type MessageCodec, locate, unexpectedNull, type Reader, inTagOrder, type UnknownTag, type Writer } from '@millrace/protocol/internal';
 
 /** VotersRecord, versions 0. */
 export interface VotersRecord {

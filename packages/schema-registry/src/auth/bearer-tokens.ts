@@ -1,7 +1,7 @@
 /** Authenticates OAuth bearer tokens with the validator of the broker, and finds the roles in their claims. */
-import { signedTokenRules, type SchemaRegistrySettings } from '@millrace/config/internal';
-import { httpSettings } from '@millrace/key-stores/internal/http-settings';
-import { KeysUnavailable, signedTokenValidator } from '@millrace/network-client/internal/token-validator';
+import { signedTokenRules, type SchemaRegistrySettings } from '@millrace/config';
+import { httpSettings } from '@millrace/key-stores/http-settings';
+import { KeysUnavailable, signedTokenValidator } from '@millrace/network-client/token-validator';
 import type { Platform } from '@millrace/platform';
 import { RegistryError } from '../core/registry-error.js';
 

@@ -1,10 +1,10 @@
 /** Users for basic authentication, in the format of Jetty's property files: `name: password, role, …`. */
 import { parseProperties } from '@millrace/config';
-import { BasicAuthentication, storedPassword, TooManyLoginsError } from '@millrace/key-stores/internal/basic-authentication';
+import { BasicAuthentication, storedPassword, TooManyLoginsError } from '@millrace/key-stores/basic-authentication';
 import { RegistryError } from '../core/registry-error.js';
 import { parseRoles } from './role-lists.js';
 
-export { hashPassword } from '@millrace/key-stores/internal/basic-authentication';
+export { hashPassword } from '@millrace/key-stores/basic-authentication';
 
 interface User {
   readonly password: string;

@@ -1,5 +1,6 @@
 /** Registers a new version that differs from an existing one in tags, metadata or rules. */
-import type { EntityTags, Metadata, Rule, RuleSet } from '@millrace/schema';
+import type { Metadata, Rule, RuleSet } from '@millrace/schema';
+import type { EntityTags } from '@millrace/schema/internal';
 import { checkRuleSet, completedRuleSet, mergedRuleSet, withConfluentVersion } from './data-contract.js';
 import { findVersion, type MayRead } from './find-version.js';
 import { registerSchema, type RegisteredSchema } from './register-schema.js';

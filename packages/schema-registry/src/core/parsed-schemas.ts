@@ -1,7 +1,7 @@
 /** Parses schemas and caches the results, because most requests concern schemas that were seen before. */
-import { parseSchema, referenceText, allSchemaTypes, SchemaError, type AnySchema, type ReferencedSchema } from '@millrace/schema';
-import { resolverWithin } from '@millrace/schema/internal';
-import { MAX_SCHEMA_PARTS, schemaPartsOf } from '@millrace/text/internal';
+import { parseSchema, SchemaError, type AnySchema, type ReferencedSchema } from '@millrace/schema';
+import { allSchemaTypes, referenceText, resolverWithin } from '@millrace/schema/internal';
+import { MAX_SCHEMA_PARTS, schemaPartsOf } from '@millrace/text';
 import { anything, type MayRead } from './find-version.js';
 import { KnownGuids } from './known-guids.js';
 import { invalidSchema, RegistryError } from './registry-error.js';

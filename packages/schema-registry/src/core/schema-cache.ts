@@ -1,6 +1,6 @@
 /** Parsed schemas by their text, with limits on their number and their size. The least recently used one is dropped first. */
 import type { AnySchema } from '@millrace/schema';
-import { schemaPartsOf } from '@millrace/text/internal';
+import { schemaPartsOf } from '@millrace/text';
 import type { RegistryState } from './registry-state.js';
 
 const MAX_BYTES = 64 * 1_048_576;

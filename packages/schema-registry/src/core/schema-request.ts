@@ -1,5 +1,6 @@
 /** A schema as a request sends it, and the version that a request names. */
-import type { EntityTags, Metadata, RuleSet, SchemaReference } from '@millrace/schema';
+import type { Metadata, RuleSet, SchemaReference } from '@millrace/schema';
+import type { EntityTags } from '@millrace/schema/internal';
 import { invalidVersion } from './registry-error.js';
 
 export interface SchemaRequest {

@@ -1,5 +1,6 @@
 /** Adds tags to the text of a schema, from the request or from the previous version. */
-import { SchemaError, taggedEntities, withTags, type EntityTags, type TagChange } from '@millrace/schema';
+import { SchemaError } from '@millrace/schema';
+import { taggedEntities, withTags, type EntityTags, type TagChange } from '@millrace/schema/internal';
 import type { Registry } from './registry.js';
 import { invalidSchema } from './registry-error.js';
 import type { SchemaDraft, SchemaRequest } from './schema-request.js';

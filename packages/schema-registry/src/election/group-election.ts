@@ -4,9 +4,9 @@
  * responded for a whole session. Two registries that both believe to lead do no harm: see the claims in the log.
  */
 import { clientSettings, type ClientOptions, type MemberAssignment } from '@millrace/network-client';
-import { RejoiningMember } from '@millrace/network-client/internal';
+import { RejoiningMember } from '@millrace/network-client';
 import type { Logger, Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import type { Decoded } from '@millrace/protocol';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import type { Election, ElectionListener } from './election.js';

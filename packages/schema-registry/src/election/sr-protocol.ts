@@ -2,7 +2,7 @@
  * The JSON that instances exchange through the group protocol: each sends its identity and receives the leader's. Compatible with
  * Confluent's registry.
  */
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { JsonMembers } from '../records/json-members.js';
 
 export const PROTOCOL_TYPE = 'sr';

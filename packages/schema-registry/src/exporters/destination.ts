@@ -1,7 +1,7 @@
 /** The registry that an exporter copies to, over Confluent's REST API. */
 import { readFileSync } from 'node:fs';
 import { KeyStoreError } from '@millrace/key-stores';
-import { httpSettings, readHttpSettings, type HttpSettings } from '@millrace/key-stores/internal/http-settings';
+import { httpSettings, readHttpSettings, type HttpSettings } from '@millrace/key-stores/http-settings';
 import { httpClient, nodeClock, type HttpClient, type Timers } from '@millrace/platform';
 import { URL_PROPERTY } from '../core/exporter.js';
 import { contextOf, contextPrefix, DEFAULT_CONTEXT, normalizedSubject } from '../core/qualified-subject.js';

@@ -1,7 +1,7 @@
 /** Runs one exporter: copies everything that is missing at the destination, and again after each change. */
 import type { Logger, Platform, Timer } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { backoffMs, sleep } from '@millrace/platform/waiting';
 import { exporterStatus, updateExporterProgress, type Exporter, type ExporterStatus } from '../core/exporter.js';
 import { completeDeletions, dueDeletions, type ExporterDeletion } from '../core/exporter-deletions.js';
 import { contextOf } from '../core/qualified-subject.js';

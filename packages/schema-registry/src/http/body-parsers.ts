@@ -1,7 +1,7 @@
 /** Reads request bodies as JSON, whatever media type they have, and keeps their bytes for forwarding. */
 import type { Readable } from 'node:stream';
 import { decodeText, TextFileError } from '@millrace/text/decode-text';
-import { hasMoreJsonValues } from '@millrace/text/internal';
+import { hasMoreJsonValues } from '@millrace/text';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { RegistryError } from '../core/registry-error.js';
 import type { RequestBody } from './call.js';

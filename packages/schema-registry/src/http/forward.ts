@@ -1,6 +1,6 @@
 /** Forwards a request to the leader and returns the leader's response unchanged. */
 import type { HttpClient, Timers } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import type { FastifyRequest } from 'fastify';
 import { CALLER_HEADER, type InstanceKeys } from '../auth/instance-keys.js';
 import { CALLER_ROLES_HEADER, type Permissions } from '../auth/permissions.js';

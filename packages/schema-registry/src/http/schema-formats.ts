@@ -1,5 +1,5 @@
 /** The forms in which a request can ask for a schema: `format`, `referenceFormat` and `findTags`. */
-import { taggedEntities, type EntityTags } from '@millrace/schema';
+import { taggedEntities, type EntityTags } from '@millrace/schema/internal';
 import { contextOf, DEFAULT_CONTEXT, qualifiedWithin } from '../core/qualified-subject.js';
 import type { Registry } from '../core/registry.js';
 import type { StoredVersion } from '../core/stored-version.js';

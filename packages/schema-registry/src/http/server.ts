@@ -3,7 +3,7 @@ import type { ServerOptions as TlsOptions } from 'node:https';
 import type { TLSSocket } from 'node:tls';
 import { fastify, type FastifyInstance, type FastifyReply, type FastifyRequest, type HTTPMethods } from 'fastify';
 import type { Logger, Platform } from '@millrace/platform';
-import { addShutdown } from '@millrace/platform/internal';
+import { addShutdown } from '@millrace/platform/node';
 import { RegistryError } from '../core/registry-error.js';
 import type { Authenticator } from '../auth/authenticator.js';
 import type { RegistryNode } from '../registry-node.js';

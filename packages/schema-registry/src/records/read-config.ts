@@ -2,7 +2,7 @@
  * Reads the config as JSON. The level is called `compatibilityLevel` in the log and in responses to GET, and `compatibility` in
  * updates.
  */
-import { compatibilityLevel } from '@millrace/schema';
+import { compatibilityLevel } from '@millrace/schema/internal';
 import type { ConfigChange } from '../core/subject-config.js';
 import { invalidCompatibilityLevel } from '../core/registry-error.js';
 import type { JsonMembers } from './json-members.js';

@@ -1,5 +1,6 @@
 /** Reads metadata, rules, references and tags from JSON, in requests and in the log. */
-import type { EntityTags, EntityType, Metadata, Rule, RuleSet, SchemaReference } from '@millrace/schema';
+import type { Metadata, Rule, RuleSet, SchemaReference } from '@millrace/schema';
+import type { EntityTags, EntityType } from '@millrace/schema/internal';
 import { completedRuleSet, sortedMetadata } from '../core/data-contract.js';
 import { JsonMembers, text } from './json-members.js';
 

@@ -1,6 +1,6 @@
 /** Builds the authenticator from the settings, and warns of settings that protect less than they seem to. */
 import { readFileSync } from 'node:fs';
-import type { SchemaRegistrySettings } from '@millrace/config/internal';
+import type { SchemaRegistrySettings } from '@millrace/config';
 import type { Logger, Platform } from '@millrace/platform';
 import { decodeText } from '@millrace/text/decode-text';
 import { Authenticator } from '../auth/authenticator.js';

@@ -1,5 +1,5 @@
 /** The options for connections to brokers, which all clients of the registry share. */
-import type { SchemaRegistrySettings } from '@millrace/config/internal';
+import type { SchemaRegistrySettings } from '@millrace/config';
 import type { ClientOptions } from '@millrace/network-client';
 
 /** The longest delay of a timer. Java's clients also take Long.MAX_VALUE for "never". */

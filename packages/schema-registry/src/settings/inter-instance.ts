@@ -1,5 +1,5 @@
 /** Chooses the listener and the protocol with which other instances reach this one. */
-import type { SchemaRegistrySettings } from '@millrace/config/internal';
+import type { SchemaRegistrySettings } from '@millrace/config';
 import type { HttpListener } from './load-settings.js';
 
 export interface InterInstance {

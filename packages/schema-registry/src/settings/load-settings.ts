@@ -11,10 +11,10 @@ import {
   type Given,
   type SettingsInput,
 } from '@millrace/config';
-import type { SchemaRegistrySettings } from '@millrace/config/internal';
+import type { SchemaRegistrySettings } from '@millrace/config';
 import { nodeFiles, type Files } from '@millrace/platform';
 import { decodeText, type TextKind } from '@millrace/text/decode-text';
-import { httpListenerOf } from '@millrace/text/internal/address';
+import { httpListenerOf } from '@millrace/text/address';
 
 export interface SettingsSources {
   /** The text of a properties file. */

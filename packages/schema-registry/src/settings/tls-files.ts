@@ -1,7 +1,7 @@
 /** The keys and certificates of the registry, for its https listeners and for requests to other instances. */
 import { readFileSync } from 'node:fs';
 import { type SecureContextOptions } from 'node:tls';
-import type { SchemaRegistrySettings } from '@millrace/config/internal';
+import type { SchemaRegistrySettings } from '@millrace/config';
 import { type HttpTls } from '@millrace/platform';
 
 /** For a server. */

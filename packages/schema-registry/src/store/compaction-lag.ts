@@ -4,7 +4,7 @@
  */
 import type { Admin } from '@millrace/admin';
 import type { Logger } from '@millrace/platform';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 
 export const COMPACTION_LAG = 'min.compaction.lag.ms';
 /** The registry may be without a leader for this long. Permanently deleted schemas stay in the topic for as long. */

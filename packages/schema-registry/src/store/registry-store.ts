@@ -4,8 +4,8 @@
  * leader-claims.ts for why a replaced leader does no harm.
  */
 import type { Logger, Platform, Timer } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { withTimeout } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { withTimeout } from '@millrace/platform/waiting';
 import type { Md5 } from '@millrace/schema';
 import { deletionRecords } from '../core/exporter-deletions.js';
 import { LeaderClaims, type Writer } from '../core/leader-claims.js';

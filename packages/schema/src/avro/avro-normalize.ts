@@ -1,4 +1,4 @@
-import { doubleText, floatText } from '@millrace/text/internal/java-numbers';
+import { doubleText, floatText } from '@millrace/text/java-numbers';
 import { compareTexts } from '../compare-texts.js';
 import { withSortedKeys } from '../json/json-text.js';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonValue } from '../json/json-value.js';

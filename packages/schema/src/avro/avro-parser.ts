@@ -1,4 +1,4 @@
-import { doubleText } from '@millrace/text/internal/java-numbers';
+import { doubleText } from '@millrace/text/java-numbers';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonObject, type JsonValue } from '../json/json-value.js';
 import { parseJson } from '../json/json-parser.js';
 import { MAX_NESTING_DEPTH } from '../limits.js';

@@ -1,4 +1,4 @@
-import { bigIntegerText, doubleText } from '@millrace/text/internal/java-numbers';
+import { bigIntegerText, doubleText } from '@millrace/text/java-numbers';
 import { jsonStringText, jsonText } from '../json/json-text.js';
 import type { JsonNumber, JsonValue } from '../json/json-value.js';
 import { MAX_NESTING_DEPTH } from '../limits.js';

@@ -1,4 +1,4 @@
-import { bigDecimalText, bigIntegerText } from '@millrace/text/internal/java-numbers';
+import { bigDecimalText, bigIntegerText } from '@millrace/text/java-numbers';
 import type { Metadata, RuleSet } from '../data-contract.js';
 import { parseJson } from '../json/json-parser.js';
 import { jsonText, withSortedKeys } from '../json/json-text.js';

@@ -1,4 +1,4 @@
-import { MAX_PATTERN_LENGTH, PatternCache, patternSize, patternSizeProblem } from '@millrace/config/internal';
+import { MAX_PATTERN_LENGTH, PatternCache, patternSize, patternSizeProblem } from '@millrace/config/patterns';
 import { RE2JS } from 're2js';
 import { translatedPattern } from './translate-pattern.js';
 

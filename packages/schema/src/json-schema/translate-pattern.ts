@@ -3,7 +3,7 @@
  * names of Unicode properties and the largest count.
  */
 import { RegExpParser, type AST } from '@eslint-community/regexpp';
-import { MAX_PATTERN_SIZE } from '@millrace/config/internal';
+import { MAX_PATTERN_SIZE } from '@millrace/config/patterns';
 
 export interface Translated {
   readonly source: string;

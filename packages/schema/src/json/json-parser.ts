@@ -1,4 +1,4 @@
-import { JsonSyntaxError, parseExactJson } from '@millrace/text/internal/json-parser';
+import { JsonSyntaxError, parseExactJson } from '@millrace/text/json-parser';
 import { MAX_NESTING_DEPTH, MAX_SCHEMA_LENGTH } from '../limits.js';
 import { SchemaError } from '../schema-error.js';
 import { JsonNumber, type JsonValue } from './json-value.js';

@@ -1,12 +1,6 @@
 import { expect, test } from 'vitest';
-import {
-  checkCompatibility,
-  type CompatibilityLevel,
-  compatibilityLevel,
-  compatibilityMessages,
-  parseSchema,
-  schemaDifferences,
-} from '@millrace/schema';
+import { checkCompatibility, type CompatibilityLevel, compatibilityMessages, parseSchema, schemaDifferences } from '@millrace/schema';
+import { compatibilityLevel } from '@millrace/schema/internal';
 
 /** Versions of a record, of which only the last two are compatible in both directions. */
 const versions = ['int', 'long', 'long'].map((type, index) => ({

@@ -1,12 +1,12 @@
 import {
   checkCompatibility,
-  compatibilityLevels,
   compatibilityMessages,
   type CompatibilityLevel,
   type CompatibilityPolicy,
   parseSchema,
   type SchemaType,
 } from '@millrace/schema';
+import { compatibilityLevels } from '@millrace/schema/internal';
 import { expect } from 'vitest';
 
 /** Two schemas, and Confluent's messages on why each cannot read data of the other, with their `%s`. */

@@ -1,5 +1,6 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf';
-import { dataCheck, parseSchema, protobufDataCheck, readMessageIndexes, registryOf, writtenMessageIndexes } from '@millrace/schema';
+import { dataCheck, parseSchema, protobufDataCheck, registryOf } from '@millrace/schema';
+import { readMessageIndexes, writtenMessageIndexes } from '@millrace/schema/internal';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { EDITION, PROTO2, PROTO3 } from '../protobuf/samples.js';

@@ -1,4 +1,5 @@
-import { dialectOf, parseSchema, SchemaError } from '@millrace/schema';
+import { parseSchema, SchemaError } from '@millrace/schema';
+import { dialectOf } from '@millrace/schema/internal';
 import { expect, test } from 'vitest';
 
 const json = (schema: string) => parseSchema('JSON', { schema, isNew: true });

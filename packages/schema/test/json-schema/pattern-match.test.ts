@@ -1,4 +1,4 @@
-import { patternFinds } from '@millrace/schema';
+import { patternFinds } from '@millrace/schema/internal';
 import { caseCount, firstSeed } from '@millrace/tests/settings/seeds.js';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { parseSchema, taggedEntities, withTags, type AnySchema, type EntityTags, type SchemaType } from '@millrace/schema';
+import { parseSchema, type AnySchema, type SchemaType } from '@millrace/schema';
+import { taggedEntities, withTags, type EntityTags } from '@millrace/schema/internal';
 
 const parsed = (schemaType: SchemaType, schema: string): AnySchema =>
   parseSchema(schemaType, { schema, references: [], resolve: () => undefined, isNew: false });

@@ -1,6 +1,6 @@
 /** The bytes of one Avro value while it is read or written. */
-import { MAX_DATA_DEPTH } from '@millrace/schema';
-import { isWellFormed } from '@millrace/serialization/internal';
+import { MAX_DATA_DEPTH } from '@millrace/schema/internal';
+import { isWellFormed } from '@millrace/serialization';
 import { illFormedString, ValueError } from '../serde-error.js';
 
 /** Items that take no bytes, such as nulls, that one value may have: a damaged count of them could otherwise fill the memory. */

@@ -1,6 +1,7 @@
 /** Converts Avro values to CEL and back. In CEL, ints and longs are ints, floats and doubles are doubles. */
-import { logicalTypeOf, type AvroTypeNode } from '@millrace/schema';
-import { hasMembers } from '@millrace/serialization/internal';
+import type { AvroTypeNode } from '@millrace/schema';
+import { logicalTypeOf } from '@millrace/schema/internal';
+import { hasMembers } from '@millrace/serialization';
 import { plainToCel } from '../rules/cel-values.js';
 import type { AvroTypeOptions } from './avro-options.js';
 import { StoredValue } from './logical-values.js';

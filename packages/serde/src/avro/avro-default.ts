@@ -1,5 +1,6 @@
 /** Defaults of fields, encoded once. Each use decodes them again, so that values never share an array or object. */
-import { isValidDefault, JsonNumber, type AvroField, type AvroTypeNode, type JsonValue } from '@millrace/schema';
+import { JsonNumber, type AvroField, type AvroTypeNode, type JsonValue } from '@millrace/schema';
+import { isValidDefault } from '@millrace/schema/internal';
 import { AvroOutput } from './avro-bytes.js';
 
 /**

@@ -1,6 +1,7 @@
 /** Finds what a value of the application's schema would lose if it were written with another version. */
-import { hasWarned } from '@millrace/platform/internal/warnings';
-import { logicalTypeOf, type AvroField, type AvroRecord, type AvroTypeNode } from '@millrace/schema';
+import { hasWarned } from '@millrace/platform/warnings';
+import type { AvroField, AvroRecord, AvroTypeNode } from '@millrace/schema';
+import { logicalTypeOf } from '@millrace/schema/internal';
 import type { LossPolicy } from '../codec.js';
 import { ValueError } from '../serde-error.js';
 import { AvroOutput } from './avro-bytes.js';

@@ -1,5 +1,5 @@
 /** Options for how Avro types map to TypeScript values. */
-import type { OptionNames } from '@millrace/config/internal/options';
+import type { OptionNames } from '@millrace/config/options';
 import { avroLogicalTypes, type AvroLogicalType, type AvroLogicalTypeName } from './logical-types/logical-types.js';
 
 /** `number` refuses longs beyond 2^53, `bigint` always returns bigint, `auto` returns bigint only beyond 2^53. */

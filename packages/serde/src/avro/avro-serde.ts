@@ -1,5 +1,5 @@
 /** Serializers for Avro. If the schema is a literal with `as const`, the type of the values follows from it. */
-import { checkOptionNames, type OptionNames } from '@millrace/config/internal/options';
+import { checkOptionNames, type OptionNames } from '@millrace/config/options';
 import type { Deserializer, Serializer } from '@millrace/serialization';
 import type { AvroSchema, SchemaReference } from '@millrace/schema';
 import { RegistryDeserializer } from '../deserializer.js';

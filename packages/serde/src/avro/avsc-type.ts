@@ -1,6 +1,6 @@
 /** The schema and the values of a `Type` of avsc. The application may have another copy of avsc, so `instanceof` is never used. */
-import { hasWarned } from '@millrace/platform/internal/warnings';
-import { hasMembers, isWellFormed } from '@millrace/serialization/internal';
+import { hasWarned } from '@millrace/platform/warnings';
+import { hasMembers, isWellFormed } from '@millrace/serialization';
 import { fitsFloat, illFormedString, messageOf, mismatch, shown, ValueError } from '../serde-error.js';
 import type { Warn } from '../warnings.js';
 import { checkAt, eachMember, type ValueCheck } from './value-checks.js';

@@ -1,5 +1,6 @@
 /** The logical type that a value is converted by, if it has one. */
-import { JsonNumber, logicalTypeOf, type AvroTypeNode } from '@millrace/schema';
+import { JsonNumber, type AvroTypeNode } from '@millrace/schema';
+import { logicalTypeOf } from '@millrace/schema/internal';
 import { originalOf } from '../captured.js';
 import { messageOf, shown, ValueError } from '../serde-error.js';
 import type { AvroTypeOptions } from './avro-options.js';

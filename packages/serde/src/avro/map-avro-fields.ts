@@ -1,6 +1,6 @@
 /** Applies field rules to a copy of an Avro value. It fails for a wrong container, because the fields in it would be missed. */
 import type { AvroRecord, AvroTypeNode } from '@millrace/schema';
-import { hasMembers } from '@millrace/serialization/internal';
+import { hasMembers } from '@millrace/serialization';
 import type { FieldType, FieldVisitor, PlacedField } from '../rules/field-visitor.js';
 import { mismatch, refusePromise } from '../serde-error.js';
 import type { AvroTypeOptions } from './avro-options.js';

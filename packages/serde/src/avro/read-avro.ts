@@ -2,7 +2,8 @@
  * Schema resolution (Avro 1.12): compiles a pair of types into a function that reads data of the writer's type as values of the
  * reader's type. To read data with its own schema, pass the same type twice.
  */
-import { logicalTypeOf, takesNoBytes, type AvroField, type AvroRecord, type AvroTypeNode } from '@millrace/schema';
+import type { AvroField, AvroRecord, AvroTypeNode } from '@millrace/schema';
+import { logicalTypeOf, takesNoBytes } from '@millrace/schema/internal';
 import { AvroInput } from './avro-bytes.js';
 import { defaultBytes } from './avro-default.js';
 import type { AvroTypeOptions } from './avro-options.js';

@@ -3,7 +3,7 @@
  * own call site; a loop over the fields takes several times as long. Names enter the code only as JSON strings, so a schema cannot
  * inject code.
  */
-import { hasMembers } from '@millrace/serialization/internal';
+import { hasMembers } from '@millrace/serialization';
 import { mismatch, ValueError } from '../serde-error.js';
 import type { AvroInput, AvroOutput } from './avro-bytes.js';
 

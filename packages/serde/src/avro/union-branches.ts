@@ -2,7 +2,8 @@
  * Finds the branch of a union that a value belongs to. If the branches have different kinds of JavaScript values, the kind decides;
  * otherwise values have the form `{ branch: value }`.
  */
-import { logicalTypeOf, type AvroTypeNode } from '@millrace/schema';
+import type { AvroTypeNode } from '@millrace/schema';
+import { logicalTypeOf } from '@millrace/schema/internal';
 import type { AvroTypeOptions } from './avro-options.js';
 import type { ValueKind } from './logical-types/logical-types.js';
 import { StoredValue } from './logical-values.js';

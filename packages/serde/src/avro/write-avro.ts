@@ -1,6 +1,7 @@
 /** Compiles an Avro type into a function that writes its values. */
-import { takesNoBytes, type AvroTypeNode } from '@millrace/schema';
-import { hasMembers } from '@millrace/serialization/internal';
+import type { AvroTypeNode } from '@millrace/schema';
+import { takesNoBytes } from '@millrace/schema/internal';
+import { hasMembers } from '@millrace/serialization';
 import { fitsFloat, mismatch, ValueError } from '../serde-error.js';
 import { defaultBytes } from './avro-default.js';
 import type { AvroTypeOptions } from './avro-options.js';

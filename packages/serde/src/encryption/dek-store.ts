@@ -1,6 +1,6 @@
 /** Fetches data keys from the registry, decrypts them with a KMS and keeps them. Creates keys that do not exist yet. */
 import { nodeClock, type Clock } from '@millrace/platform';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 import { BoundedCache } from '../registry/bounded-cache.js';
 import type { Dek, DekAlgorithm, DekName, DekRegistry, Kek } from '../registry/dek-registry.js';
 import { RuleUnavailable } from '../rules/rule-failures.js';

@@ -1,5 +1,5 @@
 /** Selects what an ENCRYPT rule encrypts, and refuses a value in which something that is tagged would stay in clear text. */
-import { isWellFormed } from '@millrace/serialization/internal';
+import { isWellFormed } from '@millrace/serialization';
 import type { PlacedField } from '../rules/field-visitor.js';
 import { RuleError, type RuleContext } from '../rules/rule-context.js';
 import { fieldTags, mapFields, type FieldTags } from '../rules/tagged-fields.js';

@@ -4,7 +4,7 @@
  */
 import type { AvroTypeNode } from '@millrace/schema';
 import { JsonNumber, plainJson, type Json } from '@millrace/text';
-import { doubleText, floatText } from '@millrace/text/internal/java-numbers';
+import { doubleText, floatText } from '@millrace/text/java-numbers';
 import type { AvroBase } from '../avro/logical-types/logical-types.js';
 import { ValueError } from '../serde-error.js';
 import { fitsReadable, logicalBase, logicalJson, logicalOf, type LogicalForm, type LogicalReading } from './logical-json.js';

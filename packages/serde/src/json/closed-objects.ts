@@ -1,5 +1,5 @@
 /** A registry accepts a new property only in a closed object. An object that strips unknown members can be closed, because no record has any. */
-import { hasMembers } from '@millrace/serialization/internal';
+import { hasMembers } from '@millrace/serialization';
 import { mapped, memberOf, type SchemaObject } from './stable-schema.js';
 import { branchesOf, matchingBranch, outputBranch } from './union-branches.js';
 

@@ -1,6 +1,6 @@
 /** Converts a Standard Schema to the JSON Schema that is registered for it. */
-import { valueText } from '@millrace/config/internal/options';
-import { hasMembers } from '@millrace/serialization/internal';
+import { valueText } from '@millrace/config/options';
+import { hasMembers } from '@millrace/serialization';
 import { messageOf } from '../serde-error.js';
 import { closedObjects } from './closed-objects.js';
 import { inputOptions, LENIENT, lenientOptions, LibraryHooks, strippingOptions } from './library-hooks.js';

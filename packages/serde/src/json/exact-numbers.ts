@@ -1,8 +1,8 @@
 /** Reads and writes JSON text without rounding a number. */
 import { JsonNumber as CheckedNumber } from '@millrace/schema';
-import { inexactNumber, jsonProblem, mayHaveInexactNumber } from '@millrace/serialization/internal';
+import { inexactNumber, jsonProblem, mayHaveInexactNumber } from '@millrace/serialization';
 import { JsonNumber, jsonText, plainJson, readJson } from '@millrace/text';
-import { isExactNumber } from '@millrace/text/internal/number-text';
+import { isExactNumber } from '@millrace/text/number-text';
 import { messageOf, mismatch, ValueError } from '../serde-error.js';
 
 export type InexactNumbers = 'refuse' | 'keep' | 'round';

@@ -1,5 +1,5 @@
 /** JSON with a schema: text in UTF-8, checked when written and when read. */
-import { hasWarned } from '@millrace/platform/internal/warnings';
+import { hasWarned } from '@millrace/platform/warnings';
 import { jsonValueCheck, type JsonCheck, type JsonSchema } from '@millrace/schema';
 import {
   equivalenceKey,

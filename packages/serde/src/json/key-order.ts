@@ -1,5 +1,5 @@
 /** The bytes of a key decide its partition, and the order of an object's members is a part of its bytes. */
-import { hasWarned } from '@millrace/platform/internal/warnings';
+import { hasWarned } from '@millrace/platform/warnings';
 import type { Warn } from '../warnings.js';
 import { hasToJson, isPlainObject } from './output-differences.js';
 import { asJson, type RecordRules } from './read-back.js';

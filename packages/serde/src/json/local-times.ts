@@ -1,6 +1,6 @@
 /** A record can hold the string from which its schema makes a Date. Without an offset, each reader parses it in its own time zone. */
-import { hasWarned } from '@millrace/platform/internal/warnings';
-import { pathText } from '@millrace/serialization/internal';
+import { hasWarned } from '@millrace/platform/warnings';
+import { pathText } from '@millrace/serialization';
 import { isPlainObject, type Path } from './output-differences.js';
 import type { RecordRules } from './read-back.js';
 

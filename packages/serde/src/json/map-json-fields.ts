@@ -1,13 +1,6 @@
 /** Applies field rules to a copy of a parsed JSON value. Finds the schemas that apply to each member, because they contain its tags. */
-import {
-  patternFinds,
-  schemaDocuments,
-  type JsonObject,
-  type JsonSchema,
-  type JsonValue,
-  type SchemaDocument,
-  type SchemaDocuments,
-} from '@millrace/schema';
+import type { JsonObject, JsonSchema, JsonValue } from '@millrace/schema';
+import { patternFinds, schemaDocuments, type SchemaDocument, type SchemaDocuments } from '@millrace/schema/internal';
 import type { FieldType, FieldVisitor, PlacedField } from '../rules/field-visitor.js';
 import { isKept } from './exact-numbers.js';
 

@@ -1,5 +1,5 @@
 /** Compares outputs of a validation library, which may hold dates, sets, maps and instances of the application's classes. */
-import { hasMembers } from '@millrace/serialization/internal';
+import { hasMembers } from '@millrace/serialization';
 
 export type Path = readonly (string | number)[];
 

@@ -1,5 +1,5 @@
 /** The record of `writes: 'output'`. */
-import { pathText } from '@millrace/serialization/internal';
+import { pathText } from '@millrace/serialization';
 import { hasToJson, mayHideData, partsOf, type Path } from './output-differences.js';
 import { asJson, failuresOf, type RecordRules, type Steps } from './read-back.js';
 

@@ -2,7 +2,7 @@
  * Reads a candidate for a record back as a reader would, because Standard Schema does not describe transformations. The functions are
  * generators that yield what the library returns, because a schema may be synchronous or not.
  */
-import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { isPromise } from '@millrace/platform/value-kinds';
 import { ValueError } from '../serde-error.js';
 import type { Warn } from '../warnings.js';
 import { differences, isSameJson, type Path } from './output-differences.js';

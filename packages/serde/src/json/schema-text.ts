@@ -1,5 +1,5 @@
 /** Turns the option `schema` into the text of a JSON Schema. JSON Schema ignores unknown keywords, so any object would pass for one. */
-import { hasMembers } from '@millrace/serialization/internal';
+import { hasMembers } from '@millrace/serialization';
 import { shown } from '../serde-error.js';
 import { isStandardSchema } from './standard-schema.js';
 

@@ -1,5 +1,5 @@
 /** Removes from a converted JSON Schema what varies between versions of the library, or between starts of a program. */
-import { hasMembers } from '@millrace/serialization/internal';
+import { hasMembers } from '@millrace/serialization';
 
 export type SchemaObject = Record<string, unknown>;
 /** Whether the application wrote a pattern. The others are the library's spelling of a format, such as that of an e-mail address. */

@@ -1,8 +1,8 @@
 /** Validates values with zod, Valibot, ArkType or any other library that implements Standard Schema. None of them is imported. */
-import { valueText } from '@millrace/config/internal/options';
-import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { valueText } from '@millrace/config/options';
+import { isPromise } from '@millrace/platform/value-kinds';
 import type { Deserializer, Part, Serializer } from '@millrace/serialization';
-import { jsonProblem } from '@millrace/serialization/internal';
+import { jsonProblem } from '@millrace/serialization';
 import { captured } from '../captured.js';
 import { andThen, mappedDeserializer, mappedSerializer } from '../mapped-serde.js';
 import { refusePromise, ValueError } from '../serde-error.js';

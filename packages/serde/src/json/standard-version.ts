@@ -2,7 +2,8 @@
  * The rules for a new version of a Standard Schema: its objects are closed, and its formats are compared. Existing versions stay in use.
  * Add no further spelling to this search, and no further refusal: both decide at the first write in production.
  */
-import { compatibilityLevel, type AnySchema, type CompatibilityLevel } from '@millrace/schema';
+import type { AnySchema, CompatibilityLevel } from '@millrace/schema';
+import { compatibilityLevel } from '@millrace/schema/internal';
 import { findSchema, INCOMPATIBLE, undefinedIfUnusable } from '../find-schema.js';
 import type { FindOptions, OwnSchema } from '../own-schema.js';
 import { parseRegistered } from '../references.js';

@@ -1,6 +1,6 @@
 /** Checks scalars, enums and the keys of maps. The encoder would write `'false'` as true, and the key `'1.5'` as 1. */
 import { ScalarType, type DescEnum } from '@bufbuild/protobuf';
-import { isWellFormed } from '@millrace/serialization/internal';
+import { isWellFormed } from '@millrace/serialization';
 import { fitsFloat, illFormedString, mismatch } from '../serde-error.js';
 
 /**

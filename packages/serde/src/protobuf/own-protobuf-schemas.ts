@@ -1,8 +1,8 @@
 /** Derives the schema from generated code. Imported files are registered first, each under its own subject. */
 import { toBinary, type DescFile } from '@bufbuild/protobuf';
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt';
-import { builtInImports, parseSchema, type ProtobufSchema, type SchemaReference } from '@millrace/schema';
-import { qualifiedWithin } from '@millrace/schema/internal';
+import { parseSchema, type ProtobufSchema, type SchemaReference } from '@millrace/schema';
+import { builtInImports, qualifiedWithin } from '@millrace/schema/internal';
 import { toBase64 } from '../encryption/dek-store.js';
 import { findSchema } from '../find-schema.js';
 import type { FindOptions, OwnSchema } from '../own-schema.js';

@@ -4,8 +4,8 @@
  */
 import { create, isMessage, toJson, type DescField, type DescMessage, type DescOneof, type Message } from '@bufbuild/protobuf';
 import { FeatureSet_FieldPresence, isWrapperDesc, StructSchema, timestampFromDate } from '@bufbuild/protobuf/wkt';
-import { isDate } from '@millrace/platform/internal/value-kinds';
-import { hasMembers, isWellFormed } from '@millrace/serialization/internal';
+import { isDate } from '@millrace/platform/value-kinds';
+import { hasMembers, isWellFormed } from '@millrace/serialization';
 import { illFormedString, mismatch, ValueError } from '../serde-error.js';
 import { checkedEnum, checkedScalar, checkMapKey, isLong } from './check-scalar.js';
 

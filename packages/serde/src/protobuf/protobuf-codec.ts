@@ -12,7 +12,8 @@ import {
   type Registry,
 } from '@bufbuild/protobuf';
 import { isReflectMessage, reflect } from '@bufbuild/protobuf/reflect';
-import { messageAt, messageIndexes, registryOf, writtenMessageIndexes, type ProtobufSchema, type ProtoFile } from '@millrace/schema';
+import { messageAt, messageIndexes, registryOf, type ProtobufSchema, type ProtoFile } from '@millrace/schema';
+import { writtenMessageIndexes } from '@millrace/schema/internal';
 import type { Codec, Decode, SchemaFormat } from '../codec.js';
 import type { FieldVisitor } from '../rules/field-visitor.js';
 import { messageOf, shown, ValueError } from '../serde-error.js';

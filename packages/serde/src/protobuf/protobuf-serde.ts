@@ -1,5 +1,5 @@
 /** Serializers for Protobuf. */
-import { checkOptionNames, type OptionNames } from '@millrace/config/internal/options';
+import { checkOptionNames, type OptionNames } from '@millrace/config/options';
 import type { Deserializer, Serializer } from '@millrace/serialization';
 import type { DescMessage, Message, MessageInitShape, MessageShape } from '@bufbuild/protobuf';
 import { RegistryDeserializer } from '../deserializer.js';

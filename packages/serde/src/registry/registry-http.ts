@@ -1,7 +1,7 @@
 /** Sends requests to the registry, in rounds with increasing pauses. `url-choice.ts` decides the course of each round. */
 import { NetworkError } from '@millrace/platform';
-import { backoffMs, sleep, withTimeout } from '@millrace/platform/internal/waiting';
-import { WarningLimit } from '@millrace/platform/internal/warnings';
+import { backoffMs, sleep, withTimeout } from '@millrace/platform/waiting';
+import { WarningLimit } from '@millrace/platform/warnings';
 import { BoundedMap } from '../bounded-map.js';
 import { warnTo } from '../warnings.js';
 import { isUnknownId, RegistryError } from './registry-error.js';

@@ -1,8 +1,8 @@
 /** Checks the options of the registry client and fills in defaults. */
-import { checkHttpOptions } from '@millrace/config/internal/http-options';
-import { checkOptionNames, valueText, type OptionNames } from '@millrace/config/internal/options';
+import { checkHttpOptions } from '@millrace/config/http-options';
+import { checkOptionNames, valueText, type OptionNames } from '@millrace/config/options';
 import { httpClient, nodeClock, nodeRandom, nodeTimers, type Clock, type HttpOptions, type Random, type Timers } from '@millrace/platform';
-import { requestLimitMs } from '@millrace/platform/internal/request-limit';
+import { requestLimitMs } from '@millrace/platform/request-limit';
 
 export type RegistryAuth =
   | { readonly username: string; readonly password: string }

@@ -1,8 +1,8 @@
 /** Converts plain data to CEL values. */
 import { isMessage } from '@bufbuild/protobuf';
 import { timestampFromDate } from '@bufbuild/protobuf/wkt';
-import { isDate } from '@millrace/platform/internal/value-kinds';
-import { hasMembers } from '@millrace/serialization/internal';
+import { isDate } from '@millrace/platform/value-kinds';
+import { hasMembers } from '@millrace/serialization';
 import { JsonNumber } from '@millrace/text';
 
 /** In CEL, int and double are different types, so whole numbers become bigint. */

@@ -1,5 +1,5 @@
 /** JSONata rules, mostly used for migrations. Expressions come from the registry, so their time and the time of patterns are limited. */
-import { patternSizeProblem } from '@millrace/config/internal';
+import { patternSizeProblem } from '@millrace/config/patterns';
 import jsonata from 'jsonata';
 import { RE2JS } from 're2js';
 import { RuleError, type RuleExecutor } from './rule-context.js';

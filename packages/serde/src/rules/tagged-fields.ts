@@ -1,5 +1,5 @@
 /** Applies field rules to the fields that have one of the rule's tags. */
-import { patternSizeProblem } from '@millrace/config/internal';
+import { patternSizeProblem } from '@millrace/config/patterns';
 import { RE2JS } from 're2js';
 import { isPrimitive, type Field, type PlacedField } from './field-visitor.js';
 import { RuleError, type RuleContext } from './rule-context.js';

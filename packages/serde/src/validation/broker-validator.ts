@@ -1,7 +1,7 @@
 /** How a broker asks a registry about the records that it validates. Only for Node.js. */
 import { httpClient, type HttpOptions, type Platform } from '@millrace/platform';
-import { fetchAfterLookup } from '@millrace/platform/internal';
-import { requestLimitMs } from '@millrace/platform/internal/request-limit';
+import { fetchAfterLookup } from '@millrace/platform/node';
+import { requestLimitMs } from '@millrace/platform/request-limit';
 import { SchemaRegistryClient } from '../registry/registry-client.js';
 import { SchemaValidator } from './schema-validator.js';
 

@@ -3,7 +3,7 @@
  * the schema in the background. Runs no rules of schemas, only the data checks of @millrace/schema, which take linear time.
  */
 import { nodeClock, type Clock } from '@millrace/platform';
-import { WarningLimit } from '@millrace/platform/internal/warnings';
+import { WarningLimit } from '@millrace/platform/warnings';
 import { dataCheck, parseSchema, type AnySchema, type DataCheck } from '@millrace/schema';
 import type { Part } from '@millrace/serialization';
 import { BoundedMap } from '../bounded-map.js';

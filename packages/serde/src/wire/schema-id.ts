@@ -6,7 +6,7 @@
  *
  * Only Protobuf has the indexes. They identify the message type among those of the schema.
  */
-import { readMessageIndexes } from '@millrace/schema';
+import { readMessageIndexes } from '@millrace/schema/internal';
 import type { Part } from '@millrace/serialization';
 
 export const PREFIX_LENGTH = 5;

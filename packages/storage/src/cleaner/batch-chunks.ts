@@ -1,5 +1,5 @@
 /** Reads a segment in chunks of whole, verified batches. A wrong offset that the cleaner took for true would make it remove the wrong record. */
-import { batchCodec, ensureCodec, ZSTD } from '@millrace/protocol';
+import { batchCodec, ensureCodec, ZSTD } from '@millrace/protocol/internal';
 import { JobAborted } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';
 import { isLegacy, lastOffsetOf } from '../segment/batch-fields.js';

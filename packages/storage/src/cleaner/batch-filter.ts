@@ -11,7 +11,7 @@ import {
   hasDeleteHorizon,
   isControlBatch,
   RecordCursor,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import type { ProducerState } from '../producer-state/producer-state.js';
 import { batchWorkerScript } from '../batch-worker-script.js';
 import { hasProducerId, isLegacy, lastOffsetOf } from '../segment/batch-fields.js';

@@ -3,7 +3,15 @@
  * block it for up to a second, so its records are only ever touched in a task of `Compute`.
  */
 import { MAX_STORED_RECORD_BYTES } from '../log/log-config.js';
-import { batchCodec, batchMagic, batchSizeInBytes, decompressBatch, ensureCodec, ProtocolError, RecordReader } from '@millrace/protocol';
+import {
+  batchCodec,
+  batchMagic,
+  batchSizeInBytes,
+  decompressBatch,
+  ensureCodec,
+  ProtocolError,
+  RecordReader,
+} from '@millrace/protocol/internal';
 import { isLegacy } from '../segment/batch-fields.js';
 
 /** Decompressing or compressing this much takes 1 to 3 ms with the slowest codec. A task in another thread takes 0.2 ms more. */

@@ -3,7 +3,7 @@
  * records. Files are read and written in the thread pool. Everything else runs in steps, or for large batches in another thread.
  */
 import { FileError, runSteps, type Steps } from '@millrace/platform';
-import { batchSizeInBytes } from '@millrace/protocol';
+import { batchSizeInBytes } from '@millrace/protocol/internal';
 import type { LogEnvironment } from '../log/log-config.js';
 import { ownOffsets } from '../log/log-offsets.js';
 import { abortedTransactions } from '../log/log-reader.js';

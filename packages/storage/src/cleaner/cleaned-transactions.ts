@@ -3,7 +3,7 @@
  * A marker can be removed only when all batches of its transaction are gone: without the marker, a consumer would take the rest of an
  * aborted transaction for committed records.
  */
-import { batchLastOffset, batchRecordCount, isTransactional } from '@millrace/protocol';
+import { batchLastOffset, batchRecordCount, isTransactional } from '@millrace/protocol/internal';
 import type { AbortedTransaction } from '../index/transaction-index.js';
 import { readEndTransactionMarker } from '../producer-state/end-transaction-marker.js';
 import { producerKey, producerKeyAt } from '../producer-state/producer-state.js';

@@ -3,7 +3,7 @@
  * and the others go on.
  */
 import { FileError, type Timer } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import type { LogDirectory } from '../directory/log-directory.js';
 import type { LogEnvironment } from '../log/log-config.js';
 import { type Claim, JobAborted } from '../log/log-removals.js';

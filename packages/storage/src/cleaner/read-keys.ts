@@ -1,6 +1,6 @@
 /** Reads the uncleaned part of a log and notes the last offset of each key. */
 import { callTask, type Steps, type Task } from '@millrace/platform';
-import { batchBaseOffset, batchRecordCount, batchSizeInBytes, isControlBatch, RecordCursor } from '@millrace/protocol';
+import { batchBaseOffset, batchRecordCount, batchSizeInBytes, isControlBatch, RecordCursor } from '@millrace/protocol/internal';
 import { batchWorkerScript } from '../batch-worker-script.js';
 import { isLegacy, lastOffsetOf } from '../segment/batch-fields.js';
 import type { BatchChunk } from './batch-chunks.js';

@@ -14,7 +14,7 @@ import {
   writeInt64,
   writeVarint,
   writeVarlong,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { writeInt32 } from '../raw-int64.js';
 import { MAX_TIMESTAMP_AT, NO_TIMESTAMP } from '../segment/batch-fields.js';
 

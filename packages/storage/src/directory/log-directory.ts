@@ -572,11 +572,6 @@ export class LogDirectory {
     }
   }
 
-  /** @deprecated Use `abandon`. */
-  letGo(): void {
-    this.abandon();
-  }
-
   /** Unlocks the directory after a start that failed for another reason. Restores the clean-shutdown marker if no log was loaded. */
   abandon(): void {
     this.space.close();

@@ -1,6 +1,6 @@
 /** All logs of a node, in all its log directories: loads, creates and deletes them, and runs their periodic work. */
 import type { Timer } from '@millrace/platform';
-import { WarningLimit } from '@millrace/platform/internal/warnings';
+import { WarningLimit } from '@millrace/platform/warnings';
 import { ownOffsets } from '../log/log-offsets.js';
 import { SEGMENTS_PER_STEP } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';
@@ -64,8 +64,6 @@ export interface NewLog {
   config: LogConfig;
   /** The directory to use if it is online; by default the one with the fewest logs. */
   directory?: LogDirectory;
-  /** @deprecated Use `directory`. */
-  directoryId?: string;
   /** The paths of directories to use only if there is no other one (cordoned.log.dirs). */
   avoid?: ReadonlySet<string>;
 }
@@ -253,12 +251,7 @@ export class LogManager {
    * Creates the log of a new partition. Logs of an earlier topic with this name are set aside as strays.
    * Throws a `StorageError` if the partition exists, if no log directory is online, or if the disk is full (`isDiskFull`).
    */
-  create({ topic, partition, topicId, config, directory, directoryId, avoid = new Set() }: NewLog): Log {
-    if (directoryId !== undefined) {
-      directory = this.directories.find((one) => one.directoryId === directoryId && one.error === null);
-      if (directory === undefined)
-        throw new StorageError('io', this.directories[0]?.path ?? '', `no log directory with the ID ${directoryId} is online`);
-    }
+  create({ topic, partition, topicId, config, directory, avoid = new Set() }: NewLog): Log {
     const name = logDirectoryName(topic, partition);
     for (let other = this.#logs.get(name); other !== undefined; other = this.#logs.get(name)) {
       if (other.topicId === topicId) throw new StorageError('inconsistent', other.directory, 'the partition already exists');

@@ -1,5 +1,5 @@
 // Generated from definitions/aborted-txn.api; change that and run `npm run generate`.
-import { type Decoded, messageCodec, type MessageCodec, locate, type Reader, type Writer } from '@millrace/protocol';
+import { type Decoded, messageCodec, type MessageCodec, locate, type Reader, type Writer } from '@millrace/protocol/internal';
 
 /** AbortedTxn, versions 0. */
 export interface AbortedTxn {

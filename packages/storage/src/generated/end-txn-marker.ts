@@ -1,5 +1,5 @@
 // Generated from definitions/end-txn-marker.api; change that and run `npm run generate`.
-import { type Decoded, messageCodec, type MessageCodec, locate, type Reader, type Writer } from '@millrace/protocol';
+import { type Decoded, messageCodec, type MessageCodec, locate, type Reader, type Writer } from '@millrace/protocol/internal';
 
 /** EndTxnMarker, versions 0. */
 export interface EndTxnMarker {

@@ -1,5 +1,5 @@
 // Generated from definitions/producer-snapshot.api; change that and run `npm run generate`.
-import { type Decoded, messageCodec, type MessageCodec, locate, unexpectedNull, type Reader, type Writer } from '@millrace/protocol';
+import { type Decoded, messageCodec, type MessageCodec, locate, unexpectedNull, type Reader, type Writer } from '@millrace/protocol/internal';
 
 /** ProducerSnapshot, versions 1. */
 export interface ProducerSnapshot {

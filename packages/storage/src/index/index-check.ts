@@ -2,7 +2,7 @@
  * Compares the indexes of a segment with its batches, which have checksums. It checks what readers rely on and not the exact entries, because
  * those depend on who wrote the index, and on what compaction has removed since.
  */
-import { isControlBatch, isTransactional, readInt32, readInt64 } from '@millrace/protocol';
+import { isControlBatch, isTransactional, readInt32, readInt64 } from '@millrace/protocol/internal';
 import type { Log } from '../log/log.js';
 import { readEndTransactionMarker } from '../producer-state/end-transaction-marker.js';
 import { producerKey, producerKeyAt, type ProducerState, transactionsOnly } from '../producer-state/producer-state.js';

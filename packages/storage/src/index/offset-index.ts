@@ -2,7 +2,7 @@
  * The sparse index from offsets to positions. An entry has 8 bytes: the last offset of a batch relative to the segment's base offset
  * (int32), and the position of the batch (int32). There is one entry per `index.interval.bytes` of the log.
  */
-import { readInt32 } from '@millrace/protocol';
+import { readInt32 } from '@millrace/protocol/internal';
 import { writeInt32 } from '../raw-int64.js';
 import type { File, Files } from '@millrace/platform';
 import { IndexFile } from './index-file.js';

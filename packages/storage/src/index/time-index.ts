@@ -2,7 +2,7 @@
  * The sparse index from timestamps to offsets. An entry has 12 bytes: the largest timestamp so far (int64), and the last offset of the
  * batch that has it, relative to the segment's base offset (int32).
  */
-import { readInt32, readInt64 } from '@millrace/protocol';
+import { readInt32, readInt64 } from '@millrace/protocol/internal';
 import { type RawInt64, compareInt64, readRawInt64, writeInt32, writeRawInt64 } from '../raw-int64.js';
 import type { File, Files } from '@millrace/platform';
 import { IndexFile } from './index-file.js';

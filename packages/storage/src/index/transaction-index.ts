@@ -3,7 +3,7 @@
  * firstOffset int64, lastOffset int64, lastStableOffset int64. Without an entry there is no file.
  * The file is read once, when the log is opened and the summary of the segment can confirm it.
  */
-import { readInt16, readInt64 } from '@millrace/protocol';
+import { readInt16, readInt64 } from '@millrace/protocol/internal';
 import { type RawInt64, readRawInt64, writeInt16, writeInt64, writeRawInt64 } from '../raw-int64.js';
 import type { File, Files } from '@millrace/platform';
 import { StorageError } from '../storage-error.js';

@@ -19,7 +19,7 @@ import {
   validateBatch,
   validateProduceRecords,
   ZSTD,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { batchWorkerScript } from '../batch-worker-script.js';
 import { refused, type AppendOptions, type AppendResult } from './append-result.js';
 import { type LogConfig, MAX_STORED_RECORD_BYTES } from './log-config.js';

@@ -9,7 +9,7 @@ import {
   ProtocolError,
   setBaseOffset,
   setPartitionLeaderEpoch,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { METADATA_TOPIC } from '../directory/directory-names.js';
 import { topicsWithReserve } from '../directory/disk-space.js';
 import { numberOfRaw } from '../raw-int64.js';

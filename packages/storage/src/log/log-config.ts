@@ -38,8 +38,6 @@ export interface LogConfig {
   compressionLevel: number | null;
   /** Fewest in-sync replicas with which acks=all is accepted. */
   minInSyncReplicas: number;
-  /** @deprecated It has no effect, because Node.js cannot reserve the blocks of a file. */
-  preallocate?: boolean;
   minCompactionLagMs: number;
   maxCompactionLagMs: number;
   minCleanableDirtyRatio: number;

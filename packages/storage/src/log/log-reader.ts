@@ -1,5 +1,5 @@
 /** Finds the bytes of a fetch: from an offset to a range of a segment file. */
-import { BATCH_HEADER_BYTES, ErrorCode, ProtocolError } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, ErrorCode, ProtocolError } from '@millrace/protocol/internal';
 import type { AbortedTransaction } from '../index/transaction-index.js';
 import { numberOfRaw } from '../raw-int64.js';
 import { firstOffsetOf, lastOffsetOf } from '../segment/batch-fields.js';

@@ -1,5 +1,5 @@
 /** Deletes segments by age, by size of the log, or because they are before its start. Oldest first, never beyond the high watermark. */
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import type { LogSegment } from '../segment/log-segment.js';
 import { isDiskFull } from '../storage-error.js';
 import { ownOffsets } from './log-offsets.js';

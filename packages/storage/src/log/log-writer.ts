@@ -81,9 +81,6 @@ export class LogWriter {
     this.#plan();
   }
 
-  /** @deprecated It has no effect: batches are written at the end of the turn. */
-  yieldTurn(): void {}
-
   #plan(): void {
     if (this.#isPlanned) return;
     this.#isPlanned = true;

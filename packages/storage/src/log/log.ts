@@ -2,7 +2,7 @@
  * The log of one partition. An append assigns offsets at once, and the bytes are written and synced later. So the log has three ends:
  * `logEndOffset` (appended) ≥ `writtenOffset` (in the file) ≥ `flushedOffset` (synced).
  */
-import { ensureCodec, ErrorCode, ZSTD } from '@millrace/protocol';
+import { ensureCodec, ErrorCode, ZSTD } from '@millrace/protocol/internal';
 import type { Files, Steps } from '@millrace/platform';
 import type { DiskSpace } from '../directory/disk-space.js';
 import { activeProducersOf, type ActiveProducer } from '../producer-state/active-producers.js';

@@ -9,7 +9,7 @@ import {
   decompressBatch,
   ProtocolError,
   updateCrc,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { writeInt32 } from '../raw-int64.js';
 import { type LogConfig, MAX_STORED_RECORD_BYTES } from './log-config.js';
 

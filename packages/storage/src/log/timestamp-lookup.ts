@@ -5,7 +5,7 @@
  */
 import { MAX_STORED_RECORD_BYTES } from './log-config.js';
 import { callTask, type Steps, type Task } from '@millrace/platform';
-import { batchPartitionLeaderEpoch, ProtocolError, RecordReader } from '@millrace/protocol';
+import { batchPartitionLeaderEpoch, ProtocolError, RecordReader } from '@millrace/protocol/internal';
 import { batchWorkerScript } from '../batch-worker-script.js';
 import { compareInt64, numberOfRaw, type RawInt64 } from '../raw-int64.js';
 import { firstOffsetOf, isLegacy, lastOffsetOf, maxTimestampOf } from '../segment/batch-fields.js';

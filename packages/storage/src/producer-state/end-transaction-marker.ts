@@ -1,5 +1,5 @@
 /** Reads the marker in a control batch: a commit or an abort. */
-import { BATCH_HEADER_BYTES, batchSizeInBytes, readInt16, readInt32 } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, batchSizeInBytes, readInt16, readInt32 } from '@millrace/protocol/internal';
 
 export interface EndTransactionMarker {
   aborts: boolean;

@@ -1,5 +1,5 @@
 /** Checks whether a batch of an idempotent or transactional producer may be appended (KIP-98, KIP-360). */
-import { ErrorCode, batchBaseSequence, batchProducerEpoch, isControlBatch, isTransactional } from '@millrace/protocol';
+import { ErrorCode, batchBaseSequence, batchProducerEpoch, isControlBatch, isTransactional } from '@millrace/protocol/internal';
 import { NO_PRODUCER_EPOCH } from '../segment/batch-fields.js';
 import { readEndTransactionMarker } from './end-transaction-marker.js';
 import { COORDINATOR_EPOCH, EPOCH, type ProducerTable, TRANSACTION_OFFSET } from './producer-table.js';

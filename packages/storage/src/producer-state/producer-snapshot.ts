@@ -11,7 +11,7 @@
  *
  * Producers are written in the order in which they would be evicted. Other writers use any order.
  */
-import { crc32c, readInt16, readInt32, readInt64 } from '@millrace/protocol';
+import { crc32c, readInt16, readInt32, readInt64 } from '@millrace/protocol/internal';
 import { readRawInt64, writeInt16, writeInt32, writeInt64 } from '../raw-int64.js';
 import { NO_SEQUENCE } from '../segment/batch-fields.js';
 import { StorageError } from '../storage-error.js';

@@ -11,7 +11,7 @@ import {
   isControlBatch,
   isTransactional,
   readInt32,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { type RawInt64, numberOfRaw } from '../raw-int64.js';
 import { hasProducerId, PRODUCER_ID_AT } from '../segment/batch-fields.js';
 import { StorageError } from '../storage-error.js';

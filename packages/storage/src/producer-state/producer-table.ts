@@ -4,7 +4,7 @@
  *     epoch · coordinatorEpoch · lastTimestamp (2) · first offset of the open transaction (2) · number of batches
  *     · then for each batch, oldest first: lastSequence · lastOffset (2) · offsetDelta · timestamp (2)
  */
-import { batchLastOffset, batchLastOffsetDelta, batchLastSequence, readInt32 } from '@millrace/protocol';
+import { batchLastOffset, batchLastOffsetDelta, batchLastSequence, readInt32 } from '@millrace/protocol/internal';
 import type { RawInt64 } from '../raw-int64.js';
 import { MAX_TIMESTAMP_AT, NO_PRODUCER_EPOCH, NO_SEQUENCE, sequenceBefore } from '../segment/batch-fields.js';
 import { type ProducerEntry, RETAINED_BATCHES, type RetainedBatch } from './producer-entry.js';

@@ -1,5 +1,5 @@
 /** Reads a segment batch by batch, checks each one, and rebuilds indexes, leader epochs and producer state in memory. */
-import { batchLastOffsetDelta, batchSizeInBytes } from '@millrace/protocol';
+import { batchLastOffsetDelta, batchSizeInBytes } from '@millrace/protocol/internal';
 import type { LeaderEpochs } from '../log/leader-epochs.js';
 import type { ProducerState } from '../producer-state/producer-state.js';
 import { firstOffsetOf, hasProducerId, lastOffsetOf, leaderEpochOf, showsCompaction } from '../segment/batch-fields.js';

@@ -1,6 +1,6 @@
 /** Reads the leader epochs and the end of a log, which decide how much of it must be scanned. It changes no file. */
 import type { Files } from '@millrace/platform';
-import { batchMagic, batchSizeInBytes } from '@millrace/protocol';
+import { batchMagic, batchSizeInBytes } from '@millrace/protocol/internal';
 import { METADATA_TOPIC } from '../directory/directory-names.js';
 import { checksumNameOf, LEADER_EPOCH_FILE, LeaderEpochs } from '../log/leader-epochs.js';
 import { SnapshotFiles } from '../producer-state/snapshot-files.js';

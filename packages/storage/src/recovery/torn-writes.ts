@@ -10,7 +10,7 @@ import {
   batchMagic,
   batchRecordCount,
   batchSizeInBytes,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { writeInt32 } from '../raw-int64.js';
 import { MAGIC_END_BYTES } from '../segment/batch-fields.js';
 import { headerAt } from '../segment/checked-batches.js';

@@ -1,6 +1,6 @@
 /** Reads all logs at a limited pace and verifies their batches and indexes, so that damage is found while other replicas are still intact. */
 import type { Timer } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import type { LogEnvironment } from '../log/log-config.js';
 import { READ_ERRORS_METRIC } from '../log/log-damage.js';
 import type { Log } from '../log/log.js';

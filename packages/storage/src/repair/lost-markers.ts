@@ -13,7 +13,7 @@ import {
   batchSizeInBytes,
   isControlBatch,
   isTransactional,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { abortedTransactions } from '../log/log-reader.js';
 import type { Claim } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';

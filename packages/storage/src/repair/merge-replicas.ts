@@ -2,7 +2,7 @@
  * Merges a compacted log with a replica that was compacted otherwise and cannot supply every batch. What either side has removed is outdated
  * and may go. But a value that only one side could supply needs the later tombstones and markers of that side.
  */
-import { batchRecordCount, isControlBatch, RecordReader } from '@millrace/protocol';
+import { batchRecordCount, isControlBatch, RecordReader } from '@millrace/protocol/internal';
 import { MAX_STORED_RECORD_BYTES } from '../log/log-config.js';
 import type { Log } from '../log/log.js';
 import { isLegacy, lastOffsetOf } from '../segment/batch-fields.js';

@@ -1,5 +1,5 @@
 /** Reads the batches of another replica for a repair. It may be damaged too, behind, or on a history that this log does not share. */
-import { batchDamage, nextBatchSize, ProtocolError } from '@millrace/protocol';
+import { batchDamage, nextBatchSize, ProtocolError } from '@millrace/protocol/internal';
 import type { Claim } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';
 import { firstOffsetOf, lastOffsetOf, leaderEpochOf } from '../segment/batch-fields.js';

@@ -2,7 +2,7 @@
  * Replaces ranges of a log with other batches, while it serves reads and appends. All other records stay, so a repair never depends on another
  * replica for a record that this one has intact. After a crash, the log has all of the patches or none.
  */
-import { isTransactional } from '@millrace/protocol';
+import { isTransactional } from '@millrace/protocol/internal';
 import { Replacement, replaceSegments } from '../cleaner/replace-segments.js';
 import { topicsWithReserve } from '../directory/disk-space.js';
 import type { AbortedTransaction } from '../index/transaction-index.js';

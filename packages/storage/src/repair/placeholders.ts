@@ -1,5 +1,5 @@
 /** The batches that stand for skipped offsets. They have no records, so consumers and followers move past them as after compaction. */
-import { buildEndTransactionMarker, RecordBatchBuilder, updateCrc } from '@millrace/protocol';
+import { buildEndTransactionMarker, RecordBatchBuilder, updateCrc } from '@millrace/protocol/internal';
 import { emptyBatch } from '../cleaner/rewrite-batch.js';
 import type { Log } from '../log/log.js';
 import { writeInt32, writeInt64 } from '../raw-int64.js';

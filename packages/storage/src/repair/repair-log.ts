@@ -3,7 +3,7 @@
  * whose tombstone this log has purged, or lack a tombstone whose value this log still has. Unless that replica has the very batches that were
  * damaged, the whole compacted part is taken from it.
  */
-import { BATCH_HEADER_BYTES, batchDamage, batchRecordCount, batchSizeInBytes, setPartitionLeaderEpoch } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, batchDamage, batchRecordCount, batchSizeInBytes, setPartitionLeaderEpoch } from '@millrace/protocol/internal';
 import { type Claim, JobAborted } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';
 import { firstOffsetOf, isLegacy, lastOffsetOf, maxTimestampOf, showsCompaction } from '../segment/batch-fields.js';

@@ -10,7 +10,7 @@ import {
   batchPartitionLeaderEpoch,
   batchRecordCount,
   legacyMessageTimestamp,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { readRawInt64, type RawInt64 } from '../raw-int64.js';
 
 /** From `baseOffset` to `magic`. */

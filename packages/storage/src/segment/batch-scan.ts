@@ -3,7 +3,7 @@
  * the batch is in `buffer` at `at`. An invalid or incomplete batch ends the scan: then `damage` has the reason, and `position` the place.
  * Damage that the segment knows already is skipped.
  */
-import { BATCH_HEADER_BYTES, batchMagic, batchSizeInBytes, ProtocolError } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, batchMagic, batchSizeInBytes, ProtocolError } from '@millrace/protocol/internal';
 import { MAGIC_END_BYTES, SMALLEST_BATCH_BYTES } from './batch-fields.js';
 import { LOG_SUFFIX } from './file-names.js';
 import type { DamagedBytes, LogSegment } from './log-segment.js';

@@ -2,7 +2,7 @@
  * Reads the batches of a segment, verifies each one, and continues behind damage. The CRC covers neither the base offset nor the leader epoch,
  * so these are compared with the adjacent batches.
  */
-import { BATCH_HEADER_BYTES, batchDamage, batchMagic, batchSizeInBytes } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, batchDamage, batchMagic, batchSizeInBytes } from '@millrace/protocol/internal';
 import { firstOffsetOf, lastOffsetOf, leaderEpochOf, MAGIC_END_BYTES, NO_LEADER_EPOCH } from './batch-fields.js';
 import { BatchScan } from './batch-scan.js';
 import type { DamagedBytes, LogSegment } from './log-segment.js';

@@ -2,7 +2,7 @@
  * One segment of a log: its file, its indexes, and appended bytes that are not written yet. `size` includes those bytes, `writtenSize`
  * does not.
  */
-import { batchSizeInBytes, crc32c } from '@millrace/protocol';
+import { batchSizeInBytes, crc32c } from '@millrace/protocol/internal';
 import type { Files } from '@millrace/platform';
 import { OffsetIndex, OFFSET_ENTRY_BYTES } from '../index/offset-index.js';
 import { TimeIndex, TIME_ENTRY_BYTES } from '../index/time-index.js';

@@ -1,5 +1,5 @@
 /** What all aggregations of streams have in common: their nodes, stores and repartition topics. */
-import { valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/options';
 import type { Serde } from '@millrace/serialization';
 import {
   type EmitStrategy,

@@ -1,4 +1,4 @@
-import { checkOptionNames } from '@millrace/config/internal/options';
+import { checkOptionNames } from '@millrace/config/options';
 import { checkFunction } from '../arguments.js';
 import { synchronous } from '../promises.js';
 import { addProcessor, passOn } from './flow.js';

@@ -3,7 +3,7 @@
  * input topic, so its subject serves instead.
  */
 import type { Serde } from '@millrace/serialization';
-import type { InputSerializer } from '@millrace/serialization/internal';
+import type { InputSerializer } from '@millrace/serialization';
 import { standingFor } from '../serdes.js';
 
 const SUBJECT_NOT_FOUND = 40401;

@@ -1,5 +1,5 @@
 /** A stream that is grouped by its key, and its windows. */
-import { valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/options';
 import type { EmitStrategy } from '../operators/aggregate.js';
 import type { NoPromise } from '../promises.js';
 import { type FixedWindows, SessionWindows, UnlimitedWindows, type Windowed } from '../windows.js';

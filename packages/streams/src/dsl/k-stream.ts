@@ -1,6 +1,6 @@
 /** A stream of records. Each operator returns a new stream or table, and adds a node to the topology. */
-import { valueText } from '@millrace/config/internal/options';
-import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { valueText } from '@millrace/config/options';
+import { isPromise } from '@millrace/platform/value-kinds';
 import type { Serde } from '@millrace/serialization';
 import { checkedList, checkedPair } from '../arguments.js';
 import { joinBuffer } from '../operators/join-buffer.js';

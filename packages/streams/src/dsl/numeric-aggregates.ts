@@ -1,5 +1,5 @@
 /** Sum, minimum, maximum and mean of a grouped stream, with or without windows. */
-import { valueText } from '@millrace/config/internal/options';
+import { valueText } from '@millrace/config/options';
 import { json } from '@millrace/serialization';
 import { immediate } from '../promises.js';
 import type { Aggregator, MakeParts } from './aggregator.js';

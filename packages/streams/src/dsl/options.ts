@@ -1,5 +1,5 @@
 /** The options of the operators. All are optional. */
-import { checkOptionNames } from '@millrace/config/internal/options';
+import { checkOptionNames } from '@millrace/config/options';
 import type { Serde } from '@millrace/serialization';
 import { timestampedKeyValueStore } from '../state/key-value-store.js';
 import type { StoreBuilder, StoreOptions } from '../state/state-store.js';

@@ -1,6 +1,6 @@
 /** Builds a topology from streams and tables. */
-import { valueText } from '@millrace/config/internal/options';
-import { isRegExp } from '@millrace/platform/internal/value-kinds';
+import { valueText } from '@millrace/config/options';
+import { isRegExp } from '@millrace/platform/value-kinds';
 import { storeView, TableSource } from '../operators/table.js';
 import type { ProcessorSupplier } from '../processor.js';
 import type { StoreBuilder } from '../state/state-store.js';

@@ -2,7 +2,7 @@
  * The nodes that the calls of the DSL have added. Their names, numbers and order are those of Kafka Streams: changelogs and repartition
  * topics have these names, so that a program finds its state again, also the state that a Java program has written.
  */
-import { checkOptionNames } from '@millrace/config/internal/options';
+import { checkOptionNames } from '@millrace/config/options';
 import type { Serde } from '@millrace/serialization';
 import { checkChoice } from '../arguments.js';
 import { StreamsError, TopologyError } from '../streams-error.js';

@@ -1,5 +1,5 @@
 /** The operators that call one function for each record. It may return a promise. */
-import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { isPromise } from '@millrace/platform/value-kinds';
 import { checkFunction } from '../arguments.js';
 import type { ProcessorContext, ProcessorSupplier, StreamRecord } from '../processor.js';
 import { Continuation, isDeclaredAsync, type CallOptions, type MaybePromise } from '../promises.js';

@@ -1,5 +1,5 @@
 /** Joins two streams: records with the same key whose times are close enough. Both sides keep their records in a window store. */
-import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { isPromise } from '@millrace/platform/value-kinds';
 import type { Serde } from '@millrace/serialization';
 import type { Processor, ProcessorSupplier, StreamRecord } from '../processor.js';
 import { concat, ints, longs, now, serdeOf, viewOf, wrapping, writeNow } from '../serdes.js';

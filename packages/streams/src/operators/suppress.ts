@@ -1,5 +1,5 @@
 /** Holds back the changes of a table: until their window closes, or for some time. Only the last change of a key is passed on. */
-import { checkOptionNames, valueText } from '@millrace/config/internal/options';
+import { checkOptionNames, valueText } from '@millrace/config/options';
 import type { RecordHeader } from '@millrace/protocol';
 import type { Serde } from '@millrace/serialization';
 import { checkChoice } from '../arguments.js';

@@ -1,8 +1,8 @@
 /** The active and standby tasks of a worker, and which partitions go to which of them. */
 import type { Consumer, ConsumerRecords, TopicPartition } from '@millrace/consumer';
 import { partitionKey } from '@millrace/network-client';
-import { warn } from '@millrace/platform/internal/warnings';
-import { partitionForKey } from '@millrace/protocol';
+import { warn } from '@millrace/platform/warnings';
+import { partitionForKey } from '@millrace/protocol/internal';
 import type { StateStore } from '../state/state-store.js';
 import { topicName } from '../task/stream-task.js';
 import type { SourceNode, Subtopology } from '../topology/topology.js';

@@ -1,7 +1,8 @@
 /** The options of the clients of an application. What the user sets under `consumer` and `producer` is obeyed or refused. */
-import { checkedNumber, valueText } from '@millrace/config/internal/options';
+import { checkedNumber, valueText } from '@millrace/config/options';
 import type { AutoOffsetReset, ConsumerOptions } from '@millrace/consumer';
-import { producerOptionTable, type ProducerOptions } from '@millrace/producer';
+import type { ProducerOptions } from '@millrace/producer';
+import { producerOptionTable } from '@millrace/producer/internal';
 import type { StreamsOptions } from './streams-options.js';
 
 /** Others wait for an open transaction after a crash, so this is shorter than the producer's default. */

@@ -1,5 +1,5 @@
 /** Brokers delete the changelog of windows by the time of its records, so the state of an old backlog can expire as soon as it is written. */
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 import type { RecordCollector } from '../task/stream-task.js';
 import { changelogTopics } from './internal-topics.js';
 import type { WorkerOptions } from './worker-options.js';

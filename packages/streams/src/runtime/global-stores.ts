@@ -1,7 +1,7 @@
 /** Keeps the stores of global tables up to date. Every instance reads their topics as a whole. */
 import type { Admin } from '@millrace/admin';
 import { Consumer, type ConsumerOptions } from '@millrace/consumer';
-import { TimeSlice } from '@millrace/network-client/internal';
+import { TimeSlice } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';

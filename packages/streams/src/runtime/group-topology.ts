@@ -2,7 +2,7 @@
  * A topology as a streams group knows it (KIP-1071): only its topics. The coordinator refuses a member whose topology differs from that of
  * the group, so everything is in the order in which Java sends it.
  */
-import { javaHash } from '@millrace/protocol';
+import { javaHash } from '@millrace/protocol/internal';
 import type { StreamsGroupHeartbeatRequest } from '@millrace/protocol/messages/streams-group-heartbeat';
 import { topicName } from '../task/stream-task.js';
 import type { Subtopology, Topology } from '../topology/topology.js';

@@ -2,7 +2,7 @@
 import type { Admin, NewTopic } from '@millrace/admin';
 import { ErrorCode } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 import type { StoreBuilder } from '../state/state-store.js';
 import { StreamsError, TopologyError } from '../streams-error.js';
 import { changelogName, topicName } from '../task/stream-task.js';

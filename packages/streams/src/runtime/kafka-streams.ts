@@ -1,12 +1,12 @@
 /** Runs a topology on a cluster. Several instances with the same `applicationId` share the work. */
 import { Admin } from '@millrace/admin';
-import { checkedNumber, checkOptionNames } from '@millrace/config/internal/options';
+import { checkedNumber, checkOptionNames } from '@millrace/config/options';
 import { clientSettings, ErrorCode, isRetriableFailure, KafkaError, type ClientOptions } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { logFailure } from '@millrace/platform/log-failure';
+import { sleep } from '@millrace/platform/waiting';
 import { TransactionError } from '@millrace/producer';
-import { partitionForKey } from '@millrace/protocol';
+import { partitionForKey } from '@millrace/protocol/internal';
 import { writeNow } from '../serdes.js';
 import { deleteState, StateDirectory } from '../state/disk-state.js';
 import type { ReadOnlyKeyValueStore } from '../state/key-value-store.js';

@@ -1,5 +1,5 @@
 /** Finds keys in the partitions of a store that this instance has, and says so if it cannot know that a key is missing. */
-import { partitionForKey } from '@millrace/protocol';
+import { partitionForKey } from '@millrace/protocol/internal';
 import type { ReadOnlyKeyValueStore } from '../state/key-value-store.js';
 import type { StateStore, StoreBuilder } from '../state/state-store.js';
 import { StreamsError } from '../streams-error.js';

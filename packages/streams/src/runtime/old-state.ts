@@ -1,5 +1,5 @@
 /** Frees the disk at startup, and sets damaged files aside. A rollback can need any store, so only what a changelog can restore is deleted. */
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 import type { StateDirectory } from '../state/disk-state.js';
 import type { StoredStore } from '../state/stored-stores.js';
 import { changelogTopics } from './internal-topics.js';

@@ -3,7 +3,7 @@
  * schemas are loaded before the tasks run. So are those inside of sources, which keeps a prepared test driver synchronous.
  */
 import type { Serde } from '@millrace/serialization';
-import type { InputDeserializer, InputSerializer } from '@millrace/serialization/internal';
+import type { InputDeserializer, InputSerializer } from '@millrace/serialization';
 import { isPassing } from '../failures/failed-record.js';
 import { innerUses, originalOf, type SerdeUse } from '../serdes.js';
 import { changelogName, topicName } from '../task/stream-task.js';

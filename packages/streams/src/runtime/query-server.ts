@@ -3,7 +3,7 @@ import { createHash, timingSafeEqual } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { httpClient, serveHttp, type HttpServer } from '@millrace/platform';
 import { json, SerdeError } from '@millrace/serialization';
-import { jsonProblem } from '@millrace/serialization/internal';
+import { jsonProblem } from '@millrace/serialization';
 import { writeJson } from '@millrace/text';
 import { keyOfText, writeNow } from '../serdes.js';
 import type { StoreBuilder } from '../state/state-store.js';

@@ -1,9 +1,9 @@
 /** Decides about records that cannot be read, processed or written, and keeps the skipped ones in the dead-letter topic. */
 import { ErrorCode } from '@millrace/consumer';
 import type { LogFields, Platform } from '@millrace/platform';
-import { backoffMs, sleep } from '@millrace/platform/internal/waiting';
-import { WarningLimit } from '@millrace/platform/internal/warnings';
-import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millrace/protocol';
+import { backoffMs, sleep } from '@millrace/platform/waiting';
+import { WarningLimit } from '@millrace/platform/warnings';
+import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millrace/protocol/internal';
 import { immediate } from '../promises.js';
 import { ProgramError } from '../streams-error.js';
 import {

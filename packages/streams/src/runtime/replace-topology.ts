@@ -6,7 +6,7 @@
 import type { Admin, StreamsGroupDescription, StreamsSubtopologyDescription } from '@millrace/admin';
 import { clientSettings, ErrorCode, GroupMember, KafkaError, NetworkClient, type ClientOptions } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import type { GroupTopology } from './group-topology.js';
 import { differenceText } from './task-layout.js';
 

@@ -1,7 +1,7 @@
 /** Fills the state stores of a task from their changelogs, after what they have on disk. */
 import type { Admin } from '@millrace/admin';
 import { Consumer, type ConsumerOptions, type ConsumerRecord, type TopicPartition } from '@millrace/consumer';
-import type { TimeSlice } from '@millrace/network-client/internal';
+import type { TimeSlice } from '@millrace/network-client';
 import type { TaskState } from '../state/disk-state.js';
 import type { StateStore } from '../state/state-store.js';
 import type { SkipCheck } from './skipped-rows.js';

@@ -1,6 +1,6 @@
 /** A store holds what its inputs had before their committed offsets. If only one of the two is deleted, results are wrong without an error. */
 import { partitionKey } from '@millrace/network-client';
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 import { changelogName } from '../task/stream-task.js';
 import type { Topology, TopologyNode } from '../topology/topology.js';
 import { recordCounts, recordsLeft, type TopicCheck } from './topic-warnings.js';

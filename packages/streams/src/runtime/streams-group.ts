@@ -2,7 +2,7 @@
 import type { StreamsGroupMember, StreamsGroupTasks, TopicPartition } from '@millrace/consumer';
 import { ErrorCode, KafkaError } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { StreamsError, TasksLost } from '../streams-error.js';
 import type { Topology } from '../topology/topology.js';
 import { groupTopology } from './group-topology.js';

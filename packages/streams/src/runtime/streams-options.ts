@@ -1,9 +1,9 @@
 /** The options of an application. Names and defaults are Kafka's, in camelCase. */
-import { booleanOption, checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/internal/options';
+import { booleanOption, checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/options';
 import type { AutoOffsetReset, ConsumerOptions, TopicPartition } from '@millrace/consumer';
 import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
 import type { ProducerOptions } from '@millrace/producer';
-import { remoteAddressOf } from '@millrace/text/internal/address';
+import { remoteAddressOf } from '@millrace/text/address';
 import { DEFAULT_CACHE_MAX_BYTES } from '../state/record-cache.js';
 import type { FailedAttemptHandler, LateRecordHandler } from '../failures/failed-record.js';
 import { checkOffsetReset } from '../topology/topology.js';

@@ -5,7 +5,7 @@
 import { Admin } from '@millrace/admin';
 import { Consumer, ErrorCode, KafkaError, type ConsumerOptions, type TopicPartition } from '@millrace/consumer';
 import { partitionKey, type OffsetToCommit } from '@millrace/network-client';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
 import { TasksLost } from '../streams-error.js';

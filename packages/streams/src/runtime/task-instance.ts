@@ -2,9 +2,9 @@
 import type { Admin } from '@millrace/admin';
 import type { CommittedOffset, ConsumerOptions, TopicPartition } from '@millrace/consumer';
 import type { ClientOptions } from '@millrace/network-client';
-import { TimeSlice } from '@millrace/network-client/internal';
+import { TimeSlice } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 import type { StateDirectory, TaskState } from '../state/disk-state.js';
 import type { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';

@@ -2,7 +2,7 @@
 import type { Admin } from '@millrace/admin';
 import type { Consumer, TopicPartition } from '@millrace/consumer';
 import { isRetriableFailure, partitionKey, type OffsetToCommit } from '@millrace/network-client';
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 import { changelogName, topicName } from '../task/stream-task.js';
 import { encodeOffsetMetadata } from './offset-metadata.js';
 import type { TaskInstance } from './task-instance.js';

@@ -1,9 +1,9 @@
 /** Finds what the broker would reject while the input record can still be skipped. A rejection fails a whole batch, or a transaction. */
 import type { Admin } from '@millrace/admin';
-import { checkedNumber } from '@millrace/config/internal/options';
+import { checkedNumber } from '@millrace/config/options';
 import { ErrorCode, KafkaError } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { logFailure } from '@millrace/platform/internal/log-failure';
+import { logFailure } from '@millrace/platform/log-failure';
 import { changelogName, topicName, type OutputRecord } from '../task/stream-task.js';
 import type { Topology } from '../topology/topology.js';
 import { recordBytes } from './record-failures.js';

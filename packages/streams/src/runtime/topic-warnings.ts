@@ -2,7 +2,7 @@
 import type { Admin } from '@millrace/admin';
 import { ErrorCode, partitionKey, type TopicPartition } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
-import { warn } from '@millrace/platform/internal/warnings';
+import { warn } from '@millrace/platform/warnings';
 import { changelogName } from '../task/stream-task.js';
 import type { Topology } from '../topology/topology.js';
 import { sinkTopics, sourceTopics } from './internal-topics.js';

@@ -1,5 +1,5 @@
 /** Checks the options of a state store. */
-import { checkOptionNames, valueText } from '@millrace/config/internal/options';
+import { checkOptionNames, valueText } from '@millrace/config/options';
 import { checkChoice } from '../arguments.js';
 import type { StoreOptions } from './state-store.js';
 

@@ -5,9 +5,9 @@
  * Long work is done in several transactions, so that heartbeats go on. All of them are synchronous: an asynchronous one runs on a thread of
  * lmdb-js, which makes `process.exit()` hang or crash.
  */
-import { TimeSlice } from '@millrace/network-client/internal';
+import { TimeSlice } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 import type { Database, RootDatabase } from 'lmdb';
 import { StreamsError } from '../streams-error.js';
 import { DiskStore, FORMAT, noPosition, type Checkpoint, type Position } from './disk-store.js';

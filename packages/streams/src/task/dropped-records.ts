@@ -1,6 +1,6 @@
 /** Takes the records that a node cannot use, because they are incomplete or late, to their handler, the metric and the log. */
-import { isPromise } from '@millrace/platform/internal/value-kinds';
-import { warn } from '@millrace/platform/internal/warnings';
+import { isPromise } from '@millrace/platform/value-kinds';
+import { warn } from '@millrace/platform/warnings';
 import { errorOf, IncompleteRecordError, type LateRecord, type RecordPart } from '../failures/failed-record.js';
 import { isDeclaredAsync } from '../promises.js';
 import type { NodeRunner } from './node-runner.js';

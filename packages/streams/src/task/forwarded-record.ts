@@ -1,6 +1,6 @@
 /** Records that the processors of an application make themselves. */
-import { valueText } from '@millrace/config/internal/options';
-import { isDate } from '@millrace/platform/internal/value-kinds';
+import { valueText } from '@millrace/config/options';
+import { isDate } from '@millrace/platform/value-kinds';
 import { textOf } from '../failures/held-bytes.js';
 import type { RecordContext, StoredRecord, StreamRecord } from '../processor.js';
 

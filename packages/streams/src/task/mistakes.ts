@@ -1,4 +1,4 @@
-import { warn, type WarningCode } from '@millrace/platform/internal/warnings';
+import { warn, type WarningCode } from '@millrace/platform/warnings';
 import type { TaskOptions } from './task-options.js';
 
 export function warnOfMistake({ onMistake }: TaskOptions, processor: string, code: WarningCode, message: string, oncePer?: object): void {

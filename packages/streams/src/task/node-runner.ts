@@ -1,6 +1,6 @@
 /** Takes records through the nodes of a task, depth first. A node that cannot run at once, or that returns a promise, leaves a pending call. */
-import { isPromise } from '@millrace/platform/internal/value-kinds';
-import { hasWarned } from '@millrace/platform/internal/warnings';
+import { isPromise } from '@millrace/platform/value-kinds';
+import { hasWarned } from '@millrace/platform/warnings';
 import { IncompleteRecordError } from '../failures/failed-record.js';
 import { FailureHandling, originOfInput } from '../failures/failure-handling.js';
 import { Rollback } from '../failures/rollback.js';

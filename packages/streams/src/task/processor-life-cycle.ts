@@ -1,5 +1,5 @@
 /** Closes the processors of a task, and finds those that a supplier has given to several tasks. */
-import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { isPromise } from '@millrace/platform/value-kinds';
 import { errorOf } from '../failures/failed-record.js';
 import { ProgramError } from '../streams-error.js';
 import { noRecord } from './frame.js';

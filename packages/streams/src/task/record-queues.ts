@@ -2,8 +2,8 @@
  * The records of a task's partitions that wait for processing. The one with the smallest timestamp comes first. A record is read with the
  * serdes of its source when it is the first of its partition, and one that cannot be read keeps its place, so that it fails in its turn.
  */
-import { valueText } from '@millrace/config/internal/options';
-import { isDate, isPromise } from '@millrace/platform/internal/value-kinds';
+import { valueText } from '@millrace/config/options';
+import { isDate, isPromise } from '@millrace/platform/value-kinds';
 import type { RecordHeader } from '@millrace/protocol';
 import { errorOf, IncompleteRecordError, serdeFailure, type Retry } from '../failures/failed-record.js';
 import { immediate } from '../promises.js';

@@ -1,8 +1,8 @@
 /** Turns the records of a sink into bytes, with their partition and the headers that their serializers add. */
-import { valueText } from '@millrace/config/internal/options';
-import { isPromise } from '@millrace/platform/internal/value-kinds';
+import { valueText } from '@millrace/config/options';
+import { isPromise } from '@millrace/platform/value-kinds';
 import type { RecordHeader } from '@millrace/protocol';
-import type { InputSerializer } from '@millrace/serialization/internal';
+import type { InputSerializer } from '@millrace/serialization';
 import { serdeFailure, type Retry } from '../failures/failed-record.js';
 import type { StreamRecord } from '../processor.js';
 import { immediate } from '../promises.js';

@@ -1,6 +1,6 @@
 /** What a task gets from its runtime, and what its processors get from it. */
 import type { Logger } from '@millrace/platform';
-import type { WarningCode } from '@millrace/platform/internal/warnings';
+import type { WarningCode } from '@millrace/platform/warnings';
 import type { RecordHeader } from '@millrace/protocol';
 import type { FailurePolicy, LateRecordHandler, RecordPart } from '../failures/failed-record.js';
 import type { Processor, ProcessorContext, RecordContext, StoredRecord, StreamRecord } from '../processor.js';

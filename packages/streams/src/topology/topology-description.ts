@@ -1,5 +1,5 @@
 /** The text of `topology.describe()`, in the order in which Java prints it. */
-import { javaHash } from '@millrace/protocol';
+import { javaHash } from '@millrace/protocol/internal';
 import { mermaidText } from './mermaid.js';
 import type { Subtopology, Topology, TopologyNode } from './topology.js';
 

@@ -2,9 +2,9 @@
  * The nodes of a program: sources that read topics, processors with their state stores, and sinks that write topics. `StreamsBuilder`
  * makes one from the DSL; with the Processor API, add the nodes here.
  */
-import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/internal/options';
+import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/options';
 import type { AutoOffsetReset } from '@millrace/consumer';
-import { isRegExp } from '@millrace/platform/internal/value-kinds';
+import { isRegExp } from '@millrace/platform/value-kinds';
 import type { Serde } from '@millrace/serialization';
 import { checkFunction } from '../arguments.js';
 import type { ProcessorSupplier, StreamRecord } from '../processor.js';

@@ -3,7 +3,7 @@
  * what that user may do with the cluster. So the responses show which permissions each API needs, and what it returns without them.
  */
 import type { SaslOptions } from '@millrace/network-client';
-import { AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_RESOURCE } from '@millrace/protocol';
+import { AclOperation, AclPatternType, AclPermission, AclResourceType, CLUSTER_RESOURCE } from '@millrace/protocol/internal';
 import type { Message, Peer } from '../peer.js';
 import { batch } from './batches.js';
 import { type Scenario, since } from './scenario.js';

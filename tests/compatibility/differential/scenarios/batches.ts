@@ -1,5 +1,5 @@
 /** Valid and invalid record batches, the same for both brokers. */
-import { BATCH_HEADER_BYTES, RecordBatchBuilder, updateCrc, type RecordBatchOptions } from '@millrace/protocol';
+import { BATCH_HEADER_BYTES, RecordBatchBuilder, updateCrc, type RecordBatchOptions } from '@millrace/protocol/internal';
 
 export const BASE_TIMESTAMP = 1_700_000_000_000;
 const text = new TextEncoder();

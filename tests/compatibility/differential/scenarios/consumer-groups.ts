@@ -1,6 +1,6 @@
 /** The consumer group protocol (KIP-848), with the records that it leaves in `__consumer_offsets`. */
 import { decodeCoordinatorRecord } from '@millrace/coordinator';
-import { partitionForGroup, RecordReader, Writer } from '@millrace/protocol';
+import { partitionForGroup, RecordReader, Writer } from '@millrace/protocol/internal';
 import { consumerProtocolAssignment } from '@millrace/protocol/messages/consumer-protocol-assignment';
 import { consumerProtocolSubscription } from '@millrace/protocol/messages/consumer-protocol-subscription';
 import type { Message, Peer } from '../peer.js';

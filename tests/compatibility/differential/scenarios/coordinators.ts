@@ -1,5 +1,5 @@
 /** Waits for the coordinators of groups. */
-import { partitionForGroup } from '@millrace/protocol';
+import { partitionForGroup } from '@millrace/protocol/internal';
 import type { Message, Peer } from '../peer.js';
 
 /** As in `apache-kafka.ts`. */

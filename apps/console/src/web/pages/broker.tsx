@@ -1,4 +1,4 @@
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { BrokerDetails, Overview, TopicReplicas } from '../../api.js';

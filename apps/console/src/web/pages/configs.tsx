@@ -1,5 +1,5 @@
 /** The settings of a topic or a broker: where each value comes from, what it means, and how to change it. */
-import { shortDurationMs } from '@millrace/text/internal/time-units';
+import { shortDurationMs } from '@millrace/text/time-units';
 import { useState } from 'react';
 import type { ConfigRequest, ConfigRow } from '../../api.js';
 import { alterConfig, alterTopic } from '../../commands.js';

@@ -1,5 +1,5 @@
 /** What can be done with several topics at once. */
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import type { TopicRow } from '../../api.js';

@@ -1,4 +1,4 @@
-import { DAY_MS } from '@millrace/text/internal/time-units';
+import { DAY_MS } from '@millrace/text/time-units';
 import { useMemo, useState } from 'react';
 import { Link, useLocation } from 'wouter';
 import type { ListedTopic, Retention, TopicRow } from '../../api.js';

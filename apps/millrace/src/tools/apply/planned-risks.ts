@@ -1,7 +1,7 @@
 /** Applies the rule of `millrace doctor` about the failure of one broker to a topic as the plan leaves it. */
 import type { Admin } from '@millrace/admin';
 import { describeMachines } from '@millrace/balancer';
-import { riskOfFactor, riskSentence, valueOf } from '@millrace/rules/internal';
+import { riskOfFactor, riskSentence, valueOf } from '@millrace/rules';
 
 export const MIN_IN_SYNC_REPLICAS = 'min.insync.replicas';
 

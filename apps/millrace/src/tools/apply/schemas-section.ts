@@ -1,15 +1,6 @@
 /** `schemas` of a cluster file: the subjects of a schema registry. */
-import {
-  allSchemaTypes,
-  type AnySchema,
-  checkCompatibility,
-  type CompatibilityLevel,
-  compatibilityLevel,
-  compatibilityLevels,
-  type SchemaReference,
-  type SchemaType,
-} from '@millrace/schema';
-import { referencesWithin } from '@millrace/schema/internal';
+import { type AnySchema, checkCompatibility, type CompatibilityLevel, type SchemaReference, type SchemaType } from '@millrace/schema';
+import { allSchemaTypes, compatibilityLevel, compatibilityLevels, referencesWithin } from '@millrace/schema/internal';
 import { parseRegistered } from '@millrace/serde/internal';
 import { RegistryError, type SchemaRegistryClient, type SubjectVersion } from '@millrace/serde/registry';
 import { inLayers, nested, readConcurrently } from '../schema/read-concurrently.js';

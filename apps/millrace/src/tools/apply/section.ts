@@ -1,7 +1,7 @@
 /** What the sections of a cluster file have in common: each reads its entries, compares them with the cluster, and exports them. */
 import type { Admin } from '@millrace/admin';
 import type { Lockouts } from '@millrace/doctor/lockouts';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import type { SchemaRegistryClient } from '@millrace/serde/registry';
 import type { ToolIo } from '../../cli/io.js';
 import { oneLine } from '../../cli/one-line.js';

@@ -1,7 +1,7 @@
 /** Checks that the saved records of compacted partitions give the table that the cluster had at the cut. */
 import { createHash } from 'node:crypto';
 import { partitionKey } from '@millrace/network-client';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import type { RecordView } from '@millrace/protocol';
 import { CHECKS_AT_ONCE, type CopiedRange, hasGrown, mayBeCleaned, tombstoneLifeMs } from './compaction.js';
 import { emptyPartition, type Manifest, type SavedPartition } from './manifest.js';

@@ -5,7 +5,7 @@
 import type { ConfigEntry } from '@millrace/admin';
 import { FetchedRecords } from '@millrace/consumer/internal';
 import type { NetworkClient, TopicPartition } from '@millrace/network-client';
-import { batchRecordCount, ErrorCode, errorMessage, KafkaError, RecordReader } from '@millrace/protocol';
+import { batchRecordCount, ErrorCode, errorMessage, KafkaError, RecordReader } from '@millrace/protocol/internal';
 import { fetchApi } from '@millrace/protocol/messages/fetch';
 import type { Range } from './read-ranges.js';
 import { offsetsAt, type Transfer } from './transfer.js';

@@ -3,7 +3,7 @@
  * moment, so this reads them until nothing has come in between.
  */
 import { partitionKey, type TopicPartition } from '@millrace/network-client';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import { topicPattern } from '../../cli/topic-filter.js';
 import type { Position } from './manifest.js';
 import { offsetsAt, type Transfer } from './transfer.js';

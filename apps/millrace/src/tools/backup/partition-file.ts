@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { dirname, join } from 'node:path';
 import type { ConsumerRecord } from '@millrace/consumer';
 import type { File, Files } from '@millrace/platform';
-import { BATCH_LOG_OVERHEAD, RecordBatchBuilder, RecordReader, type RecordView } from '@millrace/protocol';
+import { BATCH_LOG_OVERHEAD, RecordBatchBuilder, RecordReader, type RecordView } from '@millrace/protocol/internal';
 import type { ToolIo } from '../../cli/io.js';
 import { progressPace, shareText } from '../../cli/progress.js';
 import { ToolError } from '../../cli/tool.js';

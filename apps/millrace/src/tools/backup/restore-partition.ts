@@ -4,7 +4,7 @@
  */
 import type { ConsumerRecord } from '@millrace/consumer';
 import type { TopicPartition } from '@millrace/network-client';
-import { batchRecordCount, type RecordReader, type RecordView } from '@millrace/protocol';
+import { batchRecordCount, type RecordReader, type RecordView } from '@millrace/protocol/internal';
 import { ToolError } from '../../cli/tool.js';
 import { batchAt, readerOf, savedBatches, type PartitionFile } from './partition-file.js';
 import type { Content } from './record-writer.js';

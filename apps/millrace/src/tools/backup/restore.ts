@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import { partitionKey } from '@millrace/network-client';
 import { nodeFiles, type Platform } from '@millrace/platform';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { keyValues } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';

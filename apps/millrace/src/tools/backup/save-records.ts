@@ -1,5 +1,5 @@
 /** Appends the new records of partitions to their files. */
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { ToolError } from '../../cli/tool.js';
 import type { Manifest } from './manifest.js';
 import { PartitionWriter, type PartitionFile } from './partition-file.js';

@@ -4,7 +4,7 @@ import { adminTable, consumerTable } from '@millrace/config';
 import { Consumer } from '@millrace/consumer';
 import { NetworkClient, clientSettings as networkSettings, partitionKey, type TopicPartition } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { ensureCodec } from '@millrace/protocol';
+import { ensureCodec } from '@millrace/protocol/internal';
 import { clientOptions, clientSettings } from '../../cli/client-settings.js';
 import { clusterAddress, CONNECT_LIMIT_MS } from '../../cli/cluster.js';
 import { propertiesFile, type CommonOptions } from '../../cli/command.js';

@@ -5,7 +5,7 @@
  *     "Obj" 1 | map of metadata | marker | (number of records | number of bytes | compressed records | marker)…
  */
 import { crc32, inflateRawSync } from 'node:zlib';
-import { codecById, ensureCodec, ZSTD } from '@millrace/protocol';
+import { codecById, ensureCodec, ZSTD } from '@millrace/protocol/internal';
 import { parseSchema } from '@millrace/schema';
 import { AvroInput, avroReader, avroTypeOptions } from '@millrace/serde/internal';
 import { ToolError } from '../../cli/tool.js';

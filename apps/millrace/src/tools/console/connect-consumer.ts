@@ -1,6 +1,6 @@
 /** A consumer with the settings of Kafka's properties. */
 import { adminTable, consumerTable } from '@millrace/config';
-import type { ConsumerSettings } from '@millrace/config/internal';
+import type { ConsumerSettings } from '@millrace/config';
 import {
   Consumer,
   ShareConsumer,
@@ -9,9 +9,8 @@ import {
   type ConsumerOptions,
   type ConsumerRecord,
   type ShareConsumerOptions,
-  consumerOptionTable,
-  shareConsumerOptionTable,
 } from '@millrace/consumer';
+import { consumerOptionTable, shareConsumerOptionTable } from '@millrace/consumer/internal';
 import type { Platform } from '@millrace/platform';
 import { clientOptions, clientSettings } from '../../cli/client-settings.js';
 import { CONNECT_LIMIT_MS, type ClusterAddress } from '../../cli/cluster.js';

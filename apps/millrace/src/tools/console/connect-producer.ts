@@ -1,8 +1,9 @@
 /** A producer with the settings of Kafka's properties. */
 import { producerTable } from '@millrace/config';
-import type { ProducerSettings } from '@millrace/config/internal';
+import type { ProducerSettings } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
-import { Producer, type ProducerOptions, producerOptionTable } from '@millrace/producer';
+import { Producer, type ProducerOptions } from '@millrace/producer';
+import { producerOptionTable } from '@millrace/producer/internal';
 import { clientOptions, clientSettings, timerMs } from '../../cli/client-settings.js';
 import { ToolError } from '../../cli/tool.js';
 import type { ProducerPort } from './ports.js';

@@ -1,6 +1,6 @@
 /** Kafka's deserializers by class name. They turn stored bytes into text in UTF-8. */
 import type { DecodedText } from '@millrace/serde/internal';
-import { doubleText, floatText } from '@millrace/text/internal/java-numbers';
+import { doubleText, floatText } from '@millrace/text/java-numbers';
 import { ToolError } from '../../cli/tool.js';
 import type { ConsumedRecord } from './ports.js';
 

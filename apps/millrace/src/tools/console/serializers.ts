@@ -1,5 +1,5 @@
 /** The plain formats of `--key-format` and `--value-format`: the bytes for the text that deserializers.ts prints. */
-import { doubleOf } from '@millrace/text/internal/java-numbers';
+import { doubleOf } from '@millrace/text/java-numbers';
 import { ToolError } from '../../cli/tool.js';
 
 export const plainSerializers: Readonly<Record<string, (text: string) => Uint8Array>> = {

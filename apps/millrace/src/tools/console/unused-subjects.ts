@@ -1,6 +1,6 @@
 /** The warning of `produce` that it writes text into a topic with a schema. */
 import { httpClient, nodeTimers } from '@millrace/platform';
-import { withTimeout } from '@millrace/platform/internal/waiting';
+import { withTimeout } from '@millrace/platform/waiting';
 import { SchemaRegistryClient } from '@millrace/serde/registry';
 import type { ToolIo } from '../../cli/io.js';
 import type { ConsoleProducerOptions } from './console-producer-options.js';

@@ -1,6 +1,6 @@
 /** `kafka-consumer-groups`: list, describe, reset and delete groups. */
 import type { Admin } from '@millrace/admin';
-import { patternSizeProblem } from '@millrace/config/internal/patterns';
+import { patternSizeProblem } from '@millrace/config/patterns';
 import { withAdmin } from '../../cli/cluster.js';
 import type { ToolIo } from '../../cli/io.js';
 import { oneLine } from '../../cli/one-line.js';

@@ -1,5 +1,5 @@
 /** Times and durations on the command line. */
-import { shortDurationMs } from '@millrace/text/internal/time-units';
+import { shortDurationMs } from '@millrace/text/time-units';
 import { ToolError } from '../../cli/tool.js';
 
 /** Parses the value of a flag that takes a time, an age, or milliseconds since 1970. */

@@ -1,6 +1,6 @@
 /** `kafka-consumer-groups --describe [--offsets]`: committed offsets, log end offsets, lag, and the members that read. */
 import type { Admin, CommittedOffset, GroupDescription, MemberDescription, TopicPartition } from '@millrace/admin';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import type { ToolIo } from '../../cli/io.js';
 import { offsetsOrErrors } from '../../cli/log-offsets.js';
 import { cell, columnWidth, printHeading, printJson } from '../../cli/output.js';

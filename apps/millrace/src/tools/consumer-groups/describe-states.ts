@@ -1,6 +1,6 @@
 /** `kafka-consumer-groups --describe --state`. */
 import type { Admin, GroupDescription } from '@millrace/admin';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { describedConsumerGroups } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, printHeading, printJson } from '../../cli/output.js';

@@ -1,6 +1,6 @@
 /** `kafka-consumer-groups --reset-offsets`. */
 import type { Admin, TopicPartition } from '@millrace/admin';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { describedConsumerGroups } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../../cli/output.js';

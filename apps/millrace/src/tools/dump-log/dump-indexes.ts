@@ -1,5 +1,5 @@
 /** The lines of the files that accompany a segment. docs/log-format.md describes their entries. */
-import { crc32c, Reader, readInt16, readInt32, readInt64 } from '@millrace/protocol';
+import { crc32c, Reader, readInt16, readInt32, readInt64 } from '@millrace/protocol/internal';
 import type { Dump } from './dump-files.js';
 import { baseOffsetOf, batchesOf, lastOffsetOf, optionalLong, recordsOf } from './dump-segment.js';
 

@@ -35,7 +35,7 @@ import {
   timestampType,
   type ControlRecordName,
   type RecordView,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import { snapshotIdFromFileName } from '@millrace/raft';
 import { oneLine } from '../../cli/one-line.js';
 import { readMessage, storedJson } from '../stored-records.js';

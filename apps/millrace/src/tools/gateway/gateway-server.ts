@@ -9,8 +9,8 @@ import type { AddressInfo, Socket } from 'node:net';
 import { addressText, type BrokerAddress, type ClientOptions } from '@millrace/network-client';
 import { type Connection, GATEWAY_MESSAGE_BYTES, GATEWAY_PROTOCOL, type Timers, WRITE_HIGH_WATER_BYTES } from '@millrace/platform';
 import { type WebSocket, WebSocketServer } from 'ws';
-import { HttpShutdown } from '@millrace/platform/internal';
-import { WarningLimit } from '@millrace/platform/internal/warnings';
+import { HttpShutdown } from '@millrace/platform/node';
+import { WarningLimit } from '@millrace/platform/warnings';
 import { ClusterBrokers } from './cluster-brokers.js';
 
 export interface GatewayOptions {

@@ -2,7 +2,7 @@
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import type { Timer, Timers } from '@millrace/platform';
-import { backoffMs } from '@millrace/platform/internal/waiting';
+import { backoffMs } from '@millrace/platform/waiting';
 import { LOCAL_NODE, NODE_SERVES } from '../../cli/io.js';
 
 export interface NodeProcessOptions {

@@ -1,7 +1,7 @@
 /** `millrace start --nodes 3`: a cluster on this machine with a process for each node, until Ctrl-C. */
-import type { ClusterMember } from '@millrace/broker';
+import type { ClusterMember } from '@millrace/broker/internal';
 import { NetworkError, nodePlatform, type Platform } from '@millrace/platform';
-import { addressText } from '@millrace/text/internal/address';
+import { addressText } from '@millrace/text/address';
 import { keyValues } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
@@ -125,7 +125,8 @@ async function settingsOf(
   overrides: readonly string[],
   io: ToolIo,
 ) {
-  const { format, memberProperties } = await import('@millrace/broker');
+  const { format } = await import('@millrace/broker');
+  const { memberProperties } = await import('@millrace/broker/internal');
   const { loadBrokerConfig, problemText } = await import('@millrace/config');
   const nodes = members.map((member, index) => {
     const properties = { ...memberProperties(member, members), 'controller.quorum.bootstrap.servers': '' };

@@ -1,7 +1,7 @@
 /** Reads the metadata of a cluster from files. It changes nothing and takes no lock, so the node may run meanwhile. */
 import { decodeMetadataRecord, type MetadataImage, MetadataLoader } from '@millrace/metadata';
 import type { Files } from '@millrace/platform';
-import { batchPartitionLeaderEpoch, RecordReader } from '@millrace/protocol';
+import { batchPartitionLeaderEpoch, RecordReader } from '@millrace/protocol/internal';
 import { readSnapshot, snapshotIdFromFileName } from '@millrace/raft';
 import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';

@@ -1,7 +1,7 @@
 /** Copies records until the process is interrupted. Offsets are committed only after the target has acknowledged the records. */
 import { consumerTable, producerTable } from '@millrace/config';
 import { Consumer, type ConsumerRecord } from '@millrace/consumer';
-import { withAddressMap } from '@millrace/network-client/internal';
+import { withAddressMap } from '@millrace/network-client';
 import { nodePlatform, type Platform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';
 import { clientSettings } from '../../cli/client-settings.js';

@@ -1,5 +1,5 @@
 /** `kafka-consumer-perf-test`. The columns that begin with `fetch` leave out the time of rebalances. */
-import { wholeJavaPattern } from '@millrace/config/internal/patterns';
+import { wholeJavaPattern } from '@millrace/config/patterns';
 import type { ToolIo } from '../../cli/io.js';
 import { progressPace, shareText } from '../../cli/progress.js';
 import { ToolError } from '../../cli/tool.js';

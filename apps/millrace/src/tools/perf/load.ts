@@ -1,7 +1,7 @@
 /** What the tools that put load on a cluster share: their clients, Ctrl-C, the pace of sending, and the table of metrics. */
 import { Admin } from '@millrace/admin';
 import { adminTable, consumerTable, producerTable } from '@millrace/config';
-import type { ProducerSettings } from '@millrace/config/internal';
+import type { ProducerSettings } from '@millrace/config';
 import { Consumer, type RebalanceListener } from '@millrace/consumer';
 import type { Platform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';

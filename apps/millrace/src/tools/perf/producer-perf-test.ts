@@ -1,5 +1,5 @@
 /** `kafka-producer-perf-test`. The latency of a record is the time from sending it to the acknowledgement of its group. */
-import { translateJavaPattern } from '@millrace/config/internal/patterns';
+import { translateJavaPattern } from '@millrace/config/patterns';
 import { resolve } from 'node:path';
 import type { Random } from '@millrace/platform';
 import type { Transaction } from '@millrace/producer';

@@ -1,7 +1,7 @@
 /** `kafka-metadata-quorum add-controller` and `remove-controller`. */
 import type { RaftVoterEndpoint } from '@millrace/admin';
 import { propertiesRecord } from '@millrace/config/properties';
-import { addressText, withoutBrackets } from '@millrace/text/internal/address';
+import { addressText, withoutBrackets } from '@millrace/text/address';
 import { withAdmin } from '../../cli/cluster.js';
 import { propertiesFile, type CommonOptions } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';

@@ -1,7 +1,7 @@
 /** `kafka-metadata-quorum describe`. */
 import type { QuorumDescription, QuorumReplica, Admin } from '@millrace/admin';
-import { ZERO_UUID } from '@millrace/protocol';
-import { addressText } from '@millrace/text/internal/address';
+import { ZERO_UUID } from '@millrace/protocol/internal';
+import { addressText } from '@millrace/text/address';
 import type { CommonOptions } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson, printTable } from '../../cli/output.js';

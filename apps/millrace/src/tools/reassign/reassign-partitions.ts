@@ -1,6 +1,6 @@
 /** `kafka-reassign-partitions`: moves partitions to other brokers or log directories. */
 import type { Admin } from '@millrace/admin';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import type { Command } from 'commander';
 import { withAdmin } from '../../cli/cluster.js';
 import {

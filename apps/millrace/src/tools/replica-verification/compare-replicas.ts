@@ -1,5 +1,5 @@
 /** Compares the record batches that the replicas of one partition returned. */
-import { batchCrc, crc32c, ensureCodec, RecordReader, ZSTD } from '@millrace/protocol';
+import { batchCrc, crc32c, ensureCodec, RecordReader, ZSTD } from '@millrace/protocol/internal';
 
 export interface FetchedReplica {
   nodeId: number;

@@ -1,7 +1,7 @@
 /** Implements `ReplicaReader` with Fetch requests to each broker. */
 import { adminTable } from '@millrace/config';
 import { byTopic, clientSettings as networkSettings, NetworkClient } from '@millrace/network-client';
-import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol';
+import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol/internal';
 import { fetchApi } from '@millrace/protocol/messages/fetch';
 import type { AddressMap } from '../../cli/address-map.js';
 import { clientOptions, clientSettings } from '../../cli/client-settings.js';

@@ -1,5 +1,6 @@
 /** Compares a schema with the versions of a subject. A registry also responds "compatible" if it had nothing to compare. */
-import { checkCompatibility, compatibilityLevel, type AnySchema, type CompatibilityResult } from '@millrace/schema';
+import { checkCompatibility, type AnySchema, type CompatibilityResult } from '@millrace/schema';
+import { compatibilityLevel } from '@millrace/schema/internal';
 import { formatChanges, parseRegistered } from '@millrace/serde/internal';
 import { RegistryError, type SchemaToRegister, type SubjectVersion } from '@millrace/serde/registry';
 import { ToolError } from '../../cli/tool.js';

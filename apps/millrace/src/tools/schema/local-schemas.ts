@@ -1,6 +1,7 @@
 /** Schemas in files, with their imports resolved from the files around them instead of a registry. */
 import { basename, dirname, isAbsolute, join, normalize, posix, relative } from 'node:path';
-import { builtInImports, parseSchema, type AnySchema, type SchemaType } from '@millrace/schema';
+import { parseSchema, type AnySchema, type SchemaType } from '@millrace/schema';
+import { builtInImports } from '@millrace/schema/internal';
 import { readJson, shellWord, writeJson, type Json } from '@millrace/text';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';

@@ -1,5 +1,5 @@
 /** Reads of a registry side by side, so that a tool does not need a round trip for each subject or version. */
-import { mapConcurrently, type ConcurrencyOptions } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently, type ConcurrencyOptions } from '@millrace/platform/map-concurrently';
 import { RegistryError } from '@millrace/serde/registry';
 
 const TOO_MANY_REQUESTS = 429;

@@ -37,7 +37,7 @@ export async function registryHttp(io: ToolIo, urls: string, flags: HttpFlags, p
 
 async function ofProperties(io: ToolIo, properties: Properties, isSecure: boolean): Promise<HttpOptions> {
   if (!Object.keys(properties).some(isHttpProperty)) return {};
-  const { readPrefixedHttpSettings } = await import('@millrace/key-stores/internal/http-settings');
+  const { readPrefixedHttpSettings } = await import('@millrace/key-stores/http-settings');
   const setting = (name: string): string | undefined => (isSecure || !name.startsWith(`${PREFIX}ssl.`) ? properties[name] : undefined);
   try {
     return readPrefixedHttpSettings(PREFIX, setting, { files: nodeFiles(), clock: { now: () => io.nowMs() } });
@@ -62,7 +62,7 @@ async function ofPemFiles(io: ToolIo, flags: HttpFlags): Promise<Pick<HttpOption
     return path ? io.readText(path) : null;
   };
   const { KeyStoreError } = await import('@millrace/key-stores');
-  const { readHttpSettings } = await import('@millrace/key-stores/internal/http-settings');
+  const { readHttpSettings } = await import('@millrace/key-stores/http-settings');
   try {
     return readHttpSettings(setting, (path) => nodeFiles().readAll(path), io.nowMs());
   } catch (error) {

@@ -1,5 +1,6 @@
 /** One call of `millrace schema`: the registry client, the flags and arguments, and the terminal. */
-import { allSchemaTypes, type SchemaReference, type SchemaType } from '@millrace/schema';
+import type { SchemaReference, SchemaType } from '@millrace/schema';
+import { allSchemaTypes } from '@millrace/schema/internal';
 import type { SchemaRegistryClient, SchemaToRegister } from '@millrace/serde/registry';
 import type { ToolIo } from '../../cli/io.js';
 import type { ProfileFlags } from '../../cli/profiles.js';

@@ -1,5 +1,5 @@
 /** Applies the limits of a registry to a file before it is parsed, because a parser needs many times the memory of its text. */
-import { MAX_SCHEMA_PARTS, schemaPartsOf } from '@millrace/text/internal';
+import { MAX_SCHEMA_PARTS, schemaPartsOf } from '@millrace/text';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
 

@@ -1,7 +1,7 @@
 /** `kafka-share-groups --describe`. */
 import type { Admin, TopicPartition, ShareGroupDescription, ShareGroupOffset } from '@millrace/admin';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
-import { addressText } from '@millrace/text/internal/address';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
+import { addressText } from '@millrace/text/address';
 import type { ToolIo } from '../../cli/io.js';
 import { printColumns, printJson } from '../../cli/output.js';
 import { byTopicAndPartition } from '../../cli/topic-filter.js';

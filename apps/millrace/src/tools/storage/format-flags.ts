@@ -1,6 +1,6 @@
 /** Checks the flags of `kafka-storage format`: cluster ID, features, initial voters. */
 import type { BrokerConfig } from '@millrace/config';
-import { type InitialVoter, parseInitialVoters } from '@millrace/config/internal';
+import { type InitialVoter, parseInitialVoters } from '@millrace/config';
 import {
   ELIGIBLE_LEADER_REPLICAS_FEATURE,
   KRAFT_VERSION_FEATURE,

@@ -1,5 +1,6 @@
 /** `kafka-storage format`. */
-import { directoriesOf, format, type FormatOptions, formatRecords, formattedClusterId, unformattedDirectories } from '@millrace/broker';
+import { format, type FormatOptions } from '@millrace/broker';
+import { directoriesOf, formatRecords, formattedClusterId, unformattedDirectories } from '@millrace/broker/internal';
 import type { BrokerConfig } from '@millrace/config';
 import {
   bootstrapLevel,

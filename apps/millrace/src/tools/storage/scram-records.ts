@@ -8,7 +8,7 @@ import {
   scramCredentialKeys,
   type ScramMechanism,
   scramMechanisms,
-} from '@millrace/protocol/sasl';
+} from '@millrace/protocol/internal/sasl';
 import { ToolError } from '../../cli/tool.js';
 
 const SALT_BYTES = 24;

@@ -1,5 +1,5 @@
 /** `kafka-storage info`: the log directories of a node, and the cluster and node they belong to. */
-import { directoriesOf } from '@millrace/broker';
+import { directoriesOf } from '@millrace/broker/internal';
 import { loadBrokerConfig, problemText, type BrokerConfig } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
 import { readMetaProperties, type MetaProperties } from '@millrace/storage';

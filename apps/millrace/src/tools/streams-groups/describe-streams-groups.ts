@@ -1,7 +1,7 @@
 /** `kafka-streams-groups --describe`. */
 import type { Admin, TopicPartition, StreamsGroupDescription } from '@millrace/admin';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
-import { addressText } from '@millrace/text/internal/address';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
+import { addressText } from '@millrace/text/address';
 import { topicNames } from '../../cli/admin-results.js';
 import { offsetsOrErrors } from '../../cli/log-offsets.js';
 import { GROUPS_AT_ONCE } from '../batches.js';

@@ -2,7 +2,7 @@
 import type { ConfigEntry } from '@millrace/admin';
 import type { ConsumerRecord } from '@millrace/consumer';
 import type { TopicPartition } from '@millrace/network-client';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { ErrorCode } from '@millrace/protocol';
 import { replicationFactors } from '@millrace/console/replication-factors';
 import { CHECKS_AT_ONCE, type CopiedRange, hasGrown, MAX_ROUNDS, mayBeCleaned, tombstoneLifeMs } from '../backup/compaction.js';

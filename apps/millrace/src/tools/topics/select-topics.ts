@@ -1,6 +1,6 @@
 /** Selects topics by `--topic` or `--topic-id`. */
 import type { Admin, TopicListing } from '@millrace/admin';
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import { ToolError } from '../../cli/tool.js';
 import { topicPattern } from '../../cli/topic-filter.js';
 

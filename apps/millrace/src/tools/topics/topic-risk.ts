@@ -1,7 +1,7 @@
 /** The warning of `topics --create` for a topic that cannot lose a broker. */
 import type { Admin, CreatedTopic, NewTopic } from '@millrace/admin';
 import { nodeTimers } from '@millrace/platform';
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import { MIN_IN_SYNC_REPLICAS, PlannedRisks } from '../apply/planned-risks.js';
 
 const TIMEOUT_MS = 2000;

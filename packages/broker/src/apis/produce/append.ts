@@ -9,7 +9,7 @@ import {
   ProtocolError,
   ZERO_UUID,
   ZSTD,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import type {
   ProduceRequest,
   ProduceRequestPartitionProduceData,

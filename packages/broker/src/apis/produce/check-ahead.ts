@@ -1,5 +1,5 @@
 /** Checks compressed batches before their append, which must not take long. */
-import { batchCodec, type Decoded } from '@millrace/protocol';
+import { batchCodec, type Decoded } from '@millrace/protocol/internal';
 import type { ProduceRequest } from '@millrace/protocol/messages/produce';
 import { type CheckedBatch, mayBeLarge } from '@millrace/storage';
 import { type RecordsRefused, validateLargeRecords } from '../../record-validation/validate-records.js';

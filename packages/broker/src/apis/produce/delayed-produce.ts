@@ -1,5 +1,5 @@
 /** The response to a Produce request, which waits for the disk or for the followers. */
-import { ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import type { ProduceResponse, ProduceResponsePartitionProduceResponse } from '@millrace/protocol/messages/produce';
 import { currentLeader, nodeEndpoints } from '../../metadata/endpoints.js';
 import type { Partition } from '../../replication/partition.js';

@@ -7,7 +7,7 @@ import {
   type Decoded,
   ErrorCode,
   isTransactional,
-} from '@millrace/protocol';
+} from '@millrace/protocol/internal';
 import type { ProduceRequest } from '@millrace/protocol/messages/produce';
 import { clientErrorCode, hasOpenTransaction, joinTransaction } from '../../coordinators/transaction-partitions.js';
 import type { BrokerServices } from '../services.js';

@@ -2,7 +2,7 @@
  * Holds a Produce request back while the disk of one of its partitions is behind. A response cannot do that: there is none with acks=0, and
  * a client goes on after a timeout. Followers and coordinators never wait here.
  */
-import { sleep } from '@millrace/platform/internal/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import type { Decoded } from '@millrace/protocol';
 import type { ProduceRequest } from '@millrace/protocol/messages/produce';
 import type { RequestContext } from '../handler.js';

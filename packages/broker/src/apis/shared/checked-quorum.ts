@@ -1,7 +1,7 @@
 /** The quorum as its leader sees it, for the checks of a node. */
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { describeQuorumApi, type DescribeQuorumResponseReplicaState } from '@millrace/protocol/messages/describe-quorum';
-import type { CheckedQuorum, CheckedVoter } from '@millrace/rules/internal';
+import type { CheckedQuorum, CheckedVoter } from '@millrace/rules';
 import { CLUSTER_METADATA_TOPIC } from '../../internal-topics.js';
 import type { NodeServices } from '../services.js';
 

@@ -1,6 +1,6 @@
 /** Who may read and change the settings of a resource. */
 import { ConfigResourceType } from '@millrace/metadata';
-import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import type { AlterConfigsResponse } from '@millrace/protocol/messages/alter-configs';
 import { type GuardContext, type Screened, split } from '../../access/guard.js';
 import type { Access } from '../../access/node-authorizer.js';

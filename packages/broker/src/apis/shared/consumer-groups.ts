@@ -1,5 +1,5 @@
 /** What the APIs of consumer groups share, also with those of share groups, which have the same form. */
-import { AclOperation, AclResourceType, type Decoded, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclResourceType, type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type {
   ConsumerGroupDescribeRequest,
   ConsumerGroupDescribeResponse,

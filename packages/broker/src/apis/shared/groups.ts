@@ -1,6 +1,6 @@
 /** What the APIs of all types of groups share. */
 import type { GroupContext } from '@millrace/coordinator';
-import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import type { Access } from '../../access/node-authorizer.js';
 import type { RequestContext } from '../handler.js';
 

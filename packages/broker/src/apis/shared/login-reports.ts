@@ -2,7 +2,7 @@
  * Has all nodes check their logins now. A node cannot tell whether the others would accept it, and after a restart they all need new
  * connections, so the result of one node's check, or of an earlier one, proves nothing.
  */
-import { type BrokerUsers, LOGIN_REPORT_ENTRY, type LoginReport, reportedLogins, requestCheck } from '@millrace/config/internal';
+import { type BrokerUsers, LOGIN_REPORT_ENTRY, type LoginReport, reportedLogins, requestCheck } from '@millrace/config';
 import { ConfigResourceType } from '@millrace/metadata';
 import { NetworkError } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';

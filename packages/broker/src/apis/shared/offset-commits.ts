@@ -1,5 +1,5 @@
 /** What OffsetCommit and TxnOffsetCommit share. */
-import { AclOperation, ErrorCode } from '@millrace/protocol';
+import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import type { OffsetCommitResponse, OffsetCommitResponseOffsetCommitResponseTopic } from '@millrace/protocol/messages/offset-commit';
 import { type GuardContext, onGroup, onTopics, requestedName, type Screened } from '../../access/guard.js';
 import type { Access } from '../../access/node-authorizer.js';

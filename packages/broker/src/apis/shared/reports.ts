@@ -2,25 +2,27 @@
 import { type ConfigDescription, configTypeCodes } from '@millrace/config';
 import {
   BROKER_USERS_ENTRY,
-  DAMAGED_OFFSETS_ENTRY,
   DENIED_NODES_ENTRY,
-  formatOffsetRange,
   LOGIN_PROBLEMS_ENTRY,
   LOGIN_REPORT_ENTRY,
   NODE_USERS_ENTRY,
   RESPONDING_BROKERS_ENTRY,
-  SLOWNESS_ENTRY,
   STOP_REASONS_PREFIX,
-  STRAY_DIRECTORIES_ENTRY,
   TIMEOUT_PREFIX,
-  UNDECIDED_TRANSACTIONS_ENTRY,
   UNREACHABLE_CONTROLLERS_ENTRY,
+} from '@millrace/config';
+import {
+  DAMAGED_OFFSETS_ENTRY,
+  formatOffsetRange,
+  SLOWNESS_ENTRY,
+  STRAY_DIRECTORIES_ENTRY,
+  UNDECIDED_TRANSACTIONS_ENTRY,
   UNREPAIRABLE_OFFSETS_ENTRY,
   UNWRITABLE_PARTITIONS_ENTRY,
-} from '@millrace/config/internal';
+} from '@millrace/config/offset-ranges';
 import { ConfigResourceType, machinesByBroker } from '@millrace/metadata';
 import { FileError } from '@millrace/platform';
-import { AclOperation } from '@millrace/protocol';
+import { AclOperation } from '@millrace/protocol/internal';
 import type { DescribeConfigsRequestDescribeConfigsResource as Resource } from '@millrace/protocol/messages/describe-configs';
 import type { Access } from '../../access/node-authorizer.js';
 import { Deadline } from '../../metadata/deadline.js';

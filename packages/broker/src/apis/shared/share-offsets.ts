@@ -1,5 +1,5 @@
 /** The refusals of the APIs for the offsets of share groups. */
-import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
 
 interface Results<Result> {
   throttleTimeMs: number;

@@ -1,6 +1,6 @@
 /** What ShareFetch and ShareAcknowledge share: the member, its session, and its acknowledgements. */
 import type { RefusedAcknowledgement } from '@millrace/coordinator';
-import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol';
+import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import type { ShareAcknowledgeRequestAcknowledgementBatch, ShareAcknowledgeResponse } from '@millrace/protocol/messages/share-acknowledge';
 import type { ShareFetchResponse } from '@millrace/protocol/messages/share-fetch';
 import { currentLeader } from '../../metadata/endpoints.js';

@@ -1,5 +1,5 @@
 /** The reasons against a stop that only the node itself knows: its logins, and the topics that a client may not see. */
-import { type LoginReport, loginProblemText, type NodeAnswer, reportedNodeAnswer, STOP_REASONS_PREFIX } from '@millrace/config/internal';
+import { type LoginReport, loginProblemText, type NodeAnswer, reportedNodeAnswer, STOP_REASONS_PREFIX } from '@millrace/config';
 import { machinesByBroker, NO_LEADER } from '@millrace/metadata';
 import {
   type CheckedPartition,
@@ -10,7 +10,7 @@ import {
   recentlyFetching,
   type StopReason,
   withoutTopicNames,
-} from '@millrace/rules/internal';
+} from '@millrace/rules';
 import { type BrokerServices, isBroker, type NodeServices } from '../services.js';
 import type { Deadline } from '../../metadata/deadline.js';
 import { respondingBrokers } from '../../metadata/responding-brokers.js';

@@ -1,6 +1,6 @@
 /** The JSON text of an outbox event as a struct, with a schema that is derived from its values. */
 import { JsonNumber, readJson, type Json } from '@millrace/text';
-import { plainText, withScale } from '@millrace/text/internal/decimal';
+import { plainText, withScale } from '@millrace/text/decimal';
 import { requireDecimal } from '../../data/decimal.js';
 import { ALWAYS_NUMERIC, isDecimal, scaleOf } from '../../data/logical.js';
 import { dataObject, decimalSchema, schemaOf, type Data, type Schema } from '../../data/schema.js';

@@ -10,7 +10,7 @@ import { type ClassicGroup, type ClassicMember, emptyGroup } from './classic-gro
 import { newGroupRecord } from './group-metadata.js';
 import { GroupTurn } from './group-turn.js';
 import { joinGroupResponse } from './group-responses.js';
-import { uuidToBytes } from '@millrace/protocol';
+import { uuidToBytes } from '@millrace/protocol/internal';
 import { addMember, removeMember, validateMember } from './members.js';
 import { sameProtocols, supportsProtocols } from './protocol-selection.js';
 import { currentGeneration, rebalanceOrComplete } from './rebalance.js';

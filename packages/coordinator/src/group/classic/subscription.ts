@@ -1,5 +1,5 @@
 /** Reads the subscribed topics from the members' metadata, so that offsets in use do not expire and are not deleted. */
-import { MAX_REQUEST_ELEMENTS, ProtocolError, Reader } from '@millrace/protocol';
+import { MAX_REQUEST_ELEMENTS, ProtocolError, Reader } from '@millrace/protocol/internal';
 import { consumerProtocolSubscription } from '@millrace/protocol/messages/consumer-protocol-subscription';
 import type { ClassicGroup } from './classic-group.js';
 import { metadataOf } from './protocol-selection.js';

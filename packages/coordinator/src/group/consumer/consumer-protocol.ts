@@ -1,5 +1,5 @@
 /** Reads and writes what members of the classic protocol exchange: a version, and a subscription or an assignment. */
-import { type Decoded, MAX_REQUEST_ELEMENTS, type MessageCodec, ProtocolError, Reader, Writer } from '@millrace/protocol';
+import { type Decoded, MAX_REQUEST_ELEMENTS, type MessageCodec, ProtocolError, Reader, Writer } from '@millrace/protocol/internal';
 import { consumerProtocolAssignment, type ConsumerProtocolAssignment } from '@millrace/protocol/messages/consumer-protocol-assignment';
 import {
   consumerProtocolSubscription,

@@ -2,7 +2,7 @@
  * Subscriptions to regular expressions. The group keeps the topics that match in the log, for all members together. They are matched
  * after the heartbeat, because that can take long, and again when topics were created.
  */
-import { MAX_PATTERN_WORK, PatternCache, patternSize, patternSizeProblem } from '@millrace/config/internal';
+import { MAX_PATTERN_WORK, PatternCache, patternSize, patternSizeProblem } from '@millrace/config/patterns';
 import { ErrorCode } from '@millrace/protocol';
 import { RE2JS, RE2JSSyntaxException } from 're2js';
 import { tombstone } from '../../group-records.js';

@@ -1,4 +1,4 @@
-import type { GroupSettings } from '@millrace/config/internal';
+import type { GroupSettings } from '@millrace/config';
 import type { CoordinatorLogEvent, CoordinatorResponse, Deadline } from '../../coordinator-core.js';
 import type { GroupRecord } from '../../group-records.js';
 import type { CoordinatorRecord } from '../../records.js';

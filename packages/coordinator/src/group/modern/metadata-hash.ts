@@ -1,5 +1,5 @@
 /** The hash over the topics of a group. Another hash means that the group needs a new assignment. */
-import { uuidToBytes } from '@millrace/protocol';
+import { uuidToBytes } from '@millrace/protocol/internal';
 import type { GroupTopic, GroupTopics } from '../group-environment.js';
 import { xxh3 } from './xxh3.js';
 

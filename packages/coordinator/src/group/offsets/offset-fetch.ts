@@ -1,5 +1,5 @@
 /** OffsetFetch: returns committed offsets. A missing one is returned as -1, without an error. */
-import { type Decoded, ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { type Decoded, ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import type { OffsetFetchRequest, OffsetFetchResponse } from '@millrace/protocol/messages/offset-fetch';
 import { respondOnly, type Decision, type GroupContext } from '../decision.js';
 import type { GroupEnvironment } from '../group-environment.js';

@@ -1,5 +1,5 @@
 /** Converts offsets to records. */
-import { ZERO_UUID } from '@millrace/protocol';
+import { ZERO_UUID } from '@millrace/protocol/internal';
 import { offsetCommit, type OffsetCommitRecord } from '../../records.js';
 import type { OffsetStore } from './offset-store.js';
 

@@ -1,5 +1,5 @@
 /** ShareGroupHeartbeat (KIP-932): the whole protocol of a member of a share group. */
-import { type Decoded, ErrorCode, ZERO_UUID } from '@millrace/protocol';
+import { type Decoded, ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import type { ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import type { GroupRecordOf } from '../../group-records.js';
 import type { CoordinatorLogEvent } from '../../coordinator-core.js';

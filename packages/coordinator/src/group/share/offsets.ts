@@ -1,5 +1,5 @@
 /** The requests that begin, reset and delete what a share group has processed. The share coordinator carries them out. */
-import { ErrorCode, errorMessage } from '@millrace/protocol';
+import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import type { CoordinatorRecord } from '../../records.js';
 import { type Decision, type GroupContext, respondOnly } from '../decision.js';
 import type { GroupEnvironment } from '../group-environment.js';

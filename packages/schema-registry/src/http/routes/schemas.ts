@@ -1,5 +1,5 @@
 /** `/schemas`: schemas across subjects, by ID and by GUID. */
-import { allSchemaTypes } from '@millrace/schema';
+import { allSchemaTypes } from '@millrace/schema/internal';
 import { findAssociations, type Association } from '../../core/association.js';
 import { findByGuid, findById, idsOfGuid, maxIdOf, versionsWithId } from '../../core/find-by-id.js';
 import { listSchemas } from '../../core/list-schemas.js';

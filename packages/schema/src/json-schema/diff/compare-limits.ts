@@ -1,4 +1,4 @@
-import { isMultiple } from '@millrace/text/internal/number-text';
+import { isMultiple } from '@millrace/text/number-text';
 import type { NumberNode, StringNode } from '../schema-node.js';
 import { differs, type JsonDifference } from './diff-context.js';
 import type { JsonDifferenceType } from './difference-types.js';

@@ -1,4 +1,4 @@
-import { doubleText } from '@millrace/text/internal/java-numbers';
+import { doubleText } from '@millrace/text/java-numbers';
 import { ComparisonBudget } from '../../compatibility/difference.js';
 import type { CompatibilityPolicy } from '../../compatibility/compatibility-level.js';
 import { jsonText } from '../../json/json-text.js';

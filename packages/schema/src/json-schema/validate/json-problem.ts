@@ -1,4 +1,4 @@
-import { numberKey } from '@millrace/text/internal/number-text';
+import { numberKey } from '@millrace/text/number-text';
 import { JsonNumber, type JsonObject, type JsonValue } from '../../json/json-value.js';
 import type { DataProblem } from '../../data/data-problem.js';
 

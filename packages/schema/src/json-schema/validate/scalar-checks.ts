@@ -1,4 +1,4 @@
-import { compareNumberTexts, isMultiple, isWholeNumber } from '@millrace/text/internal/number-text';
+import { compareNumberTexts, isMultiple, isWholeNumber } from '@millrace/text/number-text';
 import { isJsonArray, isJsonObject, JsonNumber, type JsonObject, type JsonValue, toPlainValue } from '../../json/json-value.js';
 import { type Dialect, isModern } from '../dialect.js';
 import { type Check, type CheckMaker, problem, valueKey } from './json-problem.js';

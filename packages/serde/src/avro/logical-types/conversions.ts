@@ -2,7 +2,8 @@
  * Converts between logical types whose numbers mean different things, such as two scales or two units of time. Java passes the number
  * on, which turns 12.34 into 0.1234.
  */
-import { logicalTypeOf, type AvroTypeNode } from '@millrace/schema';
+import type { AvroTypeNode } from '@millrace/schema';
+import { logicalTypeOf } from '@millrace/schema/internal';
 import { AvroInput, AvroOutput } from '../avro-bytes.js';
 import { wholeProp, type LogicalValue } from '../logical-values.js';
 import { avroLogicalTypes } from './logical-types.js';

@@ -2,7 +2,7 @@
  * Decimals as text, such as `-12.30`, so that no digit is lost. Their bytes are the unscaled number in two's complement, most
  * significant byte first.
  */
-import { fromTwosComplement, parseDecimal, plainText, type Decimal } from '@millrace/text/internal/decimal';
+import { fromTwosComplement, parseDecimal, plainText, type Decimal } from '@millrace/text/decimal';
 
 /**
  * Digits of one decimal. Arithmetic on longer ones takes so much time that a damaged length, or the scale of a hostile schema, could

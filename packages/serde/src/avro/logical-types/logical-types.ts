@@ -10,8 +10,8 @@
  *   local-timestamp-millis, -micros, -nanos    '2026-08-22T10:11:12.123'
  *   duration                                   { months, days, milliseconds }
  */
-import { isDate } from '@millrace/platform/internal/value-kinds';
-import { twosComplement } from '@millrace/text/internal/decimal';
+import { isDate } from '@millrace/platform/value-kinds';
+import { twosComplement } from '@millrace/text/decimal';
 import { asBuffer } from '../../wire/as-buffer.js';
 import { AvroInput, AvroOutput } from '../avro-bytes.js';
 import { dayText, epochDayOf, localText, localUnitsOf, timeText, timeUnitsOf } from './calendar.js';

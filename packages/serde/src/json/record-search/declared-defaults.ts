@@ -1,5 +1,5 @@
 /** Finds the defaults that an input lacks in the schema's JSON Schema. The output does not show their names if a transformation renames them. */
-import { hasMembers } from '@millrace/serialization/internal';
+import { hasMembers } from '@millrace/serialization';
 import type { FieldChange } from './field-changes.js';
 import { isPlainObject, MAX_DEPTH, type Path } from '../output-differences.js';
 

@@ -2,8 +2,8 @@
  * The key of a program that does not set `writes`. Its bytes decide the partition, so they are those of Millrace 0.4, down to the order
  * of the members. Only the members that the schema strips are left out.
  */
-import { hasWarned } from '@millrace/platform/internal/warnings';
-import { hasMembers, pathText } from '@millrace/serialization/internal';
+import { hasWarned } from '@millrace/platform/warnings';
+import { hasMembers, pathText } from '@millrace/serialization';
 import { fieldChanges, pathKey, withChanges, type FieldChange } from './field-changes.js';
 import { neededInput } from './input-record.js';
 import { differences, hasToJson, isPlainObject, MAX_DEPTH, partsOf } from '../output-differences.js';

@@ -3,8 +3,8 @@
  * field holds its output if the record still reads back, and otherwise its input.
  * @compat 0.4
  */
-import { hasWarned } from '@millrace/platform/internal/warnings';
-import { hasMembers, pathText } from '@millrace/serialization/internal';
+import { hasWarned } from '@millrace/platform/warnings';
+import { hasMembers, pathText } from '@millrace/serialization';
 import { withReadableChanges } from './change-trials.js';
 import { fieldChanges, hasJsonOutput, withChanges, type FieldChange } from './field-changes.js';
 import { hasToJson, isPlainObject, isSameJson, MAX_DEPTH, type Path } from '../output-differences.js';

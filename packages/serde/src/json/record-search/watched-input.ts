@@ -2,7 +2,7 @@
  * Finds the members of an input that a schema reads. Standard Schema cannot list them, and the output does not show them if a
  * transformation renames or wraps them. A library never reads a member that it strips, so it validates a copy that has getters.
  */
-import { hasMembers } from '@millrace/serialization/internal';
+import { hasMembers } from '@millrace/serialization';
 import { hasToJson, isPlainObject, MAX_DEPTH } from '../output-differences.js';
 
 /** The objects that have getters. Each read makes a new one, so a walk through an input that contains itself must not enter them. */

@@ -1,4 +1,4 @@
-/** For the packages of Millrace only. */
+/** The entry for code that runs only in Node.js. Browsers have no counterpart of these. */
 export { fetchAfterLookup, sharedLookup, shareNameLookups } from './node/name-lookups.js';
 export { addShutdown, HttpShutdown } from './node/http-shutdown.js';
 export { NodeConnection } from './node/node-connection.js';

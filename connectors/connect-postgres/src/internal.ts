@@ -1,0 +1,2 @@
+/** What only Millrace's own packages need. Any release may change it. */
+export { postgresDialect } from './dialect.js';

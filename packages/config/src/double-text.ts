@@ -1,2 +1,0 @@
-/** A released entry of this package. */
-export { doubleOf, doubleText, floatText } from '@millrace/text/internal/java-numbers';

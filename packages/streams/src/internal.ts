@@ -1,0 +1,2 @@
+/** What only Millrace's own packages need. Any release may change it. */
+export { streamsOptionTable } from './runtime/streams-options.js';

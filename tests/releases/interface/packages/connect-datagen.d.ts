@@ -1,3 +1,0 @@
-import { SourceConnector } from '@millrace/connect';
-declare const datagenSource: SourceConnector;
-export { datagenSource };

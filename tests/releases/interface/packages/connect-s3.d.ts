@@ -1,3 +1,0 @@
-import { SinkConnector } from '@millrace/connect';
-declare const s3Sink: SinkConnector;
-export { s3Sink };
