@@ -35,7 +35,7 @@ const sections = [
       ...docs('operations', 'containers', 'kubernetes', 'security', 'monitoring', 'recovery', '*'),
       ...guides('forking-topics'),
     ],
-    groups: [{ text: 'Upgrading', paths: docs('upgrading', 'upgrading/*') }],
+    groups: [{ text: 'Upgrading', paths: [...docs('upgrading'), 'CHANGELOG'] }],
   },
   {
     text: 'Streams and Connect',

@@ -102,7 +102,7 @@ export const captureOptions = {
     type: 'BOOLEAN',
     default: null,
     hasAuto: true,
-    doc: 'Whether the copy mode sends a truncate event when keys may be gone: after a swap of tables, the loss of a partition, a conversion of the key, or a gap in the log. With `auto`, a note names the table instead. `auto` means `true` if the offsets come from the copy mode of release 0.5. `unlogged.changes.handling.mode=fail` also turns it on, except for a wider key or a rewrite of all partitions.',
+    doc: 'Whether the copy mode sends a truncate event when keys may be gone: after a swap of tables, the loss of a partition, a conversion of the key, or a gap in the log. With `auto`, a note names the table instead. `unlogged.changes.handling.mode=fail` also turns it on, except for a wider key or a rewrite of all partitions.',
   },
   'ordered.partitions': {
     type: 'BOOLEAN',
