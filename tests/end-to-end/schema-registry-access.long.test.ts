@@ -28,9 +28,9 @@ describe.skipIf(!hasOpenssl)('a leader and its follower give each caller the acc
         const found = await bench.access(pair[instance], caller);
         if (found !== expected) differences.push(`${instance} ${JSON.stringify(caller)}: ${found} instead of ${expected}`);
         if (caller.login !== null || expected === 'everything') continue;
-        // The headers of forwarded requests may take permissions from a client that sends them, but must not add any.
+        // The headers of forwarded requests add no permission. A client that sends them without a valid signature has no role.
         const claimed = await bench.access(pair[instance], caller, forged);
-        if (claimed !== expected) differences.push(`${instance} ${JSON.stringify(caller)} with forged headers: ${claimed}`);
+        if (claimed !== (expected === 'own subjects' ? 'nothing' : expected)) differences.push(`${instance} ${JSON.stringify(caller)} with forged headers: ${claimed}`);
       }
     }
     expect(differences, JSON.stringify(setup)).toEqual([]);

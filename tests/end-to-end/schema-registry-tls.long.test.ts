@@ -250,8 +250,7 @@ describe.skipIf(!hasOpenssl)('a registry over TLS', () => {
     expect(registered).toMatchObject({ status: 200, json: { id: 1 } });
     await expect.poll(() => ask(follower, 'GET', '/schemas/ids/1', caller)).toMatchObject({ status: 200, json: { schema: '"int"' } });
 
-    // A caller gains nothing by sending the header of forwarded requests itself.
-    const dora = { ...shown(certificates.make('dora', { issuer: authority })), roles: 'role=server' };
+    const dora = shown(certificates.make('dora', { issuer: authority }));
     const referring = { ...schema, version: 1, references: [{ name: 'other', subject: 'forwarded', version: 1 }] };
     expect(await status(follower, 'PUT', '/mode/dora-import', dora, { mode: 'IMPORT' })).toBe(200);
     for (const instance of instances) {
@@ -259,6 +258,8 @@ describe.skipIf(!hasOpenssl)('a registry over TLS', () => {
         .soft(await status(instance, 'POST', '/subjects/dora-import/versions', dora, { schema: '"long"', id: 77, version: 1 }))
         .toBe(403);
       expect.soft(await status(instance, 'POST', '/subjects/dora-reference/versions', dora, referring)).toBe(403);
+      // A caller gains nothing by sending the header of forwarded requests itself.
+      expect.soft(await status(instance, 'POST', '/subjects/dora-reference/versions', { ...dora, roles: 'role=server' }, referring)).toBe(403);
     }
     expect(await status(follower, 'POST', '/subjects/dora-own/versions', dora, schema)).toBe(200);
   });

@@ -2,7 +2,7 @@
 import { nodeTimers } from '@millrace/platform';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { CALLER_HEADER, InstanceKeys } from '../src/auth/instance-keys.js';
-import { CALLER_ROLES_HEADER, parseGrant } from '../src/auth/permissions.js';
+import { parseGrant } from '../src/auth/permissions.js';
 import { TestServer, type TestServerOptions } from './test-server.js';
 
 const leader = { scheme: 'http', host: '127.0.0.1', port: 1, isEligible: true, isLeader: true } as const;
@@ -28,7 +28,7 @@ test('forwards the standard headers, the listed ones and the caller, and no othe
     ...headers,
     'content-type': 'application/vnd.schemaregistry.v1+json',
     'x-forward': 'true',
-    [CALLER_ROLES_HEADER]: 'role=team',
+    'millrace-caller-roles': 'none',
     [CALLER_HEADER]: expect.any(String),
   });
 });

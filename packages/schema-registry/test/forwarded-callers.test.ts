@@ -3,8 +3,8 @@ import { TLSSocket } from 'node:tls';
 import type { FastifyRequest } from 'fastify';
 import { expect, test } from 'vitest';
 import { Authenticator } from '../src/auth/authenticator.js';
-import { CALLER_HEADER, InstanceKeys } from '../src/auth/instance-keys.js';
-import { CALLER_ROLES_HEADER, parseGrant } from '../src/auth/permissions.js';
+import { CALLER_HEADER, InstanceKeys, NO_ROLES_HEADER } from '../src/auth/instance-keys.js';
+import { parseGrant } from '../src/auth/permissions.js';
 
 const instanceKeys = new InstanceKeys();
 instanceKeys.trust([instanceKeys.publicKey]);
@@ -16,15 +16,17 @@ function from(name: string, headers = {}, authorized = true): FastifyRequest {
   return { method: 'POST', originalUrl: '/', headers, raw: { socket } } as FastifyRequest;
 }
 
-const signed = (caller: FastifyRequest) => ({ [CALLER_HEADER]: instanceKeys.callerHeader(caller) });
+const signed = (caller: FastifyRequest, keys = instanceKeys) => ({ [CALLER_HEADER]: keys.callerHeader(caller) });
 
 test.each<[string, string[], FastifyRequest]>([
   ['a trusted certificate', ['orders'], from('orders')],
   ['an untrusted certificate', [], from('orders', {}, false)],
   ['a follower itself', ['orders', 'bills'], from('follower')],
-  ['a follower that names roles', ['bills'], from('follower', { [CALLER_ROLES_HEADER]: 'role=bills' })],
-  ['a client that names roles beyond its own', ['orders'], from('orders', { [CALLER_ROLES_HEADER]: 'role=follower' })],
-  ['a signed caller', ['bills'], from('follower', { ...signed(from('bills')), [CALLER_ROLES_HEADER]: '' })],
+  ['a follower that names roles without a signature', [], from('follower', { [NO_ROLES_HEADER]: 'role=bills' })],
+  ['a follower whose key is unknown', [], from('follower', { ...signed(from('bills'), new InstanceKeys()), [NO_ROLES_HEADER]: 'none' })],
+  ['a client that names roles beyond its own', [], from('orders', { [NO_ROLES_HEADER]: 'role=follower' })],
+  ['a signed caller', ['bills'], from('follower', { ...signed(from('bills')), [NO_ROLES_HEADER]: 'none' })],
+  ['a signed caller from release 0.9', ['bills'], from('follower', { ...signed(from('bills')), [NO_ROLES_HEADER]: 'role=bills' })],
   ['a signed caller without a certificate', [], from('follower', signed(from('', {}, false)))],
 ])('%s may write %j', async (_, expected, request) => {
   const permissions = await authenticator.permissions(request);

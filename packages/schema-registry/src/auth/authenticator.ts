@@ -2,8 +2,8 @@
 import type { FastifyRequest } from 'fastify';
 import { httpError } from '../http/errors.js';
 import type { TokenRoles } from './bearer-tokens.js';
-import { certificateName, type InstanceKeys } from './instance-keys.js';
-import { allPermissions, CALLER_ROLES_HEADER, limitedTo, permissionsOf, type Grant, type Permissions } from './permissions.js';
+import { certificateName, NO_ROLES_HEADER, type InstanceKeys } from './instance-keys.js';
+import { allPermissions, permissionsOf, type Grant, type Permissions } from './permissions.js';
 import { isAnyRole } from './role-lists.js';
 import type { Users } from './users.js';
 
@@ -14,7 +14,7 @@ export interface AuthenticatorOptions {
   readonly tokens?: TokenRoles;
   /** Whether a client certificate identifies a caller. Its common name is then a role, or the name of a user in the users file. */
   readonly usesCertificates: boolean;
-  /** Without them, a forwarded request has at most the permissions of the forwarding instance's certificate. */
+  /** Without them, a forwarded request has no role. */
   readonly instanceKeys?: InstanceKeys;
   /** `authentication.roles`: a user needs one of these roles to log in; `*` accepts any. */
   readonly roles: readonly string[];
@@ -70,10 +70,8 @@ export class Authenticator {
     const forwarded = instanceKeys?.forwardedCaller(request) ?? null;
     const name = forwarded === null ? certificateName(request) : forwarded.name;
     if (name === undefined) return null;
-    const own = this.#granted(users?.rolesOf(name) ?? new Set([name]));
-    const roles = request.headers[CALLER_ROLES_HEADER];
-    if (forwarded !== null || typeof roles !== 'string') return own;
-    return limitedTo(own, this.#granted(new Set(new URLSearchParams(roles).getAll('role'))));
+    if (forwarded === null && request.headers[NO_ROLES_HEADER] !== undefined) return this.#granted(new Set());
+    return this.#granted(users?.rolesOf(name) ?? new Set([name]));
   }
 
   async #login(checked: Promise<ReadonlySet<string> | null>): Promise<Permissions | null> {

@@ -9,6 +9,13 @@ import type { FastifyRequest } from 'fastify';
 /** Has the form `name=…&signature=…`. The name is empty for a caller without a certificate. */
 export const CALLER_HEADER = 'millrace-caller';
 
+/**
+ * Marks a request that comes with the certificate of a forwarding instance. A leader that cannot verify the caller's name then gives it no
+ * role, so the caller never gains the instance's permissions. It can only remove permissions, so it needs no protection against forgery.
+ * Leaders of release 0.9 and older obey only a header of this name, and look for `role=` in its value.
+ */
+export const NO_ROLES_HEADER = 'millrace-caller-roles';
+
 export class InstanceKeys {
   readonly #own = generateKeyPairSync('ed25519');
   #trusted: readonly KeyObject[] = [];

@@ -15,16 +15,7 @@ export interface Permissions {
   mayWrite(subject: string): boolean;
   /** Needed for global config and mode, and for contexts. */
   readonly mayAdminister: boolean;
-  /** The caller's roles that have grants. Undefined if no grants are configured. */
-  readonly roles?: readonly string[];
 }
-
-/**
- * Carries the caller's roles in a forwarded request, as `role=a&role=b`, for a leader that cannot verify the caller's name because the group
- * has a member of release 0.4. That leader sees the certificate of the forwarding instance, whose permissions the caller must not gain. The
- * header can only remove permissions, so it needs no protection against forgery.
- */
-export const CALLER_ROLES_HEADER = 'millrace-caller-roles';
 
 export const allPermissions: Permissions = { mayRead: () => true, mayWrite: () => true, mayAdminister: true };
 
@@ -37,17 +28,6 @@ export function permissionsOf(roles: ReadonlySet<string>, grants: readonly Grant
     mayRead: (subject) => covers(subject, reading),
     mayWrite: (subject) => covers(subject, writing),
     mayAdminister: own.some((grant) => grant.operation === 'admin' && grant.prefix === ''),
-    roles: [...new Set(own.map(({ role }) => role))],
-  };
-}
-
-/** Returns the permissions of `own` that `limit` has too. */
-export function limitedTo(own: Permissions, limit: Permissions): Permissions {
-  return {
-    ...own,
-    mayRead: (subject) => own.mayRead(subject) && limit.mayRead(subject),
-    mayWrite: (subject) => own.mayWrite(subject) && limit.mayWrite(subject),
-    mayAdminister: own.mayAdminister && limit.mayAdminister,
   };
 }
 

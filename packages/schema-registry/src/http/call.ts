@@ -214,7 +214,7 @@ export class Call {
     if (leadership.kind !== 'other' || this.header(FORWARDED_HEADER) !== undefined) throw leaderUnknown(operations[name].hasNoLeader);
     const { identity } = leadership;
     return this.node.whileLeads(identity, (signal) =>
-      forwardToLeader(identity, this.#request, this.permissions?.roles, operations[name].forwards, this.settings.forwarding, signal),
+      forwardToLeader(identity, this.#request, operations[name].forwards, this.settings.forwarding, signal),
     );
   }
 

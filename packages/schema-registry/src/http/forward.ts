@@ -2,8 +2,7 @@
 import type { HttpClient, Timers } from '@millrace/platform';
 import { addressText } from '@millrace/text/address';
 import type { FastifyRequest } from 'fastify';
-import { CALLER_HEADER, type InstanceKeys } from '../auth/instance-keys.js';
-import { CALLER_ROLES_HEADER, type Permissions } from '../auth/permissions.js';
+import { CALLER_HEADER, NO_ROLES_HEADER, type InstanceKeys } from '../auth/instance-keys.js';
 import { forwardingFailed } from '../core/registry-error.js';
 import type { Identity } from '../election/sr-protocol.js';
 import type { RequestBody } from './call.js';
@@ -31,13 +30,12 @@ const standardHeaders: readonly string[] = [
 export async function forwardToLeader(
   leader: Identity,
   request: FastifyRequest,
-  roles: Permissions['roles'],
   what: string,
   options: ForwardOptions,
   signal: AbortSignal,
 ): Promise<StatusResponse> {
   try {
-    return await send(leader, request, roles, options, signal);
+    return await send(leader, request, options, signal);
   } catch (error) {
     throw forwardingFailed(what, error);
   }
@@ -46,7 +44,6 @@ export async function forwardToLeader(
 async function send(
   leader: Identity,
   request: FastifyRequest,
-  roles: Permissions['roles'],
   options: ForwardOptions,
   signal: AbortSignal,
 ): Promise<StatusResponse> {
@@ -54,8 +51,7 @@ async function send(
   const headers: Record<string, string> = { 'x-forward': 'true' };
   for (const name of [...standardHeaders, ...options.headers])
     if (request.headers[name] !== undefined) headers[name] = String(request.headers[name]);
-  if (roles !== undefined)
-    headers[CALLER_ROLES_HEADER] = new URLSearchParams(roles.map((role): [string, string] => ['role', role])).toString();
+  headers[NO_ROLES_HEADER] = 'none';
   if (options.instanceKeys !== undefined) headers[CALLER_HEADER] = options.instanceKeys.callerHeader(request);
   // Use the same request ID as this instance's response, so that the logs of both instances match.
   headers['x-request-id'] ??= request.id;
