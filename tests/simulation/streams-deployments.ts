@@ -8,7 +8,7 @@ import { Admin } from '@millrace/admin';
 import type { Platform, Random } from '@millrace/platform';
 import { seededRandom, Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
-import * as current from '@millrace/streams';
+import { KafkaStreams, type ProcessingGuarantee, type StreamsBuilder, type StreamsGroupProtocol, type StreamsOptions } from '@millrace/streams';
 import { BrokerHost } from './broker-host.js';
 import { bootstrapServersOf, hostOf } from './cluster-shape.js';
 import { transactionsOfLog, type TransactionalRecord } from './disk-image.js';
@@ -25,7 +25,6 @@ import {
   type Pipeline,
   type Program,
   type Result,
-  type StreamsLibrary,
 } from './streams-programs.js';
 import { addTables, DEPOTS, HOMES, REVISIONS, rowText, tableChanges, VEHICLES, type Subjects, type TableChange } from './streams-tables.js';
 import { oneNode, propertiesOf } from './streams.js';
@@ -37,8 +36,6 @@ const KEYS = 6;
 const MAX_TIME_MS = 240_000;
 
 export interface DeploymentOptions {
-  /** An earlier release, which runs the first program. It cannot change the topology of a streams group, so the group is classic. */
-  readonly earlier?: StreamsLibrary;
   /** Receives the log lines of all machines, to analyse a failure. */
   readonly onEnd?: (lines: string[]) => void;
 }
@@ -46,7 +43,7 @@ export interface DeploymentOptions {
 /** Returns the number of orders with a result. */
 export async function runDeployment(seed: number, options: DeploymentOptions = {}): Promise<number> {
   await warmUp();
-  const story = new DeploymentStory(seed, options.earlier ?? null);
+  const story = new DeploymentStory(seed);
   try {
     return await story.run();
   } catch (error) {
@@ -58,8 +55,8 @@ export async function runDeployment(seed: number, options: DeploymentOptions = {
 
 interface Plan {
   readonly programs: readonly Program[];
-  readonly groupProtocol: current.StreamsGroupProtocol;
-  readonly processingGuarantee: current.ProcessingGuarantee;
+  readonly groupProtocol: StreamsGroupProtocol;
+  readonly processingGuarantee: ProcessingGuarantee;
   readonly standbys: number;
   readonly isStatic: boolean;
   readonly partitions: number;
@@ -73,23 +70,22 @@ interface Plan {
 
 interface Instance {
   readonly node: SimulatedNode;
-  app: current.KafkaStreams;
+  readonly app: KafkaStreams;
   readonly version: number;
 }
 
 const addressOf = ({ name }: SimulatedNode): string => `${name}:7070`;
 
-function randomPlan(random: Random, hasEarlier: boolean): Plan {
+function randomPlan(random: Random): Plan {
   const rollback = (['none', 'none', 'halfway', 'at the end'] as const)[random.below(4)]!;
   return {
     programs: relatedPrograms(random),
     tableChange: null,
     stopsCleanly: false,
-    groupProtocol: random.below(3) === 0 && !hasEarlier ? 'streams' : 'classic',
+    groupProtocol: random.below(3) === 0 ? 'streams' : 'classic',
     processingGuarantee: random.below(2) === 0 ? 'exactly_once_v2' : 'at_least_once',
     standbys: random.below(2),
-    // A static member gets the assignment of the one that it replaces, and an earlier release runs that without a check.
-    isStatic: random.below(4) === 0 && !(hasEarlier && rollback !== 'none'),
+    isStatic: random.below(4) === 0,
     partitions: 2 + random.below(2),
     instances: 1 + random.below(3),
     rollback,
@@ -113,7 +109,6 @@ class DeploymentStory {
   readonly plan: Plan;
   readonly #simulation: Simulation;
   readonly #random: Random;
-  readonly #earlier: StreamsLibrary | null;
   readonly #host: BrokerHost;
   readonly #operator: Platform;
   readonly #nodes: SimulatedNode[] = [];
@@ -129,12 +124,11 @@ class DeploymentStory {
   #isDone = false;
   #failure: Error | null = null;
 
-  constructor(seed: number, earlier: StreamsLibrary | null) {
+  constructor(seed: number) {
     this.#simulation = new Simulation(seed);
     this.#random = seededRandom(this.#simulation.random.uint32());
-    this.#earlier = earlier;
-    const plan = randomPlan(this.#random, earlier !== null);
-    this.plan = earlier === null && seed % 2 === 1 ? withSmallChanges(plan, this.#random) : plan;
+    const plan = randomPlan(this.#random);
+    this.plan = seed % 2 === 1 ? withSmallChanges(plan, this.#random) : plan;
     this.#host = new BrokerHost(this.#simulation, {
       name: hostOf(1),
       properties: { ...propertiesOf(oneNode, 1, 0), 'group.streams.num.standby.replicas': String(this.plan.standbys) },
@@ -258,24 +252,21 @@ class DeploymentStory {
   }
 
   async #start(place: number, version: number): Promise<Instance> {
-    const { programs, groupProtocol, processingGuarantee, standbys, isStatic, tableChange, rollback } = this.plan;
+    const { programs, groupProtocol, processingGuarantee, standbys, isStatic, tableChange } = this.plan;
     const node = this.#simulation.node(`app${this.#nodes.length}-v${version}`);
     this.#nodes.push(node);
     this.#phase = `${node.name} is starting`;
-    const library = version === 0 ? (this.#earlier ?? current) : current;
     const isClassic = groupProtocol === 'classic';
-    // With standby tasks, instances of 0.4 can rebalance for ever on their own, so a deployment that ends on them would never finish.
-    const mayHaveStandbys = library === current || rollback === 'none';
     // A rebalance lasts until the slowest member has noticed it.
     const heartbeatIntervalMs = this.plan.stopsCleanly ? 200 + 1_300 * this.#random.below(2) : 500;
-    const options: current.StreamsOptions = {
+    const options: StreamsOptions = {
       applicationId: APPLICATION,
       bootstrapServers: bootstrapServersOf(oneNode),
       platform: node.platform,
       applicationServer: addressOf(node),
       groupProtocol,
       processingGuarantee,
-      ...(isClassic && { numStandbyReplicas: mayHaveStandbys ? standbys : 0 }),
+      ...(isClassic && { numStandbyReplicas: standbys }),
       commitIntervalMs: 100 + this.#random.below(this.plan.stopsCleanly ? 4_000 : 600),
       cacheMaxBytes: this.#random.below(2) * 10_000,
       consumer: {
@@ -284,21 +275,15 @@ class DeploymentStory {
       },
       producer: { transactionTimeoutMs: 3_000 },
       onError: (error) => {
-        if (node.crashed) return;
-        // Release 0.4 stops if it commits without a transaction during a rebalance. A supervisor starts it again.
-        if (library === current || !error.message.includes('is rebalancing')) return this.#fail(error);
-        instance.app = create();
-        instance.app.start().catch((failure: Error) => this.#fail(failure));
+        if (!node.crashed) this.#fail(error);
       },
     };
-    const addMore = (builder: current.StreamsBuilder): void => {
+    const addMore = (builder: StreamsBuilder): void => {
       if (tableChange !== null) addTables(builder, this.#subjects, version === 0 ? null : tableChange);
     };
-    const create = (): current.KafkaStreams =>
-      new library.KafkaStreams(buildTopology(library, programs[version]!, version, addMore), options);
-    const instance: Instance = { node, app: create(), version };
-    await instance.app.start();
-    return instance;
+    const app = new KafkaStreams(buildTopology(programs[version]!, version, addMore), options);
+    await app.start();
+    return { node, app, version };
   }
 
   /** What the last program has yet to write, or null. @throws Error for a wrong result */
@@ -356,9 +341,8 @@ class DeploymentStory {
   /** Only the other program can read its repartition topic. Orders may stay there uncommitted, if an instance has warned about that topic. */
   #stranded({ input, isRepartitioned }: Pipeline): Set<number> {
     const topic = `${APPLICATION}-${input}-repartition`;
-    const isUnwarnable = this.#earlier !== null && this.#instances[0]!.version === 0;
     const hasWarned = this.logLines().some((line) => line.includes('unprocessed records') && line.includes(topic));
-    if (isRepartitioned || !(hasWarned || isUnwarnable)) return new Set();
+    if (isRepartitioned || !hasWarned) return new Set();
     const committedIn = (partition: number): number =>
       this.#committed.find((one) => one.topic === topic && one.partition === partition)?.offset ?? 0;
     const left = this.#read(topic).filter(({ partition, offset }) => offset >= committedIn(partition));

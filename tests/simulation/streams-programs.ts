@@ -1,8 +1,6 @@
 /** Pairs of related topologies for deployments. A program is a list of pipelines, each of which reads the orders of its own topic. */
 import type { Random } from '@millrace/platform';
-import type * as streams from '@millrace/streams';
-
-export type StreamsLibrary = Pick<typeof streams, 'KafkaStreams' | 'StreamsBuilder' | 'TimeWindows'>;
+import * as streams from '@millrace/streams';
 
 export interface Pipeline {
   readonly input: string;
@@ -48,12 +46,11 @@ export function relatedPrograms(random: Random): [Program, Program] {
 }
 
 export function buildTopology(
-  library: StreamsLibrary,
   program: Program,
   version: number,
   addMore: (builder: streams.StreamsBuilder) => void,
 ): streams.Topology {
-  const builder = new library.StreamsBuilder();
+  const builder = new streams.StreamsBuilder();
   for (const pipeline of program) {
     const { input, customers, store, graceMinutes } = pipeline;
     let orders = builder.stream<string, Order>(input);
@@ -71,7 +68,7 @@ export function buildTopology(
     if (store === 'windows')
       orders
         .groupByKey()
-        .windowedBy(library.TimeWindows.ofSize('1h').withGrace(graceMinutes * 60_000))
+        .windowedBy(streams.TimeWindows.ofSize('1h').withGrace(graceMinutes * 60_000))
         .aggregate(none, add, { store: name })
         .toStream()
         .map(({ key }, ids) => [key, { store: name, key, ids } satisfies Collected])

@@ -136,15 +136,7 @@ test('begins no task while an instance with another topology has a partition', (
   expect(text(assignor.assign([member('a'), other], counts))).toEqual(['a: ', 'b: ']);
 });
 
-test('gives an instance that does not describe its topology all partitions of a number, or none', () => {
+test('gives no task to an instance that does not describe its topology', () => {
   const undescribed = { ...member('b'), userData: dataOf({}) };
-  expect(text(assignor.assign([member('a'), undescribed], counts))).toEqual([
-    'a: orders-0 users-0 repartition-0 orders-2 users-2 repartition-2',
-    'b: orders-1 users-1 repartition-1 repartition-3',
-  ]);
-  const owner = member(
-    'a',
-    [0, 1, 2].map((partition) => ({ topic: 'repartition', partition })),
-  );
-  expect(text(assignor.assign([owner, undescribed], counts))[1]).toBe('b: repartition-3');
+  expect(text(assignor.assign([member('a'), undescribed], counts))).toEqual([...text(assignor.assign([member('a')], counts)), 'b: ']);
 });

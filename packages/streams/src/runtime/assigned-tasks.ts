@@ -221,7 +221,7 @@ export class AssignedTasks {
     return this.#subtopologyOf.has(place.topic) ? this.#tasks.get(this.#taskId(place)) : undefined;
   }
 
-  /** Whether this topology has such a task with stores. IDs from the disk or from a leader of version 0.4 can be of another one. */
+  /** Whether this topology has such a task with stores. IDs from the disk can be of another one. */
   #isStateful(taskId: string): boolean {
     const { subtopology, partition } = parseTaskId(taskId);
     const group = this.#layout.groups.find(({ id }) => id === subtopology);

@@ -1,7 +1,4 @@
-/**
- * An instance checks each assignment before it begins a task. A leader of version 0.4 assigns by its own topology, and a static member gets
- * the assignment of the instance that it replaces.
- */
+/** An instance checks each assignment before it begins a task, because a static member gets that of the instance that it replaces. */
 import type { TopicPartition } from '@millrace/consumer';
 import { partitionKey } from '@millrace/network-client';
 import type { InstanceMetadata, TaskPlan } from './task-assignor.js';
@@ -16,11 +13,8 @@ export function reasonToWait(
   assigned: readonly TopicPartition[],
   partitionCounts: ReadonlyMap<string, number>,
 ): string | null {
-  if (plan.layoutId !== undefined && plan.layoutId !== layoutId(layout)) return OTHER_TOPOLOGY;
+  if (plan.layoutId !== layoutId(layout)) return OTHER_TOPOLOGY;
   if (plan.waitReason !== undefined) return plan.waitReason;
-  const planned = Object.keys(plan.taskCounts).join(', ');
-  const own = layout.groups.map(({ id }) => id).join(', ');
-  if (planned !== own) return `${OTHER_TOPOLOGY}: it has the subtopologies ${planned}, and this topology has ${own}`;
   const keys = new Set(assigned.map(({ topic, partition }) => partitionKey(topic, partition)));
   const active = new Set(plan.instances.flatMap((instance) => instance.active));
   for (const { topic, partition } of assigned) {

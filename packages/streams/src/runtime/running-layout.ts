@@ -11,7 +11,7 @@ export interface InstanceData {
   readonly server: string | null;
   /** The tasks whose state the instance has: on disk, or as standby tasks. */
   readonly states: readonly string[];
-  /** Instances of version 0.4 and earlier do not describe their topology. */
+  /** A member that does not describe its topology gets no tasks. */
   readonly layout?: TaskLayout;
   /** Whether the instance has accepted its last assignment. */
   readonly isRunning?: boolean;
@@ -38,10 +38,8 @@ export function runningLayout(own: TaskLayout, all: readonly Instance[]): Runnin
   const latest = all.filter(({ isRunning }) => isRunning === true).toSorted((left, right) => right.generation - left.generation)[0];
   const chosen = latest?.layout ?? own;
   const id = layoutId(chosen);
-  const described = all.filter(({ layout }) => layout !== undefined && layoutId(layout) === id);
-  const layout = { parts: chosen.parts, groups: chosen.groups.map((group) => withAllTopics(group, described)) };
-  const topics = layout.groups.flatMap((group) => group.topics);
-  const instances = all.filter((one) => (one.layout === undefined ? sameTopics(one.topics, topics) : described.includes(one)));
+  const instances = all.filter(({ layout }) => layout !== undefined && layoutId(layout) === id);
+  const layout = { parts: chosen.parts, groups: chosen.groups.map((group) => withAllTopics(group, instances)) };
   const isHandingOver = all.some((one) => !instances.includes(one) && one.ownedPartitions.length > 0);
   return { layout, instances, isHandingOver };
 }
@@ -51,10 +49,6 @@ export function waitReasonOf(instance: Instance, running: RunningLayout): string
   if (running.instances.includes(instance))
     return running.isHandingOver ? 'instances with another topology are giving up their tasks' : undefined;
   return `instances with another topology are running: ${differenceText(instance.layout?.parts ?? [], running.layout.parts)}`;
-}
-
-export function sameTopics(left: readonly string[], right: readonly string[]): boolean {
-  return left.toSorted().join() === right.toSorted().join();
 }
 
 /** One instance can find a topic for a pattern before the others do. */

@@ -6,11 +6,9 @@ import type { Assignor, GroupMember, TopicPartition } from '@millrace/consumer';
 import {
   instanceOf,
   runningLayout,
-  sameTopics,
   waitReasonOf,
   type Instance,
   type InstanceData,
-  type RunningLayout,
 } from './running-layout.js';
 import { layoutId, type TaskGroup, type TaskLayout } from './task-layout.js';
 
@@ -29,7 +27,7 @@ export interface TaskPlan {
   readonly instances: readonly InstanceMetadata[];
   /** The number of tasks of each subtopology. */
   readonly taskCounts: Readonly<Record<number, number>>;
-  /** The topology of the instance for which the plan was made. A leader of version 0.4 or earlier does not send it. */
+  /** The topology of the instance for which the plan was made. */
   readonly layoutId?: string;
   /** Why the instance gets no new tasks. */
   readonly waitReason?: string | undefined;
@@ -80,7 +78,7 @@ function assign(own: TaskLayout, all: readonly Instance[], counts: ReadonlyMap<s
   const running = runningLayout(own, all);
   const owners = ownersOf(all);
   const assignment = new Map(all.map(({ memberId }): [string, TopicPartition[]] => [memberId, []]));
-  for (const { memberId, assigned } of shareOut(assignedGroups(running), running.instances, counts, owners)) {
+  for (const { memberId, assigned } of shareOut(running.layout.groups, running.instances, counts, owners)) {
     for (const { partitions } of assigned) {
       const owned = partitions.filter((place) => ownerOf(place, owners) === memberId);
       const free = partitions.filter((place) => ownerOf(place, owners) === null);
@@ -90,15 +88,6 @@ function assign(own: TaskLayout, all: readonly Instance[], counts: ReadonlyMap<s
     }
   }
   return new Map([...assignment].toSorted(([left], [right]) => (left < right ? -1 : 1)));
-}
-
-/**
- * An instance that does not describe its topology may join any of its topics, and runs whatever it gets. So while there is one, all
- * partitions with the same number stay together.
- */
-function assignedGroups({ layout, instances }: RunningLayout): readonly TaskGroup[] {
-  if (instances.every((instance) => instance.layout !== undefined)) return layout.groups;
-  return [{ id: 0, topics: layout.groups.flatMap(({ topics }) => topics), hasState: true }];
 }
 
 /** Every member gets its share of each subtopology, because their tasks differ in their work. */
@@ -164,8 +153,7 @@ function plans(
     }
     return { instance, active, standby: [] as string[] };
   });
-  // A task ID means nothing to an instance whose subtopologies are unknown.
-  const candidates = placed.filter(({ instance }) => instance.layout !== undefined && running.instances.includes(instance));
+  const candidates = placed.filter(({ instance }) => running.instances.includes(instance));
   for (const group of groups.filter(({ hasState }) => hasState)) {
     for (const { id } of tasksOf(group, counts, new Map())) {
       const rank = ({ standby, instance }: (typeof placed)[number]): number => standby.length - (instance.states.includes(id) ? 1.5 : 0);
@@ -202,6 +190,10 @@ function renumbered(plan: TaskPlan, running: readonly TaskGroup[], own: readonly
     instances: plan.instances.map(({ server, active, standby }) => ({ server, active: ownIds(active), standby: ownIds(standby) })),
     taskCounts: Object.fromEntries([...ids].map(([theirs, id]) => [id, plan.taskCounts[theirs]!])),
   };
+}
+
+function sameTopics(left: readonly string[], right: readonly string[]): boolean {
+  return left.toSorted().join() === right.toSorted().join();
 }
 
 function byLoad(shares: readonly Share[]): Share[] {
