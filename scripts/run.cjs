@@ -24,7 +24,7 @@ function explain(kept) {
 // A variable may also come from the user's .npmrc, so only a flag that nobody sets there stops the command.
 var stopping = [];
 var doubtful = [];
-if (script === 'bench' && npmScript.startsWith('bench')) {
+if (script === 'bench' && npmScript === 'bench') {
   stopping = keptByNpm(
     'quick cluster rounds round-trip seconds loads chart compare compare-pid broker broker-pid warm-pages bootstrap-server command-config ' +
       'workload rate replication-factor max-gigabytes record-size partitions compression client-processes kafkajs',

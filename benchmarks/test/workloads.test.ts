@@ -120,12 +120,10 @@ test('a comparison divides the second run by the first, and marks other settings
   expect(reportPage(runs)).toContain('after divided by before');
 });
 
-test('reads a report of 0.6', () => {
+test('reads a report from its directory', () => {
   const directory = mkdtempSync(join(tmpdir(), 'millrace-report-'));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const added = ['recordBytes', 'codec', 'throttleMs', 'storedRatio', 'endedBy'];
-  const text = JSON.stringify(reportOf(round()), (name, value) => (added.includes(name) ? undefined : value));
-  writeFileSync(join(directory, 'report.json'), text);
+  writeFileSync(join(directory, 'report.json'), JSON.stringify(reportOf(round())));
   expect(readReport(directory).report).toEqual(reportOf(round()));
 });
 

@@ -28,6 +28,6 @@ try {
   if (options.help) console.log(REGISTRY_USAGE);
   else await run(options);
 } catch (error) {
-  console.error(error instanceof ArgumentError ? `bench:registry: ${error.message}` : error);
+  console.error(error instanceof ArgumentError ? `bench: ${error.message}` : error);
   process.exitCode = 1;
 }

@@ -1,9 +1,7 @@
 /** Where reports are, and how they are read and written. */
 import { accessSync, constants, mkdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { RECORD_BYTES } from '../applications/application.js';
 import { ArgumentError } from '../arguments.js';
-import type { Measurement } from './measure-workload.js';
 import { reportPage } from './report-page.js';
 import { FORMAT, type NamedReport, type RunReport } from './run-report.js';
 
@@ -40,17 +38,10 @@ export function readReport(given: string): NamedReport {
     const report = JSON.parse(readFileSync(file, 'utf8')) as RunReport | null;
     if (report?.format !== FORMAT) throw new Error('expected the report.json of a benchmark');
     const name = basename(file) === 'report.json' ? basename(dirname(file)) : basename(file, '.json');
-    return { name, report: { ...report, workloads: report.workloads.map((rounds) => rounds.map(withDefaults)) } };
+    return { name, report };
   } catch (error) {
     throw new ArgumentError(`${given}: ${(error as Error).message}`);
   }
-}
-
-/** @compat 0.6 Its reports lack these fields. */
-function withDefaults(round: Measurement): Measurement {
-  if (round.endedBy !== undefined) return round;
-  const workload = { ...round.workload, recordBytes: RECORD_BYTES, codec: 'none' } as const;
-  return { ...round, workload, throttleMs: { producers: 0, consumers: 0 }, storedRatio: 1, endedBy: 'time' };
 }
 
 function write(directory: string, name: string, text: string): string {
