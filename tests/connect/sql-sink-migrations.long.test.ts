@@ -272,7 +272,7 @@ function testMigrations(start: () => Promise<Database>): void {
   test('keeps the rows of an archive with pk.mode=record_value, and names the option that deletes them', async () => {
     const reports = [];
     const config = { 'connection.url': database.url, 'table.name.format': 'archive', 'pk.mode': 'record_value', 'pk.fields': 'a' };
-    const sink = await openSink(database.sink, config, Infinity, new Map(), { reportUndelivered: (_, reason) => reports.push(reason) });
+    const sink = await openSink(database.sink, config, Infinity, new Map(), { reportDamage: async (_, reason) => reports.push(reason) });
     const change = (op, before, after) => ({ ...record(0, { op, before, after, source: {} }), key: null });
     await sink.task.put([change('c', null, { a: 1 }), change('u', { a: 1 }, { a: 2 }), change('d', { a: 2 }, null)]);
     expect((await sql(database, 'SELECT a FROM archive ORDER BY a')).map(Number)).toEqual([1, 2]);

@@ -1,6 +1,5 @@
 /** Writes records with bulk requests, one request at a time. Only records that the server has stored are committed. */
 import { DataError, RetriableError, type DataObject, type SinkRecord, type SinkTask } from '@millrace/connect';
-import { reportDamageTo } from '@millrace/connect/internal';
 import { actionOf, linesOf, type Action } from './action.js';
 import { Conflicts } from './conflicts.js';
 import { Indexes } from './indexes.js';
@@ -82,7 +81,7 @@ export class BulkSink implements SinkTask {
     // An update keeps the fields that it leaves out.
     if (isUpsert(this.#context.options)) {
       // The server rebuilds the document from its _source.
-      if (await this.#indexes.filtersSource(index)) void reportDamageTo(this.#context, `large values in ${index}`, LOST_VALUES);
+      if (await this.#indexes.filtersSource(index)) void this.#context.reportDamage?.(`large values in ${index}`, LOST_VALUES);
       return this.#add({ ...action, document: withStoredFields(document, null, missing) }, missing);
     }
     if (this.#batch.some((entry) => entry.action.id === id)) await this.#send(this.#takeBatch());
@@ -149,7 +148,7 @@ export class BulkSink implements SinkTask {
           fields: missing.join(', '),
         });
       else if (missing.length > 0 && outcome.result === 'updated' && !isUpsert(given))
-        void reportDamageTo(this.#context, `large values in ${index}`, LOST_VALUES);
+        void this.#context.reportDamage?.(`large values in ${index}`, LOST_VALUES);
       this.#done.add(record);
       return;
     }

@@ -127,7 +127,7 @@ async function openWith(outcome: object, config: Config) {
   onTestFinished(() => void server.close());
   const reports: string[] = [];
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
-  const context = { reportUndelivered: (subject) => reports.push(subject) };
+  const context = { reportDamage: async (subject) => void reports.push(subject) };
   return { ...(await openSink(elasticsearchSink, { 'connection.url': url, ...config }, Infinity, new Map(), context)), reports };
 }
 

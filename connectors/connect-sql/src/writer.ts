@@ -8,7 +8,6 @@ import {
   type SinkTask,
   type TopicLayout,
 } from '@millrace/connect';
-import { reportDamageTo } from '@millrace/connect/internal';
 import { ColumnNotes } from './column-notes.js';
 import { connect, reasonOf } from './connection.js';
 import type { Connection, Dialect } from './dialect.js';
@@ -149,7 +148,7 @@ export class Writer implements SinkTask {
       avoidsAutocommit: connection.canGiveUp === true && this.#allowsTransactions,
       layoutOf: (topic) => this.#layoutOf(topic),
       report: (subject, reason) => context.reportUndelivered?.(subject, reason),
-      reportDamage: (subject, reason, options) => reportDamageTo(context, subject, reason, options),
+      reportDamage: async (subject, reason, options) => context.reportDamage?.(subject, reason, options),
       onDefined: (statement) => context.logger.info('changed the definition of a table', { statement }),
     };
   }
@@ -222,19 +221,19 @@ export class Writer implements SinkTask {
   }
 
   /** Each partition has its own note, because each needs its own offset for the remedy. */
-  #noteSkip(subject: string, place: Place, failure: Error): Promise<void> {
+  async #noteSkip(subject: string, place: Place, failure: Error): Promise<void> {
     const { config } = this.#context;
-    if (config['errors.deadletterqueue.topic.name']) return Promise.resolve();
+    if (config['errors.deadletterqueue.topic.name']) return;
     const problem = `The sink has skipped records, the first at offset ${place.offset} of ${placeOf(place)}`;
     const stored = this.#offsets === null ? '' : ", delete the partition's row in offsets.table";
     const remedy = `To write them, stop the sink, remove the cause${stored}, rewind the partition to the lowest offset in its notes with ${this.#rewindRequest}, dismiss this note, and resume`;
-    return reportDamageTo(this.#context, `${subject} from ${placeOf(place)}`, `${problem}. ${remedy}. The cause: ${failure.message}`);
+    await this.#context.reportDamage?.(`${subject} from ${placeOf(place)}`, `${problem}. ${remedy}. The cause: ${failure.message}`);
   }
 
-  #noteLoss(place: string, first: number, last: number): Promise<void> {
+  async #noteLoss(place: string, first: number, last: number): Promise<void> {
     const problem = `The database has lost the writes of offsets ${first} to ${last} of ${place}, as after a failover or a restore from a backup`;
     const remedy = `To write them again, stop the sink, delete the partition's row in offsets.table, rewind the partition to offset ${first} with ${this.#rewindRequest}, dismiss this note, and resume`;
-    return reportDamageTo(this.#context, `lost writes from ${place}`, `${problem}. ${remedy}.`);
+    await this.#context.reportDamage?.(`lost writes from ${place}`, `${problem}. ${remedy}.`);
   }
 
   get #rewindRequest(): string {

@@ -14,7 +14,6 @@ export { otherWorkerSettings } from './settings/other-settings.js';
 export { distributedTable, standaloneTable, unknownWorkerSettings } from './settings/worker-settings.js';
 export { startWorkerWithInternalApi } from './start-worker.js';
 export { configWithPrefix, isAuto } from './options/option.js';
-export { reportDamageTo } from './worker/damage-reports.js';
 export { converterType } from './converters/converter.js';
 export { parseJson } from '@millrace/text';
 export { JsonData } from './data/json-data.js';

@@ -4,7 +4,7 @@
  * a truncate event comes first if the key has other columns. No other loss of keys can be known, so `wantsTruncate` leaves it to the user.
  */
 import type { DamageOptions, OptionTable, SourceContext } from '@millrace/connect';
-import { isAuto, reportDamageTo } from '@millrace/connect/internal';
+import { isAuto } from '@millrace/connect/internal';
 import { oldRowsRemedy, signalAdvice, VALUES_CHECK } from './advice.js';
 import type { IncrementalSnapshot } from './incremental-snapshot.js';
 import { hasOlderCopyMode, type CaptureOptions } from './options.js';
@@ -84,7 +84,7 @@ export function reportOldKeys(reporter: Reporter, table: string, causes: readonl
   const newKey = isCertain ? 'Give each copy the new key. ' : '';
   // A SQL copy can have the right rows even under a new key.
   const remedy = `${newKey}Copies may have old rows. ${oldRowsRemedy(setup, table, false)} That snapshot also removes a note about the values of this table.`;
-  void reportDamageTo(context, `old keys in ${table}`, `${problem}. ${remedy} ${otherwise}.`, ofCopies);
+  void context.reportDamage?.(`old keys in ${table}`, `${problem}. ${remedy} ${otherwise}.`, ofCopies);
 }
 
 /**
@@ -130,7 +130,7 @@ export function reportDamage(
   options?: DamageOptions,
 ): void {
   if (reason !== null) setup.warn(reason);
-  void reportDamageTo(context, subject, reason, options);
+  void context.reportDamage?.(subject, reason, options);
 }
 
 /** A user who sets `skipped.operations` has decided about truncations, and gets only the warning. */
@@ -140,7 +140,7 @@ export function reportSkippedTruncate({ context, setup }: Omit<Reporter, 'progre
   if (setup.isOnlyOutbox || !isAuto(context.config['skipped.operations'])) return;
   const prevention =
     'Set skipped.operations to none to send truncate events, which a SQL sink applies with truncate.enabled=true, or to t to get no such note';
-  void reportDamageTo(context, `deletes in ${table}`, `${problem}. ${oldRowsRemedy(setup, table, true)} ${prevention}.`, ofCopies);
+  void context.reportDamage?.(`deletes in ${table}`, `${problem}. ${oldRowsRemedy(setup, table, true)} ${prevention}.`, ofCopies);
 }
 
 /** No record removes the rows of a table that is dropped or renamed, so a later table of that name shares its topic with them. */
@@ -166,7 +166,7 @@ export function missedDeletesAdvice(setup: CaptureSetup<CaptureOptions>, table: 
 export function truncateAfterGap(reporter: Reporter, tables: readonly string[]): void {
   if (!reporter.setup.keepsCopiesEqual) {
     const reason = `No record shows the rows that were deleted during a gap in the log. ${missedDeletesAdvice(reporter.setup, null)}`;
-    void reportDamageTo(reporter.context, 'deletes in all tables', reason, ofCopies);
+    void reporter.context.reportDamage?.('deletes in all tables', reason, ofCopies);
     return;
   }
   const causes = ['it may have changed in a gap'];

@@ -1,8 +1,8 @@
 /** Stores what a task reports with `reportDamage`. The task must not store an offset while a report is pending. */
 import type { Platform } from '@millrace/platform';
-import type { DamageOptions, TaskContext } from '../connector.js';
+import type { DamageOptions } from '../connector.js';
 import { RetriableError } from '../errors.js';
-import type { Config, OptionTable } from '../options/option.js';
+import type { Config } from '../options/option.js';
 import type { Damage, DamageNotes } from '../store/damage-notes.js';
 
 const MAX_NOTES = 1_000;
@@ -90,18 +90,6 @@ export class DamageReports {
       this.#writing = null;
     }
   }
-}
-
-/** @compat 0.6 A connector from `plugin.path` can run on a worker that has only `reportUndelivered`. */
-export function reportDamageTo(
-  context: Pick<TaskContext<OptionTable>, 'reportDamage' | 'reportUndelivered'>,
-  subject: string,
-  reason: string | null,
-  options?: DamageOptions,
-): Promise<void> {
-  if (context.reportDamage !== undefined) return context.reportDamage(subject, reason, options);
-  context.reportUndelivered?.(subject, reason);
-  return Promise.resolve();
 }
 
 function oneLine(text: string, maxLength: number): string {
