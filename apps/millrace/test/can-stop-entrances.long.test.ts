@@ -46,7 +46,7 @@ async function hookPasses(pages: ReadonlyMap<string, object>): Promise<boolean> 
   return (await whyNodeMustStay()) === null;
 }
 
-/** Makes a node ignore the entries of DescribeConfigs that Millrace 0.4 and Apache Kafka lack. */
+/** Makes a node ignore the entries of DescribeConfigs that Apache Kafka lacks. */
 function actAsOld({ node }): void {
   const isNew = (key: string): boolean => /^millrace\.(stop|responding|login)/.test(key);
   const intercept = (_, __, request, context, execute) => {
@@ -255,23 +255,13 @@ test('an old bootstrap server hides no lockout, and an old node stops with a war
   expect(await ask(cluster, 2, 1)).toMatchObject({ code: 1, err: expect.stringContaining('authentication as broker') });
 });
 
-test('the hook waits for a reason that it does not know, and reads the text of Millrace 0.4', async () => {
-  const refusal = (text: string, reasons?: string[]) => ({ passes: false, text: `do not stop: ${text}`, reasons });
-  const passes = (strict: object, skipping: object = strict) =>
-    hookPasses(
-      new Map([
-        [pathOf([]), strict],
-        [pathOf(['skip-unavoidable']), skipping],
-      ]),
-    );
-  const allowed = { passes: true, text: 'can stop' };
+test('the hook waits for a reason that it does not know', async () => {
+  const refusal = (reasons?: string[]) => ({ passes: false, text: 'do not stop', reasons });
+  const passes = (page: object) => hookPasses(new Map([[pathOf([]), page]]));
   expect(await passes(await nodeChecks(null, () => false).get('/can-stop')())).toBe(true);
   for (const reason of ['unknown', 'no-spare-voter', 'of-a-later-version'])
-    expect(await passes(refusal('', ['lockout', reason]))).toBe(false);
-  expect(await passes(refusal('the node is starting or stopping'))).toBe(true);
-  expect(await passes(refusal('the quorum would have 1 of 2 voters, and needs 2'), allowed)).toBe(false);
-  const below = refusal('partitions would have fewer in-sync replicas than min.insync.replicas: a-0');
-  expect([await passes(below, allowed), await passes(below)]).toEqual([true, false]);
+    expect(await passes(refusal(['lockout', reason]))).toBe(false);
+  expect(await passes(refusal())).toBe(false);
 });
 
 test('every entrance can skip an offline partition whose other replica never returns', async () => {
@@ -296,7 +286,6 @@ test('every entrance can skip an offline partition whose other replica never ret
   const pages = new Map();
   for (const path of flagSets.map(pathOf)) pages.set(path, await cluster.simulation.complete(checks.get(path)(), { maxTimeMs: 60_000 }));
   expect(Array.from(pages.values(), ({ passes }) => passes)).toEqual([false, true, false, true]);
-  // The tool and the hook of release 0.5 can skip this kind too.
   expect(pages.get('/can-stop').reasons).toEqual(['no-spare-replica']);
   expect(await hookPasses(pages)).toBe(true);
 });

@@ -25,7 +25,7 @@ export const LOGIN_REPORT_ENTRY = 'millrace.login.reports';
 /** With a number after it, this key of a request says for how many milliseconds the caller waits for a check. */
 export const TIMEOUT_PREFIX = 'millrace.timeout.ms.';
 
-/** `unsupported`: the node responds without the entry, as Apache Kafka and Millrace 0.4 do. */
+/** `unsupported`: the node responds without the entry, as Apache Kafka does. */
 export type NodeAnswer<Reason> =
   | { readonly type: 'reasons'; readonly reasons: readonly Reason[] }
   | { readonly type: 'unsupported' }
@@ -90,7 +90,7 @@ export interface LoginReport {
   readonly denials: readonly DeniedNode[];
   /** The new check took too long, so the problems are those of an older one. */
   readonly isStale?: boolean;
-  /** The nodes to which a login is still under way. Millrace 0.5 does not report them. */
+  /** The nodes to which a login is still under way. */
   readonly uncheckedPeers?: readonly number[];
   /** The check has found changed stores. */
   readonly hasNewStores: boolean;
@@ -100,13 +100,9 @@ export interface LoginReport {
 
 type Entries = readonly { readonly name: string; readonly value: string | null }[];
 
-/**
- * Requests a check that must end within `timeoutMs`. Millrace 0.5 runs a check only if its key stands alone, so it gets a second request.
- * @param describe returns no entries if the request is denied
- */
-export async function requestCheck(key: string, timeoutMs: number, describe: (keys: string[]) => Promise<Entries>): Promise<Entries> {
-  const entries = await describe([key, `${TIMEOUT_PREFIX}${Math.floor(timeoutMs)}`]);
-  return entries.some(({ name }) => name === key) ? entries : describe([key]);
+/** The keys of a request for a check that must end within `timeoutMs`. */
+export function checkKeys(key: string, timeoutMs: number): string[] {
+  return [key, `${TIMEOUT_PREFIX}${Math.floor(timeoutMs)}`];
 }
 
 export function reportedLoginProblems(entries: Entries): LoginProblem[] {

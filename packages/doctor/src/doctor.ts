@@ -1,12 +1,12 @@
 /** Checks a whole cluster through Kafka's APIs, for `millrace doctor` and the overview. It changes nothing. */
-import type { Admin, ClusterDescription, QuorumDescription } from '@millrace/admin';
+import type { Admin, ClusterDescription, ConfigEntry, QuorumDescription } from '@millrace/admin';
 import { planMoves } from '@millrace/balancer';
 import {
   LOGIN_REPORT_ENTRY,
   type LoginReport,
   reportedLogins,
   reportedUnreachableControllers,
-  requestCheck,
+  checkKeys,
   UNREACHABLE_CONTROLLERS_ENTRY,
 } from '@millrace/config';
 import { type Network, nodePlatform, nodeTimers, type Timers, type Tls } from '@millrace/platform';
@@ -217,7 +217,7 @@ export class Doctor {
         reports.push(...reportedLogins(await checkOn(asked, name, LOGIN_REPORT_ENTRY, patienceMs, signal)));
       };
       await ask('');
-      // A broker that is locked out, or too old, cannot pass the question on.
+      // A broker that is locked out, or one of Apache Kafka, cannot pass the question on.
       const missing = brokers.filter((broker) => isUp(broker) && reports.every(({ nodeId }) => nodeId !== broker.nodeId));
       await Promise.allSettled(missing.map(({ nodeId }) => ask(String(nodeId))));
     };
@@ -282,11 +282,9 @@ export class Doctor {
   }
 }
 
-function checkOn(admin: Admin, name: string, key: string, timeoutMs: number, signal: AbortSignal): ReturnType<typeof requestCheck> {
-  return requestCheck(key, timeoutMs, async (names) => {
-    const [described] = await admin.describeConfigs([{ type: 'broker', name, names }], { signal });
+async function checkOn(admin: Admin, name: string, key: string, timeoutMs: number, signal: AbortSignal): Promise<readonly ConfigEntry[]> {
+    const [described] = await admin.describeConfigs([{ type: 'broker', name, names: checkKeys(key, timeoutMs) }], { signal });
     return described?.configs ?? [];
-  });
 }
 
 /** Double quotes let both a POSIX shell and PowerShell fill in a variable. */

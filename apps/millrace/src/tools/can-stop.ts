@@ -1,11 +1,11 @@
 /** `millrace health --can-stop`. It reads the cluster from outside, which works for any node, and adds what only the node itself knows. */
-import type { Admin, TopicDescription } from '@millrace/admin';
+import type { Admin, ConfigEntry, TopicDescription } from '@millrace/admin';
 import { describeMachines } from '@millrace/balancer';
 import {
   type NodeAnswer,
   reportedNodeAnswer,
   reportedRespondingBrokers,
-  requestCheck,
+  checkKeys,
   RESPONDING_BROKERS_ENTRY,
   STOP_REASONS_PREFIX,
 } from '@millrace/config';
@@ -101,7 +101,7 @@ function refusalText(nodeId: number, reasons: readonly StopReason[]): string {
   return others.every(isUnavoidable) ? `${ofReplicas}. ${remedy}, or accept the outage with --skip-unavoidable` : ofReplicas;
 }
 
-/** Apache Kafka and Millrace 0.4 do not report the brokers that respond. Then a broker counts if it fetches the metadata log. */
+/** Apache Kafka does not report the brokers that respond. Then a broker counts if it fetches the metadata log. */
 async function liveNodes(
   admin: Admin,
   quorum: CheckedQuorum,
@@ -114,13 +114,11 @@ async function liveNodes(
   return { liveVoters: fetching, liveBrokers: reportedRespondingBrokers(entries) ?? fetching };
 }
 
-function checkOn(admin: Admin, name: string, key: string, { timeoutMs }: CanStopOptions): ReturnType<typeof requestCheck> {
-  return requestCheck(key, timeoutMs, async (names) => {
-    const [described] = await admin.describeConfigs([{ type: 'broker', name, names }]);
+async function checkOn(admin: Admin, name: string, key: string, { timeoutMs }: CanStopOptions): Promise<readonly ConfigEntry[]> {
+    const [described] = await admin.describeConfigs([{ type: 'broker', name, names: checkKeys(key, timeoutMs) }]);
     // Only a node without the entry demands more than the permission with which the quorum was described.
     if (described?.error && described.error.name !== 'CLUSTER_AUTHORIZATION_FAILED') throw described.error;
     return described?.configs ?? [];
-  });
 }
 
 async function partitionsOf(admin: Admin, all: readonly TopicDescription[], brokerIds: readonly number[]): Promise<CheckedPartition[]> {
@@ -140,7 +138,7 @@ async function partitionsOf(admin: Admin, all: readonly TopicDescription[], brok
   return partitions;
 }
 
-/** The broker of `admin` passes the question on. If it is too old for that, or is locked out itself, a broker can be asked directly. */
+/** The broker of `admin` passes the question on. If it is one of Apache Kafka, or is locked out itself, a broker can be asked directly. */
 async function askNode(admin: Admin, nodeId: number, brokers: readonly ClusterNode[], options: CanStopOptions): Promise<Answer> {
   const ask = async (asked: Admin, name: string): Promise<Answer | null> =>
     reportedNodeAnswer(await checkOn(asked, name, `${STOP_REASONS_PREFIX}${nodeId}`, options), nodeId);
@@ -159,12 +157,12 @@ async function askNode(admin: Admin, nodeId: number, brokers: readonly ClusterNo
   }
 }
 
-/** Silence blocks, with two exceptions: a node that is down must be free to restart, and so must an old one, or it could not be upgraded. */
+/** Silence blocks, with two exceptions: a node that is down must be free to restart, and so must one of Apache Kafka, which has no such check. */
 function reasonsIn(answer: Answer, isAlive: boolean, nodeId: number, options: CanStopOptions): readonly StopReason[] {
   if (answer.type === 'reasons') return answer.reasons;
   if (answer.type === 'failed' && isAlive)
     return [{ kind: 'lockout', text: `it runs, but a new connection to it gets no result: ${oneLine(answer.error)}` }];
-  const why = answer.type === 'failed' ? 'it is down or cut off already' : 'it and the bootstrap server must run Millrace 0.5 or later';
+  const why = answer.type === 'failed' ? 'it is down or cut off already' : 'it and the bootstrap server must run Millrace';
   if (!options.allowsLockout) options.warn(`Warning: could not check that node ${nodeId} can authenticate again: ${why}.`);
   return [];
 }

@@ -32,27 +32,13 @@ await run(async () => {
 /** @returns {Promise<string | null>} */
 export async function whyNodeMustStay() {
   try {
-    const refusal = await refusalOf('/can-stop');
-    if (refusal === null) return null;
-    if (refusal.reasons === undefined) return await whyOldNodeMustStay(refusal.text);
-    return refusal.reasons.every((reason) => accepted.includes(reason)) ? null : refusal.text;
+    const response = await fetch(`http://127.0.0.1:${ports.metrics}/can-stop`, { signal: AbortSignal.timeout(10_000) });
+    const text = await response.text();
+    const reasons = response.headers.get('millrace-reasons')?.split(', ') ?? ['unknown'];
+    return response.ok || reasons.every((reason) => accepted.includes(reason)) ? null : text.trim();
   } catch (error) {
     return error.cause?.code === 'ECONNREFUSED' ? null : `the node does not respond: ${error.message}`;
   }
-}
-
-/** Millrace 0.4 gives its reasons only as text, and its pods get this script during an upgrade. @type {(text: string) => Promise<string | null>} */
-async function whyOldNodeMustStay(text) {
-  if (text.includes('the node is starting or stopping')) return null;
-  if (!accepted.includes('no-spare-voter') && text.includes('the quorum would have')) return text;
-  return (await refusalOf('/can-stop/skip-unavoidable'))?.text ?? null;
-}
-
-/** @type {(path: string) => Promise<{ text: string, reasons: string[] | undefined } | null>} */
-async function refusalOf(path) {
-  const response = await fetch(`http://127.0.0.1:${ports.metrics}${path}`, { signal: AbortSignal.timeout(10_000) });
-  const text = await response.text();
-  return response.ok ? null : { text: text.trim(), reasons: response.headers.get('millrace-reasons')?.split(', ') };
 }
 
 /** @returns {Promise<boolean>} */

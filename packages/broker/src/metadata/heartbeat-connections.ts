@@ -81,7 +81,7 @@ export class HeartbeatConnections {
     this.#pool.close();
   }
 
-  /** Controllers of Apache Kafka and of earlier releases do not know the announcement. */
+  /** Controllers of Apache Kafka do not know the announcement. */
   #isWanted(controllerId: number): boolean {
     const { image, voters } = this.#quorum;
     if (this.#pool.isClosed || this.#brokerEpoch < 0 || controllerId === this.#options.nodeId) return false;

@@ -12,7 +12,7 @@ const LOGINS_TIMEOUT_MS = 6000;
 const CLUSTER_TIMEOUT_MS = 2000;
 const NOT_RUNNING = 'the node is starting or stopping';
 const NO_LEADER = 'the node gets no response from a leader of the quorum, so it does not know the state of the cluster';
-/** Apache Kafka and Millrace 0.4 do not accept ClusterAction for it. */
+/** Apache Kafka does not accept ClusterAction for it. */
 const DENIED = 'the active controller does not let this node describe the quorum: allow its user Describe on the cluster';
 
 type Check = () => Promise<{ readonly passes: boolean; readonly text: string; readonly reasons?: readonly string[] }>;

@@ -2,7 +2,7 @@
  * Has all nodes check their logins now. A node cannot tell whether the others would accept it, and after a restart they all need new
  * connections, so the result of one node's check, or of an earlier one, proves nothing.
  */
-import { type BrokerUsers, LOGIN_REPORT_ENTRY, type LoginReport, reportedLogins, requestCheck } from '@millrace/config';
+import { type BrokerUsers, checkKeys, LOGIN_REPORT_ENTRY, type LoginReport, reportedLogins } from '@millrace/config';
 import { ConfigResourceType } from '@millrace/metadata';
 import { NetworkError } from '@millrace/platform';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
@@ -81,9 +81,9 @@ export async function brokerUsers(node: NodeServices, listenerName: string, dead
  * Reads one entry of another node's DescribeConfigs.
  * @throws NetworkError or KafkaError
  */
-export function askForEntry(node: NodeServices, id: number, key: string, channel: string, deadline: Deadline): Promise<Entries> {
+export async function askForEntry(node: NodeServices, id: number, key: string, channel: string, deadline: Deadline): Promise<Entries> {
   const { image, quorumPeers } = node;
-  return requestCheck(key, deadline.leftMs, async (configurationKeys) => {
+  const configurationKeys = checkKeys(key, deadline.leftMs);
     const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: String(id), configurationKeys }];
     const request = { resources, includeSynonyms: false, includeDocumentation: false };
     const options = { timeoutMs: Math.max(1, deadline.leftMs) };
@@ -96,10 +96,8 @@ export function askForEntry(node: NodeServices, id: number, key: string, channel
         ? await node.peers.send(id, describeConfigsApi, request, channel, options)
         : await askController();
     const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR, configs = [] } = results[0] ?? {};
-    // Millrace 0.5 can deny the request with the timeout, and still allow the next one.
-    if (errorCode !== ErrorCode.NONE && configurationKeys.length === 1) throw new KafkaError(errorCode);
+    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode);
     return configs;
-  });
 }
 
 /** A fenced broker is usually down, and would only cost time. But if this one is cut off too, they can have the same cause. */

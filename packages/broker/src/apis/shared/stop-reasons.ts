@@ -49,9 +49,7 @@ function problemOfOthers({ nodeId: ownId, image, quorum }: NodeServices, reports
   return null;
 }
 
-/** Millrace 0.5 cannot be given more time, so its last check counts. Otherwise a slow cluster could not be upgraded. @compat 0.5 */
-function uncheckedIn({ nodeId, isStale, uncheckedPeers }: LoginReport): readonly number[] {
-  if (uncheckedPeers === undefined) return [];
+function uncheckedIn({ nodeId, isStale, uncheckedPeers = [] }: LoginReport): readonly number[] {
   return isStale === true ? [nodeId] : uncheckedPeers;
 }
 
