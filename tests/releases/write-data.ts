@@ -54,6 +54,8 @@ const bootstrapServers = addressesOf(nodes);
 const client = new packages.admin.Admin({ bootstrapServers });
 const filesNow = (): string[] => readdirSync(directory, { recursive: true, encoding: 'utf8' });
 
+/** A running broker renames its temporary files while they are being copied. */
+const isLasting = (path: string): boolean => !path.endsWith('.tmp');
 const stopNodes = () => Promise.all(nodes.map((node) => (isKilled ? node.kill() : node.stop())));
 
 const written = await write();
@@ -108,7 +110,7 @@ async function writeOperators(): Promise<object> {
   await setTimeout(4_000);
   const halfway = first.stores();
   await first.app.close();
-  const files = { ...readFiles(directory), ...killedState };
+  const files = { ...readFiles(directory, isLasting), ...killedState };
   const second = await startOperators(packages, bootstrapServers, directory);
   await feed(events(1, startMs), 2 * EVENTS_IN_HALF, 4_000);
   return { startMs, halfway, atEnd: { stores: second.stores(), results: second.results() }, files };
@@ -132,7 +134,7 @@ async function writeStores(): Promise<object> {
   const contents = first.contents();
   const killedState = readFiles(directory, (path) => isKilled && path.startsWith('state'));
   await first.app.close();
-  const files = { ...readFiles(directory), ...killedState };
+  const files = { ...readFiles(directory, isLasting), ...killedState };
   const second = await startStores(packages, bootstrapServers, directory);
   await feed(STORE_EVENTS, STORE_EVENTS + 1);
   return { endMs, contents, atEnd: second.contents(), files };
