@@ -30,7 +30,8 @@ describe.skipIf(!hasOpenssl)('a leader and its follower give each caller the acc
         if (caller.login !== null || expected === 'everything') continue;
         // The headers of forwarded requests add no permission. A client that sends them without a valid signature has no role.
         const claimed = await bench.access(pair[instance], caller, forged);
-        if (claimed !== (expected === 'own subjects' ? 'nothing' : expected)) differences.push(`${instance} ${JSON.stringify(caller)} with forged headers: ${claimed}`);
+        if (claimed !== (expected === 'own subjects' ? 'nothing' : expected))
+          differences.push(`${instance} ${JSON.stringify(caller)} with forged headers: ${claimed}`);
       }
     }
     expect(differences, JSON.stringify(setup)).toEqual([]);

@@ -259,7 +259,9 @@ describe.skipIf(!hasOpenssl)('a registry over TLS', () => {
         .toBe(403);
       expect.soft(await status(instance, 'POST', '/subjects/dora-reference/versions', dora, referring)).toBe(403);
       // A caller gains nothing by sending the header of forwarded requests itself.
-      expect.soft(await status(instance, 'POST', '/subjects/dora-reference/versions', { ...dora, roles: 'role=server' }, referring)).toBe(403);
+      expect
+        .soft(await status(instance, 'POST', '/subjects/dora-reference/versions', { ...dora, roles: 'role=server' }, referring))
+        .toBe(403);
     }
     expect(await status(follower, 'POST', '/subjects/dora-own/versions', dora, schema)).toBe(200);
   });

@@ -8,7 +8,13 @@ import { Admin } from '@millrace/admin';
 import type { Platform, Random } from '@millrace/platform';
 import { seededRandom, Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
-import { KafkaStreams, type ProcessingGuarantee, type StreamsBuilder, type StreamsGroupProtocol, type StreamsOptions } from '@millrace/streams';
+import {
+  KafkaStreams,
+  type ProcessingGuarantee,
+  type StreamsBuilder,
+  type StreamsGroupProtocol,
+  type StreamsOptions,
+} from '@millrace/streams';
 import { BrokerHost } from './broker-host.js';
 import { bootstrapServersOf, hostOf } from './cluster-shape.js';
 import { transactionsOfLog, type TransactionalRecord } from './disk-image.js';

@@ -45,11 +45,7 @@ export function relatedPrograms(random: Random): [Program, Program] {
   return [first, second];
 }
 
-export function buildTopology(
-  program: Program,
-  version: number,
-  addMore: (builder: streams.StreamsBuilder) => void,
-): streams.Topology {
+export function buildTopology(program: Program, version: number, addMore: (builder: streams.StreamsBuilder) => void): streams.Topology {
   const builder = new streams.StreamsBuilder();
   for (const pipeline of program) {
     const { input, customers, store, graceMinutes } = pipeline;

@@ -259,8 +259,7 @@ test('the hook waits for a reason that it does not know', async () => {
   const refusal = (reasons?: string[]) => ({ passes: false, text: 'do not stop', reasons });
   const passes = (page: object) => hookPasses(new Map([[pathOf([]), page]]));
   expect(await passes(await nodeChecks(null, () => false).get('/can-stop')())).toBe(true);
-  for (const reason of ['unknown', 'no-spare-voter', 'of-a-later-version'])
-    expect(await passes(refusal(['lockout', reason]))).toBe(false);
+  for (const reason of ['unknown', 'no-spare-voter', 'of-a-later-version']) expect(await passes(refusal(['lockout', reason]))).toBe(false);
   expect(await passes(refusal())).toBe(false);
 });
 

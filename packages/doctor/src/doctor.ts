@@ -283,8 +283,8 @@ export class Doctor {
 }
 
 async function checkOn(admin: Admin, name: string, key: string, timeoutMs: number, signal: AbortSignal): Promise<readonly ConfigEntry[]> {
-    const [described] = await admin.describeConfigs([{ type: 'broker', name, names: checkKeys(key, timeoutMs) }], { signal });
-    return described?.configs ?? [];
+  const [described] = await admin.describeConfigs([{ type: 'broker', name, names: checkKeys(key, timeoutMs) }], { signal });
+  return described?.configs ?? [];
 }
 
 /** Double quotes let both a POSIX shell and PowerShell fill in a variable. */

@@ -115,10 +115,10 @@ async function liveNodes(
 }
 
 async function checkOn(admin: Admin, name: string, key: string, { timeoutMs }: CanStopOptions): Promise<readonly ConfigEntry[]> {
-    const [described] = await admin.describeConfigs([{ type: 'broker', name, names: checkKeys(key, timeoutMs) }]);
-    // Only a node without the entry demands more than the permission with which the quorum was described.
-    if (described?.error && described.error.name !== 'CLUSTER_AUTHORIZATION_FAILED') throw described.error;
-    return described?.configs ?? [];
+  const [described] = await admin.describeConfigs([{ type: 'broker', name, names: checkKeys(key, timeoutMs) }]);
+  // Only a node without the entry demands more than the permission with which the quorum was described.
+  if (described?.error && described.error.name !== 'CLUSTER_AUTHORIZATION_FAILED') throw described.error;
+  return described?.configs ?? [];
 }
 
 async function partitionsOf(admin: Admin, all: readonly TopicDescription[], brokerIds: readonly number[]): Promise<CheckedPartition[]> {

@@ -41,12 +41,7 @@ export async function forwardToLeader(
   }
 }
 
-async function send(
-  leader: Identity,
-  request: FastifyRequest,
-  options: ForwardOptions,
-  signal: AbortSignal,
-): Promise<StatusResponse> {
+async function send(leader: Identity, request: FastifyRequest, options: ForwardOptions, signal: AbortSignal): Promise<StatusResponse> {
   const body = (request.body as RequestBody | undefined)?.bytes ?? '';
   const headers: Record<string, string> = { 'x-forward': 'true' };
   for (const name of [...standardHeaders, ...options.headers])

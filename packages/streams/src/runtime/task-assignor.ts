@@ -3,13 +3,7 @@
  * fair, because their state is there. One that moves is first given up by its owner (KIP-429). Standby tasks keep copies of the state.
  */
 import type { Assignor, GroupMember, TopicPartition } from '@millrace/consumer';
-import {
-  instanceOf,
-  runningLayout,
-  waitReasonOf,
-  type Instance,
-  type InstanceData,
-} from './running-layout.js';
+import { instanceOf, runningLayout, waitReasonOf, type Instance, type InstanceData } from './running-layout.js';
 import { layoutId, type TaskGroup, type TaskLayout } from './task-layout.js';
 
 /** An instance of the application. */

@@ -84,20 +84,20 @@ export async function brokerUsers(node: NodeServices, listenerName: string, dead
 export async function askForEntry(node: NodeServices, id: number, key: string, channel: string, deadline: Deadline): Promise<Entries> {
   const { image, quorumPeers } = node;
   const configurationKeys = checkKeys(key, deadline.leftMs);
-    const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: String(id), configurationKeys }];
-    const request = { resources, includeSynonyms: false, includeDocumentation: false };
-    const options = { timeoutMs: Math.max(1, deadline.leftMs) };
-    const askController = async () => {
-      const connection = await quorumPeers.connection(id, image.controllers.get(id)?.listeners ?? [], channel);
-      return connection.send(describeConfigsApi, request, options);
-    };
-    const { results } =
-      isBroker(node) && image.brokers.has(id)
-        ? await node.peers.send(id, describeConfigsApi, request, channel, options)
-        : await askController();
-    const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR, configs = [] } = results[0] ?? {};
-    if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode);
-    return configs;
+  const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: String(id), configurationKeys }];
+  const request = { resources, includeSynonyms: false, includeDocumentation: false };
+  const options = { timeoutMs: Math.max(1, deadline.leftMs) };
+  const askController = async () => {
+    const connection = await quorumPeers.connection(id, image.controllers.get(id)?.listeners ?? [], channel);
+    return connection.send(describeConfigsApi, request, options);
+  };
+  const { results } =
+    isBroker(node) && image.brokers.has(id)
+      ? await node.peers.send(id, describeConfigsApi, request, channel, options)
+      : await askController();
+  const { errorCode = ErrorCode.UNKNOWN_SERVER_ERROR, configs = [] } = results[0] ?? {};
+  if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode);
+  return configs;
 }
 
 /** A fenced broker is usually down, and would only cost time. But if this one is cut off too, they can have the same cause. */
