@@ -1,0 +1,17 @@
+/** What a user of the last release must change in its samples. tests/README.md says how to add a patch. */
+export interface Patch {
+  /** The bold name of an entry in CHANGELOG.md, without its period. */
+  readonly step: string;
+  /** A page, an example or a file with setup code, by its path in the last release. */
+  readonly file: string;
+  /** Each key must occur exactly once in the file, and is replaced with its value. */
+  readonly edits: Readonly<Record<string, string>>;
+}
+
+export const patches: readonly Patch[] = [
+  // Consumers.
+  // Producers and the admin client.
+  // The kafkajs package and NestJS.
+  // Schema registry and serializers.
+  // Other packages.
+];
