@@ -1,6 +1,7 @@
 /**
  * What must hold in a cluster after every event: one leader for each epoch of the quorum and of each partition, high watermarks of a
- * leader that never go back and that rest below min.insync.replicas, and new leaders that have every committed record.
+ * leader that never go back and that rest below min.insync.replicas, only synced records committed by a single replica, and new leaders that
+ * have every committed record.
  */
 import type { RunningNode } from '@millrace/broker';
 import type { BrokerHost } from './broker-host.js';
@@ -76,6 +77,8 @@ export class ClusterWatch {
       // One event can both commit records and change the in-sync set. Then it is unknown which set was in force.
       const hasCommitted = highWatermark > last.highWatermark && partitionEpoch === last.partitionEpoch;
       if (hasCommitted && this.#ledgers.has(name)) checkMinInSyncReplicas(host.running!, partition);
+      if (hasCommitted && partition.replicas!.isr.length === 1 && highWatermark > log.durableOffset)
+        throw new Error(`${name}: its only in-sync replica has committed ${highWatermark}, and synced ${log.durableOffset}`);
       last.partitionEpoch = partitionEpoch;
       if (highWatermark === last.highWatermark && logStartOffset === last.logStartOffset) return;
       if (highWatermark < last.highWatermark)

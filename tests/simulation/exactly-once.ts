@@ -387,7 +387,5 @@ function propertiesOf(shape: ClusterShape, id: number, variant: number): Record<
     'group.consumer.session.timeout.ms': '3000',
     'group.consumer.min.heartbeat.interval.ms': '500',
     'group.consumer.heartbeat.interval.ms': '1000',
-    // One node must sync what it acknowledges, because no other has it.
-    ...(shape === oneNode ? { 'log.flush.interval.messages': '1' } : {}),
   };
 }

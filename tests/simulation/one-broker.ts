@@ -113,7 +113,7 @@ class Story {
     this.#simulation = simulation;
     this.#seed = seed;
     const random = seededRandom(simulation.random.uint32());
-    // Half of the seeds sync all topics before they acknowledge, the others only one topic.
+    // Half of the seeds have the default, and sync all topics before they acknowledge. The others sync only one, with flush.messages=1.
     this.#isDurable = random.below(2) === 0;
     this.#members = Array.from({ length: 2 + random.below(2) }, (_, index) => `member-${index}`);
     this.#producers = Array.from({ length: 2 + random.below(2) }, (_, index) => `producer-${index}`);
@@ -294,8 +294,10 @@ export function brokerProperties(isDurable: boolean, variant: number): Record<st
     'log.segment.delete.delay.ms': '500',
     'metadata.log.max.record.bytes.between.snapshots': variant === 0 ? '2000' : '20000',
     'metadata.max.retention.bytes': '0',
-    ...(isDurable
-      ? { 'log.flush.interval.messages': '1' }
-      : { 'log.flush.scheduler.interval.ms': '1500', 'log.flush.interval.ms': '3000' }),
+    ...(!isDurable && {
+      'millrace.sync.unreplicated.enable': 'false',
+      'log.flush.scheduler.interval.ms': '1500',
+      'log.flush.interval.ms': '3000',
+    }),
   };
 }

@@ -8,7 +8,7 @@ import type { DiskRecord } from './disk-image.js';
 export interface LogState {
   readonly logStartOffset: number;
   readonly highWatermark: number;
-  readonly flushedOffset: number;
+  readonly durableOffset: number;
   readonly writtenOffset: number;
   readonly logEndOffset: number;
 }
@@ -30,7 +30,7 @@ function shortly(value: string): string {
 
 export class PartitionLedger {
   readonly name: string;
-  /** flush.messages=1: records are synced before they are acknowledged. */
+  /** Whether records are synced before they are acknowledged. */
   readonly isDurable: boolean;
   /** Whether retention or a request may have deleted records. Otherwise the log starts at 0. */
   readonly mayLoseStart: boolean;
@@ -66,28 +66,28 @@ export class PartitionLedger {
 
   /** Call after each event. Checks the order of the offsets. */
   observe(log: LogState): void {
-    const { logStartOffset, highWatermark, flushedOffset, writtenOffset, logEndOffset } = log;
+    const { logStartOffset, highWatermark, durableOffset, writtenOffset, logEndOffset } = log;
     if (
       !(
         logStartOffset <= highWatermark &&
         highWatermark <= writtenOffset &&
         writtenOffset <= logEndOffset &&
-        flushedOffset <= writtenOffset
+        durableOffset <= writtenOffset
       )
     ) {
       throw new Error(
-        `${this.name}: offsets are not in order: ${JSON.stringify({ logStartOffset, highWatermark, flushedOffset, writtenOffset, logEndOffset })}`,
+        `${this.name}: offsets are not in order: ${JSON.stringify({ logStartOffset, highWatermark, durableOffset, writtenOffset, logEndOffset })}`,
       );
     }
     const isAdvanced = highWatermark > this.#observedHighWatermark;
     this.#observedHighWatermark = highWatermark;
-    if (this.isDurable && isAdvanced && highWatermark > flushedOffset)
-      throw new Error(`${this.name}: high watermark ${highWatermark} is beyond what is synced, ${flushedOffset}`);
+    if (this.isDurable && isAdvanced && highWatermark > durableOffset)
+      throw new Error(`${this.name}: high watermark ${highWatermark} is beyond what is synced, ${durableOffset}`);
     if (logStartOffset > 0 && !this.mayLoseStart)
       throw new Error(`${this.name}: the log begins at ${logStartOffset}, and nobody deleted records`);
     if (logStartOffset > this.deletedBelow) this.deletedBelow = logStartOffset;
     if (highWatermark > this.committedEnd) this.committedEnd = highWatermark;
-    this.#flushed = flushedOffset;
+    this.#flushed = durableOffset;
   }
 
   acknowledge(offset: number, value: string, nowMs: number): void {

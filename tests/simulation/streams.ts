@@ -423,7 +423,5 @@ export function propertiesOf(shape: ClusterShape, id: number, variant: number): 
     'group.streams.heartbeat.interval.ms': '300',
     'group.streams.min.heartbeat.interval.ms': '300',
     'group.streams.initial.rebalance.delay.ms': '0',
-    // One node must sync what it acknowledges, because no other has it.
-    ...(shape === oneNode ? { 'log.flush.interval.messages': '1' } : {}),
   };
 }

@@ -17,6 +17,8 @@ export interface FileStat {
 }
 
 export interface Files {
+  /** True if the files end with the process, so that a sync protects nothing. */
+  readonly isInMemory?: boolean;
   open(path: string, mode: OpenMode): File;
   /** How many files can keep a descriptor at once. More can be open, but they are slower. Infinity if the system does not tell. */
   maxOpenFiles?(): number;

@@ -106,8 +106,6 @@ export class Plan {
     const inSync = String(Math.min(2, this.replicationFactor));
     return {
       ...(this.#random.below(2) === 0 && { 'metadata.log.dir': METADATA_DIRECTORY }),
-      // A single replica survives a power failure only if it syncs before it acknowledges.
-      ...(this.replicationFactor === 1 && { 'log.flush.interval.messages': '1' }),
       ...(this.has('memory limits') && {
         'socket.request.max.bytes': '1000',
         'queued.max.request.bytes': this.#any(1_000, 2_000),

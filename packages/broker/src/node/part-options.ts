@@ -148,6 +148,7 @@ export function replicaManagerOptions(config: BrokerConfig): ReplicaManagerOptio
   return {
     nodeId: config.nodeId,
     maxLagMs: config.long('replica.lag.time.max.ms'),
+    syncsUnreplicated: config.boolean('millrace.sync.unreplicated.enable'),
     interBrokerListenerName: config.interBrokerListenerName,
     maxBytes: config.int('replica.fetch.max.bytes'),
     maxResponseBytes: config.int('replica.fetch.response.max.bytes'),

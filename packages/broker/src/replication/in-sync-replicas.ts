@@ -58,6 +58,11 @@ export class InSyncReplicas {
     return this.#assignment.partitionEpoch;
   }
 
+  /** The in-sync set that the controller may apply at any moment; null if no change is pending. */
+  get requestedIsr(): readonly number[] | null {
+    return this.#pending;
+  }
+
   get hasPendingChange(): boolean {
     return this.#pending !== null;
   }

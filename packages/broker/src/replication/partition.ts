@@ -15,6 +15,7 @@ import { InSyncReplicas, type ReplicaAssignment } from './in-sync-replicas.js';
 import type { IsrChange } from './isr-changes.js';
 import { healthOf, type ReplicaHealth } from './replica-health.js';
 import { Resignation } from './resignation.js';
+import { type NeedsSync, UnreplicatedSync } from './unreplicated-sync.js';
 
 /** Records were written, which only followers may read, or the high watermark has risen. */
 export type DataChange = 'written' | 'committed';
@@ -34,6 +35,7 @@ export interface ReplicaNode {
   /** Returns the epoch of a broker that can be in sync. Null if it is not registered, fenced or shutting down. */
   activeBrokerEpoch(brokerId: number): number | null;
   requestIsr(change: IsrChange): void;
+  readonly needsSync?: NeedsSync | undefined;
   readonly repairs?: { add(partition: Partition): void; suspect(partition: Partition, offset: number, bytes: number): void } | undefined;
 }
 
@@ -70,6 +72,7 @@ export class Partition {
   readonly #sentOffsets = new Map<number | null, number>();
   #repairHold: LogCopy | null = null;
   readonly #resignation: Resignation;
+  readonly #sync: UnreplicatedSync;
   readonly #committedWaiters = new OffsetWaiters<number>(ErrorCode.NONE);
   readonly #writtenWaiters = new OffsetWaiters<number>(ErrorCode.NONE);
   readonly #gate: HandoverGate;
@@ -95,6 +98,7 @@ export class Partition {
     this.#node = node;
     this.#gate = new HandoverGate(node.clock);
     this.#resignation = new Resignation(node.maxLagMs);
+    this.#sync = new UnreplicatedSync(node.needsSync);
     this.#watchLog();
   }
 
@@ -109,6 +113,7 @@ export class Partition {
     log.updateConfig(this.#log.config);
     log.updateHighWatermark(this.#log.highWatermark);
     this.#log = log;
+    log.syncEveryWrite(this.#sync.isRequired);
     this.#watchLog();
     this.#written();
     this.notifyData();
@@ -178,6 +183,7 @@ export class Partition {
     this.#isLeaving = registration.removingReplicas.includes(this.#node.nodeId);
     if (leader === this.#node.nodeId) this.#lead(registration);
     else if (hasChanged) this.#follow(leader, leaderEpoch);
+    if (!this.isLeader) this.#sync.update(this.log, registration);
     return hasChanged;
   }
 
@@ -425,6 +431,7 @@ export class Partition {
     if (!replicas.isr.every((id) => changed.isr.includes(id))) return;
     replicas.abandonRequest();
     replicas.update({ ...changed, replicas: replicas.all }, this.#node.clock.monotonic());
+    this.#sync.update(this.log, replicas);
     this.advanceHighWatermark();
   }
 
@@ -432,6 +439,7 @@ export class Partition {
   isrRefused(change: IsrChange): void {
     if (!this.isWaitingFor(change)) return;
     this.#replicas!.abandonRequest();
+    this.#sync.update(this.log, this.#replicas!);
     this.#resignation.end();
     this.advanceHighWatermark();
   }
@@ -451,14 +459,14 @@ export class Partition {
 
   /** The end of the records that this replica would keep after a restart. */
   get storedOffset(): number {
-    return this.#ownOffset();
+    return this.#committableOffset();
   }
 
   /** Resolves when this replica would keep its records after a restart. Only then may its leader count on them. */
   async whenStored(): Promise<void> {
     const { log } = this;
     const end = log.logEndOffset;
-    if (this.#ownOffset() < end) await (log.config.flushMessages === 1 ? log.whenFlushed(end) : log.whenWritten(end));
+    if (this.storedOffset < end) await (this.#sync.isRequired || log.config.flushMessages === 1 ? log.whenDurable(end) : log.whenWritten(end));
   }
 
   /** Truncates this log to its common part with the leader's, whose records of `epoch` end at `endOffset` (KIP-101, KIP-279). */
@@ -489,7 +497,7 @@ export class Partition {
     const { log } = this;
     if (replicas !== null && this.#gate.hasWaiters) this.#releaseHeld(replicas);
     if (replicas === null || replicas.isr.length < this.#minIsr(replicas)) return;
-    const inSync = Math.min(replicas.highWatermark(this.#ownOffset()), log.logEndOffset);
+    const inSync = Math.min(replicas.highWatermark(this.#committableOffset()), log.logEndOffset);
     if (!log.updateHighWatermark(replicas.isr.length < replicas.all.length ? Math.min(inSync, this.#lowestJoining(replicas)) : inSync))
       return;
     this.#committedWaiters.reached(log.highWatermark);
@@ -541,8 +549,9 @@ export class Partition {
       this.log.assignEpochStart(registration.leaderEpoch, this.log.logEndOffset);
       this.#replicas = new InSyncReplicas(this.#node.nodeId, registration, now);
       // After a crash the last records may not be flushed, and no append may follow that would flush them.
-      if (this.log.config.flushMessages === 1 && this.log.flushedOffset < this.log.logEndOffset) this.log.flush().catch(() => {});
+      if (this.log.config.flushMessages === 1 && this.log.durableOffset < this.log.logEndOffset) this.log.flush().catch(() => {});
     } else this.#replicas.update(registration, now);
+    this.#sync.update(this.log, this.#replicas);
     this.advanceHighWatermark();
   }
 
@@ -593,12 +602,20 @@ export class Partition {
 
   #requestIsr(replicas: InSyncReplicas, isr: readonly number[]): void {
     replicas.request(isr);
-    this.#node.requestIsr({
+    const change: IsrChange = {
       partition: this,
       isr: isr.map((brokerId) => ({ brokerId, brokerEpoch: replicas.follower(brokerId)?.brokerEpoch ?? -1 })),
       leaderEpoch: this.#leaderEpoch,
       partitionEpoch: replicas.partitionEpoch,
-    });
+    };
+    this.#sync.update(this.log, replicas);
+    // A leader that leaves the in-sync set may be unable to sync. Its successor syncs when it is elected.
+    const synced = isr.includes(this.#node.nodeId) ? this.#sync.beforeChange(this.log, replicas.isr) : null;
+    if (synced === null) return this.#node.requestIsr(change);
+    synced.then(
+      () => this.isWaitingFor(change) && this.#node.requestIsr(change),
+      () => this.isrRefused(change),
+    );
   }
 
   #minIsr(replicas: InSyncReplicas): number {
@@ -606,11 +623,16 @@ export class Partition {
   }
 
   /**
-   * The end of what counts as stored on this node: the written records, or the flushed ones with flush.messages=1. It is a method because
+   * The end of what counts as stored on this node: the written records, or the synced ones with flush.messages=1. It is a method because
    * private getters are slow in Node.js 20.
    */
   #ownOffset(): number {
-    return this.log.config.flushMessages === 1 ? this.log.flushedOffset : this.log.writtenOffset;
+    return this.log.config.flushMessages === 1 ? this.log.durableOffset : this.log.writtenOffset;
+  }
+
+  /** The end of what this replica contributes to the high watermark. */
+  #committableOffset(): number {
+    return this.#sync.isRequired ? this.log.durableOffset : this.#ownOffset();
   }
 
   #written(): void {

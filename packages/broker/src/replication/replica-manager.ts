@@ -14,12 +14,15 @@ import type { ReplicationThrottles } from '../quotas/replication-throttles.js';
 import type { ReplicaRepairs } from './replica-repairs.js';
 import type { ReplicaMoves } from './replica-moves.js';
 import { ReplicaFetchers, type ReplicaFetcherSettings } from './replica-fetcher.js';
+import { areOnOneMachine } from './unreplicated-sync.js';
 
 export interface ReplicaManagerOptions extends ReplicaFetcherSettings {
   /** replica.lag.time.max.ms */
   readonly maxLagMs: number;
   /** The listener for connections between brokers. */
   readonly interBrokerListenerName: string;
+  /** millrace.sync.unreplicated.enable */
+  readonly syncsUnreplicated: boolean;
 }
 
 /** The parts of the cluster that the replicas use. */
@@ -69,6 +72,7 @@ export class ReplicaManager {
         (isChanged ? (grows ? metrics.isrExpands : metrics.isrShrinks) : metrics.failedIsrUpdates).mark();
       },
     }));
+    const syncsUnreplicated = options.syncsUnreplicated && platform.files.isInMemory !== true;
     this.#node = {
       nodeId: options.nodeId,
       clock: platform.clock,
@@ -78,6 +82,7 @@ export class ReplicaManager {
         return broker === undefined || broker.fenced || broker.inControlledShutdown ? null : broker.epoch;
       },
       requestIsr: (change) => isrChanges.submit(change),
+      needsSync: (isr) => syncsUnreplicated && areOnOneMachine(cluster.image, options.nodeId, isr),
       repairs: cluster.repairs,
     };
     this.#fetchers = new ReplicaFetchers(platform, options, {

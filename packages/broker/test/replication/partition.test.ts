@@ -13,7 +13,7 @@ class FakeLog {
   readonly config: { flushMessages: number; minInSyncReplicas: number };
   highWatermark = 0;
   writtenOffset = 0;
-  flushedOffset = 0;
+  durableOffset = 0;
   logEndOffset = 10;
   failure: Error | null = null;
   onWritten: (() => void) | null = null;

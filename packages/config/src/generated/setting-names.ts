@@ -18,6 +18,7 @@ export interface BrokerNames {
     | 'millrace.balancer.enable'
     | 'millrace.fast.failover.enable'
     | 'millrace.log.json'
+    | 'millrace.sync.unreplicated.enable'
     | 'remote.log.storage.system.enable'
     | 'sasl.oauthbearer.allow.unverified.audience'
     | 'sasl.oauthbearer.allow.unverified.issuer'

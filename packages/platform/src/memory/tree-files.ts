@@ -10,6 +10,7 @@ import { TreeFile } from './tree-file.js';
 const BOUNDLESS_BYTES = 2 ** 40;
 
 export class TreeFiles implements Files {
+  readonly isInMemory = true;
   readonly #tree: FileTree;
   readonly #locked: Set<Inode> = new Set();
 

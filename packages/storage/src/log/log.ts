@@ -108,6 +108,7 @@ export class Log {
   #isClosed = false;
   #failure: StorageError | null = null;
   #isWaitingForRoom = false;
+  #syncsEveryWrite = false;
   #truncations = 0;
   /** A failed log can still be read, but which transactions are open may be lost with its files. */
   #stableBeforeFailure = Infinity;
@@ -155,6 +156,11 @@ export class Log {
 
   get flushedOffset(): number {
     return this[ownOffsets].flushed;
+  }
+
+  /** The records before this offset survive a power failure. */
+  get durableOffset(): number {
+    return this.flushedOffset;
   }
 
   /** Recovery after a crash starts here: everything before is durable. */
@@ -309,6 +315,17 @@ export class Log {
     return flushed;
   }
 
+  /** Resolves when everything before `offset` survives a power failure. Starts a sync if necessary. */
+  whenDurable(offset: number): Promise<void> {
+    return this.whenFlushed(offset);
+  }
+
+  /** While this is on, each write starts a sync, as with flush.messages=1. Turning it on also syncs the records that the log has. */
+  syncEveryWrite(isOn: boolean): void {
+    this.#syncsEveryWrite = isOn;
+    if (isOn && this.durableOffset < this.writtenOffset && this.failure === null) this.#flushInBackground();
+  }
+
   /** Syncs everything that was appended so far. Waits while the disk is full. */
   async flush(): Promise<void> {
     if (this.failure !== null) throw this.failure;
@@ -323,8 +340,8 @@ export class Log {
   #noteWritten(endOffset: number): void {
     this[ownOffsets].noteWritten(endOffset);
     this.#writtenWaiters.reached(endOffset);
-    if (endOffset - this.flushedOffset >= this.config.flushMessages || !this.#flusher.tryToMark(this.segments.active))
-      this.#flushInBackground();
+    const isDue = this.#syncsEveryWrite || endOffset - this.flushedOffset >= this.config.flushMessages;
+    if (isDue || !this.#flusher.tryToMark(this.segments.active)) this.#flushInBackground();
     this.onWritten?.(this);
   }
 
