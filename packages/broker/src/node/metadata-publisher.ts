@@ -69,6 +69,8 @@ export class MetadataPublisher {
     this.#image = image;
     this.#waiting.push({ steps: this.#openAll(image), needsZstd: [...image.parts.configs.values()].some(hasZstd) });
     await (this.#working ??= this.#work());
+    // After a crash, readers would miss the acknowledged records of unreplicated partitions until these are synced.
+    await Promise.allSettled(Array.from(this.#options.replicas.partitions.all(), (partition) => partition.whenStored()));
   }
 
   /**

@@ -28,6 +28,8 @@ describe('Produce', () => {
       await story.createTopic('t');
       expect(await story.produceTo('t', 0, batch(['a', 'b']))).toMatchObject(ok(0));
       expect(await story.produceTo('t', 0, batch(['c']), { acks: 1 })).toMatchObject(ok(2));
+      // The response to acks=1 comes before the sync, and readers wait for that.
+      await story.wait(100);
       expect(valuesIn((await story.fetchFrom('t', 0, 0)).records)).toEqual(['0:a', '1:b', '2:c']);
     }));
 
@@ -118,7 +120,7 @@ describe('Produce', () => {
     }));
 
   test('times out only the partitions that are not committed', () =>
-    withBroker({}, async (story) => {
+    withBroker({ 'millrace.sync.unreplicated.enable': 'false' }, async (story) => {
       await story.createTopic('quick');
       await story.createTopic('slow', { 'flush.messages': '1' });
       story.host.disk.faults.syncMs = [1500, 1500];

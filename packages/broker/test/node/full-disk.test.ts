@@ -125,7 +125,8 @@ describe('a disk without any room', () => {
     ['write', 'leader-epoch-checkpoint'],
     ['rename', 'leader-epoch-checkpoint'],
   ])('repeats the %s of %s when the quota is used up during a roll', (operation, file) =>
-    withBroker({}, async (story) => {
+    // Otherwise the sync of the first record would write the leader epochs, and not that of the roll.
+    withBroker({ 'millrace.sync.unreplicated.enable': String(file !== 'leader-epoch-checkpoint') }, async (story) => {
       await story.createTopic('t', { 'internal.segment.bytes': '100' });
       await story.produceTo('t', 0, idempotent('a', 0));
       const { fileErrors } = story.simulation.faults;
