@@ -93,9 +93,9 @@ class Story {
     const { network, random } = this.#simulation;
     const host = this.#simulation.node('machine-0');
     const inSyncSets = () => {
- const { image, partitions } = this.#running.get(1)!.node;
- return [...partitions.all()].map(({ topicId, index }) => image.partition(topicId, index)!.isr);
-};
+      const { image, partitions } = this.#running.get(1)!.node;
+      return [...partitions.all()].map(({ topicId, index }) => image.partition(topicId, index)!.isr);
+    };
     if (this.#shape.shrinks === true) {
       while (inSyncSets().some((isr) => isr.length < 2)) await this.#pause(50);
       await this.#untilEachHasWritten();

@@ -466,7 +466,8 @@ export class Partition {
   async whenStored(): Promise<void> {
     const { log } = this;
     const end = log.logEndOffset;
-    if (this.storedOffset < end) await (this.#sync.isRequired || log.config.flushMessages === 1 ? log.whenDurable(end) : log.whenWritten(end));
+    if (this.storedOffset < end)
+      await (this.#sync.isRequired || log.config.flushMessages === 1 ? log.whenDurable(end) : log.whenWritten(end));
   }
 
   /** Truncates this log to its common part with the leader's, whose records of `epoch` end at `endOffset` (KIP-101, KIP-279). */
