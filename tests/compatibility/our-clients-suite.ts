@@ -1,5 +1,6 @@
 /** What our clients must be able to do on any Kafka broker. */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { Consumer, type ConsumerOptions, type ConsumerRecord } from '@millrace/consumer';
 import { ErrorCode } from '@millrace/protocol';
 import { Producer, type ProducerOptions } from '@millrace/producer';
@@ -268,8 +269,8 @@ export function testOurClients(start: () => Promise<BrokerOfSuite>): void {
       type: 'classic',
     });
     expect(await admin.deleteConsumerGroupOffsets('by-hand', [at])).toMatchObject([{ error: null }]);
-    expect((await admin.deleteConsumerGroups(['nobody']))[0]?.error?.name).toBe('GROUP_ID_NOT_FOUND');
-    expect((await admin.deleteTopics(['admin', 'nowhere'])).map((topic) => [topic.topic, topic.error?.name])).toEqual(
+    expect((await resultsOf(admin.deleteConsumerGroups(['nobody'])))[0]?.error?.name).toBe('GROUP_ID_NOT_FOUND');
+    expect((await resultsOf(admin.deleteTopics(['admin', 'nowhere']))).map((topic) => [topic.topic, topic.error?.name])).toEqual(
       expect.arrayContaining([
         ['admin', undefined],
         ['nowhere', 'UNKNOWN_TOPIC_OR_PARTITION'],

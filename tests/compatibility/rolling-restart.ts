@@ -1,5 +1,6 @@
 /** A producer and a group member of one client library run while the nodes of a cluster restart one after the other. */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { startCluster } from '@millrace/broker';
 import { expect } from 'vitest';
 
@@ -28,7 +29,7 @@ export async function surviveRollingRestart(connect: Connect): Promise<void> {
   let traffic: Traffic | null = null;
   let isOver = false;
   try {
-    await admin.createTopics([{ topic: TOPIC, partitions: 3, replicationFactor: 3 }]);
+    await resultsOf(admin.createTopics([{ topic: TOPIC, partitions: 3, replicationFactor: 3 }]));
     const received = new Set<string>();
     const client = (traffic = await connect(bootstrapServers, TOPIC, (value) => received.add(value)));
     let sent = 0;
@@ -64,7 +65,7 @@ export async function surviveRollingRestart(connect: Connect): Promise<void> {
 /** As docs/operations.md says. Otherwise clients have no reason to connect to a restarted node, and kcat ends when it has lost all three. */
 async function giveLeadershipsBack(admin: Admin): Promise<void> {
   const isBalanced = async (): Promise<boolean> => {
-    await admin.electLeaders('preferred', null);
+    await resultsOf(admin.electLeaders('preferred', null));
     const [described] = await admin.describeTopics([TOPIC]);
     return described!.partitions.every(({ leader, replicas }) => leader?.nodeId === replicas[0]);
   };

@@ -1,6 +1,7 @@
 /** What the broker has acknowledged apart from records: created and deleted topics, and committed offsets. */
 import type { Admin } from '@millrace/admin';
-import { partitionForGroup } from '@millrace/protocol/internal';
+import { resultsOf } from '@millrace/admin/internal';
+import { partitionForGroup } from '@millrace/protocol';
 import type { LoadTarget } from './own-load.js';
 
 export const OFFSETS_TOPIC = '__consumer_offsets';
@@ -31,7 +32,7 @@ export class ClusterPromises {
   }
 
   async create(topic: string, partitions: number, configs: Record<string, string>): Promise<string> {
-    const [created] = await this.#admin.createTopics([{ topic, partitions, replicationFactor: 1, configs }]);
+    const [created] = await resultsOf(this.#admin.createTopics([{ topic, partitions, replicationFactor: 1, configs }]));
     if (created?.error) throw created.error;
     const [described] = await this.#admin.describeTopics([topic]);
     this.#topics.set(topic, described!.topicId);
@@ -39,7 +40,7 @@ export class ClusterPromises {
   }
 
   async delete(topic: string): Promise<void> {
-    const [deleted] = await this.#admin.deleteTopics([topic]);
+    const [deleted] = await resultsOf(this.#admin.deleteTopics([topic]));
     if (deleted?.error) throw deleted.error;
     this.#topics.delete(topic);
     this.#deleted.add(topic);

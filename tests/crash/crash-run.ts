@@ -7,6 +7,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { Random } from '@millrace/platform';
 import { seededRandom } from '@millrace/platform/simulated';
 import { BrokerProcess, type BrokerSettings } from '../processes/broker-program.js';
@@ -180,7 +181,7 @@ export class CrashRun {
     const [answer] = await this.#admin.listOffsets([{ ...target, at: 'latest' }]);
     const beforeOffset = this.#random.below(answer!.offset + 1);
     this.#ledgers.get(nameOf(target))!.mayLoseBefore(beforeOffset);
-    const [deleted] = await this.#admin.deleteRecords([{ ...target, beforeOffset }]);
+    const [deleted] = await resultsOf(this.#admin.deleteRecords([{ ...target, beforeOffset }]));
     if (deleted?.error) throw deleted.error;
   }
 

@@ -1,4 +1,5 @@
 /** What the default log and the audit log say about the work of real clients. */
+import { resultsOf } from '@millrace/admin/internal';
 import { startBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
 import { nodePlatform } from '@millrace/platform';
@@ -90,7 +91,7 @@ test('names who created, changed and deleted what, and no password', async () =>
   ]);
   await admin.deleteConsumerGroupOffsets('billing', [first]);
   await admin.deleteConsumerGroups(['billing']);
-  await admin.deleteTopics(['orders', 'none']);
+  await resultsOf(admin.deleteTopics(['orders', 'none']));
   await Promise.all([admin.close(), producer.close()]);
 
   const aclFields = { resource: 'TOPIC:LITERAL:orders', permission: 'ALLOW', operation: 'READ', aclPrincipal: 'User:bob', aclHost: '*' };
@@ -128,7 +129,7 @@ test('names who created, changed and deleted what, and no password', async () =>
 test('the audit log has refusals, counted, while the log of an embedded broker stays empty', async () => {
   const { broker, kafkaOf, log, audited } = await world('warn');
   const [bob, stranger] = [kafkaOf('bob').admin(), kafkaOf('bob', 'guess').admin()];
-  for (let count = 0; count < 10; count++) await bob.createTopics([{ topic: 'orders' }]);
+  for (let count = 0; count < 10; count++) await resultsOf(bob.createTopics([{ topic: 'orders' }]));
   await expect(stranger.describeCluster()).rejects.toMatchObject({ name: 'SASL_AUTHENTICATION_FAILED' });
   await Promise.all([bob.close(), stranger.close()]);
   await broker.stop();

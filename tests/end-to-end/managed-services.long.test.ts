@@ -1,5 +1,6 @@
 /** The clients against the reported behaviour of managed services, and against a listener with another security protocol. */
 import { readFileSync } from 'node:fs';
+import { resultsOf } from '@millrace/admin/internal';
 import { startBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
@@ -97,7 +98,7 @@ describe.skipIf(!hasOpenssl)('managed services', () => {
       await admin.ensureTopics([{ topic, configs: { 'max.message.bytes': '5000' } }]);
       await admin.alterConfigs([{ ...resource, changes: [{ name: 'max.message.bytes' }] }], { validateOnly: true });
       for (const changes of steps) {
-        const [{ error }] = await admin.alterConfigs([{ ...resource, changes }]);
+        const [{ error }] = await resultsOf(admin.alterConfigs([{ ...resource, changes }]));
         const [{ configs }] = await admin.describeConfigs([resource]);
         const own = configs.filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG');
         outcomes.push([error?.name, Object.fromEntries(own.map(({ name, value }) => [name, value]))]);

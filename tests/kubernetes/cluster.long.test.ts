@@ -5,6 +5,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:tls';
+import { resultsOf } from '@millrace/admin/internal';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
 import { Certificates } from '../end-to-end/certificates.js';
@@ -198,7 +199,7 @@ describe.skipIf(missing)(titled('the chart in Kubernetes', missing), { timeout: 
     await release.expectRollingUpdate(['broker-2', 'broker-1', 'broker-0'], { minInSyncReplicas: 1 });
     expect(await release.settings(0)).toMatchObject({ 'min.insync.replicas': '1' });
     const [bob, stranger] = ['bob-secret', 'wrong'].map((password) => release.client(login('bob', password)).admin());
-    expect((await bob.createTopics([{ topic: 'bobs' }]))[0].error.name).toBe('TOPIC_AUTHORIZATION_FAILED');
+    expect((await resultsOf(bob.createTopics([{ topic: 'bobs' }])))[0].error.name).toBe('TOPIC_AUTHORIZATION_FAILED');
     await expect(stranger.listTopics()).rejects.toThrow(/authentication/i);
     await Promise.all([bob.close(), stranger.close()]);
 

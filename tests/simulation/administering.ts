@@ -1,5 +1,6 @@
 /** An administrator who creates topics, writes a few records, adds partitions, deletes records and topics, and checks the group's offsets. */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { Producer } from '@millrace/producer';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { NetworkError, type Platform } from '@millrace/platform';
@@ -100,7 +101,7 @@ class Administrator {
     const { topics } = this.#administering;
     const { replicationFactor } = this.#world;
     topics.doubtful.add(topic);
-    const made = await responseOrNull(() => this.#admin.createTopics([{ topic, partitions, replicationFactor, configs }]));
+    const made = await responseOrNull(() => resultsOf(this.#admin.createTopics([{ topic, partitions, replicationFactor, configs }])));
     const error = made?.[0]?.error ?? null;
     if (made !== null && error === null) {
       topics.made(topic, made[0]!.topicId, partitions);
@@ -153,7 +154,7 @@ class Administrator {
     await pause(this.#platform, this.#platform.random.below(30));
     // By ID: a broker may repeat a request whose response was lost, and a second deletion by name could hit the next topic (same in Kafka).
     const topicId = topics.idOf(topic);
-    const deleted = await responseOrNull(() => this.#admin.deleteTopics([{ topicId }]));
+    const deleted = await responseOrNull(() => resultsOf(this.#admin.deleteTopics([{ topicId }])));
     await written;
     const error = deleted?.[0]?.error ?? null;
     if (deleted === null) return;
@@ -165,7 +166,7 @@ class Administrator {
   async #grow(topic: string): Promise<void> {
     const { topics } = this.#administering;
     const totalCount = topics.partitionsOf(topic) + 1;
-    const grown = await responseOrNull(() => this.#admin.createPartitions([{ topic, totalCount }]));
+    const grown = await responseOrNull(() => resultsOf(this.#admin.createPartitions([{ topic, totalCount }])));
     const error = grown?.[0]?.error ?? null;
     if (error?.code === ErrorCode.INVALID_REPLICATION_FACTOR) return; // the broker is stopping
     // INVALID_PARTITIONS: an earlier request succeeded, but its response was lost.
@@ -178,7 +179,7 @@ class Administrator {
     const beforeOffset = Math.max(0, ledger.committedEnd - 1 - this.#platform.random.below(100));
     this.#administering.topics.willTrim(TRIMMED_TOPIC, beforeOffset);
     ledger.willBeDeletedBelow = Math.max(ledger.willBeDeletedBelow, beforeOffset);
-    const deleted = await responseOrNull(() => this.#admin.deleteRecords([{ topic: TRIMMED_TOPIC, partition: 0, beforeOffset }]));
+    const deleted = await responseOrNull(() => resultsOf(this.#admin.deleteRecords([{ topic: TRIMMED_TOPIC, partition: 0, beforeOffset }])));
     const error = deleted?.[0]?.error ?? null;
     // A power failure may have cut the log.
     if (error !== null && !error.retriable && error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) throw error;
@@ -188,7 +189,7 @@ class Administrator {
   async #trimTemporary(topic: string): Promise<void> {
     const beforeOffset = 1 + this.#platform.random.below(3);
     this.#administering.topics.willTrim(topic, beforeOffset);
-    await responseOrNull(() => this.#admin.deleteRecords([{ topic, partition: 0, beforeOffset }]));
+    await responseOrNull(() => resultsOf(this.#admin.deleteRecords([{ topic, partition: 0, beforeOffset }])));
   }
 
   /** A broker that is cut off from the controllers lists what it knew before (same in Kafka). */

@@ -6,6 +6,7 @@
  */
 /// <reference lib="esnext.disposable" />
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { Consumer, type ConsumerRecord } from '@millrace/consumer';
 import type { ClientOptions } from '@millrace/network-client';
 import type { Connection, Platform } from '@millrace/platform';
@@ -69,10 +70,10 @@ class Story {
     for (const host of this.#hosts) host.start();
     await this.#until(() => this.#hosts.every((host) => host.isServing));
     const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'false' };
-    await this.#admin.createTopics([
+    await resultsOf(this.#admin.createTopics([
       { topic: events.topic, assignments: [[2, 3]], configs },
       { topic: '__consumer_offsets', assignments: [[1]] },
-    ]);
+    ]));
     const member = this.#member();
     await this.#send(5);
     await this.#disturb(member);
@@ -98,9 +99,9 @@ class Story {
       case 'unclean election':
         return this.#electUncleanly(member);
       case 'quota':
-        await this.#admin.alterClientQuotas([
+        await resultsOf(this.#admin.alterClientQuotas([
           { entity: { 'client-id': null }, quotas: { producer_byte_rate: 1_000, consumer_byte_rate: 2_000 } },
-        ]);
+        ]));
         await this.#wait(1_000);
         for (let round = 0; round < 3; round++) await this.#send(1 + random.below(2), 15_000);
         return this.#demand(this.#throttles > 0, 'no client was throttled');
@@ -125,7 +126,7 @@ class Story {
     await this.#wait(1_000);
     await leader.stop();
     this.#down.delete(follower);
-    while ((await this.#admin.electLeaders('unclean', [events]))[0]?.error !== null) await this.#wait(500);
+    while ((await resultsOf(this.#admin.electLeaders('unclean', [events])))[0]?.error !== null) await this.#wait(500);
     await this.#send(1 + random.below(15));
     member.resume([events]);
   }

@@ -3,6 +3,7 @@
  * and clients, and then without, until each committed input has its outputs.
  */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { RunningNode } from '@millrace/broker';
 import type { ConsumerOptions } from '@millrace/consumer';
 import type { Platform, Random } from '@millrace/platform';
@@ -179,7 +180,7 @@ class ExactlyOnceStory {
       const configs = { 'internal.segment.bytes': String(2_000 + platform.random.below(20_000)) };
       for (const [topic, count] of this.#topics) {
         for (let exists = false; !exists;) {
-          const made = await responseOrNull(() => admin.createTopics([{ topic, partitions: count, replicationFactor, configs }]));
+          const made = await responseOrNull(() => resultsOf(admin.createTopics([{ topic, partitions: count, replicationFactor, configs }])));
           const error = made?.[0]?.error ?? null;
           exists = made !== null && (error === null || error.code === ErrorCode.TOPIC_ALREADY_EXISTS);
         }
@@ -198,7 +199,7 @@ class ExactlyOnceStory {
   }
 
   async #upgrade(admin: Admin): Promise<void> {
-    await responseOrNull(() => admin.updateFeatures([{ feature: 'transaction.version', level: this.#upgradesTo! }]));
+    await responseOrNull(() => resultsOf(admin.updateFeatures([{ feature: 'transaction.version', level: this.#upgradesTo! }])));
   }
 
   /** Gives a partition, such as that of a coordinator, another leader while the old one is still there. */
@@ -207,8 +208,8 @@ class ExactlyOnceStory {
     const place = { topic: names[random.below(names.length)]!, partition: random.below(2) };
     const first = random.below(3);
     const replicas = [0, 1, 2].map((index) => ((first + index) % 3) + 1);
-    await responseOrNull(() => admin.alterPartitionReassignments([{ ...place, replicas }]), refusals);
-    await responseOrNull(() => admin.electLeaders('preferred', [place]), refusals);
+    await responseOrNull(() => resultsOf(admin.alterPartitionReassignments([{ ...place, replicas }])), refusals);
+    await responseOrNull(() => resultsOf(admin.electLeaders('preferred', [place])), refusals);
   }
 
   /** Aborts the open transaction of this ID, and fences its producer. */

@@ -1,7 +1,7 @@
 /** What clients notice when nodes of a cluster stop or die. Time is virtual. */
 import { Admin } from '@millrace/admin';
-import { format, type RunningNode, startNode } from '@millrace/broker';
-import { memberProperties } from '@millrace/broker/internal';
+import { resultsOf } from '@millrace/admin/internal';
+import { format, memberProperties, type RunningNode, startNode } from '@millrace/broker';
 import { loadBrokerConfig } from '@millrace/config';
 import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
@@ -138,7 +138,7 @@ test('without a quorum, calls fail after the time-outs of Kafka and name the cau
     // As the console producer sets them.
     const producer = new Producer({ ...options, requestTimeoutMs: 1500, lingerMs: 1000 });
     for (const call of [
-      () => admin.createTopics([{ topic: 'new', partitions: 1, replicationFactor: 1 }]),
+      () => resultsOf(admin.createTopics([{ topic: 'new', partitions: 1, replicationFactor: 1 }])),
       () => producer.send({ topic: 'orders', value: 'order' }),
       () => producer.send({ topic: 'new', value: 'order' }),
     ]) {

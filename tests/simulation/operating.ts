@@ -3,6 +3,7 @@
  * quorum, at any time during the faults. In the end each request must be fulfilled.
  */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { Producer } from '@millrace/producer';
 import { ErrorCode } from '@millrace/protocol';
 import type { Platform } from '@millrace/platform';
@@ -75,7 +76,7 @@ class Operator {
   async makeExpendable(): Promise<void> {
     const topic = { topic: EXPENDABLE_TOPIC, partitions: 1, replicationFactor: 2, configs: { 'min.insync.replicas': '1' } };
     for (;;) {
-      const made = await responseOrNull(() => this.#admin.createTopics([topic]));
+      const made = await responseOrNull(() => resultsOf(this.#admin.createTopics([topic])));
       const error = made?.[0]?.error ?? null;
       if (made !== null && (error === null || error.code === ErrorCode.TOPIC_ALREADY_EXISTS)) return;
     }
@@ -119,14 +120,14 @@ class Operator {
   }
 
   async #move({ topic, partition }: Place, replicas: readonly number[] | null): Promise<void> {
-    await this.#request(() => this.#admin.alterPartitionReassignments([{ topic, partition, replicas }]));
+    await this.#request(() => resultsOf(this.#admin.alterPartitionReassignments([{ topic, partition, replicas }])));
   }
 
   async #cancelAll(): Promise<void> {
     const ongoing = await responseOrNull(() => this.#admin.listPartitionReassignments());
     if (ongoing === null || ongoing.length === 0) return;
     await this.#request(() =>
-      this.#admin.alterPartitionReassignments(ongoing.map(({ topic, partition }) => ({ topic, partition, replicas: null }))),
+      resultsOf(this.#admin.alterPartitionReassignments(ongoing.map(({ topic, partition }) => ({ topic, partition, replicas: null })))),
     );
   }
 
@@ -137,7 +138,7 @@ class Operator {
   }
 
   async #elect(type: 'preferred' | 'unclean', places: readonly Place[] | null): Promise<void> {
-    await this.#request(() => this.#admin.electLeaders(type, places));
+    await this.#request(() => resultsOf(this.#admin.electLeaders(type, places)));
   }
 
   async #electUnclean(): Promise<void> {

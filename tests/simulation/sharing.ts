@@ -3,6 +3,7 @@
  * every record was accepted, and none was delivered and accepted again: an acknowledgement that was confirmed is never forgotten.
  */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { RunningNode } from '@millrace/broker';
 import { type ConsumerRecord, ShareConsumer, type AcknowledgementResult } from '@millrace/consumer';
 import type { Platform } from '@millrace/platform';
@@ -218,8 +219,8 @@ class Sharing {
       'share.record.lock.duration.ms': '3000',
     }).map(([name, value]) => ({ name, value }));
     for (let isDone = false; !isDone;) {
-      await responseOrNull(() => admin.createTopics([{ topic: TOPIC, partitions: PARTITION_COUNT, replicationFactor: 3 }]));
-      const [altered] = (await responseOrNull(() => admin.alterConfigs([{ type: 'group', name: GROUP_ID, changes }]))) ?? [];
+      await responseOrNull(() => resultsOf(admin.createTopics([{ topic: TOPIC, partitions: PARTITION_COUNT, replicationFactor: 3 }])));
+      const [altered] = (await responseOrNull(() => resultsOf(admin.alterConfigs([{ type: 'group', name: GROUP_ID, changes }])))) ?? [];
       const [described] = (await responseOrNull(() => admin.describeTopics([TOPIC]))) ?? [];
       isDone = altered?.error === null && described?.error === null;
     }

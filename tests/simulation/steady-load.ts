@@ -4,6 +4,7 @@
  * load before they demand progress, and so cannot see work that only ends in a quiet cluster.
  */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { Platform } from '@millrace/platform';
 import { seededRandom, Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
@@ -169,7 +170,7 @@ class SteadyStory {
   async #createTopics(admin: Admin): Promise<void> {
     const exists = ({ error }: { error: { code: number } | null }): boolean =>
       error === null || error.code === ErrorCode.TOPIC_ALREADY_EXISTS;
-    while ((await responseOrNull(() => admin.createTopics(topics)))?.every(exists) !== true);
+    while ((await responseOrNull(() => resultsOf(admin.createTopics(topics))))?.every(exists) !== true);
   }
 
   /** Replaces one replica, which can be the leader. */
@@ -179,7 +180,7 @@ class SteadyStory {
     const spare = brokers.filter((id) => !current().includes(id));
     const replicas = current().with(random.below(current().length), spare[random.below(spare.length)]!);
     const request = async (): Promise<void> => {
-      while ((await responseOrNull(() => admin.alterPartitionReassignments([{ topic, partition: 0, replicas }])))?.[0]?.error !== null);
+      while ((await responseOrNull(() => resultsOf(admin.alterPartitionReassignments([{ topic, partition: 0, replicas }]))))?.[0]?.error !== null);
     };
     await this.#load.inTime(() => `the reassignment of ${topic}-0 is refused`, request());
     await this.#until(() => (current().join() === replicas.join() ? null : `the reassignment of ${topic}-0 does not end`));

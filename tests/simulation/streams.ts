@@ -6,6 +6,7 @@
  * sum, of which some outlast a rebalance.
  */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { NetworkError, type Random } from '@millrace/platform';
 import { seededRandom, Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { Producer, TransactionError } from '@millrace/producer';
@@ -177,7 +178,7 @@ class StreamsStory {
       const admin = new Admin({ bootstrapServers, platform: node.platform, requestTimeoutMs: 2_000, defaultApiTimeoutMs: 10_000 });
       for (const topic of [input, output]) {
         for (let exists = false; !exists;) {
-          const made = await responseOrNull(() => admin.createTopics([{ topic, partitions: PARTITIONS, replicationFactor }]));
+          const made = await responseOrNull(() => resultsOf(admin.createTopics([{ topic, partitions: PARTITIONS, replicationFactor }])));
           const error = made?.[0]?.error ?? null;
           exists = made !== null && (error === null || error.code === ErrorCode.TOPIC_ALREADY_EXISTS);
         }

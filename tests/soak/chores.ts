@@ -2,6 +2,7 @@
 import { appendFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Admin, NewTopic } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { Consumer, type ConsumerOptions } from '@millrace/consumer';
 import { Producer, type ProducerOptions } from '@millrace/producer';
 import { call, PATIENCE_MS, patiently, type Journal } from './journal.js';
@@ -28,7 +29,7 @@ export function producerOptions(stack: Stack, clientId: string): ProducerOptions
 }
 
 export function createTopic(admin: Admin, journal: Journal, topic: NewTopic): Promise<void> {
-  return journal.retry('creating a topic', async () => check(await admin.createTopics([topic]), 'TOPIC_ALREADY_EXISTS'));
+  return journal.retry('creating a topic', async () => check(await resultsOf(admin.createTopics([topic])), 'TOPIC_ALREADY_EXISTS'));
 }
 
 /** @param repeated the error of a call whose first attempt has worked without a response */
@@ -95,8 +96,8 @@ export class Chores {
     const found = await this.#readUntil(topic, `last of ${topic}`, { groupId: topic, groupProtocol: 'consumer' });
     const written = new Map(records.map(({ key, value }) => [key, value]));
     for (const difference of tableDifferences(written, found)) journal.fail(`${topic}: ${difference}`);
-    await journal.retry('deleting a group', async () => check(await admin.deleteConsumerGroups([topic]), 'GROUP_ID_NOT_FOUND'));
-    await journal.retry('deleting a topic', async () => check(await admin.deleteTopics([topic]), 'UNKNOWN_TOPIC_OR_PARTITION'));
+    await journal.retry('deleting a group', async () => check(await resultsOf(admin.deleteConsumerGroups([topic])), 'GROUP_ID_NOT_FOUND'));
+    await journal.retry('deleting a topic', async () => check(await resultsOf(admin.deleteTopics([topic])), 'UNKNOWN_TOPIC_OR_PARTITION'));
   }
 
   /** Reads partition 0 from its beginning up to a value, and returns the last value of each key. */

@@ -1,6 +1,7 @@
 /** The topic of one round. Its name is random, so that the benchmark never writes to or deletes anything that it has not created. */
 import { randomUUID } from 'node:crypto';
 import { Admin, type CreatedTopic, type NewTopic } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { KafkaError } from '@millrace/protocol';
 import { untilServed } from '../cluster/cluster-topic.js';
 import { interruption, unlessInterrupted } from '../interruption.js';
@@ -38,7 +39,7 @@ export async function onOwnTopic<T>(
   try {
     // On the user's cluster, Ctrl-C waits for this call. Otherwise the deletion could overtake it.
     const [created] = await (isTemporary
-      ? admin.createTopics([{ topic, ...plan }], { signal: interruption })
+      ? resultsOf(admin.createTopics([{ topic, ...plan }], { signal: interruption }))
       : createWithLimitedRetention(admin, { topic, ...plan }));
     if (created?.error) {
       mayExist = created.error.retriable || created.error.name === 'TOPIC_ALREADY_EXISTS';
@@ -51,8 +52,8 @@ export async function onOwnTopic<T>(
   } finally {
     if (mayExist && !(isTemporary && interruption.aborted)) {
       const options = { signal: AbortSignal.timeout(MAX_DELETE_MS) };
-      await warnUnlessDeleted(`topic ${topic}`, admin.deleteTopics([topic], options));
-      if (groupOf !== undefined) await warnUnlessDeleted(`group ${groupOf(topic)}`, admin.deleteConsumerGroups([groupOf(topic)], options));
+      await warnUnlessDeleted(`topic ${topic}`, resultsOf(admin.deleteTopics([topic], options)));
+      if (groupOf !== undefined) await warnUnlessDeleted(`group ${groupOf(topic)}`, resultsOf(admin.deleteConsumerGroups([groupOf(topic)], options)));
     }
     await admin.close();
   }
@@ -60,10 +61,10 @@ export async function onOwnTopic<T>(
 
 /** Some managed services have a minimum retention, or let no client set one. The benchmark must still run there. */
 async function createWithLimitedRetention(admin: Admin, topic: NewTopic): Promise<CreatedTopic[]> {
-  const limited = await admin.createTopics([{ ...topic, configs: { ...limitedRetention, ...topic.configs } }]);
+  const limited = await resultsOf(admin.createTopics([{ ...topic, configs: { ...limitedRetention, ...topic.configs } }]));
   const refusal = limited[0]!.error;
   if (refusal === null || !refusedConfig.includes(refusal.name)) return limited;
-  const plain = await admin.createTopics([topic]);
+  const plain = await resultsOf(admin.createTopics([topic]));
   if (plain[0]!.error === null)
     console.error(`Warning: the cluster refused a retention of one hour, so ${topic.topic} has the cluster's default: ${refusal.message}`);
   return plain;

@@ -1,6 +1,6 @@
 /** Copies the records of topics with their partitions, keys, headers and timestamps, and keeps the topics themselves alike. */
 import type { Acl, Admin, ConfigDescription, ItemResult } from '@millrace/admin';
-import { possibleReplicas } from '@millrace/admin/internal';
+import { possibleReplicas, resultsOf } from '@millrace/admin/internal';
 import { defineSource, type SourceConnector, type SourceContext, type SourceRecord } from '@millrace/connect';
 import type { Consumer, ConsumerRecord } from '@millrace/consumer';
 import { ErrorCode, partitionKey, type TopicPartition } from '@millrace/network-client';
@@ -273,20 +273,20 @@ class Mirror {
           )
         ).map((found) => [found.name, found]),
       );
-      const created = await this.#target.createTopics(
+      const created = await resultsOf(this.#target.createTopics(
         missing.map(([topic, remote]) => ({
           topic: remote,
           partitions: topics.get(topic)!,
           replicationFactor,
           configs: Object.fromEntries(this.#ownSettings(settings.get(topic))),
         })),
-      );
+      ));
       note(created, 'create topic', ErrorCode.TOPIC_ALREADY_EXISTS);
     }
     const grown = Array.from(wanted, ([topic, totalCount]) => ({ topic, totalCount })).filter(
       ({ topic, totalCount }) => (counts.get(topic) ?? Infinity) < totalCount,
     );
-    if (grown.length > 0) note(await this.#target.createPartitions(grown), 'add partitions to topic', ErrorCode.INVALID_PARTITIONS);
+    if (grown.length > 0) note(await resultsOf(this.#target.createPartitions(grown)), 'add partitions to topic', ErrorCode.INVALID_PARTITIONS);
     return new Map(Array.from(names, ([topic, remote]) => [topic, counts.get(remote) ?? 0]));
   }
 
@@ -334,7 +334,7 @@ class Mirror {
       ];
       return changes.length === 0 ? [] : [{ type: 'topic' as const, name, changes }];
     });
-    for (const { name, error } of changes.length === 0 ? [] : await this.#target.alterConfigs(changes))
+    for (const { name, error } of changes.length === 0 ? [] : await resultsOf(this.#target.alterConfigs(changes)))
       if (error !== null) this.#chores.warn(`change the settings of topic ${name}${adviceFor(error)}`, error);
   }
 
@@ -356,7 +356,7 @@ class Mirror {
         resourceName: this.#policy.remoteTopic(this.#context.options['source.cluster.alias'], acl.resourceName),
         operation: acl.permission === 'allow' && acl.operation === 'all' ? ('read' as const) : acl.operation,
       }));
-    const failed = copied.length === 0 ? undefined : (await this.#target.createAcls(copied)).find(({ error }) => error !== null);
+    const failed = copied.length === 0 ? undefined : (await resultsOf(this.#target.createAcls(copied))).find(({ error }) => error !== null);
     if (failed !== undefined) throw failed.error!;
   }
 }

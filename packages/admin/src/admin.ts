@@ -18,12 +18,12 @@ import {
   type TopicPartition,
   type VersionRange,
 } from '@millrace/network-client';
-import { abortable, checkHealth, checkSharedOptions } from '@millrace/network-client';
-import { warn } from '@millrace/platform/warnings';
+import { abortable, checkHealth, checkSharedOptions } from '@millrace/network-client/internal';
 import { createAcls, deleteAcls, describeAcls, type Acl, type AclFilter, type DeletedAcls } from './acls.js';
 import type { AdminContext, ItemResult, QuotaOptions } from './admin-context.js';
 import { alterReplicaLogDirs, type ReplicaMove } from './alter-replica-log-dirs.js';
 import { alterConfigs, type ConfigChanges } from './alter-configs.js';
+import { ensureChanged } from './change-error.js';
 import * as check from './check-arguments.js';
 import type { ConfigResource, ConfigResourceType } from './config-resource.js';
 import { listConsumerGroupOffsets, alterConsumerGroupOffsets, deleteConsumerGroupOffsets } from './consumer-group-offsets.js';
@@ -36,7 +36,7 @@ import {
   type QuotaFilter,
 } from './client-quotas.js';
 import { createPartitions, type NewPartitions } from './create-partitions.js';
-import { createTopics, creationFailures, ensureTopics, type NewTopic, type CreatedTopic } from './create-topics.js';
+import { createTopics, type NewTopic, type CreatedTopic } from './create-topics.js';
 import {
   createDelegationToken,
   type DelegationToken,
@@ -117,7 +117,8 @@ const MAX_IN_FLIGHT_REQUESTS = 20;
 /**
  * Creates, changes and describes topics, configs, groups, offsets, quotas, users and the cluster.
  *
- * Calls about several items return a result for each of them, with `error: KafkaError | null`. A failure of the whole call rejects:
+ * Calls about several items return a result for each of them, with `error: KafkaError | null`. If an item of a change fails, the call
+ * rejects with a ChangeError that has these results, unless `validateOnly` is set. A failure of the whole call rejects too:
  * with a TypeError or RangeError for a wrong argument, before anything is sent; with a KafkaError when a broker refused; with a
  * NetworkError when no broker could be reached for `defaultApiTimeoutMs`. The last argument of each call takes a `signal`. After it,
  * nothing more is sent, but the cluster may carry out what it has got.
@@ -138,8 +139,7 @@ export class Admin {
 
   /**
    * Creates topics. Resolves when the controller has created them; brokers may need a moment longer to know them.
-   * `validateOnly` checks without creating. An existing topic has the error TOPIC_ALREADY_EXISTS.
-   * Any other failure of a topic is also logged, but does not reject: `ensureTopics` does.
+   * `validateOnly` checks without creating. The result of an existing topic has the error TOPIC_ALREADY_EXISTS, which does not reject.
    * If the quota for changes is used up, waits and tries again, unless `retryOnQuotaViolation` is false.
    */
   async createTopics(
@@ -148,22 +148,17 @@ export class Admin {
   ): Promise<CreatedTopic[]> {
     check.newTopics('createTopics: topics', topics);
     check.switches('validateOnly', 'retryOnQuotaViolation')('createTopics: options', options);
-    const results = await this.#call(options, (context) => createTopics(context, topics, options));
-    if (options?.validateOnly === true) return results;
-    // A caller that ignores the result would not notice, and its next `send` could create the topic with the broker's defaults.
-    for (const error of creationFailures(results))
-      warn(this.#context.client.platform.logger, 'MLR_TOPIC_NOT_CREATED', `a topic was not created: ${error.message}`);
-    return results;
+    return this.#change(options, (context) => createTopics(context, topics, options));
   }
 
   /**
    * Creates those of the topics that do not exist. An existing topic stays as it is, even if its partitions or configs differ.
-   * @throws KafkaError with the code of the first topic that could not be created, and the reasons of all. The other topics are created.
+   * @throws ChangeError if a topic could not be created. The other topics are created.
    */
   async ensureTopics(topics: readonly NewTopic[], options?: SignalOptions & QuotaOptions): Promise<void> {
     check.newTopics('ensureTopics: topics', topics);
     check.switches('retryOnQuotaViolation')('ensureTopics: options', options);
-    await this.#call(options, (context) => ensureTopics(context, topics, options));
+    await this.#change(options, (context) => createTopics(context, topics, options));
   }
 
   /** Deletes topics, each given by its name or as `{ topicId }`. */
@@ -173,7 +168,7 @@ export class Admin {
   ): Promise<DeletedTopic[]> {
     check.topicsToDelete('deleteTopics: topics', topics);
     check.switches('retryOnQuotaViolation')('deleteTopics: options', options);
-    return this.#call(options, (context) => deleteTopics(context, topics, options));
+    return this.#change(options, (context) => deleteTopics(context, topics, options));
   }
 
   /** Returns the names and ids of all topics, sorted by name. `includeInternal` adds those such as `__consumer_offsets`. */
@@ -196,14 +191,14 @@ export class Admin {
   ): Promise<(ItemResult & { readonly topic: string })[]> {
     check.newPartitions('createPartitions: topics', topics);
     check.switches('validateOnly', 'retryOnQuotaViolation')('createPartitions: options', options);
-    return this.#call(options, (context) => createPartitions(context, topics, options));
+    return this.#change(options, (context) => createPartitions(context, topics, options));
   }
 
   /** Deletes the records of partitions before `beforeOffset`; -1 stands for the high watermark, which deletes all. */
   async deleteRecords(records: readonly RecordsToDelete[], options?: SignalOptions): Promise<DeletedRecords[]> {
     check.recordsToDelete('deleteRecords: records', records);
     check.signalOption('deleteRecords: options', options);
-    return this.#call(options, (context) => deleteRecords(context, records));
+    return this.#change(options, (context) => deleteRecords(context, records));
   }
 
   /** Returns the configs of topics, brokers, groups and others, all or those in `names`. */
@@ -223,7 +218,7 @@ export class Admin {
   ): Promise<(ConfigResource & ItemResult)[]> {
     check.configChanges('alterConfigs: resources', resources);
     check.switches('validateOnly')('alterConfigs: options', options);
-    return this.#call(options, (context) => alterConfigs(context, resources, options));
+    return this.#change(options, (context) => alterConfigs(context, resources, options));
   }
 
   /** Returns everything that has configs, or only resources of these types (KIP-1142). */
@@ -247,7 +242,7 @@ export class Admin {
   ): Promise<({ readonly entity: QuotaEntity } & ItemResult)[]> {
     check.quotaChanges('alterClientQuotas: changes', changes);
     check.switches('validateOnly')('alterClientQuotas: options', options);
-    return this.#call(options, (context) => alterClientQuotas(context, changes, options));
+    return this.#change(options, (context) => alterClientQuotas(context, changes, options));
   }
 
   /** Returns the mechanisms and iterations of these users' SCRAM credentials, or of all users for null. */
@@ -264,7 +259,7 @@ export class Admin {
   ): Promise<({ readonly user: string } & ItemResult)[]> {
     check.scramChanges('alterUserScramCredentials: changes', changes);
     check.signalOption('alterUserScramCredentials: options', options);
-    return this.#call(options, (context) => alterUserScramCredentials(context, changes));
+    return this.#change(options, (context) => alterUserScramCredentials(context, changes));
   }
 
   /** Returns the ACLs that match, or all. */
@@ -278,14 +273,14 @@ export class Admin {
   async createAcls(acls: readonly Acl[], options?: SignalOptions): Promise<(Acl & ItemResult)[]> {
     check.acls('createAcls: acls', acls);
     check.signalOption('createAcls: options', options);
-    return this.#call(options, (context) => createAcls(context, acls));
+    return this.#change(options, (context) => createAcls(context, acls));
   }
 
   /** Deletes the ACLs that match any of the filters, and returns them. An empty filter matches all. */
   async deleteAcls(filters: readonly AclFilter[], options?: SignalOptions): Promise<DeletedAcls[]> {
     check.aclFilters('deleteAcls: filters', filters);
     check.signalOption('deleteAcls: options', options);
-    return this.#call(options, (context) => deleteAcls(context, filters));
+    return this.#change(options, (context) => deleteAcls(context, filters));
   }
 
   /** Creates a delegation token, with which workers log in instead of the password of its owner. */
@@ -345,11 +340,11 @@ export class Admin {
     return this.#call(options, (context) => describeConsumerGroups(context, groupIds));
   }
 
-  /** Deletes groups with their committed offsets. A group that has members has the error NON_EMPTY_GROUP. */
+  /** Deletes groups with their committed offsets. A group that has members fails with NON_EMPTY_GROUP. */
   async deleteConsumerGroups(groupIds: readonly string[], options?: SignalOptions): Promise<(ItemResult & { readonly groupId: string })[]> {
     check.groupIds('deleteConsumerGroups: groupIds', groupIds);
     check.signalOption('deleteConsumerGroups: options', options);
-    return this.#call(options, (context) => deleteConsumerGroups(context, groupIds));
+    return this.#change(options, (context) => deleteConsumerGroups(context, groupIds));
   }
 
   /** Returns the committed offsets of these partitions, or of all partitions that have one. */
@@ -372,7 +367,7 @@ export class Admin {
     return this.#call(options, (context) => alterConsumerGroupOffsets(context, groupId, offsets));
   }
 
-  /** Deletes committed offsets. A topic that the group is subscribed to has the error GROUP_SUBSCRIBED_TO_TOPIC. */
+  /** Deletes committed offsets. A topic that the group is subscribed to fails with GROUP_SUBSCRIBED_TO_TOPIC. */
   async deleteConsumerGroupOffsets(
     groupId: string,
     partitions: readonly TopicPartition[],
@@ -381,7 +376,7 @@ export class Admin {
     check.groupId('deleteConsumerGroupOffsets: groupId', groupId);
     check.partitions('deleteConsumerGroupOffsets: partitions', partitions);
     check.signalOption('deleteConsumerGroupOffsets: options', options);
-    return this.#call(options, (context) => deleteConsumerGroupOffsets(context, groupId, partitions));
+    return this.#change(options, (context) => deleteConsumerGroupOffsets(context, groupId, partitions));
   }
 
   /** Returns the state, topology, members and tasks of streams groups. `listConsumerGroupOffsets` returns their offsets. */
@@ -419,7 +414,7 @@ export class Admin {
     check.groupId('alterShareGroupOffsets: groupId', groupId);
     check.offsetsToCommit('alterShareGroupOffsets: offsets', offsets);
     check.signalOption('alterShareGroupOffsets: options', options);
-    return this.#call(options, (context) => alterShareGroupOffsets(context, groupId, offsets));
+    return this.#change(options, (context) => alterShareGroupOffsets(context, groupId, offsets));
   }
 
   /** A share group forgets these topics. It must have no members, or the call rejects with NON_EMPTY_GROUP. */
@@ -431,7 +426,7 @@ export class Admin {
     check.groupId('deleteShareGroupOffsets: groupId', groupId);
     check.topicList('deleteShareGroupOffsets: topics', topics);
     check.signalOption('deleteShareGroupOffsets: options', options);
-    return this.#call(options, (context) => deleteShareGroupOffsets(context, groupId, topics));
+    return this.#change(options, (context) => deleteShareGroupOffsets(context, groupId, topics));
   }
 
   /** Removes members from a classic group, which then rebalances. */
@@ -443,14 +438,14 @@ export class Admin {
     check.groupId('removeMembersFromConsumerGroup: groupId', groupId);
     check.membersToRemove('removeMembersFromConsumerGroup: members', members);
     check.signalOption('removeMembersFromConsumerGroup: options', options);
-    return this.#call(options, (context) => removeMembersFromConsumerGroup(context, groupId, members));
+    return this.#change(options, (context) => removeMembersFromConsumerGroup(context, groupId, members));
   }
 
-  /** Deletes share groups with their offsets. A group that has members has the error NON_EMPTY_GROUP. */
+  /** Deletes share groups with their offsets. A group that has members fails with NON_EMPTY_GROUP. */
   async deleteShareGroups(groupIds: readonly string[], options?: SignalOptions): Promise<(ItemResult & { readonly groupId: string })[]> {
     check.groupIds('deleteShareGroups: groupIds', groupIds);
     check.signalOption('deleteShareGroups: options', options);
-    return this.#call(options, (context) => deleteConsumerGroups(context, groupIds));
+    return this.#change(options, (context) => deleteConsumerGroups(context, groupIds));
   }
 
   /**
@@ -476,7 +471,7 @@ export class Admin {
     check.electionType('electLeaders: type', type);
     check.partitionsOrAll('electLeaders: partitions', partitions);
     check.signalOption('electLeaders: options', options);
-    return this.#call(options, (context) => electLeaders(context, type, partitions));
+    return this.#change(options, (context) => electLeaders(context, type, partitions));
   }
 
   /**
@@ -489,7 +484,7 @@ export class Admin {
   ): Promise<(TopicPartition & ItemResult)[]> {
     check.reassignments('alterPartitionReassignments: reassignments', reassignments);
     check.switches('allowReplicationFactorChange')('alterPartitionReassignments: options', options);
-    return this.#call(options, (context) => alterPartitionReassignments(context, reassignments, options));
+    return this.#change(options, (context) => alterPartitionReassignments(context, reassignments, options));
   }
 
   /** Returns the reassignments in progress, of all partitions or of these. */
@@ -506,7 +501,7 @@ export class Admin {
   async alterReplicaLogDirs(moves: readonly ReplicaMove[], options?: SignalOptions): Promise<(ReplicaMove & ItemResult)[]> {
     check.replicaMoves('alterReplicaLogDirs: moves', moves);
     check.signalOption('alterReplicaLogDirs: options', options);
-    return this.#call(options, (context) => alterReplicaLogDirs(context, moves));
+    return this.#change(options, (context) => alterReplicaLogDirs(context, moves));
   }
 
   /** Returns the log directories of these brokers (default: all) and the sizes in bytes of their replicas (default: all). */
@@ -574,7 +569,7 @@ export class Admin {
   ): Promise<(ItemResult & { readonly feature: string })[]> {
     check.featureUpdates('updateFeatures: updates', updates);
     check.switches('validateOnly')('updateFeatures: options', options);
-    return this.#call(options, (context) => updateFeatures(context, updates, options));
+    return this.#change(options, (context) => updateFeatures(context, updates, options));
   }
 
   /** Returns the leader, voters and observers of the KRaft quorum. */
@@ -651,6 +646,14 @@ export class Admin {
 
   async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
+  }
+
+  async #change<Result extends ItemResult>(
+    options: (SignalOptions & { validateOnly?: boolean }) | undefined,
+    work: (context: AdminContext) => Promise<Result[]>,
+  ): Promise<Result[]> {
+    const results = await this.#call(options, work);
+    return options?.validateOnly === true ? results : ensureChanged(results);
   }
 
   #call<T>(options: SignalOptions | undefined, work: (context: AdminContext) => Promise<T>): Promise<T> {

@@ -1,4 +1,5 @@
 /** Finds and creates the compacted topics in which the registry and Connect keep their state. */
+import { resultsOf } from './change-error.js';
 import type { Logger } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import type { Admin, ItemResult, NewTopic, TopicDescription } from './index.js';
@@ -19,7 +20,7 @@ export async function createCompactedTopic(
 ): Promise<ItemResult & { readonly replicationFactor: number }> {
   const replicationFactor = await possibleReplicas(admin, [topic], configured, logger);
   const compacted = { ...configs, 'cleanup.policy': 'compact' };
-  const { error } = (await admin.createTopics([{ topic, partitions, replicationFactor, configs: compacted }]))[0]!;
+  const { error } = (await resultsOf(admin.createTopics([{ topic, partitions, replicationFactor, configs: compacted }])))[0]!;
   return { replicationFactor, error: error?.code === ErrorCode.TOPIC_ALREADY_EXISTS ? null : error };
 }
 

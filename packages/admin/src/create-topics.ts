@@ -1,4 +1,3 @@
-import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { createTopicsApi, type CreateTopicsRequest } from '@millrace/protocol/messages/create-topics';
 import { sendToController, sendWithinQuota, itemError, type AdminContext, type ItemResult, type QuotaOptions } from './admin-context.js';
 
@@ -28,17 +27,6 @@ export function createTopics(
 ): Promise<CreatedTopic[]> {
   const isOf = ({ topic }: NewTopic, result: CreatedTopic): boolean => result.topic === topic;
   return sendWithinQuota(context, topics, isOf, options, (some) => sendTopics(context, some, options.validateOnly === true));
-}
-
-export async function ensureTopics(context: AdminContext, topics: readonly NewTopic[], options: QuotaOptions = {}): Promise<void> {
-  const failures = creationFailures(await createTopics(context, topics, options));
-  const [first] = failures;
-  if (first !== undefined) throw new KafkaError(first.code, failures.map(({ message }) => message).join('; '), { cause: first });
-}
-
-/** The errors of the topics that do not exist after the call. */
-export function creationFailures(results: readonly CreatedTopic[]): KafkaError[] {
-  return results.flatMap(({ error }) => (error === null || error.code === ErrorCode.TOPIC_ALREADY_EXISTS ? [] : [error]));
 }
 
 async function sendTopics(

@@ -4,6 +4,7 @@ export { Admin, type AdminOptions } from './admin.js';
 export type { ItemResult, QuotaOptions } from './admin-context.js';
 export type { ReplicaMove } from './alter-replica-log-dirs.js';
 export type { ConfigChanges, ConfigChange } from './alter-configs.js';
+export { ChangeError } from './change-error.js';
 export type { EntityQuotas, QuotaChanges, QuotaEntity, QuotaEntityType, QuotaFilter } from './client-quotas.js';
 export type { ConfigResource, ConfigResourceType } from './config-resource.js';
 export type { NewPartitions } from './create-partitions.js';

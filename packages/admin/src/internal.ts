@@ -2,6 +2,7 @@
 export { createCompactedTopic, existingTopic, possibleReplicas } from './compacted-topic.js';
 export { aclCreation, aclOf, createAcls, deleteAcls, describeAcls } from './acls.js';
 export { sendForGroup, type AdminContext } from './admin-context.js';
+export { resultsOf } from './change-error.js';
 export { resourceTypeCode, resourceTypeName, sendForResources, type ConfigResource } from './config-resource.js';
 export { createPartitions } from './create-partitions.js';
 export { createTopics } from './create-topics.js';

@@ -70,17 +70,17 @@ export function adminPort(admin: BalanceAdmin, timers: Timers): ClusterPort {
     read: () => read(admin, timers),
     async reassign(reassignments, allowReplicationFactorChange) {
       try {
-        return refusals(await admin.alterPartitionReassignments(reassignments, { allowReplicationFactorChange }));
+        return refusals(await resultsOf(admin.alterPartitionReassignments(reassignments, { allowReplicationFactorChange })));
       } catch (error) {
         // Kafka before 4.1 cannot guard the replication factor.
         if (!(error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION)) throw error;
-        return refusals(await admin.alterPartitionReassignments(reassignments, { allowReplicationFactorChange: true }));
+        return refusals(await resultsOf(admin.alterPartitionReassignments(reassignments, { allowReplicationFactorChange: true })));
       }
     },
     moveDirectories: async (moves) =>
-      refusals(await admin.alterReplicaLogDirs(moves.map(({ brokerId: nodeId, ...move }) => ({ ...move, nodeId })))),
-    electPreferredLeaders: async (partitions) => refusals(await admin.electLeaders('preferred', partitions)),
-    alterConfigs: async (resources) => (await admin.alterConfigs(resources)).flatMap(({ error }) => error ?? []),
+      refusals(await resultsOf(admin.alterReplicaLogDirs(moves.map(({ brokerId: nodeId, ...move }) => ({ ...move, nodeId }))))),
+    electPreferredLeaders: async (partitions) => refusals(await resultsOf(admin.electLeaders('preferred', partitions))),
+    alterConfigs: async (resources) => (await resultsOf(admin.alterConfigs(resources))).flatMap(({ error }) => error ?? []),
   };
 }
 
@@ -152,4 +152,9 @@ function settingsOf({ error, configs }: DescribedSettings, onlySource?: string):
 
 function refusals(results: readonly (TopicPartition & Result)[]): Refusal[] {
   return results.flatMap(({ topic, partition, error }) => (error === null ? [] : [{ topic, partition, error }]));
+}
+
+/** `Admin` rejects if an item fails. The error then has the result of each item. */
+function resultsOf<Results>(call: Promise<Results>): Promise<Results> {
+  return call.catch((error: { results?: Results } | undefined) => error?.results ?? Promise.reject(error));
 }

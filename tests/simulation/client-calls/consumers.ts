@@ -1,4 +1,5 @@
 /** The consumers of both APIs behind one interface, and the story of a group whose members come and go. */
+import { resultsOf } from '@millrace/admin/internal';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { scenePartitions, type Scene, sceneTopics } from './scene.js';
@@ -174,7 +175,7 @@ export async function group(scene: Scene): Promise<number> {
   if (scene.isCalm && scene.options.metadataMaxAgeMs! < 1_000 && scene.choose('adds a partition', [true, false])) {
     await write(3);
     await scene.until('the last member processes records', isDone);
-    await scene.admin.createPartitions([{ topic: 'b', totalCount: 2 }]);
+    await resultsOf(scene.admin.createPartitions([{ topic: 'b', totalCount: 2 }]));
     await write(3, [{ topic: 'b', partition: 1 }]);
     await scene.until('the group processes the records of an added partition', isDone, 10_000);
   }

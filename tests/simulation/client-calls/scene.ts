@@ -1,5 +1,6 @@
 /** What the stories share: a small cluster, a distant application with a token provider, its outages, and the promises that must settle. */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { Consumer } from '@millrace/consumer';
 import { Kafka } from '@millrace/kafkajs';
 import type { ClientOptions } from '@millrace/network-client';
@@ -63,10 +64,10 @@ export class Scene {
   async start(): Promise<void> {
     for (const host of this.#hosts) host.start();
     await this.until('the brokers start', () => this.#hosts.every((host) => host.isServing));
-    await this.admin.createTopics([
+    await resultsOf(this.admin.createTopics([
       { topic: 'a', assignments: [[1], [this.#hosts.length]] },
       { topic: 'b', assignments: [[1]] },
-    ]);
+    ]));
   }
 
   get options(): ClientOptions {
@@ -116,7 +117,7 @@ export class Scene {
     this.simulation.after(this.oneOf([0, this.below(60)]), () => {
       if (this.#hosts.length === 1 || this.below(2) === 0) return this.simulation.after(this.oneOf([0, 300, 2_500]), this.#beginOutage());
       this.note('a partition moves');
-      void this.admin.alterPartitionReassignments([{ ...this.oneOf(scenePartitions), replicas: [this.oneOf([1, 2])] }]);
+      void resultsOf(this.admin.alterPartitionReassignments([{ ...this.oneOf(scenePartitions), replicas: [this.oneOf([1, 2])] }]));
     });
   }
 

@@ -1,5 +1,6 @@
 /** Gives some seeds the disks of Windows or macOS, and a user who does what is hard there. */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { OperatingSystem } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
 import { ErrorCode } from '@millrace/protocol';
@@ -26,9 +27,9 @@ export async function churnTopics(world: MixedWorld): Promise<void> {
   const configs = { 'flush.messages': '1' };
   while (!isCalm(world)) {
     const wanted = twins.map((topic) => ({ topic, partitions: 1, replicationFactor, configs }));
-    await responseOrNull(() => admin.createTopics(wanted), refusals);
+    await responseOrNull(() => resultsOf(admin.createTopics(wanted)), refusals);
     const topic = oneOf(random, ...twins);
-    const deletion = pause(client.platform, 10 + random.below(20)).then(() => responseOrNull(() => admin.deleteTopics([topic]), refusals));
+    const deletion = pause(client.platform, 10 + random.below(20)).then(() => responseOrNull(() => resultsOf(admin.deleteTopics([topic])), refusals));
     for (let count = 0; count < 10; count++) {
       // The topic may be gone.
       producer.send({ topic, partition: 0, value: topic }).catch(() => {});

@@ -1,5 +1,6 @@
 /** Creates the topics, and then uses the administrative features of the seed at random times. */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { ErrorCode } from '@millrace/protocol';
 import { responseOrNull } from '../administering.js';
 import { DATA_DIRECTORY } from '../broker-host.js';
@@ -46,7 +47,7 @@ export class Operator {
       replicationFactor,
       configs: { ...configs, ...throttled },
     }));
-    for (const { error } of await this.#admin.createTopics(wanted)) if (error !== null) throw error;
+    for (const { error } of await resultsOf(this.#admin.createTopics(wanted))) if (error !== null) throw error;
   }
 
   async run(): Promise<void> {
@@ -60,16 +61,16 @@ export class Operator {
       const anyPlace = random.below(4) > 0 ? place : { topic: oneOf(random, ...world.models.keys()), partition: 0 };
       const request = pick<() => Promise<Results>>(random, [
         [2, () => this.#changeGroup()],
-        [hosts.length > 1 ? 1 : 0, () => this.#admin.electLeaders('preferred', null)],
+        [hosts.length > 1 ? 1 : 0, () => resultsOf(this.#admin.electLeaders('preferred', null))],
         [weight('DeleteRecords') / 2, () => this.#deleteRecords(place.topic)],
         [
           hosts.length > 1 ? weight('reassignments') : 0,
-          () => this.#admin.alterPartitionReassignments([{ ...anyPlace, replicas: this.#replicas() }]),
+          () => resultsOf(this.#admin.alterPartitionReassignments([{ ...anyPlace, replicas: this.#replicas() }])),
         ],
         // A log with one segment moves in one step, and would only use up the quota.
         [
           world.counts.acknowledged > 25 ? 2 * weight('directory moves') : 0,
-          () => this.#admin.alterReplicaLogDirs([{ ...anyPlace, ...this.#directory(anyPlace.topic) }]),
+          () => resultsOf(this.#admin.alterReplicaLogDirs([{ ...anyPlace, ...this.#directory(anyPlace.topic) }])),
         ],
       ]);
       await succeeds(request);
@@ -84,7 +85,7 @@ export class Operator {
       const changes = this.#skipSettings();
       const wanted = changes.map(({ value }) => value).join('');
       if (wanted === current) continue;
-      if (await succeeds(() => this.#admin.alterConfigs([{ type: 'broker', name: '', changes }]))) current = wanted;
+      if (await succeeds(() => resultsOf(this.#admin.alterConfigs([{ type: 'broker', name: '', changes }])))) current = wanted;
     }
   }
 
@@ -118,7 +119,7 @@ export class Operator {
   async #changeGroup(): Promise<Results> {
     const { random, counts } = this.#world;
     const group = oneOf(random, 'g', 'h');
-    if (counts.commits > 0 && random.below(2) === 0) return this.#admin.deleteConsumerGroups([group]);
+    if (counts.commits > 0 && random.below(2) === 0) return resultsOf(this.#admin.deleteConsumerGroups([group]));
     await this.#admin.alterConsumerGroupOffsets(group, [{ topic: 'events', partition: 0, offset: counts.commits }]);
     counts.commits++;
     return [];
@@ -130,7 +131,7 @@ export class Operator {
     const { endOffset } = model.history;
     const beforeOffset = random.below(6) === 0 ? endOffset : random.below(endOffset + 1);
     model.deletedBefore = Math.max(model.deletedBefore, beforeOffset);
-    return this.#admin.deleteRecords([{ topic, partition: 0, beforeOffset }]);
+    return resultsOf(this.#admin.deleteRecords([{ topic, partition: 0, beforeOffset }]));
   }
 
   /** Null cancels a reassignment. */
@@ -154,8 +155,8 @@ export class Operator {
     const changes = rates.map((name) => ({ name, value: ofCopies === null ? null : String(ofCopies) }));
     const quotas = { producer_byte_rate: ofClients, consumer_byte_rate: ofClients };
     const request = async (): Promise<Results> => [
-      ...(await this.#admin.alterConfigs([{ type: 'broker', name: '', changes }])),
-      ...(await this.#admin.alterClientQuotas([{ entity: { 'client-id': null }, quotas }])),
+      ...(await resultsOf(this.#admin.alterConfigs([{ type: 'broker', name: '', changes }]))),
+      ...(await resultsOf(this.#admin.alterClientQuotas([{ entity: { 'client-id': null }, quotas }]))),
     ];
     await this.#insist(request);
   }

@@ -21,7 +21,7 @@ export function addAccessRoutes(server: FastifyInstance, services: Services): vo
 
   server.post<Forced & { Body: readonly Acl[] }>('/api/acls', async ({ body, query }) => {
     if (query.allowLockout !== 'true') await checkAcls(changes, (before) => before.concat(body));
-    for (const { error } of await changes.createAcls(body)) if (error !== null) throw error;
+    await changes.createAcls(body);
     return {};
   });
 
@@ -31,7 +31,7 @@ export function addAccessRoutes(server: FastifyInstance, services: Services): vo
       return before.filter((acl) => !removed.some((other) => isDeepStrictEqual(acl, other)));
     };
     if (query.allowLockout !== 'true') await checkAcls(changes, without);
-    for (const { error } of await changes.deleteAcls([body])) if (error !== null) throw error;
+    await changes.deleteAcls([body]);
     return {};
   });
 
@@ -41,7 +41,7 @@ export function addAccessRoutes(server: FastifyInstance, services: Services): vo
   });
 
   server.patch<{ Body: QuotaRequest }>('/api/quotas', async ({ body }) => {
-    for (const { error } of await changes.alterClientQuotas([body])) if (error !== null) throw error;
+    await changes.alterClientQuotas([body]);
     return {};
   });
 
@@ -54,17 +54,16 @@ export function addAccessRoutes(server: FastifyInstance, services: Services): vo
     '/api/users/:user/:mechanism',
     async ({ params, body, query }) => {
       if (query.allowLockout !== 'true') await checkCredential(services, params, body.password);
-      for (const { error } of await changes.alterUserScramCredentials([
+      await changes.alterUserScramCredentials([
         { ...params, password: body.password, iterations: body.iterations },
-      ]))
-        if (error !== null) throw error;
+      ]);
       return {};
     },
   );
 
   server.delete<OfUser>('/api/users/:user/:mechanism', async ({ params, query }) => {
     if (query.allowLockout !== 'true') await checkCredential(services, params, null);
-    for (const { error } of await changes.alterUserScramCredentials([{ ...params }])) if (error !== null) throw error;
+    await changes.alterUserScramCredentials([{ ...params }]);
     return {};
   });
 }

@@ -23,8 +23,7 @@ export function addConfigRoutes(server: FastifyInstance, { admin, brokers, chang
   );
 
   async function change(resource: ConfigResource, { name, value }: ConfigRequest): Promise<object> {
-    const [result] = await changes.alterConfigs([{ ...resource, changes: [{ name, value }] }]);
-    if (result !== undefined && result.error !== null) throw result.error;
+    await changes.alterConfigs([{ ...resource, changes: [{ name, value }] }]);
     retention.refresh();
     return {};
   }

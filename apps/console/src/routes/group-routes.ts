@@ -58,9 +58,7 @@ export function addGroupRoutes(server: FastifyInstance, { admin, brokers, change
 
   server.delete<OfGroup>('/api/groups/:group', async ({ params }) => {
     const group = await existing(params.group);
-    const results =
-      group.row.type === 'share' ? await changes.deleteShareGroups([params.group]) : await changes.deleteConsumerGroups([params.group]);
-    for (const { error } of results) if (error !== null) throw error;
+    await (group.row.type === 'share' ? changes.deleteShareGroups([params.group]) : changes.deleteConsumerGroups([params.group]));
     groups.refresh();
     return {};
   });
@@ -77,9 +75,8 @@ export function addGroupRoutes(server: FastifyInstance, { admin, brokers, change
         'NON_EMPTY_GROUP',
         `Group '${params.group}' has members. Stop its consumers first: they would overwrite the new offsets.`,
       );
-    if (group.row.type === 'share') {
-      for (const { error } of await changes.alterShareGroupOffsets(params.group, wanted)) if (error !== null) throw error;
-    } else await changes.alterConsumerGroupOffsets(params.group, wanted);
+    if (group.row.type === 'share') await changes.alterShareGroupOffsets(params.group, wanted);
+    else await changes.alterConsumerGroupOffsets(params.group, wanted);
     groups.refresh();
     return offsets;
   });

@@ -45,15 +45,13 @@ export function addReplicaRoutes(server: FastifyInstance, { admin, reassignments
   });
 
   server.post<{ Body: readonly NewReplicas[] }>('/api/reassignments', async ({ body }) => {
-    for (const { error } of await changes.alterPartitionReassignments(body)) if (error !== null) throw error;
+    await changes.alterPartitionReassignments(body);
     cluster.refresh();
     return {};
   });
 
   server.post<{ Body: ElectionRequest }>('/api/elections', async ({ body: { type, partitions } }) => {
-    for (const { error } of await changes.electLeaders(type, partitions))
-      // The replica leads already, such as after an election that somebody else requested.
-      if (error !== null && error.name !== 'ELECTION_NOT_NEEDED') throw error;
+    await changes.electLeaders(type, partitions);
     cluster.refresh();
     return {};
   });

@@ -59,15 +59,13 @@ export function addTopicRoutes(server: FastifyInstance, { admin, changes, cluste
 
   server.delete<Named>('/api/topics/:topic', async ({ params }) => {
     const [deleted] = await changes.deleteTopics([params.topic]);
-    if (deleted !== undefined && deleted.error !== null) throw deleted.error;
     cluster.refresh(deleted?.topicId);
     return {};
   });
 
   /** Adds partitions until there are `count`. */
   server.post<Named & { Body: { count: number } }>('/api/topics/:topic/partitions', async ({ params, body }) => {
-    const [result] = await changes.createPartitions([{ topic: params.topic, totalCount: body.count }]);
-    if (result !== undefined && result.error !== null) throw result.error;
+    await changes.createPartitions([{ topic: params.topic, totalCount: body.count }]);
     cluster.refresh();
     return {};
   });

@@ -217,7 +217,7 @@ async function addAcls(wanted: readonly Wanted[], admin: Admin, io: ToolIo): Pro
       if (missing.length === 0) return;
       io.out(`Adding ACLs for resource \`${resourceText(resource)}\`: \n ${entryLines(missing)}\n`);
       const acls = missing.map((entry) => ({ ...resource, ...entry }) as Acl);
-      for (const { error } of await admin.createAcls(acls)) if (error !== null) throw error;
+      await admin.createAcls(acls);
       for (const entry of missing) added.add(keyOf(entry));
     },
   });
@@ -236,7 +236,7 @@ async function removeAcls(wanted: readonly Wanted[], { force }: AclsOptions, adm
       const answer = await answers.next();
       if (answer.done === true || answer.value.trim().toLowerCase() !== 'y') continue;
     }
-    for (const { error } of await admin.deleteAcls(filtersOf({ resource, entries }))) if (error !== null) throw error;
+    await admin.deleteAcls(filtersOf({ resource, entries }));
   }
   io.closeInput();
 }

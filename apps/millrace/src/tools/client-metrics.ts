@@ -2,7 +2,7 @@
 import type { Admin, ConfigResource } from '@millrace/admin';
 import { nodeRandom } from '@millrace/platform';
 import type { Command } from 'commander';
-import { describedConfigs, succeeded } from '../cli/admin-results.js';
+import { describedConfigs } from '../cli/admin-results.js';
 import { withAdmin } from '../cli/cluster.js';
 import {
   type CommonOptions,
@@ -78,7 +78,7 @@ export async function runClientMetrics(options: ClientMetricsOptions, admin: Adm
   if (options.delete === true) {
     const resource = resourceOf(options.name!);
     const own = (await describedConfigs(admin, resource)).filter(({ source }) => source !== 'DEFAULT_CONFIG');
-    succeeded(await admin.alterConfigs([{ ...resource, changes: own.map(({ name }) => ({ name, value: null })) }]));
+    await admin.alterConfigs([{ ...resource, changes: own.map(({ name }) => ({ name, value: null })) }]);
     io.out(`Deleted client metrics config for ${options.name}.`);
     return;
   }
@@ -115,7 +115,7 @@ async function alter(
   const changes = Object.entries(values).flatMap(([setting, value]) =>
     value === undefined ? [] : [{ name: setting, value: value === '' ? null : value }],
   );
-  succeeded(await admin.alterConfigs([{ ...resourceOf(name), changes }]));
+  await admin.alterConfigs([{ ...resourceOf(name), changes }]);
   io.out(`Altered client metrics config for ${name}.`);
 }
 

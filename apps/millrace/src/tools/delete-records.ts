@@ -1,5 +1,6 @@
 /** `kafka-delete-records`: moves the start of partitions forward (KIP-107). */
 import type { RecordsToDelete } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { Command } from 'commander';
 import { withAdmin } from '../cli/cluster.js';
 import { parseFlags, toolCommand, withBootstrap, type CommonOptions } from '../cli/command.js';
@@ -13,7 +14,7 @@ export const deleteRecordsTool: Tool = {
     const options = parseFlags<CommonOptions & { offsetJsonFile: string }>(deleteRecordsCommand(io), args);
     const wanted = recordsToDelete(options.offsetJsonFile, io);
     io.out('Executing records delete operation');
-    const results = await withAdmin(options, io, (admin) => admin.deleteRecords(wanted));
+    const results = await withAdmin(options, io, (admin) => resultsOf(admin.deleteRecords(wanted)));
     io.out('Records delete operation completed:');
     // As in Kafka's tool, the error of a partition does not change the exit code.
     for (const { topic, partition, lowWatermark, error } of results)

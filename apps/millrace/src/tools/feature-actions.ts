@@ -1,5 +1,6 @@
 /** What `kafka-features` does. The tool loads it only to run an action, so that its help needs no records of the metadata. */
 import type { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { KafkaError } from '@millrace/protocol';
 import { bootstrapLevel, METADATA_VERSION_FEATURE, metadataVersionName } from '@millrace/metadata';
 import type { CommonOptions } from '../cli/command.js';
@@ -88,7 +89,7 @@ export async function changeFeatures(
 ): Promise<void> {
   const type = name === 'upgrade' ? 'upgrade' : unsafe ? 'unsafe-downgrade' : 'safe-downgrade';
   const updates = [...levels].map(([feature, level]) => ({ feature, level, type }) as const);
-  const errors = await admin.updateFeatures(updates, { validateOnly: dryRun === true }).then(
+  const errors = await resultsOf(admin.updateFeatures(updates, { validateOnly: dryRun === true })).then(
     (results) => new Map(results.map(({ feature, error }) => [feature, error])),
     (error: unknown) => {
       // Brokers apply all changes or none.

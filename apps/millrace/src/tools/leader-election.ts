@@ -1,5 +1,6 @@
 /** `kafka-leader-election`: makes preferred replicas the leaders again, or elects any replica. */
 import type { Admin, TopicPartition, ItemResult } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { InvalidArgumentError, type Command } from 'commander';
 import { withAdmin } from '../cli/cluster.js';
 import { newerOf, olderName, parseFlags, toolCommand, wholeNumber, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';
@@ -67,7 +68,7 @@ export function leaderElectionOptions(args: readonly string[], io: ToolIo): Lead
 /** Returns the exit code: 1 if a partition got no leader. */
 export async function electLeaders(options: LeaderElectionOptions, admin: Admin, io: ToolIo): Promise<number> {
   const { electionType: type } = options;
-  const results = (await admin.electLeaders(type, chosenPartitions(options, io))).toSorted(byTopicAndPartition);
+  const results = (await resultsOf(admin.electLeaders(type, chosenPartitions(options, io)))).toSorted(byTopicAndPartition);
   const notNeeded = results.filter(({ error }) => error?.name === 'ELECTION_NOT_NEEDED');
   const elected = results.filter(({ error }) => error === null);
   const failed = results.filter(({ error }) => error !== null && error.name !== 'ELECTION_NOT_NEEDED');

@@ -1,6 +1,7 @@
 /** `millrace log-damage`: the damaged offsets that brokers know of, and the way to give up those that no replica has. */
 import { setTimeout } from 'node:timers/promises';
 import type { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import {
   formatOffsetRange,
   type PartitionOffsets,
@@ -161,7 +162,7 @@ async function isSkipped(admin: Admin, lost: readonly Damage[], { commit, abort 
 async function setSkipped(admin: Admin, ranges: string, { commit, abort }: Decisions): Promise<void> {
   const values = { [SKIP_DAMAGED_SETTING]: ranges, [SKIP_COMMIT_SETTING]: commit.join(','), [SKIP_ABORT_SETTING]: abort.join(',') };
   const changes = Object.entries(values).map(([name, value]) => ({ name, value: value === '' ? null : value }));
-  const [result] = await admin.alterConfigs([{ type: 'broker', name: '', changes }]);
+  const [result] = await resultsOf(admin.alterConfigs([{ type: 'broker', name: '', changes }]));
   if (result?.error) throw new ToolError(`cannot change ${SKIP_DAMAGED_SETTING}: ${result.error.message}`);
 }
 

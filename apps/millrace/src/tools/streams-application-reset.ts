@@ -1,8 +1,9 @@
 /** `kafka-streams-application-reset`: lets a Kafka Streams application begin again. Its input offsets are reset, and its own topics deleted. */
 import type { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { shellWord } from '@millrace/text';
 import { Option, type Command } from 'commander';
-import { describedConsumerGroups, describedTopics, succeeded, topicNames, withoutQuotaRetry } from '../cli/admin-results.js';
+import { describedConsumerGroups, describedTopics, topicNames, withoutQuotaRetry } from '../cli/admin-results.js';
 import { withAdmin } from '../cli/cluster.js';
 import { newerOf, olderName, parseFlags, toolCommand, wholeNumber, withBootstrap, type CommonOptions } from '../cli/command.js';
 import { newOffsets, type NewOffset } from './consumer-groups/new-offsets.js';
@@ -106,7 +107,7 @@ export async function resetApplication(options: ResetOptions, admin: Admin, io: 
     }
   }
   io.out(`Deleting ${options.internalTopics === undefined ? 'inferred' : 'specified'} internal topics [${deleted.join(', ')}]`);
-  if (!dryRun && deleted.length > 0) succeeded(await admin.deleteTopics(deleted, withoutQuotaRetry));
+  if (!dryRun && deleted.length > 0) await admin.deleteTopics(deleted, withoutQuotaRetry);
   io.out('Done.');
   return missing.length > 0 ? 1 : 0;
 }
@@ -119,7 +120,7 @@ async function ensureStopped({ applicationId, force, dryRun }: ResetOptions, adm
       `Consumer group '${applicationId}' is still active and has ${members.length} members. Make sure to stop all running application instances before running the reset tool. You can use option '--force' to remove active members from the group.`,
     );
   io.out(`Force deleting all active members in the group: ${applicationId}`);
-  if (!dryRun) await admin.removeMembersFromConsumerGroup(applicationId, 'all');
+  if (!dryRun) await resultsOf(admin.removeMembersFromConsumerGroup(applicationId, 'all'));
 }
 
 async function inputOffsets(options: ResetOptions, topics: readonly string[], admin: Admin, io: ToolIo): Promise<NewOffset[]> {

@@ -1,5 +1,6 @@
 /** Reading and changing the offsets of connectors (KIP-875). */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { ConsumerOptions } from '@millrace/consumer';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import type { Connector, SourcePosition } from '../connector.js';
@@ -78,7 +79,7 @@ async function alterOffsets(call: Call, context: ApiContext): Promise<Reply> {
 async function resetOffsets(call: Call, context: ApiContext): Promise<Reply> {
   const { entry, connector } = await stoppedConnector(call, context);
   if (connector.kind === 'sink') {
-    const [deleted] = await withGroup(entry, context, (admin, group) => admin.deleteConsumerGroups([group]));
+    const [deleted] = await withGroup(entry, context, (admin, group) => resultsOf(admin.deleteConsumerGroups([group])));
     if (deleted?.error !== null && deleted?.error.code !== ErrorCode.GROUP_ID_NOT_FOUND)
       throw stillRunning(entry.name, 'reset', deleted?.error);
     await deleteSinkNotes(context.offsets, entry.name);

@@ -1,6 +1,6 @@
 /** The topic for records that a sink has to skip, with the reason in their headers. */
-import { Admin, type AdminOptions } from '@millrace/admin';
-import { adminOptionTable } from '@millrace/admin/internal';
+import { Admin, adminOptionTable, type AdminOptions } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { ConsumerRecord } from '@millrace/consumer';
 import { sendWhatFits, type Letter } from '@millrace/consumer/internal';
 import { ErrorCode } from '@millrace/protocol';
@@ -101,7 +101,7 @@ export class DeadLetters {
     await using admin = new Admin(connectorClientOptions<AdminOptions>('admin', adminOptionTable, config, this.#services));
     const [found] = await admin.describeTopics([this.#topic], { signal });
     if (found?.error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return;
-    const [created] = await admin.createTopics([{ topic: this.#topic, partitions: 1, replicationFactor }], { signal });
+    const [created] = await resultsOf(admin.createTopics([{ topic: this.#topic, partitions: 1, replicationFactor }], { signal }));
     if (created?.error !== null && created?.error.code !== ErrorCode.TOPIC_ALREADY_EXISTS)
       throw new Error(`errors.deadletterqueue.topic.name=${this.#topic}: ${created?.error.message}`, { cause: created?.error });
   }

@@ -3,6 +3,7 @@
  * value again. If compaction ran in between, it would remove the valid value.
  */
 import type { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { Logger } from '@millrace/platform';
 import { DAY_MS } from '@millrace/text/time-units';
 
@@ -35,7 +36,7 @@ async function protect(admin: Admin, { topic, configs }: LaggedTopic): Promise<s
   const wanted = configs[COMPACTION_LAG] ?? String(COMPACTION_LAG_MS);
   let lagMs = Number(lag?.value ?? 0);
   if (lag?.source !== 'DYNAMIC_TOPIC_CONFIG' && lagMs < Number(wanted)) {
-    const { error } = (await admin.alterConfigs([{ ...resource, changes: [{ name: COMPACTION_LAG, value: wanted }] }]))[0]!;
+    const { error } = (await resultsOf(admin.alterConfigs([{ ...resource, changes: [{ name: COMPACTION_LAG, value: wanted }] }])))[0]!;
     if (error === null) lagMs = Number(wanted);
     else if (lagMs < DAY_MS) return error.message;
   }

@@ -1,5 +1,6 @@
 /** The topics of an application: how many partitions the internal ones need, and which partitions a task reads. */
 import type { Admin, NewTopic } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { ErrorCode } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
 import { DAY_MS } from '@millrace/text/time-units';
@@ -214,7 +215,7 @@ export async function prepareTopics(
 async function createTopics(admin: Admin, topics: readonly NewTopic[], logger: Logger): Promise<void> {
   const { 'segment.bytes': _segmentBytes, ...needed } = repartitionConfigs;
   const again: NewTopic[] = [];
-  for (const { topic, error } of await admin.createTopics(topics)) {
+  for (const { topic, error } of await resultsOf(admin.createTopics(topics))) {
     // Another instance may have been faster.
     if (error === null || error.code === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
     const refused = topics.find((one) => one.topic === topic)!;

@@ -1,5 +1,6 @@
 /** The offsets that a worker's tasks have committed, and what follows from a commit. */
 import type { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { Consumer, TopicPartition } from '@millrace/consumer';
 import { isRetriableFailure, partitionKey, type OffsetToCommit } from '@millrace/network-client';
 import { warn } from '@millrace/platform/warnings';
@@ -89,7 +90,7 @@ export class TaskOffsets {
       }),
     );
     if (processed.length === 0) return;
-    for (const { topic, error } of await admin.deleteRecords(processed)) {
+    for (const { topic, error } of await resultsOf(admin.deleteRecords(processed))) {
       // The next purge makes up for one that an outage has prevented.
       if (error === null || isRetriableFailure(error)) continue;
       warn(

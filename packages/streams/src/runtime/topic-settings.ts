@@ -1,5 +1,6 @@
 /** The settings of internal topics that exist already. They can be from a topology with other windows, or from an operator. */
 import type { Admin, NewTopic } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { ErrorCode } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
 import { DEFAULT_MAX_AGE_MS } from '../state/task-state.js';
@@ -61,7 +62,7 @@ export async function updateSettings(admin: Admin, planned: readonly NewTopic[],
       found: changes.map(({ name }) => `${name}=${present[name]}`).join(' '),
       needed: changes.map(({ name, value }) => `${name}=${value}`).join(' '),
     };
-    const { error } = (await admin.alterConfigs([{ type: 'topic', name: topic, changes }]))[0]!;
+    const { error } = (await resultsOf(admin.alterConfigs([{ type: 'topic', name: topic, changes }])))[0]!;
     if (error === null) logger.info('changed the settings of an internal topic', fields);
     else
       logger.warn('an internal topic can lose state: give it the needed settings, or allow AlterConfigs', {

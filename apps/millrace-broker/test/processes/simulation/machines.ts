@@ -3,6 +3,7 @@
  * Nothing fails here, so neither cluster may lose a record, although the producer writes with acks=1.
  */
 import { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { BalanceError, type Goal, moveReplicas } from '@millrace/balancer';
 import type { RunningNode } from '@millrace/broker';
 import { Consumer } from '@millrace/consumer';
@@ -134,7 +135,7 @@ class OperatedCluster {
     switch (command.type) {
       case 'set':
         return check(
-          await admin.alterConfigs([{ type: 'broker', name: String(command.id), changes: [{ name: command.name, value: command.value }] }]),
+          await resultsOf(admin.alterConfigs([{ type: 'broker', name: String(command.id), changes: [{ name: command.name, value: command.value }] }])),
         );
       case 'restart':
         await this.#machines[command.id - 1]!.stop();
@@ -163,10 +164,10 @@ class OperatedCluster {
         // The controller holds the elections by itself after a while.
         if (command.type === 'wait') await pause(this.#client.platform, 3500);
         else
-          await admin.electLeaders(
+          await resultsOf(admin.electLeaders(
             'preferred',
             moves.map(({ topic, partition }) => ({ topic, partition })),
-          );
+          ));
         if (this.#topics()[0]!.partitions.some(({ leader, replicas }) => leader !== replicas[0]))
           throw new Error('an election was not held');
         return null;

@@ -1,8 +1,7 @@
 /** `acls` of a cluster file. */
 import type { Acl, AclAction, AclResource, Admin } from '@millrace/admin';
 import { isHostRange, whyHostNeverMatches } from '@millrace/metadata/authorizer';
-import { AclOperation, CLUSTER_RESOURCE } from '@millrace/protocol/internal';
-import { succeeded } from '../../cli/admin-results.js';
+import { AclOperation, CLUSTER_RESOURCE } from '@millrace/protocol';
 import { inBatches } from '../batches.js';
 import { lockoutRefusal } from '../node-access.js';
 import { type Entry, type Section, sortedBy } from './section.js';
@@ -63,7 +62,7 @@ export const aclsSection: Section<WantedAcls> = {
       plan.steps.push({
         phase: 'access',
         changes: acls.map((acl) => ({ action: 'create', resource: aclText(acl), warning: whyUseless(acl) })),
-        run: () => admin.createAcls(acls).then(succeeded),
+        run: () => admin.createAcls(acls),
       });
     const surplus = found.filter((acl) => !wanted.has(keyOf(acl)));
     const isOwn = ({ principal, permission }: Acl): boolean => principal === `User:${target.ownUser}` && permission === 'allow';
@@ -77,7 +76,7 @@ export const aclsSection: Section<WantedAcls> = {
       plan.prune(target, {
         phase: 'access',
         changes: acls.map((acl) => ({ action: 'delete', resource: aclText(acl) })),
-        run: () => admin.deleteAcls(acls).then(succeeded),
+        run: () => admin.deleteAcls(acls),
       });
   },
 

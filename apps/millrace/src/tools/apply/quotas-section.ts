@@ -50,7 +50,7 @@ export const quotasSection: Section<WantedQuotas> = {
     });
     for (const [resource, { entity, quotas }] of sortedBy(existing, ([key]) => key)) {
       const removed = Object.fromEntries(Array.from(quotas.keys(), (name) => [name, null]));
-      const run = (): Promise<unknown> => admin.alterClientQuotas([{ entity, quotas: removed }]).then(succeeded);
+      const run = (): Promise<unknown> => admin.alterClientQuotas([{ entity, quotas: removed }]);
       plan.prune(target, { phase: 'delete', changes: [{ action: 'delete', resource }], run });
     }
   },

@@ -3,7 +3,6 @@ import type { Admin, ConfigChange, ConfigEntry, TopicDescription } from '@millra
 import { describePlan, type Goal } from '@millrace/balancer';
 import { isInternalTopic } from '@millrace/console/internal-topics';
 import { replicationFactors } from '@millrace/console/replication-factors';
-import { succeeded } from '../../cli/admin-results.js';
 import { oneLine } from '../../cli/one-line.js';
 import { bytesText, runGoal } from '../balance/run-goal.js';
 import { describeEachConfig } from '../batches.js';
@@ -69,7 +68,7 @@ export const topicsSection: Section<WantedTopic> = {
           phase: 'delete',
           changes: [{ action: 'delete', resource: `topic ${topic}`, dataLoss: 'all its records are deleted' }],
           // The ID spares a topic that somebody has created under this name since the plan.
-          run: () => admin.deleteTopics([{ topicId }]).then(succeeded),
+          run: () => admin.deleteTopics([{ topicId }]),
         });
   },
 

@@ -59,7 +59,7 @@ export const usersSection: Section<WantedUser> = {
       plan.prune(target, {
         phase: 'delete',
         changes: [{ action: 'delete', resource, warning: 'clients and brokers that use it cannot authenticate' }],
-        run: () => target.admin.alterUserScramCredentials([{ user, mechanism }]).then(succeeded),
+        run: () => target.admin.alterUserScramCredentials([{ user, mechanism }]),
       });
     }
   },
@@ -106,7 +106,7 @@ async function planUser(wanted: WantedUser, found: Credential | undefined, targe
   else if (isSame === true) return;
   else if (isSame === false) changes.push({ action: 'update', resource, detail: 'password' });
   else plan.notes.push(`This listener does not support ${mechanism}, so passwords cannot be compared. Applying the file sets them again.`);
-  const run = (): Promise<unknown> => target.admin.alterUserScramCredentials([{ user, mechanism, password, iterations }]).then(succeeded);
+  const run = (): Promise<unknown> => target.admin.alterUserScramCredentials([{ user, mechanism, password, iterations }]);
   plan.steps.push({ phase: user === target.ownUser ? 'login' : 'write', changes, run });
 }
 

@@ -1,6 +1,7 @@
 /** Creates the topics of a backup, so that they accept its records unchanged. */
 import type { ConfigDescription } from '@millrace/admin';
-import { mapConcurrently } from '@millrace/platform/map-concurrently';
+import { resultsOf } from '@millrace/admin/internal';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import { ErrorCode } from '@millrace/protocol';
 import { ToolError } from '../../cli/tool.js';
 import { describeEachConfig } from '../batches.js';
@@ -29,7 +30,7 @@ export async function createTopics({ admin, io }: Transfer, topics: readonly Sav
     const found = described.filter((one) => one.topic === topic);
     if (found[0]?.error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
       if (requireAll(found, () => `describe ${topic}`)[0]!.partitions.length < partitions.length)
-        requireAll(await admin.createPartitions([{ topic, totalCount: partitions.length }]), () => `add partitions to ${topic}`);
+        requireAll(await resultsOf(admin.createPartitions([{ topic, totalCount: partitions.length }])), () => `add partitions to ${topic}`);
       continue;
     }
     const replicationFactor = replicas ?? Math.min(before, brokers.length);
@@ -40,7 +41,7 @@ export async function createTopics({ admin, io }: Transfer, topics: readonly Sav
       ...whileRestoring.filter(([name]) => name in configs),
     ]);
     requireAll(
-      await admin.createTopics([{ topic, partitions: partitions.length, replicationFactor, configs: early }]),
+      await resultsOf(admin.createTopics([{ topic, partitions: partitions.length, replicationFactor, configs: early }])),
       () => `create ${topic}`,
     );
   }
@@ -72,6 +73,6 @@ export async function applyLateSettings({ admin }: Transfer, topics: readonly Sa
   await mapConcurrently(topics, async ({ topic, configs }) => {
     const changes = Object.entries(configs).flatMap(([name, value]) => (lateSetting.test(name) ? [{ name, value }] : []));
     if (changes.length > 0)
-      requireAll(await admin.alterConfigs([{ type: 'topic', name: topic, changes }]), () => `change the settings of ${topic}`);
+      requireAll(await resultsOf(admin.alterConfigs([{ type: 'topic', name: topic, changes }])), () => `change the settings of ${topic}`);
   });
 }

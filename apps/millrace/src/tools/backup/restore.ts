@@ -1,5 +1,6 @@
 /** Writes a backup to a cluster. It checks the files and the existing records before it writes the first record. */
 import { join } from 'node:path';
+import { resultsOf } from '@millrace/admin/internal';
 import { partitionKey } from '@millrace/network-client';
 import { nodeFiles, type Platform } from '@millrace/platform';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
@@ -150,7 +151,7 @@ async function writeRecords(transfer: Transfer, targets: readonly Target[], star
 
 async function deleteFillers({ admin }: Transfer, targets: readonly Target[]): Promise<void> {
   const filled = targets.flatMap(({ topic, partition, base }) => (base === 0 ? [] : [{ topic, partition, beforeOffset: base }]));
-  if (filled.length > 0) requireAll(await admin.deleteRecords(filled), ({ topic, partition }) => `move the start of ${topic}-${partition}`);
+  if (filled.length > 0) requireAll(await resultsOf(admin.deleteRecords(filled)), ({ topic, partition }) => `move the start of ${topic}-${partition}`);
 }
 
 /** Returns the number of groups. A group that has read further since an earlier restore keeps its position. */

@@ -1,7 +1,7 @@
 /** `kafka-configs`: describe and alter settings of topics, brokers, groups and client metrics, quotas, and credentials of users. */
 import type { Admin, ConfigEntry, ConfigResource } from '@millrace/admin';
 import { isSecretSetting } from '@millrace/config/secrets';
-import { describedConfigs, succeeded, topicNames } from '../../cli/admin-results.js';
+import { describedConfigs, topicNames } from '../../cli/admin-results.js';
 import { withAdmin } from '../../cli/cluster.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson } from '../../cli/output.js';
@@ -99,7 +99,7 @@ async function alterSettings(type: SettingsType, name: string, changes: readonly
   }
   // Log levels are not in the metadata, so the processes of a machine cannot inherit them.
   const names = type === 'broker-loggers' ? (await runningProcessesOf(admin, [Number(name)])).map(String) : [name];
-  for (const one of names) succeeded(await admin.alterConfigs([{ ...resource, name: one, changes }]));
+  for (const one of names) await admin.alterConfigs([{ ...resource, name: one, changes }]);
 }
 
 async function describeSettings(

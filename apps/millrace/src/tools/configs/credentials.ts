@@ -46,7 +46,7 @@ export async function alterCredentials(
     ...(value !== null && credentialOf(name, value)),
   }));
   const alterations = options.allowLockout ? wanted : await withoutLockout(wanted, options, admin, io);
-  if (alterations.length > 0) succeeded(await admin.alterUserScramCredentials(alterations));
+  if (alterations.length > 0) await admin.alterUserScramCredentials(alterations);
   return alterations.length === wanted.length;
 }
 

@@ -1,7 +1,6 @@
 /** Quotas of users, client ids and addresses. */
 import type { Admin, QuotaEntity, QuotaEntityType, EntityQuotas } from '@millrace/admin';
-import { doubleOf, doubleText } from '@millrace/text/java-numbers';
-import { succeeded } from '../../cli/admin-results.js';
+import { doubleOf, doubleText } from '@millrace/text/internal/java-numbers';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
 import type { ConfigChange } from './config-changes.js';
@@ -45,7 +44,7 @@ export async function alterQuotas(entities: readonly ConfigEntity[], changes: re
     if (missing.length > 0) throw new ToolError(`Invalid config(s): ${missing.join(',')}`);
   }
   const parts = quotaFilters(entities).map(({ type, name }) => [type, name ?? null]);
-  succeeded(await admin.alterClientQuotas([{ entity: Object.fromEntries(parts) as QuotaEntity, quotas: ops }]));
+  await admin.alterClientQuotas([{ entity: Object.fromEntries(parts) as QuotaEntity, quotas: ops }]);
 }
 
 function quotaValue(name: string, text: string): number {

@@ -1,6 +1,7 @@
 /** `kafka-consumer-groups --delete` and `--delete-offsets`. */
 import type { Admin, TopicPartition } from '@millrace/admin';
-import { mapConcurrently } from '@millrace/platform/map-concurrently';
+import { resultsOf } from '@millrace/admin/internal';
+import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading } from '../../cli/output.js';
 import { oneLine } from '../../cli/one-line.js';
@@ -75,7 +76,7 @@ async function partitionsToDelete(
 /** Returns the failure of the whole request, because the table is printed for it too. */
 async function tryToDelete(groupId: string, partitions: readonly TopicPartition[], admin: Admin): Promise<PartitionResult[] | Error> {
   try {
-    return await admin.deleteConsumerGroupOffsets(groupId, partitions);
+    return await resultsOf(admin.deleteConsumerGroupOffsets(groupId, partitions));
   } catch (error) {
     return error as Error;
   }

@@ -1,4 +1,5 @@
 /** `kafka-e2e-latency`: sends a record, waits until it is read, and then sends the next. */
+import { resultsOf } from '@millrace/admin/internal';
 import type { ConsumerRecord } from '@millrace/consumer';
 import type { Random } from '@millrace/platform';
 import type { RecordHeader } from '@millrace/protocol';
@@ -52,7 +53,7 @@ async function createIfMissing(load: Load, topic: string): Promise<void> {
   const admin = load.admin();
   if ((await admin.listTopics()).some((listed) => listed.topic === topic)) return;
   load.io.out(`Topic "${topic}" does not exist. Will create topic with 1 partition(s) and replication factor = 1`);
-  const [created] = await admin.createTopics([{ topic, partitions: 1, replicationFactor: 1 }]);
+  const [created] = await resultsOf(admin.createTopics([{ topic, partitions: 1, replicationFactor: 1 }]));
   if (created?.error) throw new ToolError(`Creation of topic ${topic} failed: ${created.error.message}`);
 }
 

@@ -1,5 +1,6 @@
 /** `kafka-reassign-partitions --cancel`. */
 import type { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { ToolIo } from '../../cli/io.js';
 import { byTopicAndPartition } from '../../cli/topic-filter.js';
 import { moveDirectories, throwFailures, type MoveOptions } from './execute.js';
@@ -19,7 +20,7 @@ export async function cancelReassignments(
   const active = (await admin.listPartitionReassignments(partitions)).toSorted(byTopicAndPartition);
   if (active.length === 0) io.out('None of the specified partition reassignments are active.');
   else {
-    const results = await admin.alterPartitionReassignments(active.map(({ topic, partition }) => ({ topic, partition, replicas: null })));
+    const results = await resultsOf(admin.alterPartitionReassignments(active.map(({ topic, partition }) => ({ topic, partition, replicas: null }))));
     throwFailures(`Error cancelling partition reassignment${active.length === 1 ? '' : 's'} for`, results);
     const names = active.map(({ topic, partition }) => `${topic}-${partition}`).join(',');
     io.out(`Successfully cancelled partition reassignment${active.length === 1 ? '' : 's'} for: ${names}`);

@@ -1,5 +1,6 @@
 /** `kafka-reassign-partitions --execute`. */
 import type { ReplicaMove, Admin, ItemResult, TopicPartition } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { ToolIo } from '../../cli/io.js';
 import { progressPace } from '../../cli/progress.js';
 import { oneLine } from '../../cli/one-line.js';
@@ -42,10 +43,10 @@ export async function executeReassignments(
   if (throttle >= 0) await throttleReplication(throttle, { targets, current, ongoing }, admin, io);
   if (logDirThrottle >= 0) await throttleLogDirs(logDirThrottle, new Set(moves.map(({ nodeId }) => nodeId)), admin, io);
 
-  const results = await admin.alterPartitionReassignments(
+  const results = await resultsOf(admin.alterPartitionReassignments(
     targets.map(({ topic, partition, replicas }) => ({ topic, partition, replicas })),
     { allowReplicationFactorChange: options.disallowReplicationFactorChange !== true },
-  );
+  ));
   throwFailures('Error reassigning partition(s)', results);
   const names = targets.map(({ topic, partition }) => `${topic}-${partition}`);
   io.out(`Successfully started partition reassignment${names.length === 1 ? '' : 's'} for ${names.join(',')}`);
@@ -97,7 +98,7 @@ export async function moveDirectories(
   let waiting = moves;
   const isDue = progressPace(io);
   while (waiting.length > 0) {
-    const results = await admin.alterReplicaLogDirs(waiting);
+    const results = await resultsOf(admin.alterReplicaLogDirs(waiting));
     for (const { topic, partition, nodeId, path, error } of results) {
       if (error === null)
         io.out(`Successfully started moving log directory to ${path} for replica ${topic}-${partition} with broker ${nodeId}`);

@@ -1,6 +1,6 @@
 /** Limits the bandwidth of reassignments, with settings of the brokers and topics that take part (KIP-73). */
 import type { PartitionReassignment, Admin, ConfigChange } from '@millrace/admin';
-import { succeeded, topicNames } from '../../cli/admin-results.js';
+import { topicNames } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import type { Assignment } from './reassignment-json.js';
 
@@ -52,7 +52,7 @@ export async function throttleReplication(
       { name: LEADER_REPLICAS, value: list(({ sources }) => sources) },
       { name: FOLLOWER_REPLICAS, value: list(({ destinations }) => destinations) },
     ];
-    succeeded(await admin.alterConfigs([{ type: 'topic', name: topic, changes }]));
+    await admin.alterConfigs([{ type: 'topic', name: topic, changes }]);
   }
   const brokers = new Set(moves.flatMap(({ sources, destinations }) => [...sources, ...destinations]));
   const value = String(bytesPerSecond);
@@ -93,14 +93,14 @@ export async function clearThrottles(
   if (topics.length === 0) return;
   print(`Clearing topic-level throttles on topic${topics.length === 1 ? '' : 's'} ${topics.join(',')}`);
   const changes = [LEADER_REPLICAS, FOLLOWER_REPLICAS].map((name) => ({ name, value: null }));
-  for (const name of topics) succeeded(await admin.alterConfigs([{ type: 'topic', name, changes }]));
+  for (const name of topics) await admin.alterConfigs([{ type: 'topic', name, changes }]);
 }
 
 /** Only a broker itself accepts a change of its settings. One that is down moves no records, so it must not stop the others. */
 async function alterBrokers(brokers: Iterable<number>, changes: readonly ConfigChange[], admin: Admin, io: ToolIo): Promise<void> {
   const live = new Set((await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId));
   for (const id of brokers) {
-    if (live.has(id)) succeeded(await admin.alterConfigs([{ type: 'broker', name: String(id), changes }]));
+    if (live.has(id)) await admin.alterConfigs([{ type: 'broker', name: String(id), changes }]);
     else io.err(`Broker ${id} is not running, so its throttle stays as it is. If it comes back, run the command again.`);
   }
 }

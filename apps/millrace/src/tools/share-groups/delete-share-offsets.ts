@@ -1,5 +1,6 @@
 /** `kafka-share-groups --delete-offsets`. */
 import type { Admin } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import { problemOf } from '../groups-of-kind.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading } from '../../cli/output.js';
@@ -9,7 +10,7 @@ export async function deleteShareOffsets(groupId: string, topics: readonly strin
   const names = [...new Set(topics)].toSorted();
   const errors = new Map<string, string | null>();
   const problem = await problemOf(async () => {
-    for (const { topic, error } of await admin.deleteShareGroupOffsets(groupId, names))
+    for (const { topic, error } of await resultsOf(admin.deleteShareGroupOffsets(groupId, names)))
       errors.set(topic, error === null ? null : oneLine(error));
   });
   if (problem !== null) io.err(`\nError: ${problem}`);

@@ -18,7 +18,7 @@ export async function resetShareOffsets(groupId: string, options: ShareGroupsOpt
   const partitions = plan ?? (await partitionsToReset(groupId, options, admin));
   const offsets = await newOffsets(groupId, partitions, options, plan, admin, io);
   if (options.execute && offsets.length > 0)
-    for (const { error } of await admin.alterShareGroupOffsets(groupId, offsets)) if (error !== null) throw error;
+    await admin.alterShareGroupOffsets(groupId, offsets);
   printOffsets(new Map([[groupId, offsets]]), io);
   return 0;
 }

@@ -1,6 +1,6 @@
 /** The topics that Kafka Streams creates for itself. */
 import type { Admin, StreamsGroupDescription } from '@millrace/admin';
-import { succeeded, topicNames, withoutQuotaRetry } from '../../cli/admin-results.js';
+import { topicNames, withoutQuotaRetry } from '../../cli/admin-results.js';
 
 const internalEnds =
   /-(changelog|repartition|subscription-(registration|response)-topic|KTABLE-FK-JOIN-SUBSCRIPTION-(REGISTRATION|RESPONSE)-\d+-topic)$/;
@@ -24,5 +24,5 @@ export function internalTopicsOf({ groupId, subtopologies }: StreamsGroupDescrip
 export async function deleteInternalTopics(topics: readonly string[], admin: Admin): Promise<void> {
   const existing = new Set(await topicNames(admin));
   const deleted = topics.filter((topic) => existing.has(topic));
-  if (deleted.length > 0) succeeded(await admin.deleteTopics(deleted, withoutQuotaRetry));
+  if (deleted.length > 0) await admin.deleteTopics(deleted, withoutQuotaRetry);
 }

@@ -1,5 +1,6 @@
 /** `topics --fork`: copies a topic as it was at a time. It needs only the calls of ordinary clients, so it works with any cluster. */
 import type { ConfigEntry } from '@millrace/admin';
+import { resultsOf } from '@millrace/admin/internal';
 import type { ConsumerRecord } from '@millrace/consumer';
 import type { TopicPartition } from '@millrace/network-client';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
@@ -39,13 +40,13 @@ export async function forkTopic(options: TopicsOptions, io: ToolIo): Promise<voi
     const { whileCopying, afterwards } = settingsInTwoSteps(configs, entries);
     const replicationFactor =
       options.replicationFactor ?? (await replicationFactors(admin, transfer.signal))(topic, partitions[0]!).current;
-    const created = await admin.createTopics([{ topic: to, partitions: partitions.length, replicationFactor, configs: whileCopying }]);
+    const created = await resultsOf(admin.createTopics([{ topic: to, partitions: partitions.length, replicationFactor, configs: whileCopying }]));
     if (options.ifNotExists && created[0]?.error?.code === ErrorCode.TOPIC_ALREADY_EXISTS) return;
     requireAll(created, () => `create ${to}`);
     const copied = await removingOnFailure(transfer, to, async () => {
       const lifeMs = at === Infinity ? tombstoneLifeMs(entries) : null;
       const result = await (lifeMs === null ? copyRecords(transfer, ranges, to, at) : copyTable(transfer, ranges, to, lifeMs));
-      requireAll(await admin.alterConfigs([{ type: 'topic', name: to, changes: afterwards }]), () => `change the settings of ${to}`);
+      requireAll(await resultsOf(admin.alterConfigs([{ type: 'topic', name: to, changes: afterwards }])), () => `change the settings of ${to}`);
       return result;
     });
     warnAboutCleanup(transfer, options, entries, overrides, copied);
@@ -97,7 +98,7 @@ async function removingOnFailure<T>({ admin, signal }: Transfer, topic: string, 
   try {
     return await fill();
   } catch (error) {
-    const isDeleted = await admin.deleteTopics([topic]).then(
+    const isDeleted = await resultsOf(admin.deleteTopics([topic])).then(
       ([result]) => result?.error === null,
       () => false,
     );

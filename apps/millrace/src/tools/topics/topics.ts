@@ -1,7 +1,7 @@
 /** `kafka-topics`: create, list, describe, alter and delete topics. `--fork` and `--alter --replication-factor` are our own. */
 import type { Admin } from '@millrace/admin';
 import type { Command } from 'commander';
-import { describedTopics, succeeded, withoutQuotaRetry } from '../../cli/admin-results.js';
+import { describedTopics, withoutQuotaRetry } from '../../cli/admin-results.js';
 import { withAdmin } from '../../cli/cluster.js';
 import {
   keyValues,
@@ -187,7 +187,7 @@ export async function runTopics(options: TopicsOptions, admin: Admin, io: ToolIo
   if (options.list) return options.json ? printJson(io, listed) : io.out(names.join('\n'));
   requireTopics(topics, options);
   if (topics.length === 0) return;
-  if (options.delete) succeeded(await admin.deleteTopics(names, withoutQuotaRetry));
+  if (options.delete) await admin.deleteTopics(names, withoutQuotaRetry);
   else if (options.replicationFactor === undefined) await alterTopics(names, options, admin);
   else {
     const { runGoal } = await import('../balance/run-goal.js');
@@ -200,6 +200,6 @@ async function alterTopics(names: readonly string[], options: TopicsOptions, adm
   const assignment = options.replicaAssignment === undefined ? null : parseReplicaAssignment(options.replicaAssignment);
   for (const { topic, partitions } of await describedTopics(admin, names)) {
     const wanted = { topic, totalCount: options.partitions ?? 0, assignments: assignment?.slice(partitions.length) };
-    succeeded(await admin.createPartitions([wanted], withoutQuotaRetry));
+    await admin.createPartitions([wanted], withoutQuotaRetry);
   }
 }
