@@ -1,6 +1,7 @@
 /** Everything that a node needs from the outside world. Combine implementations like this: `{ ...nodePlatform(), files: memoryFiles() }`. */
 import type { Clock } from './clock.js';
 import type { Compute } from './compute.js';
+import type { Exit } from './exit.js';
 import type { Files } from './files.js';
 import type { Heap } from './heap.js';
 import type { Logger } from './logger.js';
@@ -20,4 +21,6 @@ export interface Platform {
   metrics: Metrics;
   /** Absent or null if the runtime does not report its heap. */
   heap?: Heap | null;
+  /** Absent or null if the runtime has no exit code. */
+  exit?: Exit | null;
 }

@@ -5,6 +5,7 @@ export type { Data, ProducerRecord, RecordHeaders, RecordMetadata, TopicRecord }
 export { Transaction, type OffsetSource } from './transaction.js';
 export { TransactionError } from './transaction-error.js';
 export type { ConsumerGroupMetadata } from './transaction-requests.js';
+export { UnwrittenRecordsError } from './lost-records.js';
 export type { FailedRecords, OnError } from './unawaited-failures.js';
 export type { Partitioner } from './partitioner.js';
 export { ErrorCode, KafkaError, NetworkError } from '@millrace/network-client';

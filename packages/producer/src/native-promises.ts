@@ -8,10 +8,12 @@ export interface BatchOutcome {
   readonly done: Promise<void>;
   failureOf(index: number): Error | null;
   metadataOf(index: number, timestamp: number): RecordMetadata;
+  markAwaited(index: number): void;
 }
 
 const ignored = Symbol('ignored');
-type Watched = Promise<RecordMetadata> & { [ignored]?: boolean };
+const onLook = Symbol('onLook');
+type Watched = Promise<RecordMetadata> & { [ignored]?: boolean; [onLook]?: () => void };
 
 const MAX_UNMARKED = 65_536;
 
@@ -36,7 +38,9 @@ class Looks {
     }
     // `Promise.all` looks twice.
     if (this.#cursor > 0 && this.#unmarked[this.#cursor - 1] === promise) return;
-    if (this.isIgnored(promise)) promise[ignored] = false;
+    if (!this.isIgnored(promise)) return;
+    promise[ignored] = false;
+    promise[onLook]?.();
   }
 
   isIgnored(promise: Watched): boolean {
@@ -112,6 +116,8 @@ export class NativePromises {
     const isIgnored = looks.isIgnored(promise);
     promise.catch(() => {});
     promise[ignored] = isIgnored;
+    if (isIgnored) promise[onLook] = () => this.#batch.markAwaited(index);
+    else this.#batch.markAwaited(index);
     throw failure;
   };
 }

@@ -4,7 +4,7 @@ import { Writable, type WritableOptions } from 'node:stream';
 import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/options';
 import { checkSignal, type RecordOutputs, recordOutputs, recordScopes, TimeSlice } from '@millrace/network-client';
 import { nodeClock, nodeTimers } from '@millrace/platform';
-import { copyMisspelt } from './ignored-members.js';
+import { memberProblem } from '@millrace/serialization/internal';
 import type { ProducerRecord, RecordMetadata } from './producer-record.js';
 
 export interface ProducerStreamOptions<Chunk> {
@@ -37,9 +37,8 @@ export function producerStream<Chunk = any>(producer: RecordSender, options: Pro
   if (typeof onWritten !== 'function')
     throw new TypeError(`producerStream: onWritten: expected a function, but got ${valueText(onWritten)}`);
   const slice = new TimeSlice({ clock: nodeClock(), timers: nodeTimers() });
-  const seenNames = new Set<string>();
   const send = async (chunks: readonly Chunk[], origins: readonly Origin[]): Promise<void> => {
-    const records = chunks.map((chunk) => recordOf(chunk, topic, seenNames));
+    const records = chunks.map((chunk) => recordOf(chunk, topic));
     // Serializers and `onWritten` are users' code, and a consumer in the same pipeline must go on with its heartbeats.
     const sent: Promise<PromiseSettledResult<RecordMetadata>[]>[] = [];
     for (const [index, record] of records.entries()) {
@@ -118,18 +117,17 @@ function isConsumed(value: unknown): value is object {
 }
 
 /** @throws TypeError */
-function recordOf(chunk: unknown, topic: string | undefined, seenNames: Set<string>): ProducerRecord<unknown, unknown> {
+function recordOf(chunk: unknown, topic: string | undefined): ProducerRecord<unknown, unknown> {
   const given = (typeof chunk !== 'object' || ArrayBuffer.isView(chunk) ? { value: chunk } : chunk) as Partial<
     ProducerRecord<unknown, unknown>
   >;
-  // `send` would write any other object as a tombstone.
-  if (!('value' in given)) throw new TypeError(`producerStream: expected a string, bytes or { key, value }, but got ${valueText(chunk)}`);
+  if (!('value' in given || 'leaderEpoch' in given)) throw new TypeError(`producerStream: expected a string, bytes or { key, value }, but got ${valueText(chunk)}`);
+  const problem = memberProblem(given);
+  if (problem !== null) throw new TypeError(`producerStream: ${problem}`);
   const { partition, key, value, headers, timestamp } = given;
   // The topic, partition and time of a record that was read belong to its original.
   const isRead = 'leaderEpoch' in given;
   const target = isRead ? topic : (given.topic ?? topic);
   if (target === undefined) throw new TypeError('producerStream: a chunk names no topic to write to; pass the option topic');
-  const record = isRead ? { topic: target, key, value, headers } : { topic: target, partition, key, value, headers, timestamp };
-  copyMisspelt(given, record, seenNames);
-  return record;
+  return isRead ? { topic: target, key, value, headers } : { topic: target, partition, key, value, headers, timestamp };
 }

@@ -93,6 +93,8 @@ export class ProducerBatch {
   /** The same for later records, by index. */
   readonly #isAwaited: boolean[] = [];
   #promises: NativePromises | null = null;
+  /** By index, for failed records that the program has not seen. */
+  #onAwaited: Map<number, () => void> | null = null;
 
   constructor(format: BatchFormat, order: number, createdMs: number, buffer: Uint8Array) {
     this.format = format;
@@ -239,6 +241,20 @@ export class ProducerBatch {
   markAwaited(index: number): void {
     if (index === this.#awaitedUntil) this.#awaitedUntil++;
     else this.#isAwaited[index] = true;
+    if (this.#onAwaited === null) return;
+    this.#onAwaited.get(index)?.();
+    this.#onAwaited.delete(index);
+  }
+
+  /** Calls `listener` once for each record that nobody awaits so far, when somebody does. */
+  whenAwaited(listener: () => void): void {
+    for (let index = 0; index < this.recordCount; index++) if (!this.isAwaited(index)) this.#listen(index, listener);
+  }
+
+  /** Promises refer to the batch that their records were added to, and not to its halves. */
+  #listen(index: number, listener: () => void): void {
+    if (this.#whole === null) (this.#onAwaited ??= new Map()).set(index, listener);
+    else this.#whole.batch.#listen(this.#whole.firstIndex + index, listener);
   }
 
   isAwaited(index: number): boolean {

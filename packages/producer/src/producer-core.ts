@@ -21,6 +21,8 @@ export interface ProducerApi extends Partial<Pick<SenderListener, 'onBatchFailed
   /** After a fatal error or an unknown outcome, the next transaction tries a new epoch. Otherwise the producer refuses it. */
   readonly recovers?: boolean;
   flush?(): Promise<void>;
+  /** No batch is left. */
+  onIdle?(): void;
 }
 
 export class ProducerCore {
@@ -56,7 +58,10 @@ export class ProducerCore {
     this.blocked = new BlockedRecords(client, settings.maxBlockMs, { metrics, hasPartitioner, ready, isKnown });
     this.sender = new Sender(client, settings, this.accumulator, identity, metrics, {
       transaction: () => this.transaction,
-      onRoom: () => this.blocked.onRoom(),
+      onRoom: () => {
+        this.blocked.onRoom();
+        if (this.accumulator.active.size === 0) api.onIdle?.();
+      },
       onBatchFailed: (batch, error) => (this.transaction === null ? api.onBatchFailed?.(batch, error) : this.transaction.fail(error)),
       onBacklog: api.onBacklog,
     });

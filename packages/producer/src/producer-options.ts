@@ -49,7 +49,7 @@ export interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
   keySerializer?: Serializer<K> | Serde<K>;
   /** Turns values into bytes. Default: strings become UTF-8, bytes and null stay. */
   valueSerializer?: Serializer<V> | Serde<V>;
-  /** Called with records that failed and whose promise nobody awaits. `flush` and `close` wait for it. Default: they are logged as errors. */
+  /** Called with records that failed and whose promise nobody awaits. `flush` and `close` wait for it. Default: they are logged, and the next `flush` or `close` rejects. */
   onError?: OnError | undefined;
   /** Lets the producer write in transactions. Only one producer at a time may have this ID: a new one ends the transaction of the old one. */
   transactionalId?: string | undefined;
@@ -134,7 +134,7 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
     type: 'number',
     default: 300_000,
     about:
-      'How long the producer refreshes the metadata of a topic that it has stopped using. With automatic topic creation, such a refresh recreates a deleted topic.',
+      'How long the producer refreshes the metadata of a topic that it has stopped using.',
   },
   partitioner: {
     type: '(topic, key, value, count) => number',
@@ -171,7 +171,7 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
     type: '(error, failed) => void',
     kafka: '–',
     about:
-      'Called with records that failed and whose promise nobody awaits. `flush` and `close` wait for it. Default: they are logged as errors.',
+      'Called with records that failed and whose promise nobody awaits. `flush` and `close` wait for it. Default: they are logged, and the next `flush` or `close` rejects.',
   },
   transactionalId: {
     type: 'string',

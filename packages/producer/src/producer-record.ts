@@ -1,7 +1,7 @@
 /** The records that `send` and `sendBatch` take, and the checks that they pass first. */
 import { checkedNumber, valueText } from '@millrace/config/options';
 import type { RecordHeaders } from '@millrace/serialization';
-import { headerEntries, isHeaderMap } from '@millrace/serialization';
+import { headerEntries, isHeaderMap, memberProblem } from '@millrace/serialization/internal';
 
 export { headerEntries, isHeaderMap, type RecordHeaders };
 
@@ -13,8 +13,8 @@ export interface TopicRecord<K = Data, V = Data> {
   /** Default: the partitioner chooses, by the key if there is one. */
   partition?: number | undefined;
   key?: K | null | undefined;
-  /** Null deletes the key in a compacted topic. So does a record without this property, with a warning. Undefined is refused. */
-  value?: V | null;
+  /** Null deletes the key in a compacted topic. Undefined is refused. */
+  value: V | null;
   headers?: RecordHeaders | undefined;
   /** Milliseconds since the epoch. Default: now. */
   timestamp?: number | undefined;
@@ -43,7 +43,6 @@ export function ensureRecord(record: ProducerRecord<unknown, unknown>): void {
   if (typeof record !== 'object' || record === null)
     throw new TypeError(`${where}: expected a record such as { topic: 'orders', value: 'text' }, but got ${valueText(record)}`);
   const { topic } = record;
-  // Taken for a record, kafkajs's call would write a tombstone in place of all the messages.
   if ('messages' in record) {
     const call = `sendBatch(${typeof topic === 'string' ? `'${topic}'` : 'topic'}, messages)`;
     throw new TypeError(`${where}: 'messages' is not part of a record; call ${call} to send several records of one topic`);
@@ -57,7 +56,9 @@ function ensureFields(where: string, record: TopicRecord<unknown, unknown>): voi
   // Names are put together only for an error: this runs for every record.
   if (partition !== undefined && !isIndex(partition)) checkedNumber(`${where}: partition`, partition, 0);
   if (timestamp !== undefined && !isIndex(timestamp)) checkedNumber(`${where}: timestamp`, timestamp, 0);
-  if (value === undefined && 'value' in record)
+  const problem = memberProblem(record);
+  if (problem !== null) throw new TypeError(`${where}: ${problem}`);
+  if (value === undefined)
     throw new TypeError(`${where}: value: expected a string, bytes or null, but got undefined; null deletes the key in a compacted topic`);
   if (headers !== undefined) ensureHeaders(where, headers);
 }
@@ -81,7 +82,6 @@ export function ensureBatch(topic: string, records: readonly TopicRecord<unknown
 }
 
 function ensureTopicRecord(where: string, record: TopicRecord<unknown, unknown>): void {
-  // Bytes have no property `value`, and would become a tombstone.
   if (typeof record !== 'object' || record === null || ArrayBuffer.isView(record) || Array.isArray(record))
     throw new TypeError(`${where}: expected a record such as { value: 'text' }, but got ${valueText(record)}`);
   ensureFields(where, record);

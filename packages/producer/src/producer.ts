@@ -15,7 +15,6 @@ import { abortable, checkHealth, checkSignal, isTopicMissing, onAbort, serialize
 import { warn } from '@millrace/platform/warnings';
 import { BATCH_HEADER_BYTES, codecByName, encodeRecordSize, ErrorCode, KafkaError, partitionForKey } from '@millrace/protocol/internal';
 import type { BlockedRecords } from './blocked-records.js';
-import { IgnoredMembers } from './ignored-members.js';
 import type { OpenTransaction } from './open-transaction.js';
 import type { Partitioner } from './partitioner.js';
 import type { ProducerBatch } from './producer-batch.js';
@@ -31,7 +30,7 @@ import type { Sender } from './sender.js';
 import { SentRecords, type Taken } from './sent-records.js';
 import { encodingCount, headersOf, keyBytes, valueBytes } from './text-bytes.js';
 import { TransactionQueue } from './transaction-queue.js';
-import { Transaction, withSignal } from './transaction.js';
+import { Transaction } from './transaction.js';
 import { UnawaitedFailures } from './unawaited-failures.js';
 
 /** An upper limit for the bytes that a batch with one record takes besides the record's key and value. */
@@ -50,7 +49,6 @@ export class Producer<K = Data, V = Data> {
   readonly #metrics: ProducerMetrics;
   readonly #blocked: BlockedRecords;
   readonly #failures: UnawaitedFailures;
-  readonly #ignored: IgnoredMembers;
   readonly #serializer: RecordSerializer;
   readonly #partitioner: Partitioner | undefined;
   readonly #core: ProducerCore;
@@ -77,14 +75,14 @@ export class Producer<K = Data, V = Data> {
       blockedRecords: () => this.#blocked.waitingForMemory,
       transactionMs: (step) => this.#core.requests?.spentMs[step] ?? 0,
     });
-    this.#ignored = new IgnoredMembers(platform.logger);
-    this.#failures = new UnawaitedFailures(platform, options.onError);
+    this.#failures = new UnawaitedFailures(platform, options.onError, () => this.#accumulator);
     this.#core = new ProducerCore(this.#client, this.#settings, {
       codec: codec.id,
       metrics: this.#metrics,
       hasPartitioner: options.partitioner !== undefined,
       flush: () => this.#flush(),
       onBatchFailed: (batch, error) => this.#failures.batchFailed(batch, error),
+      onIdle: () => this.#failures.updateExitCheck(),
     });
     ({ accumulator: this.#accumulator, sender: this.#sender, blocked: this.#blocked } = this.#core);
     this.#partitioner = options.partitioner;
@@ -100,7 +98,7 @@ export class Producer<K = Data, V = Data> {
    * Sends a record. Resolves with its partition and offset when the broker has acknowledged it.
    *
    * Records of a partition are written in the order of the calls. Awaiting each record is slow; instead await them together, or call `flush`
-   * at the end. A record that nobody awaits when it fails goes to `onError`.
+   * at the end. A record that nobody awaits when it fails goes to `onError`, or else makes the next `flush` or `close` reject.
    *
    * A signal ends the wait. A record that still waits for metadata or memory is then never sent; one that is in a batch may be written.
    *
@@ -181,16 +179,18 @@ export class Producer<K = Data, V = Data> {
 
   /**
    * Sends waiting records without regard to `lingerMs`. Resolves when all records sent before it are written, or have failed and `onError`
-   * has finished with them. Only a signal makes it reject.
+   * has finished with them.
+   * @throws UnwrittenRecordsError if there is no `onError`, and records that nobody awaits have failed since the last such error
    */
-  flush(options?: SignalOptions): Promise<void> {
-    if (options !== undefined) return withSignal('flush', options, () => this.flush());
-    return this.#failures.afterFlush(this.#flush());
+  async flush(options?: SignalOptions): Promise<void> {
+    const signal = signalOf('flush', options);
+    return this.#failures.afterFlush(this.#flush(), signal);
   }
 
   /**
    * Flushes, then closes the connections. Records without an outcome after `timeoutMs` or the signal fail. Default: they have until
    * their `deliveryTimeoutMs`. An open transaction is aborted. Resolves when `onError` has finished with all failures.
+   * @throws UnwrittenRecordsError as `flush` does, after everything is closed
    */
   close(options: { timeoutMs?: number; signal?: AbortSignal | undefined } = {}): Promise<void> {
     checkOptionNames<typeof options>('close', options, { timeoutMs: {}, signal: {} }, '{ timeoutMs: 5000 }');
@@ -252,7 +252,6 @@ export class Producer<K = Data, V = Data> {
     let signal: AbortSignal | undefined;
     try {
       ensureRecord(record);
-      this.#ignored.check('send', record.topic, record);
       signal = signalOf('send', options);
     } catch (error) {
       return this.#refuse(record, error, transaction);
@@ -273,7 +272,6 @@ export class Producer<K = Data, V = Data> {
     let signal: AbortSignal | undefined;
     try {
       ensureBatch(topic, records);
-      for (const record of records) this.#ignored.check('sendBatch', topic, record);
       signal = signalOf('sendBatch', options);
     } catch (error) {
       return this.#refuseBatch(topic, error, transaction);
@@ -287,7 +285,7 @@ export class Producer<K = Data, V = Data> {
       const { partition, key, value, headers, timestamp } = records[at]!;
       reused.partition = partition;
       reused.key = key;
-      reused.value = value as V;
+      reused.value = value;
       reused.headers = headers;
       reused.timestamp = timestamp ?? now;
       sent.add(this.#take(isTraced(this.#client.settings) ? { ...reused } : reused, transaction, signal));
@@ -321,7 +319,6 @@ export class Producer<K = Data, V = Data> {
 
   /** Adds a record to its batch, or to those that must wait. */
   #take(record: ProducerRecord<unknown, unknown>, transaction: OpenTransaction | null, signal: AbortSignal | undefined): Taken {
-    if (record.value === undefined) return this.#take(this.#tombstone(record), transaction, signal);
     const traced = traceSend(record, this.#client.settings);
     if (traced === null || traced.headers.length === 0) return this.#takeTraced(record, transaction, traced, signal);
     const headers = withTraceHeaders(record.headers ?? [], traced);
@@ -329,12 +326,6 @@ export class Producer<K = Data, V = Data> {
     const { topic, partition, key, value, timestamp } = record;
     const copy = { topic, partition, key, value, headers, timestamp, ...(serialized in record && { [serialized]: true }) };
     return this.#takeTraced(copy, transaction, traced, signal);
-  }
-
-  #tombstone({ topic, partition, key, headers, timestamp }: ProducerRecord<unknown, unknown>): ProducerRecord<unknown, unknown> {
-    const message = 'send: a record has no property value, so it is written as a tombstone. Pass value: null if that is intended';
-    warn(this.#client.platform.logger, 'MLR_MISSING_VALUE', message, { oncePer: this, fields: { topic } });
-    return { topic, partition, key, value: null, headers, timestamp };
   }
 
   #takeTraced(
@@ -415,6 +406,7 @@ export class Producer<K = Data, V = Data> {
     if (batch === null) this.#sender.wake();
     else if (queue.waiting.length !== batches) {
       topic.lastUsedMs = clock.monotonic();
+      this.#failures.updateExitCheck();
       // The record opened a batch. A batch before it is complete now and can be sent; otherwise this one may wait for more records.
       if (batches > 0) this.#sender.wake();
       else this.#sender.wakeAfterLinger();

@@ -61,6 +61,12 @@ export class RecordAccumulator {
     return this.#usedBytes;
   }
 
+  /** The number of records in batches that have no outcome yet. */
+  get unsettledRecords(): number {
+    const batches = [...this.active].flatMap((queue) => [...queue.inFlight, ...queue.waiting]);
+    return batches.reduce((sum, batch) => sum + (batch.isExpired ? 0 : batch.recordCount), 0);
+  }
+
   get topics(): Iterable<TopicQueues> {
     return this.#topics.values();
   }

@@ -103,6 +103,8 @@ export class WaitingRecord extends LazyPromise<RecordMetadata> {
   readonly #appended: Promise<Appended>;
   #outcome: Promise<RecordMetadata> | null = null;
   #isAwaited = false;
+  /** Set while its failure counts as one that the program has not seen. */
+  onAwaited: (() => void) | null = null;
 
   constructor(appended: Promise<Appended>) {
     super();
@@ -115,6 +117,7 @@ export class WaitingRecord extends LazyPromise<RecordMetadata> {
 
   /** The caller handles a failure from now on, and must mark the record as awaited in its batch. */
   claim(): Promise<Appended> {
+    if (!this.#isAwaited) this.onAwaited?.();
     this.#isAwaited = true;
     return this.#appended;
   }

@@ -31,7 +31,7 @@ export class RecordSerializer {
     // Nobody awaits the key if the value's serializer throws.
     if (isPromise(keyBytes)) keyBytes.then(undefined, () => {});
     const valueBytes = this.#value === null ? value : this.#value.serialize(topic, value, headers);
-    const written = { ...record, topic, headers };
+    const written = { ...record, topic, headers, timestamp: record.timestamp };
     if (!isPromise(keyBytes) && !isPromise(valueBytes)) return checked(written, keyBytes, valueBytes);
     for (const header of headers) header[1] = copyOf(header[1]);
     return Promise.all([copyOf(keyBytes), copyOf(valueBytes)]).then(([awaitedKey, awaitedValue]) =>

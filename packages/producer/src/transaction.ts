@@ -118,6 +118,6 @@ export class Transaction<K = Data, V = Data> {
 }
 
 /** Starts `work` unless the signal is aborted, and waits for it until then. */
-export async function withSignal<T>(caller: string, options: SignalOptions | undefined, work: () => Promise<T>): Promise<T> {
+async function withSignal<T>(caller: string, options: SignalOptions | undefined, work: () => Promise<T>): Promise<T> {
   return abortable(signalOf(caller, options), work());
 }

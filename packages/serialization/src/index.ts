@@ -6,5 +6,6 @@ export type { Deserializer, HeadersToRead, HeadersToWrite, Serde, Serializer } f
 export { inexactNumber, mayHaveInexactNumber } from './inexact-numbers.js';
 export { jsonProblem } from './json-problem.js';
 export { headerEntries, isHeaderMap } from './record-headers.js';
+export { memberProblem } from './record-members.js';
 export type { InputDeserializer, InputSerializer } from './stored-input.js';
 export { className, hasMembers, isWellFormed, pathText, type ValueProblem } from './values.js';

@@ -9,6 +9,7 @@ import type { Platform } from '../platform.js';
 import { randomFrom } from '../random-source.js';
 import type { Random } from '../random.js';
 import { nodeCompute } from './node-compute.js';
+import { nodeExit } from './node-exit.js';
 import { nodeFiles } from './node-files.js';
 import { nodeHeap } from './node-heap.js';
 import { nodeLogger, type NodeLoggerOptions } from './node-logger.js';
@@ -43,6 +44,7 @@ export function nodePlatform(options: NodePlatformOptions = {}): Platform {
     logger,
     metrics: registry[shared] ?? metricsRegistry(clock),
     heap: nodeHeap(),
+    exit: nodeExit,
   };
 }
 
