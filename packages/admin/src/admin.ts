@@ -131,7 +131,6 @@ export class Admin {
   constructor(options: AdminOptions) {
     checkSharedOptions('new Admin()', options, adminOptionTable);
     const client = new NetworkClient(clientSettings(options, 'millrace-admin'), MAX_IN_FLIGHT_REQUESTS);
-    client.metadata.allowAutoTopicCreation = false;
     this.#metrics = new ClientMetrics(client, 'admin');
     this.#metrics.add('admin-client-metrics', client.traffic.readings);
     this.#context = { client, timeoutMs: numberOption(adminOptionTable, options, 'defaultApiTimeoutMs') };

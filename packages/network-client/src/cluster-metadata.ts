@@ -30,7 +30,8 @@ export class ClusterMetadata {
   readonly #listeners: ((view: ClusterView) => void)[] = [];
   #isUnused: (topic: string, idleMs: number) => boolean;
   #watchesAll = false;
-  #allowAutoTopicCreation = true;
+  #allowAutoTopicCreation = false;
+  #isNeeded: (topic: string) => boolean = () => true;
   #view: ClusterView = ClusterView.empty;
   #updatedAtMs = -Infinity;
   #responses = 0;
@@ -65,10 +66,14 @@ export class ClusterMetadata {
     this.#allowAutoTopicCreation = allow;
   }
 
+  /** Lets refreshes create only the watched topics for which `isNeeded` returns true at that time. A deleted topic must stay deleted. */
+  createOnly(isNeeded: (topic: string) => boolean): void {
+    this.#isNeeded = isNeeded;
+  }
+
   /**
    * Called for each watched topic before a refresh, with the time since the last `watch`. If it returns true, the topic is no
-   * longer watched: otherwise a client would keep asking for a topic that it used once, and the broker would create it again
-   * after it was deleted. Default: unused after `metadataMaxAgeMs`.
+   * longer watched: otherwise a client would keep asking for a topic that it used once. Default: unused after `metadataMaxAgeMs`.
    */
   set isUnused(check: (topic: string, idleMs: number) => boolean) {
     this.#isUnused = check;
@@ -178,12 +183,25 @@ export class ClusterMetadata {
     const nowMs = this.#settings.platform.clock.monotonic();
     for (const [topic, watchedAtMs] of this.#watched) if (this.#isUnused(topic, nowMs - watchedAtMs)) this.#watched.delete(topic);
     const topics = this.#watchesAll ? null : [...this.#watched.keys()];
-    const response = await this.ask({ topics, allowAutoTopicCreation: this.#allowAutoTopicCreation && topics !== null });
+    const response = await (topics !== null && this.#allowAutoTopicCreation ? this.#askAndCreate(topics) : this.ask({ topics, allowAutoTopicCreation: false }));
     this.#updatedAtMs = this.#settings.platform.clock.monotonic();
     this.#publish(this.#view.updatedBy(response, (topic) => topics !== null && this.#watched.has(topic) && !topics.includes(topic)));
     // A broker with failures is tried last, so nothing else would show that it works again.
     for (const node of this.#view.brokers.values()) this.#pool.retryFailed(node);
     return this.#view;
+  }
+
+  /** The flag of a request applies to all its topics, so creating only some of them takes a second request. */
+  async #askAndCreate(topics: readonly string[]): Promise<Decoded<MetadataResponse>> {
+    const allowAutoTopicCreation = topics.every(this.#isNeeded);
+    const response = await this.ask({ topics, allowAutoTopicCreation });
+    if (allowAutoTopicCreation) return response;
+    const missing = response.topics.flatMap(({ name, errorCode }) =>
+      name !== null && errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && this.#isNeeded(name) ? [name] : [],
+    );
+    if (missing.length === 0) return response;
+    const created = await this.ask({ topics: missing, allowAutoTopicCreation: true });
+    return { ...created, topics: [...response.topics.filter(({ name }) => !missing.includes(name!)), ...created.topics] };
   }
 
   #publish(view: ClusterView): void {

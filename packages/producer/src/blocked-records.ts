@@ -79,9 +79,9 @@ export class BlockedRecords {
     return this.#roomWaiters.length;
   }
 
-  /** Whether any record of this topic waits. */
+  /** Whether any record of this topic waits. One that was aborted does not count. */
   hasTopic(topic: string): boolean {
-    for (const queue of this.#queues.values()) if (queue[0]?.topic === topic) return true;
+    for (const queue of this.#queues.values()) if (queue[0]?.topic === topic && queue.some(({ isServed }) => !isServed)) return true;
     return false;
   }
 

@@ -170,14 +170,24 @@ export class ProducerCore {
 
   #onMetadata(view: ClusterView): void {
     for (const topic of this.accumulator.topics) {
-      const partitions = view.topics.get(topic.name)?.partitions.length;
-      if (partitions !== undefined) {
-        if (partitions > 0) this.accumulator.setPartitionCount(topic.name, partitions);
+      const known = view.topics.get(topic.name);
+      if (known !== undefined) {
+        if (known.partitions.length > 0) this.accumulator.setPartitionCount(topic.name, known.partitions.length);
+        // The next record creates the deleted topic again, perhaps with fewer partitions.
+        else if (known.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && isIdle(topic)) topic.partitionCount = 0;
       } else if (isIdle(topic)) topic.partitionCount = 0;
       // A record was sent while a refresh without its topic was under way.
       else this.#client.metadata.watch(topic.name);
     }
     this.sender.wake();
+  }
+
+  /** Whether records of this topic have no outcome yet. Only then may the broker be asked to create it. */
+  hasRecords(name: string): boolean {
+    const queues = this.accumulator.topic(name)?.queues ?? [];
+    return (
+      this.blocked.hasTopic(name) || queues.some(({ waiting, inFlight }) => waiting.length > 0 || inFlight.some((one) => !one.isExpired))
+    );
   }
 
   isUnused(name: string): boolean {

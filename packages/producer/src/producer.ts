@@ -87,6 +87,8 @@ export class Producer<K = Data, V = Data> {
     ({ accumulator: this.#accumulator, sender: this.#sender, blocked: this.#blocked } = this.#core);
     this.#partitioner = options.partitioner;
     this.#transactions = new TransactionQueue(platform, this.#settings.maxBlockMs);
+    metadata.allowAutoTopicCreation = true;
+    metadata.createOnly((topic) => this.#core.hasRecords(topic));
     metadata.isUnused = (topic) => {
       const isUnused = this.#core.isUnused(topic);
       if (isUnused) this.#metrics.forget(topic);

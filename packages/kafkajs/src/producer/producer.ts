@@ -65,6 +65,7 @@ export function createProducer(shared: Shared, config: ProducerConfig): Producer
       connected = { link, client, partitioner, core: coreOf(client, null) };
       link.retry.outage = new SilentOutage(client, link.retry.retries);
     }
+    client.metadata.createOnly((topic) => cores().some((core) => core.hasRecords(topic)));
     client.metadata.isUnused = (topic) => cores().every((core) => core.isUnused(topic));
     return connected;
   };
