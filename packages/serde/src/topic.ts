@@ -14,7 +14,7 @@ import {
   type Serde,
   type Serializer,
 } from '@millrace/serialization';
-import { headerEntries } from '@millrace/serialization';
+import { headerEntries, memberProblem } from '@millrace/serialization/internal';
 import {
   isStandardSchema,
   standardDeserializer,
@@ -26,6 +26,7 @@ import {
 } from './json/standard-schema.js';
 import { warnTo, type Warn } from './warnings.js';
 import { headerOf } from './wire/headers.js';
+import { isSchemaIdHeader } from './wire/schema-id.js';
 
 /** A record to write. A null value deletes the key in a compacted topic. */
 export interface RecordToEncode<K, V> {
@@ -38,7 +39,11 @@ export interface RecordToEncode<K, V> {
 }
 
 /** `encode` takes headers in every form. `RecordToEncode` has only pairs, because programs read its members too. */
-type WithAnyHeaders<K, V> = Omit<RecordToEncode<K, V>, 'headers'> & { readonly headers?: RecordHeaders | undefined };
+type WithAnyHeaders<K, V> = Omit<RecordToEncode<K, V>, 'headers'> & {
+  readonly headers?: RecordHeaders | undefined;
+  /** The received record in a result of `decode`. Its headers are written unless `headers` is given. */
+  readonly record?: RecordToDecode;
+};
 
 /** The same record in bytes, as `producer.send` takes it. */
 export interface EncodedTopicRecord {
@@ -110,15 +115,19 @@ export class Topic<K, V, ReadKey = K, ReadValue = V> {
     this.#value = value;
   }
 
-  /** @throws SerdeError for a key or value that cannot be written */
-  async encode({ key = null, value, headers = [], ...rest }: WithAnyHeaders<K, V>): Promise<EncodedTopicRecord> {
+  /** Also takes a result of `decode`. @throws SerdeError for a key or value that cannot be written; TypeError for a missing or misspelt part */
+  async encode(given: WithAnyHeaders<K, V>): Promise<EncodedTopicRecord> {
+    const { key = null, value, headers, ...rest } = given;
+    // The result has all parts, so `send` could not tell that one was missing.
+    const problem = memberProblem(given);
+    if (problem !== null) throw new TypeError(`topic ${this.name}: ${problem}`);
     // A copy, because serializers may add the schema ID to the headers.
-    const written = pairsOf(this.name, headers);
+    const written = headers === undefined ? receivedHeaders(this.name, given.record) : pairsOf(this.name, headers);
     const [keyBytes, valueBytes] = await both(
       () => this.#key.serializer.serialize(this.name, key, written),
       () => this.#value.serializer.serialize(this.name, value, written),
     );
-    return { topic: this.name, key: keyBytes, value: valueBytes, headers: written, ...rest };
+    return { ...rest, topic: this.name, key: keyBytes, value: valueBytes, headers: written };
   }
 
   /** @throws SerdeError for bytes that cannot be read; TypeError for a record of another topic */
@@ -181,6 +190,11 @@ function pairsOf(topic: string, headers: RecordHeaders): EncodedTopicRecord['hea
     if (!Array.isArray(header)) throw wrong(header);
     return [header[0], header[1]];
   });
+}
+
+/** The schema IDs describe the received bytes. A reader would apply them to the new ones. */
+function receivedHeaders(topic: string, record: RecordToDecode | undefined): EncodedTopicRecord['headers'] {
+  return pairsOf(topic, (record?.headers ?? []) as RecordHeaders).filter(([name]) => !isSchemaIdHeader(name));
 }
 
 /** Whether it is an array, or the argument of `eachMessage` or `eachBatch`. These have no value, so they would be read as tombstones. */

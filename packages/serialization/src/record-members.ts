@@ -1,5 +1,5 @@
 /** Finds records that would be written without a part that their author meant them to have. Other extra members are allowed. */
-import { editDistance } from '@millrace/text';
+import { editDistance } from '@millrace/text/internal/edit-distance';
 
 const members = ['key', 'value', 'headers', 'partition', 'timestamp'];
 
@@ -25,8 +25,8 @@ export function memberProblem(record: object): string | null {
 
 function incompleteCopy(record: object): string {
   const missing = ['key', 'value', 'headers'].filter((part) => !(part in record));
-  const remedy = missing.map((part) => `${part}: message.${part}`).join(', ');
-  return `this copy of a consumed record lacks its ${missing.join(', ')}, which { ...message } does not copy. Add ${remedy}`;
+  const remedy = '{ topic, key: message.key, value: message.value, headers: message.headers }';
+  return `this copy of a consumed record lacks its ${missing.join(', ')}, which a spread does not copy. Name each part: ${remedy}`;
 }
 
 function meaningOf(name: string): string | null {

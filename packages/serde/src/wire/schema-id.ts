@@ -14,6 +14,10 @@ export const GUID_LENGTH = 17;
 
 const headerNames: Readonly<Record<Part, string>> = { key: '__key_schema_id', value: '__value_schema_id' };
 
+export function isSchemaIdHeader(name: string): boolean {
+  return name === headerNames.key || name === headerNames.value;
+}
+
 export function schemaIdHeader(part: Part): string {
   return headerNames[part];
 }
