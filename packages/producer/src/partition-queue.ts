@@ -57,10 +57,16 @@ export class PartitionQueue {
     return last === undefined || last.isClosed ? undefined : last;
   }
 
+  /** A call with other acks than -1 shares the queue, so that it keeps its order, but it is not idempotent. */
+  hasSequences(batch: ProducerBatch): boolean {
+    if (this.#identity === null || (batch.format.call?.acks ?? -1) !== -1) return false;
+    return !this.#identity.isRefused;
+  }
+
   /** Returns the batch to send next, or undefined while it must wait for a batch in flight. */
   next(): ProducerBatch | undefined {
     const head = this.waiting[0];
-    if (head === undefined || this.#identity === null) return head;
+    if (head === undefined || !this.hasSequences(head)) return head;
     const first = this.inFlight[0];
     if (this.#needsNewEpoch && (first !== undefined || !this.#isStale)) return undefined;
     // A broker that does not know this producer accepts any first sequence. If two batches were in flight, the second could arrive first.
@@ -84,7 +90,7 @@ export class PartitionQueue {
   take(): ProducerBatch {
     const batch = this.waiting.shift()!;
     batch.isClosed = true;
-    if (this.#identity !== null) this.#assignSequence(batch, this.#identity);
+    if (this.hasSequences(batch)) this.#assignSequence(batch, this.#identity!);
     this.inFlight.push(batch);
     // A retried batch has a lower sequence than those sent after its first attempt.
     for (let at = this.inFlight.length - 1; at > 0 && this.inFlight[at - 1]!.order > batch.order; at--) {
@@ -97,7 +103,7 @@ export class PartitionQueue {
   /** Removes a batch that the broker acknowledged. From now on the broker knows this producer's epoch. */
   acknowledge(batch: ProducerBatch): void {
     this.remove(batch);
-    this.#isEstablished = true;
+    if (batch.baseSequence >= 0) this.#isEstablished = true;
   }
 
   remove(batch: ProducerBatch): void {

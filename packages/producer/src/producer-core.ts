@@ -20,6 +20,8 @@ export interface ProducerApi extends Partial<Pick<SenderListener, 'onBatchFailed
   readonly hasPartitioner?: boolean;
   /** After a fatal error or an unknown outcome, the next transaction tries a new epoch. Otherwise the producer refuses it. */
   readonly recovers?: boolean;
+  /** Batches are sent without sequences while the broker refuses a producer ID. Otherwise they fail. */
+  readonly isIdOptional?: boolean;
   flush?(): Promise<void>;
   /** No batch is left. */
   onIdle?(): void;
@@ -49,7 +51,7 @@ export class ProducerCore {
     this.#api = api;
     const { transactionalId } = settings;
     const { codec = 0, metrics = null, hasPartitioner = false } = api;
-    const identity = (this.identity = settings.isIdempotent ? new ProducerIdentity(client, transactionalId !== null) : null);
+    const identity = (this.identity = settings.isIdempotent ? new ProducerIdentity(client, transactionalId !== null, api.isIdOptional) : null);
     this.requests = transactionalId === null ? null : new TransactionRequests(client, { ...settings, transactionalId }, identity!);
     this.accumulator = new RecordAccumulator({ ...settings, codec }, identity, client.platform.random, client.platform.clock);
     const ready = ensureCodec(codec);

@@ -8,6 +8,8 @@ import { ErrorCode, errorMessage, KafkaError } from '@millrace/protocol/internal
 import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
 
 const MAX_EPOCH = 32_767;
+/** A producer that goes without an ID asks again after this time, because an ACL can be added and a controller can return. */
+const REFUSAL_MS = 300_000;
 /** Version 6 is for two-phase commit and not stable yet. */
 export const INIT_PRODUCER_ID_MAX_VERSION = 5;
 
@@ -21,14 +23,23 @@ export class ProducerIdentity {
   /** Why there is no id yet. */
   lastFailure: Error | null = null;
   #request: Promise<void> | null = null;
+  readonly #isOptional: boolean;
+  #refusedUntilMs = -Infinity;
 
-  constructor(client: NetworkClient, isTransactional: boolean = false) {
+  /** @param isOptional whether batches are sent without sequences if the broker refuses an ID */
+  constructor(client: NetworkClient, isTransactional: boolean = false, isOptional: boolean = false) {
     this.#client = client;
+    this.#isOptional = isOptional;
     this.isTransactional = isTransactional;
   }
 
   get isKnown(): boolean {
     return this.producerId >= 0;
+  }
+
+  /** Whether new batches go without sequences for now. */
+  get isRefused(): boolean {
+    return this.#isOptional && !this.isKnown && this.#client.platform.clock.monotonic() < this.#refusedUntilMs;
   }
 
   /** Requests an id unless there is one. @throws KafkaError that no retry can change, such as CLUSTER_AUTHORIZATION_FAILED */
@@ -62,15 +73,24 @@ export class ProducerIdentity {
   }
 
   async #requestId(timeoutMs: number): Promise<void> {
+    let refusal: KafkaError | null = null;
     const attempt = async (): Promise<void> => {
       const message = { transactionalId: null, transactionTimeoutMs: 0x7fff_ffff };
       const response = await this.#client.sendSoon(initProducerIdApi, message, { maxVersion: INIT_PRODUCER_ID_MAX_VERSION });
-      if (response.errorCode !== ErrorCode.NONE) throw idFailure(response.errorCode);
+      if (response.errorCode !== ErrorCode.NONE) throw (refusal = idFailure(response.errorCode));
       this.producerId = response.producerId;
       this.epoch = response.producerEpoch;
       this.lastFailure = null;
     };
-    await this.#client.retry('InitProducerId', timeoutMs, attempt, (error) => void (this.lastFailure = error));
+    try {
+      await this.#client.retry('InitProducerId', timeoutMs, attempt, (error) => void (this.lastFailure = error));
+    } catch (error) {
+      const isRefusal = error instanceof KafkaError && (error === refusal || error.code === ErrorCode.UNSUPPORTED_VERSION);
+      if (!this.#isOptional || !isRefusal) throw error;
+      const { clock, logger } = this.#client.platform;
+      this.#refusedUntilMs = clock.monotonic() + REFUSAL_MS;
+      logger.warn('the broker refuses a producer ID, so a retry can write a record twice', { error: error.message });
+    }
   }
 }
 

@@ -188,7 +188,7 @@ export class Sender {
     if (this.#client.isClosed || this.#accumulator.active.size === 0) return;
     const nowMs = this.#client.platform.clock.monotonic();
     if (this.#client.metadata.isStale) this.#refreshMetadata();
-    if (this.#identity !== null && !this.#identity.isKnown) {
+    if (this.#identity !== null && !this.#identity.isKnown && this.#needsIdentity) {
       this.#expireAll(nowMs);
       void this.#obtainIdentity(this.#identity);
       return;
@@ -203,6 +203,10 @@ export class Sender {
     }
     this.#compressor.beginTurn();
     for (const [nodeId, queues] of byLeader) this.#sendTo(nodeId, queues, lingering, nowMs);
+  }
+
+  get #needsIdentity(): boolean {
+    return [...this.#accumulator.active].some((queue) => queue.waiting.some((batch) => queue.hasSequences(batch)));
   }
 
   /** Adds the queue to those of its leader if its next batch can be sent now. Otherwise makes sure that the sender runs again in time. */
@@ -232,7 +236,7 @@ export class Sender {
   #maySend(queue: PartitionQueue): boolean {
     if (queue.next() === undefined || this.#listener.transaction()?.admits(queue) === false) return false;
     // The limit holds for each broker. Without sequences, a batch for a new leader would overtake the one that the old leader refuses.
-    return this.#identity !== null || this.#settings.maxInFlightRequests > 1 || queue.inFlight.length === 0;
+    return queue.hasSequences(queue.waiting[0]!) || this.#settings.maxInFlightRequests > 1 || queue.inFlight.length === 0;
   }
 
   #hasNewLeader(queue: PartitionQueue, head: ProducerBatch): boolean {

@@ -28,6 +28,8 @@ export function createProducer(shared: Shared, config: ProducerConfig): Producer
   const transactionTimeoutMs = amount('transactionTimeout', config.transactionTimeout ?? 60_000, 1);
   if (idempotent && link.retry.numbers.retries < 1)
     refuse('retry.retries', link.retry.numbers.retries, 'at least 1 for an idempotent producer');
+  // Without retries nothing is written twice, and one refused batch would fail those behind it.
+  const prefersIdempotence = (config.idempotent ?? null) === null && link.retry.numbers.retries >= 1;
   const createPartitioner = config.createPartitioner ?? Partitioners.DefaultPartitioner;
   checkFunction('createPartitioner', createPartitioner);
   const partitioner = createPartitioner();
@@ -50,13 +52,13 @@ export function createProducer(shared: Shared, config: ProducerConfig): Producer
   const coreOf = (client: NetworkClient, id: string | null): ProducerCore => {
     const settings = {
       ...producerSettings({ lingerMs: 0, batchSize: 0, maxRequestSize: 16_777_216, maxBlockMs: MAX_INT32, transactionTimeoutMs }),
-      isIdempotent: Boolean(idempotent) || id !== null,
+      isIdempotent: Boolean(idempotent) || prefersIdempotence || id !== null,
       transactionalId: id,
       retries: link.retry.retries,
       deliveryTimeoutMs: Infinity,
       maxInFlightRequests: Math.min(link.maxInFlightRequests, MAX_IN_FLIGHT_REQUESTS),
     };
-    return new ProducerCore(client, settings, { recovers: true, onBacklog: link.requests.onBacklog });
+    return new ProducerCore(client, settings, { recovers: true, isIdOptional: prefersIdempotence && id === null, onBacklog: link.requests.onBacklog });
   };
 
   const join = async (): Promise<Connected> => {
@@ -81,7 +83,7 @@ export function createProducer(shared: Shared, config: ProducerConfig): Producer
     async connect() {
       const { core } = await join();
       events.emit('CONNECT');
-      await core.identity?.obtain(MAX_INT32).catch(link.fail);
+      if (idempotent) await core.identity?.obtain(MAX_INT32).catch(link.fail);
     },
     async disconnect() {
       const senders = cores().map(({ sender }) => sender);
