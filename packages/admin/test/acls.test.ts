@@ -1,3 +1,4 @@
+import { resultsOf } from '../src/internal.js';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { createAclsApi } from '@millrace/protocol/messages/create-acls';
@@ -32,7 +33,7 @@ test('creates ACLs, with a result for each', async () => {
     received = request.creations;
     return { throttleTimeMs: 0, results: [0, 54].map((errorCode) => ({ errorCode, errorMessage: null })) };
   });
-  const results = await complete(() => admin.createAcls([acl, { ...acl, permission: 'deny' }]));
+  const results = await complete(() => resultsOf(admin.createAcls([acl, { ...acl, permission: 'deny' }])));
   const { patternType: resourcePatternType, ...rest } = resource;
   expect(received).toMatchObject([{ ...rest, resourcePatternType, ...entry }, { permissionType: 2 }]);
   expect(results[0]).toEqual({ ...acl, error: null });

@@ -1,3 +1,4 @@
+import { resultsOf } from '../src/internal.js';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode, type KafkaError } from '@millrace/protocol';
 import { consumerGroupDescribeApi } from '@millrace/protocol/messages/consumer-group-describe';
@@ -33,7 +34,7 @@ const created = (name: string, errorCode: number, errorMessage: string | null = 
 test('returns an error that names the item and has the reason of the broker', async () => {
   const { broker, admin, tell } = world(1);
   broker.handle(createTopicsApi, () => created('t', ErrorCode.POLICY_VIOLATION, 'no topics on Fridays'));
-  const [result] = await tell(() => admin.createTopics([{ topic: 't' }]));
+  const [result] = await tell(() => resultsOf(admin.createTopics([{ topic: 't' }])));
   expect(result?.error).toMatchObject({ name: 'POLICY_VIOLATION', message: "creating topic 't': no topics on Fridays" });
 });
 
@@ -72,7 +73,7 @@ test('tries again what the quota for changes refuses, and returns the results in
     expect(results.map(({ topic }) => topic)).toEqual(['a', 'b', 'c']);
     expect(codes(results)).toEqual([0, 0, 0]);
     expect(simulation.timeMs - startedMs).toBeGreaterThanOrEqual(2_000);
-    expect(codes(await admin.createTopics(topics, { retryOnQuotaViolation: false }))).toEqual([89, 89, 0]);
+    expect(codes(await resultsOf(admin.createTopics(topics, { retryOnQuotaViolation: false })))).toEqual([89, 89, 0]);
   });
   expect(asked).toEqual([
     ['a', 'b', 'c'],
@@ -89,7 +90,7 @@ test.each([3, 6])('finds the coordinator again after it has moved, with FindCoor
     const errorCode = ++calls === 1 ? ErrorCode.NOT_COORDINATOR : ErrorCode.NON_EMPTY_GROUP;
     return { throttleTimeMs: 0, results: groupsNames.map((groupId) => ({ groupId, errorCode })) };
   });
-  const [result] = await tell(() => admin.deleteConsumerGroups(['g']));
+  const [result] = await tell(() => resultsOf(admin.deleteConsumerGroups(['g'])));
   expect(result).toMatchObject({ groupId: 'g', error: { name: 'NON_EMPTY_GROUP' } });
   expect(broker.seen.get('FindCoordinator')).toBe(2);
 });

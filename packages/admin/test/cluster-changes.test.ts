@@ -1,3 +1,4 @@
+import { resultsOf } from '../src/internal.js';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
@@ -75,13 +76,13 @@ test('alterPartitionReassignments starts and cancels reassignments, also when th
     return { ...common, responses: [{ name: 't', partitions }] };
   });
   const results = await complete(() =>
-    admin.alterPartitionReassignments(
+    resultsOf(admin.alterPartitionReassignments(
       [
         { topic: 't', partition: 0, replicas: [1, 2] },
         { topic: 't', partition: 1, replicas: null },
       ],
       { allowReplicationFactorChange: false },
-    ),
+    )),
   );
   expect(results).toMatchObject([{ error: null }, { topic: 't', partition: 1, error: { name: 'NO_REASSIGNMENT_IN_PROGRESS' } }]);
 });
@@ -117,11 +118,11 @@ test('alterReplicaLogDirs sends to each broker its own replicas, and reports a b
     return { throttleTimeMs: 0, results: [{ topicName: 't', partitions }] };
   });
   const results = await complete(() =>
-    admin.alterReplicaLogDirs([
+    resultsOf(admin.alterReplicaLogDirs([
       { topic: 't', partition: 0, nodeId: 1, path: '/a' },
       { topic: 't', partition: 0, nodeId: 9, path: '/a' },
       { topic: 't', partition: 1, nodeId: 1, path: '/b' },
-    ]),
+    ])),
   );
   expect(results.map(({ nodeId, error }) => [nodeId, error?.name ?? null])).toEqual([
     [1, null],

@@ -6,7 +6,7 @@ import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
 import { expect, test } from 'vitest';
 import { Admin } from '../src/index.js';
 
-test('createTopics logs the topics that it could not create, and ensureTopics rejects for them', async () => {
+test('createTopics and ensureTopics reject for the topics that do not exist afterwards', async () => {
   const simulation = new Simulation(1);
   const broker = new FakeBroker(simulation.node('b').platform, 'b');
   const codes = {
@@ -19,10 +19,9 @@ test('createTopics logs the topics that it could not create, and ensureTopics re
     throttleTimeMs: 0,
     topics: topics.map(({ name }) => ({ name, topicId: ZERO_TOPIC_ID, errorCode: codes[name], errorMessage: 'the reason' })),
   }));
-  const { platform, logger } = simulation.node('client');
+  const { platform } = simulation.node('client');
   const admin = new Admin({ bootstrapServers: 'b:9092', platform });
   const topics = Object.keys(codes).map((topic) => ({ topic }));
-  const warnings = () => logger.lines.filter((line) => line.includes(' WARN ')).map((line) => line.split(' WARN ')[1]);
   await simulation.complete(broker.listen());
 
   await simulation.complete(admin.ensureTopics(topics.slice(0, 2)));
@@ -30,10 +29,9 @@ test('createTopics logs the topics that it could not create, and ensureTopics re
     name: 'INVALID_REPLICATION_FACTOR',
     message: "creating topic 'wide': the reason; creating topic 'odd': the reason",
   });
-  await simulation.complete(admin.createTopics(topics, { validateOnly: true }));
-  expect(warnings()).toEqual([]);
-  expect(await simulation.complete(admin.createTopics(topics))).toHaveLength(4);
-  expect(warnings()).toEqual(
-    ['wide', 'odd'].map((topic) => `a topic was not created: creating topic '${topic}': the reason (code=MLR_TOPIC_NOT_CREATED)`),
-  );
+  expect(await simulation.complete(admin.createTopics(topics, { validateOnly: true }))).toHaveLength(4);
+  expect(await simulation.complete(admin.createTopics(topics.slice(0, 2)))).toMatchObject([{ error: null }, { error: { code: codes.old } }]);
+  const error = await simulation.complete(admin.createTopics(topics).catch((thrown) => thrown));
+  expect(error).toMatchObject({ name: 'INVALID_REPLICATION_FACTOR', cause: { message: 'the reason' } });
+  expect(error.results.map((result) => result.error?.code ?? 0)).toEqual(Object.values(codes));
 });

@@ -1,3 +1,4 @@
+import { resultsOf } from '../src/internal.js';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
@@ -45,10 +46,10 @@ const oneWithoutLeader = [
 test('deletes records of the other partitions when one has no leader', async () => {
   const { admin, complete } = world();
   const results = await complete(() =>
-    admin.deleteRecords([
+    resultsOf(admin.deleteRecords([
       { topic: 't', partition: 0, beforeOffset: 5 },
       { topic: 'nope', partition: 0, beforeOffset: 5 },
-    ]),
+    ])),
   );
   expect(results.map(({ topic, error }) => [topic, error?.name ?? null])).toEqual(oneWithoutLeader);
 });
@@ -71,7 +72,7 @@ test('retries after the leader has moved, but not after an error that no retry c
   expect(moving.received()).toBe(2);
 
   const refusing = world([ErrorCode.OFFSET_OUT_OF_RANGE]);
-  const [refused] = await refusing.complete(() => refusing.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 50 }]));
+  const [refused] = await refusing.complete(() => resultsOf(refusing.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 50 }])));
   expect(refused!.error!.name).toBe('OFFSET_OUT_OF_RANGE');
   expect(refusing.received()).toBe(1);
 });

@@ -1,4 +1,5 @@
 import { pbkdf2Sync } from 'node:crypto';
+import { resultsOf } from '../src/internal.js';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { alterClientQuotasApi, type AlterClientQuotasRequest } from '@millrace/protocol/messages/alter-client-quotas';
@@ -111,10 +112,10 @@ test('sends a password only salted and hashed', async () => {
     };
   });
   const results = await complete(() =>
-    admin.alterUserScramCredentials([
+    resultsOf(admin.alterUserScramCredentials([
       { user: 'a', mechanism: 'SCRAM-SHA-512', password: 'geheim', iterations: 5000 },
       { user: 'b', mechanism: 'SCRAM-SHA-256' },
-    ]),
+    ])),
   );
   const [{ salt, saltedPassword, ...sent }] = received!.upsertions as [AlterUserScramCredentialsRequest['upsertions'][number]];
   expect(sent).toMatchObject({ name: 'a', mechanism: 2, iterations: 5000 });

@@ -1,3 +1,4 @@
+import { resultsOf } from '../src/internal.js';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
@@ -157,8 +158,8 @@ test('alters and deletes the offsets of a share group without members', async ()
     { topic: 't', partition: 1, offset: 6 },
   ];
   await tell(async () => {
-    expect(await admin.alterShareGroupOffsets('g', offsets)).toMatchObject([{ error: null }, { error: { name: 'OFFSET_OUT_OF_RANGE' } }]);
-    expect(await admin.deleteShareGroupOffsets('g', ['t', 'u'])).toMatchObject([
+    expect(await resultsOf(admin.alterShareGroupOffsets('g', offsets))).toMatchObject([{ error: null }, { error: { name: 'OFFSET_OUT_OF_RANGE' } }]);
+    expect(await resultsOf(admin.deleteShareGroupOffsets('g', ['t', 'u']))).toMatchObject([
       { topic: 't', error: null },
       { topic: 'u', error: { name: 'UNKNOWN_TOPIC_OR_PARTITION' } },
     ]);

@@ -91,7 +91,8 @@ async function runWorker(
   checkOptionNames('startWorker()', options, optionNames, '{ properties }');
   const machine = options.platform ?? nodePlatform({ log: { level: 'debug' } });
   const levels = new LogLevels(machine.logger, machine.clock, options.platform?.logger.level ?? 'info');
-  const platform = { ...machine, metrics: label(machine.metrics), logger: levels.logger('org.apache.kafka.connect.runtime') };
+  // Records that are not written at the exit are no loss, because their offsets are not committed.
+  const platform = { ...machine, exit: null, metrics: label(machine.metrics), logger: levels.logger('org.apache.kafka.connect.runtime') };
   const surroundings = { files: platform.files, environment: options.environment ?? {} };
   const { text = '', file = 'worker.properties', start = [] } = options;
   const worker = readWorkerSettings(text, file, settingTexts(options.properties ?? {}), surroundings, start);

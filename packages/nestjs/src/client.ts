@@ -1,10 +1,11 @@
 /** The client for `ClientsModule`: writes the events of `emit` with a producer of its own. */
 import type { Producer, RecordMetadata } from '@millrace/client';
 import { ClientProxy, type ReadPacket } from '@nestjs/microservices';
-import { from, lastValueFrom, type Observable } from 'rxjs';
+import { defer, lastValueFrom, type Observable } from 'rxjs';
 import { EventWriter } from './event-writer.js';
-import { warn } from './millrace.js';
-import { checkClientOptions, nestLogger, type MillraceClientOptions } from './options.js';
+import { LostEvents } from './lost-events.js';
+import { UnwrittenRecordsError, warn } from './millrace.js';
+import { checkClientOptions, nestLogger, platformOf, type MillraceClientOptions } from './options.js';
 import { recordOf } from './payloads.js';
 
 /** After the last application, nothing closes a producer that a late event has made. Its connections must not keep the process alive. */
@@ -17,6 +18,7 @@ const LATE_EVENT = 'an event was emitted after a signal had closed its client. I
  */
 export class MillraceClient extends ClientProxy {
   readonly #options: MillraceClientOptions;
+  readonly #lost: LostEvents;
   #writer: EventWriter;
   /** The last writer that a signal has closed. */
   #signalled: EventWriter | null = null;
@@ -26,6 +28,7 @@ export class MillraceClient extends ClientProxy {
     super();
     checkClientOptions(options);
     this.#options = options;
+    this.#lost = new LostEvents(platformOf(options));
     this.#writer = new EventWriter(options);
   }
 
@@ -38,7 +41,11 @@ export class MillraceClient extends ClientProxy {
   override emit<Result = RecordMetadata[], Input = unknown>(pattern: unknown, data: Input): Observable<Result> {
     const written = lastValueFrom(super.emit<Result, Input>(pattern, data));
     this.#openWriter().watch(pattern, written);
-    return from(written);
+    const onSubscribed = this.#lost.watch(written);
+    return defer(() => {
+      onSubscribed();
+      return written;
+    });
   }
 
   /** @throws TypeError, because this transport has no request and reply */
@@ -46,10 +53,18 @@ export class MillraceClient extends ClientProxy {
     throw new TypeError('MillraceClient.send is not supported: use emit, or ClientKafka on @millrace/kafkajs for request and reply');
   }
 
-  /** Waits for the events that were emitted, and closes the producer. `ClientsModule` calls it as `onApplicationShutdown`, with the signal. */
-  close(signal?: string): Promise<void> {
-    if (typeof signal === 'string') this.#signalled = this.#writer;
-    return this.#writer.close();
+  /**
+   * Waits for the events that were emitted, and closes the producer. `ClientsModule` calls it as `onApplicationShutdown`, with the signal or
+   * undefined. It then leaves lost events to the exit code, because NestJS would skip the hooks of other modules after a rejection.
+   * @throws UnwrittenRecordsError if events without a subscriber have failed
+   */
+  async close(...hook: [signal?: string]): Promise<void> {
+    if (typeof hook[0] === 'string') this.#signalled = this.#writer;
+    await this.#writer.close().catch((error: unknown) => {
+      if (!(error instanceof UnwrittenRecordsError)) throw error;
+      this.#lost.add(error.count, error.cause);
+    });
+    if (hook.length === 0) this.#lost.report();
   }
 
   /** Returns the producer. */

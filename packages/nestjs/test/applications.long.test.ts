@@ -341,7 +341,7 @@ test('an event after close holds the process until it is acknowledged, and no lo
 
 test('an event after close holds the process until its failure is logged', async () => {
   const { output, ended } = startService('unreachable', 'late-event.ts');
-  expect(await ended).toEqual([0, null]);
+  expect(await ended).toEqual([1, null]);
   expect(output()).toMatch(/an event could not be written topic="orders"/);
 });
 

@@ -1,4 +1,5 @@
 import { startBroker } from '@millrace/broker';
+import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { Logger, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { ClientsModule } from '@nestjs/microservices';
@@ -6,6 +7,8 @@ import { lastValueFrom } from 'rxjs';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { MillraceClient } from '../src/index.js';
 import { logged, settings } from './application.js';
+
+allowLoggedErrors('records were not written, and nobody awaited them');
 
 let broker;
 beforeAll(async () => {
@@ -32,6 +35,16 @@ test('emit fails with the error of the broker, and logs it', async () => {
   broker.faults.inject({ api: 'Produce', topic: 'refused', error: 'TOPIC_AUTHORIZATION_FAILED' });
   await expect(lastValueFrom(newClient().emit('refused', 'lamp'))).rejects.toThrow('Not authorized');
   expect(logged.at(-1)).toMatch(/^an event could not be written topic="refused" .*Not authorized/);
+});
+
+test('close rejects once for the failed events that nobody has subscribed to', async () => {
+  const client = newClient();
+  const [late] = ['lamp', 'desk', 'sofa'].map((value) => client.emit('no spaces', value));
+  await expect(lastValueFrom(client.emit('no spaces', 'bed'))).rejects.toThrow('no spaces');
+  await expect(lastValueFrom(late)).rejects.toThrow('no spaces');
+  void client.unwrap().send({ topic: 'no spaces', value: 'rug' });
+  await expect(client.close()).rejects.toMatchObject({ count: 3, cause: { name: 'INVALID_TOPIC_EXCEPTION' } });
+  await client.close();
 });
 
 test('close waits for events without a subscriber, which keep their order while a serializer waits', async () => {

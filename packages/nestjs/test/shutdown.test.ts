@@ -52,7 +52,7 @@ async function shutDown({ kind = microservice, handlerMs = 0, outage = null, clo
     logged.length = 0;
     const beganMs = simulation.timeMs;
     finish();
-    await app.close();
+    await app.close().catch((error) => logged.push(`app.close() rejects: ${error.message}`));
     return Math.round((simulation.timeMs - beganMs) / 1_000);
   }
   const seconds = await simulation.complete(story(), { maxTimeMs: 600_000 });
@@ -74,10 +74,11 @@ test.each([
 ])('closeTimeoutMs limits the consumer and each producer, which log what they abandon: %s', async (outage, kind, expected) => {
   const { seconds, log } = await shutDown({ kind, outage, closeTimeoutMs: 2_000, before: sendEvents });
   expect(seconds).toBe(expected);
-  expect(log.filter((line) => /event|records were|run has failed/.test(line))).toEqual([
+  expect(log.filter((line) => /event|records? w|run has failed/.test(line))).toEqual([
     'events were not acknowledged within closeTimeoutMs=2000, and may be lost topic="orders" events=2',
     'events were not acknowledged within closeTimeoutMs=2000, and may be lost topic="bills" events=1',
     expect.stringMatching(/^records were not written.* topic="audit" .*records=1/),
+    expect.stringMatching(/^app.close\(\) rejects: 1 record was not written/),
   ]);
 });
 

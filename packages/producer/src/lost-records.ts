@@ -8,10 +8,9 @@ export class UnwrittenRecordsError extends Error {
   /** Why the first of them failed. */
   declare readonly cause: Error;
 
-  /** @internal */
   constructor(count: number, cause: Error) {
     const what = count === 1 ? '1 record was not written, and nobody awaited it' : `${count} records were not written, and nobody awaited them`;
-    super(`${what}. Await send, or pass onError to the producer. The first failure: ${String(cause?.message ?? cause)}`, { cause });
+    super(`${what}. The first failure: ${String(cause?.message ?? cause)}`, { cause });
     this.count = count;
   }
 }

@@ -32,6 +32,7 @@ type State = 'open' | 'committing' | 'aborting' | 'ended';
 export class OpenTransaction {
   /** A request to a coordinator got no response, so that a failure of this transaction may be due to an outage. */
   wasUnanswered = false;
+  isCommitted = false;
   readonly #requests: TransactionRequests;
   readonly #records: TransactionRecords;
   readonly #partitions = new Set<PartitionQueue>();
@@ -279,6 +280,7 @@ export class OpenTransaction {
   }
 
   #end(): void {
+    this.isCommitted = this.#state === 'committing';
     this.#state = 'ended';
     this.#records.onEnd();
   }

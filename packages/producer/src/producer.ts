@@ -314,7 +314,8 @@ export class Producer<K = Data, V = Data> {
 
   /** The outcome of a record that is not in a batch yet. In a transaction, `commit` reports a failure that nobody awaits. */
   #watch(record: ProducerRecord, appended: Promise<Appended>, transaction: OpenTransaction | null): WaitingRecord {
-    if (transaction === null || transaction.hasEnded) return this.#failures.watch(record, appended);
+    if (transaction === null) return this.#failures.watch(record, appended, true);
+    if (transaction.hasEnded) return this.#failures.watch(record, appended, transaction.isCommitted);
     appended.catch((error: Error) => transaction.fail(error));
     return new WaitingRecord(appended);
   }

@@ -137,19 +137,23 @@ export class UnawaitedFailures {
   batchFailed(batch: ProducerBatch, error: Error): void {
     const { topic, partition } = batch.format;
     this.#plan(() => {
-      const onAwaited = this.#report(error, { topic, partition, records: batch.unawaitedRecords() as FailedRecords['records'] }, 0);
+      const records = batch.unawaitedRecords() as FailedRecords['records'];
+      const onAwaited = this.#report(error, { topic, partition, records }, 0, !batch.format.isTransactional);
       if (onAwaited !== null) batch.whenAwaited(onAwaited);
     });
   }
 
-  /** Returns the outcome of a record that is not in a batch yet. Once `appended` has resolved, the batch reports the record. */
-  watch(record: ProducerRecord, appended: Promise<Appended>): WaitingRecord {
+  /**
+   * Returns the outcome of a record that is not in a batch yet. Once `appended` has resolved, the batch reports the record.
+   * @param isLoss false for a record of a transaction that has failed or was aborted, because the program knows that none of it is written
+   */
+  watch(record: ProducerRecord, appended: Promise<Appended>, isLoss: boolean): WaitingRecord {
     const outcome = new WaitingRecord(appended);
     const resends = this.#isClosing ? 1 + (this.#calls.caller?.resends ?? -1) : 0;
     this.#unplaced++;
     this.updateExitCheck();
     appended.then(this.#leave, (error: Error) => {
-      this.#add(error, { record, outcome }, resends);
+      this.#add(error, { record, outcome }, resends, isLoss);
       this.#leave();
     });
     return outcome;
@@ -160,7 +164,7 @@ export class UnawaitedFailures {
   };
 
   /** Records that fail together share their error, and one report. */
-  #add(error: Error, { record, outcome }: WatchedRecord, resends: number): void {
+  #add(error: Error, { record, outcome }: WatchedRecord, resends: number, isLoss: boolean): void {
     const { topic, partition = null } = record;
     const same = this.#groups.find((group) => group.error === error && group.topic === topic && group.partition === partition);
     if (same !== undefined) {
@@ -173,7 +177,7 @@ export class UnawaitedFailures {
       this.#groups.splice(this.#groups.indexOf(group), 1);
       const unawaited = group.watched.filter((watched) => !watched.outcome.isAwaited);
       const records = unawaited.map((watched) => watched.record) as FailedRecords['records'];
-      const onAwaited = this.#report(error, { topic, partition, records }, resends);
+      const onAwaited = this.#report(error, { topic, partition, records }, resends, isLoss);
       for (const watched of unawaited) watched.outcome.onAwaited = onAwaited;
     });
   }
@@ -195,7 +199,7 @@ export class UnawaitedFailures {
   }
 
   /** If the records count as lost, returns the function to call for each of them that is awaited later. */
-  #report(error: Error, failed: FailedRecords, resends: number): (() => void) | null {
+  #report(error: Error, failed: FailedRecords, resends: number, isLoss: boolean): (() => void) | null {
     const { topic, partition, records } = failed;
     const onError = this.#onError;
     if (records.length === 0) return null;
@@ -204,6 +208,6 @@ export class UnawaitedFailures {
       const fields = { topic, partition, records: records.length, error: error?.message };
       this.#platform.logger.error('records were not written, and nobody awaited them', fields);
     }
-    return onError === undefined ? this.#lost.add(error, records.length) : null;
+    return isLoss && onError === undefined ? this.#lost.add(error, records.length) : null;
   }
 }

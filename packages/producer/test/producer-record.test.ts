@@ -122,53 +122,44 @@ test('writes keys and values of any length as UTF-8', async () => {
   expect(world.logs[0]!.values).toEqual(values);
 });
 
-test('writes records without the property value as tombstones, and warns once', async () => {
+test.each([
+  [{ key: 'a', payload: 'b' }, "the record has no 'value'. To delete its key in a compacted topic, pass value: null"],
+  [{ id: 7, price: 3 }, "the record has no 'value'"],
+  [{ valeu: 'a' }, "'valeu' is not part of a record. Did you mean 'value'?"],
+  [{ value: 'a', Key: 'b' }, "'Key' is not part of a record. Did you mean 'key'?"],
+  [{ value: 'a', header: {} }, "Did you mean 'headers'?"],
+  [{ value: 'a', partitionKey: 'b' }, "Did you mean 'partition'?"],
+  [{ value: 'a', timeStamp: 1 }, "Did you mean 'timestamp'?"],
+  [{ value: 'a', key: 'b', leaderEpoch: 0 }, 'this copy of a consumed record lacks its headers'],
+])('rejects %j', async (record, message) => {
   const world = new ProducerWorld(37);
-  const logger = memoryLogger(world.simulation.node('client').platform.clock);
-  const values: unknown[] = [];
-  const producer = world.producer({ logger, partitioner: (_topic, _key, value) => (values.push(value), 0) });
+  const producer = world.producer();
   await world.run(async () => {
-    await producer.send({ topic: 't', key: 'a' });
-    expect((await producer.sendBatch('t', [{ key: 'b' }]))[0]!.offset).toBe(1);
-    await expect(producer.sendBatch('t', [new Uint8Array(1) as never])).rejects.toThrow('records[0]: expected a record');
+    await expect(producer.send({ topic: 't', ...record })).rejects.toThrow(message);
+    await expect(producer.sendBatch('t', [{ value: 'first' }, record])).rejects.toThrow(message);
     await producer.close();
   });
-  expect(values).toEqual([null, null]);
-  expect(logger.lines).toEqual([expect.stringContaining('written as a tombstone')]);
+  expect(world.logs[0]!.values).toEqual([]);
 });
 
-test('warns once of each member that is not sent, but not of those of a consumed record', async () => {
+test('writes records with other members, however many names they have', async () => {
   const world = new ProducerWorld(38);
   const logger = memoryLogger(world.simulation.node('client').platform.clock);
   const producer = world.producer({ logger });
+  const names = Object.fromEntries(Array.from({ length: 300 }, (_, index) => [`column${index}`, index]));
   await world.run(async () => {
-    await producer.sendBatch('t', [{ topic: 'source', offset: 7, leaderEpoch: 0, value: 'a' }]);
-    for (const value of 'bc') await producer.send({ topic: 't', value, header: { a: 'b' } });
-    await producer.sendBatch('t', [
-      { value: 'd', topic: 't' },
-      { value: 'e', acks: 0, topic: 'other' },
-    ]);
+    await producer.send({ topic: 't', value: 'a', seq: 1, day: 2, readers: 3, headers: {}, header: 'of a table' });
+    await producer.sendBatch('t', [{ topic: 'source', offset: 7, value: 'b', ...names }]);
+    await expect(producer.send({ topic: 't', value: 'c', ...names, keys: 'k' })).rejects.toThrow("Did you mean 'key'?");
+    await expect(producer.sendBatch('t', [new Uint8Array(1) as never])).rejects.toThrow('records[0]: expected a record');
     await producer.close();
   });
-  expect(world.logs[0]!.values.join('')).toBe('abcde');
-  expect(logger.lines).toEqual([
-    expect.stringContaining("send: the member 'header' of a record is ignored. Did you mean 'headers'? (topic=t code=MLR_IGNORED_MEMBER)"),
-    expect.stringContaining("sendBatch: the member 'acks' of a record is ignored. A record has topic, partition,"),
-    expect.stringContaining("sendBatch: the member 'topic' of a record is ignored. Call send"),
-  ]);
+  expect([world.logs[0]!.values, logger.lines]).toEqual([['a', 'b'], []]);
 });
 
-test('a stream passes a misspelt member on to the warning of send, but none that is meant for onWritten', async () => {
+test('a stream rejects a misspelt member, but none that is meant for onWritten', async () => {
   const send = vi.fn();
-  await pipeline([{ value: 'a', Key: 'b', record: {} }], producerStream({ send }, { topic: 't' }));
-  expect(send.mock.calls).toEqual([[{ topic: 't', value: 'a', Key: true }]]);
-});
-
-test('a stream passes each misspelt member on only once', async () => {
-  const send = vi.fn();
-  await pipeline(
-    ['a', 'b'].map((value) => ({ value, Key: 'k' })),
-    producerStream({ send }, { topic: 't' }),
-  );
-  expect(send.mock.calls).toEqual([[{ topic: 't', value: 'a', Key: true }], [{ topic: 't', value: 'b' }]]);
+  await pipeline([{ value: 'a', record: {} }], producerStream({ send }, { topic: 't' }));
+  await expect(pipeline([{ value: 'b', Key: 'k' }], producerStream({ send }, { topic: 't' }))).rejects.toThrow("Did you mean 'key'?");
+  expect(send.mock.calls).toEqual([[{ topic: 't', value: 'a' }]]);
 });

@@ -264,3 +264,13 @@ describe('the types of a topic', () => {
     });
   });
 });
+
+test('encodes a result of decode with the received headers, except for schema IDs', async () => {
+  const [source, target] = ['a', 'b'].map((name) => defineTopic(name, { value: text() }));
+  const tenant = new TextEncoder().encode('north');
+  const headers = { tenant, __value_schema_id: new Uint8Array(17) };
+  const decoded = await source.decode({ key: null, value: new TextEncoder().encode('lamp'), headers });
+  expect(await target.encode(decoded)).toMatchObject({ topic: 'b', headers: [['tenant', tenant]] });
+  expect((await target.encode({ ...decoded, headers: [] })).headers).toEqual([]);
+  await expect(target.encode({ value: 'lamp', header: {} } as never)).rejects.toThrow("topic b: 'header' is not part of a record");
+});

@@ -59,6 +59,8 @@ export class TaskOutput {
       lingerMs: 100,
       ...client,
       ...producer,
+      // Output that is not written at the exit is no loss, because its input is not committed.
+      platform: { ...(producer.platform ?? options.platform), exit: null },
       onError: (error, records) => {
         this.#fail(error);
         return producer.onError?.(error, records);
