@@ -141,7 +141,7 @@ const endings: Record<string, Call> = {
   'consumer.run': (kafka, options) => assigned(kafka).run({ eachMessage() {}, ...options }),
   'shareConsumer.run': (kafka, options) => share(kafka).run({ eachMessage() {}, ...options }),
   'producer.close': (kafka, options) => {
-    const producer = kafka.producer();
+    const producer = kafka.producer({ onError() {} });
     void producer.send(record);
     return producer.close(options);
   },

@@ -8,7 +8,7 @@ test('writes the same messages to the same partitions', async () => {
   const { messages } = await compare(async (world) => {
     await world.topic('orders', 5);
     await world.topic('mails');
-    const producer = await world.producer();
+    const producer = await world.producer({ idempotent: false });
     const timestamp = '1700000000000';
     const headers = { text: 'ü', bytes: Buffer.of(0, 255), list: ['a', 'b', 'c'], empty: '' };
     const keyed = range(30).map((index) => ({
@@ -159,7 +159,7 @@ test('uses a codec that the program registers', async () => {
 test('emits the same events', async () => {
   await compare(async (world) => {
     await world.topic('orders');
-    const producer = world.kept(world.kafka().producer({ maxInFlightRequests: 1 }));
+    const producer = world.kept(world.kafka().producer({ maxInFlightRequests: 1, idempotent: false }));
     const events = new Map();
     for (const type of Object.values(producer.events))
       producer.on(type, ({ id, timestamp, payload }) => {

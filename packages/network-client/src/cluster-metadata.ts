@@ -193,7 +193,7 @@ export class ClusterMetadata {
 
   /** The flag of a request applies to all its topics, so creating only some of them takes a second request. */
   async #askAndCreate(topics: readonly string[]): Promise<Decoded<MetadataResponse>> {
-    const allowAutoTopicCreation = topics.every(this.#isNeeded);
+    const allowAutoTopicCreation = topics.length > 0 && topics.every(this.#isNeeded);
     const response = await this.ask({ topics, allowAutoTopicCreation });
     if (allowAutoTopicCreation) return response;
     const missing = response.topics.flatMap(({ name, errorCode }) =>

@@ -80,9 +80,8 @@ test('close with a short timeoutMs fails all open records and ends running flush
     world.beforeResponse = () => new Promise(() => {});
     const sent = Array.from({ length: 50 }, () => producer.send({ topic: 't', value: 'x'.repeat(100) }));
     sent.push(producer.send({ topic: 'nope', value: 'x' }));
-    const flushed = producer.flush();
-    await producer.close({ timeoutMs: 100 });
-    await flushed;
+    const ends = await Promise.allSettled([producer.flush(), producer.close({ timeoutMs: 100 })]);
+    expect(ends).toMatchObject([{ reason: { count: 51 } }, { reason: { count: 51 } }]);
     const outcomes = await Promise.allSettled(sent);
     expect(outcomes.every(({ status }) => status === 'rejected')).toBe(true);
     expect(producer.bufferedBytes).toBe(0);

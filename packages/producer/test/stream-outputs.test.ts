@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { producerStream } from '../src/node-streams.js';
 
 test('counts the unwritten chunks of a consumed record, which is complete at the next record or the end', async () => {
-  const records = [0, 1, 2].map((offset) => ({ offset, leaderEpoch: 0, value: 'read' }));
+  const records = [0, 1, 2].map((offset) => ({ offset, leaderEpoch: 0, key: null, value: 'read', headers: [] }));
   const outputs = (): unknown[] => records.map((record) => recordOutputs.get(record));
   const stream = producerStream({ send: async () => ({ topic: 't', partition: 0, offset: 0, timestamp: 0 }) }, { topic: 't' });
   stream.write(records[0]);

@@ -82,7 +82,7 @@ test('logs the failure when there is no onError', async () => {
   const producer = world.producer();
   await world.run(async () => {
     for (let count = 0; count < 3; count++) void producer.send({ topic: 't', value: 'x' });
-    await producer.close();
+    await expect(producer.close()).rejects.toMatchObject({ count: 3 });
     await wait(world);
   });
   const errors = world.simulation.node('client').logger.lines.filter((line) => line.includes(' ERROR '));
@@ -162,11 +162,11 @@ test('warns of a close that waits in an outage, and ends it at timeoutMs', async
   const [patient, hurried] = [world.producer(), world.producer()];
   await world.run(async () => {
     for (const producer of [patient, hurried]) void producer.send({ topic: 't', value: 'x' });
-    await hurried.close({ timeoutMs: 15_000 });
+    await expect(hurried.close({ timeoutMs: 15_000 })).rejects.toMatchObject({ count: 1 });
     expect(world.simulation.timeMs).toBeLessThan(15_100);
     expect(logOf(world)).toContain('the producer was closed before the record was acknowledged');
     expect(logOf(world)).not.toContain('close still waits');
-    await patient.close();
+    await expect(patient.close()).rejects.toMatchObject({ count: 1 });
   });
   expect(logOf(world)).toContain('close still waits');
 });
