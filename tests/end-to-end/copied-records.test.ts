@@ -34,7 +34,7 @@ afterAll(async () => {
 const writers = {
   send: (topic, record) => producer.send({ ...record, topic }),
   sendBatch: (topic, record) => producer.sendBatch(topic, [record]),
-  producerStream: (topic, record) => pipeline([record], producerStream(producer, { topic })),
+  producerStream: (topic, record) => pipeline([{ ...record, topic }], producerStream(producer, { topic })),
   encode: async (topic, record) => producer.send(await defineTopic(topic, { key: bytes(), value: bytes() }).encode(record)),
 };
 const cases = ['consumer', 'share'].flatMap((kind) => Object.keys(writers).map((writer) => [kind, writer]));

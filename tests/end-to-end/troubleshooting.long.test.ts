@@ -186,6 +186,6 @@ test('every text of the page is what the code prints', async () => {
   elsewhere.push('… keeps failing'); // failure-streaks.test.ts
   const unseen = texts.filter((text) => !elsewhere.includes(text) && !seen.some((line) => explained(text).test(line)));
   expect({ unseen, seen: unseen.length === 0 ? [] : seen }).toEqual({ unseen: [], seen: [] });
-  await producer.close();
+  await expect(producer.close()).rejects.toThrow('nobody awaited it');
   await admin.close();
 });

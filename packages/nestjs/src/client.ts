@@ -4,7 +4,7 @@ import { ClientProxy, type ReadPacket } from '@nestjs/microservices';
 import { defer, lastValueFrom, type Observable } from 'rxjs';
 import { EventWriter } from './event-writer.js';
 import { LostEvents } from './lost-events.js';
-import { UnwrittenRecordsError, warn } from './millrace.js';
+import { warn } from './millrace.js';
 import { checkClientOptions, nestLogger, platformOf, type MillraceClientOptions } from './options.js';
 import { recordOf } from './payloads.js';
 
@@ -29,7 +29,7 @@ export class MillraceClient extends ClientProxy {
     checkClientOptions(options);
     this.#options = options;
     this.#lost = new LostEvents(platformOf(options));
-    this.#writer = new EventWriter(options);
+    this.#writer = new EventWriter(options, this.#lost);
   }
 
   /** Resolves at once, because the producer connects on first use. */
@@ -60,10 +60,7 @@ export class MillraceClient extends ClientProxy {
    */
   async close(...hook: [signal?: string]): Promise<void> {
     if (typeof hook[0] === 'string') this.#signalled = this.#writer;
-    await this.#writer.close().catch((error: unknown) => {
-      if (!(error instanceof UnwrittenRecordsError)) throw error;
-      this.#lost.add(error.count, error.cause);
-    });
+    await this.#writer.close();
     if (hook.length === 0) this.#lost.report();
   }
 
@@ -89,6 +86,6 @@ export class MillraceClient extends ClientProxy {
   #openWriter(): EventWriter {
     if (!this.#writer.isClosed) return this.#writer;
     const producer = { ...this.#options.producer, connectionsMaxIdleMs: IDLE_AFTER_CLOSE_MS };
-    return (this.#writer = new EventWriter({ ...this.#options, producer }));
+    return (this.#writer = new EventWriter({ ...this.#options, producer }, this.#lost));
   }
 }

@@ -1,11 +1,13 @@
 /** One producer of a `MillraceClient` with its unacknowledged events, from its first use until it closes. */
 import type { Producer, ProducerRecord, RecordMetadata } from '@millrace/client';
-import { withTimeout } from './millrace.js';
+import type { LostEvents } from './lost-events.js';
+import { UnwrittenRecordsError, withTimeout } from './millrace.js';
 import { kafkaOf, nestLogger, platformOf, type MillraceClientOptions, type TypedTopic } from './options.js';
 
 export class EventWriter {
   readonly producer: Producer;
   readonly #options: MillraceClientOptions;
+  readonly #lost: LostEvents;
   /** The topic of each event that is not acknowledged yet. Some of them have not reached the producer. */
   readonly #pending = new Map<Promise<unknown>, unknown>();
   /** For each typed topic, settles when its latest event is encoded. */
@@ -14,8 +16,9 @@ export class EventWriter {
   #isClosed = false;
 
   /** Opens no connection. @throws TypeError or RangeError naming the option that is wrong */
-  constructor(options: MillraceClientOptions) {
+  constructor(options: MillraceClientOptions, lost: LostEvents) {
     this.#options = options;
+    this.#lost = lost;
     this.producer = kafkaOf(options).producer(options.producer);
   }
 
@@ -47,9 +50,14 @@ export class EventWriter {
   async #close(): Promise<void> {
     const { closeTimeoutMs } = this.#options;
     const hurry = new AbortController();
+    let producerClosed: Promise<void> | undefined;
     const closeProducer = (): Promise<void> => {
       this.#isClosed = true;
-      return this.producer.close({ signal: hurry.signal });
+      // Concurrent calls of the producer's `close` would each report the same records.
+      return (producerClosed ??= this.producer.close({ signal: hurry.signal }).catch((error: unknown) => {
+        if (!(error instanceof UnwrittenRecordsError)) throw error;
+        this.#lost.add(error.count, error.cause);
+      }));
     };
     const closed = Promise.all(this.#pending.keys()).then(closeProducer);
     if (closeTimeoutMs === undefined) return closed;
