@@ -141,9 +141,9 @@ const endings: Record<string, Call> = {
   'consumer.run': (kafka, options) => assigned(kafka).run({ eachMessage() {}, ...options }),
   'shareConsumer.run': (kafka, options) => share(kafka).run({ eachMessage() {}, ...options }),
   'producer.close': (kafka, options) => {
-    const producer = kafka.producer({ onError() {} });
+    const producer = kafka.producer();
     void producer.send(record);
-    return producer.close(options);
+    return expect(producer.close(options)).rejects.toMatchObject({ name: 'UnwrittenRecordsError', count: 1 });
   },
   'consumer.close': (kafka, options) => {
     const consumer = assigned(kafka);

@@ -11,6 +11,9 @@ test('fails waiting records when no producer id can be obtained, but not those i
   const other = new FakeBroker(world.simulation.node('other').platform, 'other', 2);
   world.broker.neighbours.push(other);
   world.broker.topics.set('t', { topicId: TOPIC_ID, leaderEpochs: [0, 0], leaderIds: [1, 2] });
+  // A client gives up a slow broker that the others do not list.
+  other.neighbours.push(world.broker);
+  other.topics.set('t', world.broker.topics.get('t')!);
   const otherLog = new FakePartitionLog();
   let identities = 0;
   let isExhausted = false;
