@@ -1,7 +1,7 @@
 /** What the broker has acknowledged apart from records: created and deleted topics, and committed offsets. */
 import type { Admin } from '@millrace/admin';
 import { resultsOf } from '@millrace/admin/internal';
-import { partitionForGroup } from '@millrace/protocol';
+import { partitionForGroup } from '@millrace/protocol/internal';
 import type { LoadTarget } from './own-load.js';
 
 export const OFFSETS_TOPIC = '__consumer_offsets';

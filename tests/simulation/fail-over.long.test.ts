@@ -1,7 +1,8 @@
 /** What clients notice when nodes of a cluster stop or die. Time is virtual. */
 import { Admin } from '@millrace/admin';
 import { resultsOf } from '@millrace/admin/internal';
-import { format, memberProperties, type RunningNode, startNode } from '@millrace/broker';
+import { format, type RunningNode, startNode } from '@millrace/broker';
+import { memberProperties } from '@millrace/broker/internal';
 import { loadBrokerConfig } from '@millrace/config';
 import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';

@@ -18,7 +18,7 @@ import {
   type TopicPartition,
   type VersionRange,
 } from '@millrace/network-client';
-import { abortable, checkHealth, checkSharedOptions } from '@millrace/network-client/internal';
+import { abortable, checkHealth, checkSharedOptions } from '@millrace/network-client';
 import { createAcls, deleteAcls, describeAcls, type Acl, type AclFilter, type DeletedAcls } from './acls.js';
 import type { AdminContext, ItemResult, QuotaOptions } from './admin-context.js';
 import { alterReplicaLogDirs, type ReplicaMove } from './alter-replica-log-dirs.js';

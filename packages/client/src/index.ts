@@ -8,6 +8,7 @@ export {
   Admin,
   type AdminOptions,
   type BrokerNode,
+  ChangeError,
   type ClientEvent,
   type ClientEvents,
   type ClientLogger,
@@ -150,5 +151,6 @@ export {
   type TopicRecord,
   Transaction,
   TransactionError,
+  UnwrittenRecordsError,
 } from '@millrace/producer';
 export { bytes, json, text, SerdeError, type Deserializer, type Serde, type Serializer } from '@millrace/serialization';

@@ -4,7 +4,7 @@ import { Writable, type WritableOptions } from 'node:stream';
 import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/options';
 import { checkSignal, type RecordOutputs, recordOutputs, recordScopes, TimeSlice } from '@millrace/network-client';
 import { nodeClock, nodeTimers } from '@millrace/platform';
-import { memberProblem } from '@millrace/serialization/internal';
+import { memberProblem } from '@millrace/serialization';
 import type { ProducerRecord, RecordMetadata } from './producer-record.js';
 
 export interface ProducerStreamOptions<Chunk> {
@@ -121,7 +121,8 @@ function recordOf(chunk: unknown, topic: string | undefined): ProducerRecord<unk
   const given = (typeof chunk !== 'object' || ArrayBuffer.isView(chunk) ? { value: chunk } : chunk) as Partial<
     ProducerRecord<unknown, unknown>
   >;
-  if (!('value' in given || 'leaderEpoch' in given)) throw new TypeError(`producerStream: expected a string, bytes or { key, value }, but got ${valueText(chunk)}`);
+  if (!('value' in given || 'leaderEpoch' in given))
+    throw new TypeError(`producerStream: expected a string, bytes or { key, value }, but got ${valueText(chunk)}`);
   const problem = memberProblem(given);
   if (problem !== null) throw new TypeError(`producerStream: ${problem}`);
   const { partition, key, value, headers, timestamp } = given;

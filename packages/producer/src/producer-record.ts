@@ -1,7 +1,7 @@
 /** The records that `send` and `sendBatch` take, and the checks that they pass first. */
 import { checkedNumber, valueText } from '@millrace/config/options';
 import type { RecordHeaders } from '@millrace/serialization';
-import { headerEntries, isHeaderMap, memberProblem } from '@millrace/serialization/internal';
+import { headerEntries, isHeaderMap, memberProblem } from '@millrace/serialization';
 
 export { headerEntries, isHeaderMap, type RecordHeaders };
 

@@ -3,7 +3,7 @@
  * rejects. An unhandled rejection would be too much, because it would end a web server for one lost record. What the program has not been
  * told when the process exits fails its exit code.
  */
-import { abortable } from '@millrace/network-client/internal';
+import { abortable } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { LostRecords } from './lost-records.js';
 import { MAX_WAIT_MS, OnErrorCalls } from './on-error-calls.js';

@@ -14,7 +14,7 @@ import {
   type Serde,
   type Serializer,
 } from '@millrace/serialization';
-import { headerEntries, memberProblem } from '@millrace/serialization/internal';
+import { headerEntries, memberProblem } from '@millrace/serialization';
 import {
   isStandardSchema,
   standardDeserializer,

@@ -1,5 +1,5 @@
 /** Finds records that would be written without a part that their author meant them to have. Other extra members are allowed. */
-import { editDistance } from '@millrace/text/internal/edit-distance';
+import { editDistance } from '@millrace/text/edit-distance';
 
 const members = ['key', 'value', 'headers', 'partition', 'timestamp'];
 

@@ -1,6 +1,6 @@
 /** What `kafka-share-groups` and `kafka-streams-groups` do alike: listing and deleting groups. */
 import type { Admin } from '@millrace/admin';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { withPrintedType } from '../cli/admin-results.js';
 import type { ToolIo } from '../cli/io.js';
 import { cell, columnWidth, printHeading, printJson } from '../cli/output.js';
@@ -86,7 +86,7 @@ export async function deleteEachGroup(
 ): Promise<{ deleted: string[]; failures: string[] }> {
   const problems = await mapConcurrently(
     groupIds,
-    async (groupId) => refusalOf(groupId) ?? (await problemOf(async () => void await admin.deleteConsumerGroups([groupId]))),
+    async (groupId) => refusalOf(groupId) ?? (await problemOf(async () => void (await admin.deleteConsumerGroups([groupId])))),
   );
   return {
     deleted: groupIds.filter((_, index) => problems[index] === null),

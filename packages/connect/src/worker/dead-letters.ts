@@ -1,6 +1,6 @@
 /** The topic for records that a sink has to skip, with the reason in their headers. */
-import { Admin, adminOptionTable, type AdminOptions } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
+import { Admin, type AdminOptions } from '@millrace/admin';
+import { adminOptionTable, resultsOf } from '@millrace/admin/internal';
 import type { ConsumerRecord } from '@millrace/consumer';
 import { sendWhatFits, type Letter } from '@millrace/consumer/internal';
 import { ErrorCode } from '@millrace/protocol';

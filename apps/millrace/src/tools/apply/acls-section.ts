@@ -1,7 +1,7 @@
 /** `acls` of a cluster file. */
 import type { Acl, AclAction, AclResource, Admin } from '@millrace/admin';
 import { isHostRange, whyHostNeverMatches } from '@millrace/metadata/authorizer';
-import { AclOperation, CLUSTER_RESOURCE } from '@millrace/protocol';
+import { AclOperation, CLUSTER_RESOURCE } from '@millrace/protocol/internal';
 import { inBatches } from '../batches.js';
 import { lockoutRefusal } from '../node-access.js';
 import { type Entry, type Section, sortedBy } from './section.js';

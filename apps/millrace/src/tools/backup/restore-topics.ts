@@ -1,7 +1,7 @@
 /** Creates the topics of a backup, so that they accept its records unchanged. */
 import type { ConfigDescription } from '@millrace/admin';
 import { resultsOf } from '@millrace/admin/internal';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { ErrorCode } from '@millrace/protocol';
 import { ToolError } from '../../cli/tool.js';
 import { describeEachConfig } from '../batches.js';

@@ -1,6 +1,6 @@
 /** Quotas of users, client ids and addresses. */
 import type { Admin, QuotaEntity, QuotaEntityType, EntityQuotas } from '@millrace/admin';
-import { doubleOf, doubleText } from '@millrace/text/internal/java-numbers';
+import { doubleOf, doubleText } from '@millrace/text/java-numbers';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
 import type { ConfigChange } from './config-changes.js';

@@ -1,7 +1,7 @@
 /** `kafka-consumer-groups --delete` and `--delete-offsets`. */
 import type { Admin, TopicPartition } from '@millrace/admin';
 import { resultsOf } from '@millrace/admin/internal';
-import { mapConcurrently } from '@millrace/platform/internal/map-concurrently';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading } from '../../cli/output.js';
 import { oneLine } from '../../cli/one-line.js';
