@@ -19,7 +19,10 @@ beforeAll(async () => {
   await producer.send({ topic: 'sales', key: 'ann', value: 'lamp', headers: { tenant: 'north' } });
   await using admin = kafka.admin();
   await admin.alterConfigs([{ type: 'group', name: 'share', changes: [{ name: 'share.auto.offset.reset', value: 'earliest' }] }]);
-  const consumers = { consumer: kafka.consumer({ groupId: 'g', autoOffsetReset: 'earliest' }), share: kafka.shareConsumer({ groupId: 'share' }) };
+  const consumers = {
+    consumer: kafka.consumer({ groupId: 'g', autoOffsetReset: 'earliest' }),
+    share: kafka.shareConsumer({ groupId: 'share' }),
+  };
   for (const [kind, consumer] of Object.entries(consumers)) {
     consumer.subscribe('sales');
     while (messages[kind] === undefined) for (const message of await consumer.poll({ timeoutMs: 1_000 })) messages[kind] = message;
@@ -43,14 +46,18 @@ async function expectCopy(write) {
   const topic = `copy-${topics++}`;
   await write(topic);
   const copies = await broker.readRecords({ topic });
-  expect(copies.map(({ keyText, valueText, headers }) => [keyText, valueText, headers.map(({ key }) => key)])).toEqual([['ann', 'lamp', ['tenant']]]);
+  expect(copies.map(({ keyText, valueText, headers }) => [keyText, valueText, headers.map(({ key }) => key)])).toEqual([
+    ['ann', 'lamp', ['tenant']],
+  ]);
 }
 
 test.each(cases)('a record of a %s keeps its parts in %s', async (kind, writer) => {
   const message = messages[kind];
   const { key, value, headers } = message;
   for (const copy of [{ ...message }, { ...message, value }, { ...message, key, value }, structuredClone(message)])
-    await expect(writers[writer]('never', copy)).rejects.toThrow('{ topic, key: message.key, value: message.value, headers: message.headers }');
+    await expect(writers[writer]('never', copy)).rejects.toThrow(
+      '{ topic, key: message.key, value: message.value, headers: message.headers }',
+    );
   for (const copy of [{ key, value, headers }, { ...message, key, value, headers }, message.toJSON()])
     await expectCopy((topic) => writers[writer](topic, copy));
 });

@@ -50,5 +50,7 @@ test('an election that is not needed and a failed validation stay results', asyn
 });
 
 test('the message has at most five reasons', async () => {
-  await expect(admin.deleteTopics([...'abcdefg'])).rejects.toThrow(/^(deleting topic '.': [^;]*; ){5}and 2 more, which are in the property results$/);
+  await expect(admin.deleteTopics([...'abcdefg'])).rejects.toThrow(
+    /^(deleting topic '.': [^;]*; ){5}and 2 more, which are in the property results$/,
+  );
 });

@@ -54,7 +54,8 @@ test('replicates records and serves clients with a certificate', async () => {
 test('knows the user by the certificate', async () => {
   const admin = kafka({ securityProtocol: 'SSL', ssl }).admin();
   await admin.alterClientQuotas([{ entity: { user: USER }, quotas: { controller_mutation_rate: 0.01 } }]);
-  const create = async (topic: string) => (await resultsOf(admin.createTopics([{ topic }], { retryOnQuotaViolation: false })))[0]!.error?.name;
+  const create = async (topic: string) =>
+    (await resultsOf(admin.createTopics([{ topic }], { retryOnQuotaViolation: false })))[0]!.error?.name;
   await expect.poll(async () => (await create(`limited-${Math.random()}`)) ?? 'created').toBe('THROTTLING_QUOTA_EXCEEDED');
   await admin.close();
   // The throttled connection would delay the next request until its time-out.

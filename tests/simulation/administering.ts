@@ -179,7 +179,9 @@ class Administrator {
     const beforeOffset = Math.max(0, ledger.committedEnd - 1 - this.#platform.random.below(100));
     this.#administering.topics.willTrim(TRIMMED_TOPIC, beforeOffset);
     ledger.willBeDeletedBelow = Math.max(ledger.willBeDeletedBelow, beforeOffset);
-    const deleted = await responseOrNull(() => resultsOf(this.#admin.deleteRecords([{ topic: TRIMMED_TOPIC, partition: 0, beforeOffset }])));
+    const deleted = await responseOrNull(() =>
+      resultsOf(this.#admin.deleteRecords([{ topic: TRIMMED_TOPIC, partition: 0, beforeOffset }])),
+    );
     const error = deleted?.[0]?.error ?? null;
     // A power failure may have cut the log.
     if (error !== null && !error.retriable && error.code !== ErrorCode.OFFSET_OUT_OF_RANGE) throw error;

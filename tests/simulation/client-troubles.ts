@@ -70,10 +70,12 @@ class Story {
     for (const host of this.#hosts) host.start();
     await this.#until(() => this.#hosts.every((host) => host.isServing));
     const configs = { 'min.insync.replicas': '1', 'unclean.leader.election.enable': 'false' };
-    await resultsOf(this.#admin.createTopics([
-      { topic: events.topic, assignments: [[2, 3]], configs },
-      { topic: '__consumer_offsets', assignments: [[1]] },
-    ]));
+    await resultsOf(
+      this.#admin.createTopics([
+        { topic: events.topic, assignments: [[2, 3]], configs },
+        { topic: '__consumer_offsets', assignments: [[1]] },
+      ]),
+    );
     const member = this.#member();
     await this.#send(5);
     await this.#disturb(member);
@@ -99,9 +101,11 @@ class Story {
       case 'unclean election':
         return this.#electUncleanly(member);
       case 'quota':
-        await resultsOf(this.#admin.alterClientQuotas([
-          { entity: { 'client-id': null }, quotas: { producer_byte_rate: 1_000, consumer_byte_rate: 2_000 } },
-        ]));
+        await resultsOf(
+          this.#admin.alterClientQuotas([
+            { entity: { 'client-id': null }, quotas: { producer_byte_rate: 1_000, consumer_byte_rate: 2_000 } },
+          ]),
+        );
         await this.#wait(1_000);
         for (let round = 0; round < 3; round++) await this.#send(1 + random.below(2), 15_000);
         return this.#demand(this.#throttles > 0, 'no client was throttled');

@@ -180,7 +180,9 @@ class ExactlyOnceStory {
       const configs = { 'internal.segment.bytes': String(2_000 + platform.random.below(20_000)) };
       for (const [topic, count] of this.#topics) {
         for (let exists = false; !exists;) {
-          const made = await responseOrNull(() => resultsOf(admin.createTopics([{ topic, partitions: count, replicationFactor, configs }])));
+          const made = await responseOrNull(() =>
+            resultsOf(admin.createTopics([{ topic, partitions: count, replicationFactor, configs }])),
+          );
           const error = made?.[0]?.error ?? null;
           exists = made !== null && (error === null || error.code === ErrorCode.TOPIC_ALREADY_EXISTS);
         }

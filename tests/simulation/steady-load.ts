@@ -180,7 +180,9 @@ class SteadyStory {
     const spare = brokers.filter((id) => !current().includes(id));
     const replicas = current().with(random.below(current().length), spare[random.below(spare.length)]!);
     const request = async (): Promise<void> => {
-      while ((await responseOrNull(() => resultsOf(admin.alterPartitionReassignments([{ topic, partition: 0, replicas }]))))?.[0]?.error !== null);
+      while (
+        (await responseOrNull(() => resultsOf(admin.alterPartitionReassignments([{ topic, partition: 0, replicas }]))))?.[0]?.error !== null
+      );
     };
     await this.#load.inTime(() => `the reassignment of ${topic}-0 is refused`, request());
     await this.#until(() => (current().join() === replicas.join() ? null : `the reassignment of ${topic}-0 does not end`));

@@ -310,7 +310,7 @@ describe('kafka-consumer-groups --delete', () => {
       code: 0,
       printed: "Deletion of requested consumer groups ('g, h') was successful.\n",
     });
-    const busy = [{ groupId: 'g', error: new KafkaError(68, 'in use') }];
+    const busy = new KafkaError(68, 'in use');
     expect(await groups('--delete --group g', { responses: { deleteConsumerGroups: busy } })).toMatchObject({
       code: 0,
       complaints: ['\nError: Deletion of some consumer groups failed:', "* Group 'g' could not be deleted due to: in use"],

@@ -53,7 +53,8 @@ export async function onOwnTopic<T>(
     if (mayExist && !(isTemporary && interruption.aborted)) {
       const options = { signal: AbortSignal.timeout(MAX_DELETE_MS) };
       await warnUnlessDeleted(`topic ${topic}`, resultsOf(admin.deleteTopics([topic], options)));
-      if (groupOf !== undefined) await warnUnlessDeleted(`group ${groupOf(topic)}`, resultsOf(admin.deleteConsumerGroups([groupOf(topic)], options)));
+      if (groupOf !== undefined)
+        await warnUnlessDeleted(`group ${groupOf(topic)}`, resultsOf(admin.deleteConsumerGroups([groupOf(topic)], options)));
     }
     await admin.close();
   }

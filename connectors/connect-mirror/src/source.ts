@@ -273,20 +273,23 @@ class Mirror {
           )
         ).map((found) => [found.name, found]),
       );
-      const created = await resultsOf(this.#target.createTopics(
-        missing.map(([topic, remote]) => ({
-          topic: remote,
-          partitions: topics.get(topic)!,
-          replicationFactor,
-          configs: Object.fromEntries(this.#ownSettings(settings.get(topic))),
-        })),
-      ));
+      const created = await resultsOf(
+        this.#target.createTopics(
+          missing.map(([topic, remote]) => ({
+            topic: remote,
+            partitions: topics.get(topic)!,
+            replicationFactor,
+            configs: Object.fromEntries(this.#ownSettings(settings.get(topic))),
+          })),
+        ),
+      );
       note(created, 'create topic', ErrorCode.TOPIC_ALREADY_EXISTS);
     }
     const grown = Array.from(wanted, ([topic, totalCount]) => ({ topic, totalCount })).filter(
       ({ topic, totalCount }) => (counts.get(topic) ?? Infinity) < totalCount,
     );
-    if (grown.length > 0) note(await resultsOf(this.#target.createPartitions(grown)), 'add partitions to topic', ErrorCode.INVALID_PARTITIONS);
+    if (grown.length > 0)
+      note(await resultsOf(this.#target.createPartitions(grown)), 'add partitions to topic', ErrorCode.INVALID_PARTITIONS);
     return new Map(Array.from(names, ([topic, remote]) => [topic, counts.get(remote) ?? 0]));
   }
 

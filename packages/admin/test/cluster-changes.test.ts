@@ -76,13 +76,15 @@ test('alterPartitionReassignments starts and cancels reassignments, also when th
     return { ...common, responses: [{ name: 't', partitions }] };
   });
   const results = await complete(() =>
-    resultsOf(admin.alterPartitionReassignments(
-      [
-        { topic: 't', partition: 0, replicas: [1, 2] },
-        { topic: 't', partition: 1, replicas: null },
-      ],
-      { allowReplicationFactorChange: false },
-    )),
+    resultsOf(
+      admin.alterPartitionReassignments(
+        [
+          { topic: 't', partition: 0, replicas: [1, 2] },
+          { topic: 't', partition: 1, replicas: null },
+        ],
+        { allowReplicationFactorChange: false },
+      ),
+    ),
   );
   expect(results).toMatchObject([{ error: null }, { topic: 't', partition: 1, error: { name: 'NO_REASSIGNMENT_IN_PROGRESS' } }]);
 });
@@ -118,11 +120,13 @@ test('alterReplicaLogDirs sends to each broker its own replicas, and reports a b
     return { throttleTimeMs: 0, results: [{ topicName: 't', partitions }] };
   });
   const results = await complete(() =>
-    resultsOf(admin.alterReplicaLogDirs([
-      { topic: 't', partition: 0, nodeId: 1, path: '/a' },
-      { topic: 't', partition: 0, nodeId: 9, path: '/a' },
-      { topic: 't', partition: 1, nodeId: 1, path: '/b' },
-    ])),
+    resultsOf(
+      admin.alterReplicaLogDirs([
+        { topic: 't', partition: 0, nodeId: 1, path: '/a' },
+        { topic: 't', partition: 0, nodeId: 9, path: '/a' },
+        { topic: 't', partition: 1, nodeId: 1, path: '/b' },
+      ]),
+    ),
   );
   expect(results.map(({ nodeId, error }) => [nodeId, error?.name ?? null])).toEqual([
     [1, null],

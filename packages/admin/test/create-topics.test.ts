@@ -30,7 +30,10 @@ test('createTopics and ensureTopics reject for the topics that do not exist afte
     message: "creating topic 'wide': the reason; creating topic 'odd': the reason",
   });
   expect(await simulation.complete(admin.createTopics(topics, { validateOnly: true }))).toHaveLength(4);
-  expect(await simulation.complete(admin.createTopics(topics.slice(0, 2)))).toMatchObject([{ error: null }, { error: { code: codes.old } }]);
+  expect(await simulation.complete(admin.createTopics(topics.slice(0, 2)))).toMatchObject([
+    { error: null },
+    { error: { code: codes.old } },
+  ]);
   const error = await simulation.complete(admin.createTopics(topics).catch((thrown) => thrown));
   expect(error).toMatchObject({ name: 'INVALID_REPLICATION_FACTOR', cause: { message: 'the reason' } });
   expect(error.results.map((result) => result.error?.code ?? 0)).toEqual(Object.values(codes));

@@ -46,10 +46,12 @@ const oneWithoutLeader = [
 test('deletes records of the other partitions when one has no leader', async () => {
   const { admin, complete } = world();
   const results = await complete(() =>
-    resultsOf(admin.deleteRecords([
-      { topic: 't', partition: 0, beforeOffset: 5 },
-      { topic: 'nope', partition: 0, beforeOffset: 5 },
-    ])),
+    resultsOf(
+      admin.deleteRecords([
+        { topic: 't', partition: 0, beforeOffset: 5 },
+        { topic: 'nope', partition: 0, beforeOffset: 5 },
+      ]),
+    ),
   );
   expect(results.map(({ topic, error }) => [topic, error?.name ?? null])).toEqual(oneWithoutLeader);
 });
@@ -72,7 +74,9 @@ test('retries after the leader has moved, but not after an error that no retry c
   expect(moving.received()).toBe(2);
 
   const refusing = world([ErrorCode.OFFSET_OUT_OF_RANGE]);
-  const [refused] = await refusing.complete(() => resultsOf(refusing.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 50 }])));
+  const [refused] = await refusing.complete(() =>
+    resultsOf(refusing.admin.deleteRecords([{ topic: 't', partition: 0, beforeOffset: 50 }])),
+  );
   expect(refused!.error!.name).toBe('OFFSET_OUT_OF_RANGE');
   expect(refusing.received()).toBe(1);
 });

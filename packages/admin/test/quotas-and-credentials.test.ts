@@ -112,10 +112,12 @@ test('sends a password only salted and hashed', async () => {
     };
   });
   const results = await complete(() =>
-    resultsOf(admin.alterUserScramCredentials([
-      { user: 'a', mechanism: 'SCRAM-SHA-512', password: 'geheim', iterations: 5000 },
-      { user: 'b', mechanism: 'SCRAM-SHA-256' },
-    ])),
+    resultsOf(
+      admin.alterUserScramCredentials([
+        { user: 'a', mechanism: 'SCRAM-SHA-512', password: 'geheim', iterations: 5000 },
+        { user: 'b', mechanism: 'SCRAM-SHA-256' },
+      ]),
+    ),
   );
   const [{ salt, saltedPassword, ...sent }] = received!.upsertions as [AlterUserScramCredentialsRequest['upsertions'][number]];
   expect(sent).toMatchObject({ name: 'a', mechanism: 2, iterations: 5000 });

@@ -158,7 +158,10 @@ test('alters and deletes the offsets of a share group without members', async ()
     { topic: 't', partition: 1, offset: 6 },
   ];
   await tell(async () => {
-    expect(await resultsOf(admin.alterShareGroupOffsets('g', offsets))).toMatchObject([{ error: null }, { error: { name: 'OFFSET_OUT_OF_RANGE' } }]);
+    expect(await resultsOf(admin.alterShareGroupOffsets('g', offsets))).toMatchObject([
+      { error: null },
+      { error: { name: 'OFFSET_OUT_OF_RANGE' } },
+    ]);
     expect(await resultsOf(admin.deleteShareGroupOffsets('g', ['t', 'u']))).toMatchObject([
       { topic: 't', error: null },
       { topic: 'u', error: { name: 'UNKNOWN_TOPIC_OR_PARTITION' } },

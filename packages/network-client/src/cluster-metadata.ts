@@ -183,7 +183,9 @@ export class ClusterMetadata {
     const nowMs = this.#settings.platform.clock.monotonic();
     for (const [topic, watchedAtMs] of this.#watched) if (this.#isUnused(topic, nowMs - watchedAtMs)) this.#watched.delete(topic);
     const topics = this.#watchesAll ? null : [...this.#watched.keys()];
-    const response = await (topics !== null && this.#allowAutoTopicCreation ? this.#askAndCreate(topics) : this.ask({ topics, allowAutoTopicCreation: false }));
+    const response = await (topics !== null && this.#allowAutoTopicCreation
+      ? this.#askAndCreate(topics)
+      : this.ask({ topics, allowAutoTopicCreation: false }));
     this.#updatedAtMs = this.#settings.platform.clock.monotonic();
     this.#publish(this.#view.updatedBy(response, (topic) => topics !== null && this.#watched.has(topic) && !topics.includes(topic)));
     // A broker with failures is tried last, so nothing else would show that it works again.

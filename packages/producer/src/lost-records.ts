@@ -9,7 +9,8 @@ export class UnwrittenRecordsError extends Error {
   declare readonly cause: Error;
 
   constructor(count: number, cause: Error) {
-    const what = count === 1 ? '1 record was not written, and nobody awaited it' : `${count} records were not written, and nobody awaited them`;
+    const what =
+      count === 1 ? '1 record was not written, and nobody awaited it' : `${count} records were not written, and nobody awaited them`;
     super(`${what}. The first failure: ${String(cause?.message ?? cause)}`, { cause });
     this.count = count;
   }

@@ -51,7 +51,9 @@ export class ProducerCore {
     this.#api = api;
     const { transactionalId } = settings;
     const { codec = 0, metrics = null, hasPartitioner = false } = api;
-    const identity = (this.identity = settings.isIdempotent ? new ProducerIdentity(client, transactionalId !== null, api.isIdOptional) : null);
+    const identity = (this.identity = settings.isIdempotent
+      ? new ProducerIdentity(client, transactionalId !== null, api.isIdOptional)
+      : null);
     this.requests = transactionalId === null ? null : new TransactionRequests(client, { ...settings, transactionalId }, identity!);
     this.accumulator = new RecordAccumulator({ ...settings, codec }, identity, client.platform.random, client.platform.clock);
     const ready = ensureCodec(codec);

@@ -133,8 +133,7 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
   metadataMaxIdleMs: {
     type: 'number',
     default: 300_000,
-    about:
-      'How long the producer refreshes the metadata of a topic that it has stopped using.',
+    about: 'How long the producer refreshes the metadata of a topic that it has stopped using.',
   },
   partitioner: {
     type: '(topic, key, value, count) => number',

@@ -43,7 +43,10 @@ test('concurrent calls all reject, and one that its signal has ended leaves the 
   await world.run(async () => {
     refuse();
     void producer.send(record);
-    expect(await Promise.allSettled([producer.flush(), producer.flush()])).toMatchObject([{ reason: { count: 1 } }, { reason: { count: 1 } }]);
+    expect(await Promise.allSettled([producer.flush(), producer.flush()])).toMatchObject([
+      { reason: { count: 1 } },
+      { reason: { count: 1 } },
+    ]);
     void producer.send(record);
     const stop = new AbortController();
     const flushed = producer.flush({ signal: stop.signal });
@@ -99,7 +102,10 @@ test('reports each lost record once, in seeded programs', async () => {
 
 async function problemOf(seed) {
   const limits = { maxBlockMs: 200, requestTimeoutMs: 5_000, deliveryTimeoutMs: 6_000 };
-  const { world, producer, exit, sleep } = scene({ ...limits, batchSize: seed % 2 ? 120 : 16_384, bufferMemory: seed % 5 ? 1 << 20 : 400 }, seed);
+  const { world, producer, exit, sleep } = scene(
+    { ...limits, batchSize: seed % 2 ? 120 : 16_384, bufferMemory: seed % 5 ? 1 << 20 : 400 },
+    seed,
+  );
   const { random } = world.simulation;
   const pick = (choices) => choices[random.below(choices.length)];
   const failureRate = pick([0, 0.2, 0.6]);
@@ -143,6 +149,8 @@ async function problemOf(seed) {
     if (end === 'late exit') await sleep(10_000);
     const [code, expected] = [exit(), Number(lost() > 0)];
     // A record can be written while its response is on the way.
-    return code === expected || (end === 'exit' && code === 1 && unseen.size > 0) ? null : `the exit code is ${code} with ${lost()} lost records`;
+    return code === expected || (end === 'exit' && code === 1 && unseen.size > 0)
+      ? null
+      : `the exit code is ${code} with ${lost()} lost records`;
   });
 }

@@ -44,7 +44,12 @@ async function producerOf(scene: Scene, idempotent: boolean, maxInFlight?: numbe
   const { kafka, options } = scene.kafkajs();
   // It draws no random number, so that the seeds that have failed keep their scenes.
   const isDefault = maxInFlight === undefined && transactionalId === undefined;
-  const producer = kafka.producer({ ...options, idempotent: idempotent && isDefault ? undefined : idempotent, maxInFlightRequests: maxInFlight, transactionalId });
+  const producer = kafka.producer({
+    ...options,
+    idempotent: idempotent && isDefault ? undefined : idempotent,
+    maxInFlightRequests: maxInFlight,
+    transactionalId,
+  });
   await producer.connect();
   const sendWith =
     (sender: Pick<typeof producer, 'sendBatch'>): Send =>

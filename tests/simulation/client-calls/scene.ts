@@ -64,10 +64,12 @@ export class Scene {
   async start(): Promise<void> {
     for (const host of this.#hosts) host.start();
     await this.until('the brokers start', () => this.#hosts.every((host) => host.isServing));
-    await resultsOf(this.admin.createTopics([
-      { topic: 'a', assignments: [[1], [this.#hosts.length]] },
-      { topic: 'b', assignments: [[1]] },
-    ]));
+    await resultsOf(
+      this.admin.createTopics([
+        { topic: 'a', assignments: [[1], [this.#hosts.length]] },
+        { topic: 'b', assignments: [[1]] },
+      ]),
+    );
   }
 
   get options(): ClientOptions {

@@ -29,7 +29,9 @@ export async function churnTopics(world: MixedWorld): Promise<void> {
     const wanted = twins.map((topic) => ({ topic, partitions: 1, replicationFactor, configs }));
     await responseOrNull(() => resultsOf(admin.createTopics(wanted)), refusals);
     const topic = oneOf(random, ...twins);
-    const deletion = pause(client.platform, 10 + random.below(20)).then(() => responseOrNull(() => resultsOf(admin.deleteTopics([topic])), refusals));
+    const deletion = pause(client.platform, 10 + random.below(20)).then(() =>
+      responseOrNull(() => resultsOf(admin.deleteTopics([topic])), refusals),
+    );
     for (let count = 0; count < 10; count++) {
       // The topic may be gone.
       producer.send({ topic, partition: 0, value: topic }).catch(() => {});

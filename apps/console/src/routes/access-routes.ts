@@ -54,9 +54,7 @@ export function addAccessRoutes(server: FastifyInstance, services: Services): vo
     '/api/users/:user/:mechanism',
     async ({ params, body, query }) => {
       if (query.allowLockout !== 'true') await checkCredential(services, params, body.password);
-      await changes.alterUserScramCredentials([
-        { ...params, password: body.password, iterations: body.iterations },
-      ]);
+      await changes.alterUserScramCredentials([{ ...params, password: body.password, iterations: body.iterations }]);
       return {};
     },
   );

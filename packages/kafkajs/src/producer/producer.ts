@@ -58,7 +58,11 @@ export function createProducer(shared: Shared, config: ProducerConfig): Producer
       deliveryTimeoutMs: Infinity,
       maxInFlightRequests: Math.min(link.maxInFlightRequests, MAX_IN_FLIGHT_REQUESTS),
     };
-    return new ProducerCore(client, settings, { recovers: true, isIdOptional: prefersIdempotence && id === null, onBacklog: link.requests.onBacklog });
+    return new ProducerCore(client, settings, {
+      recovers: true,
+      isIdOptional: prefersIdempotence && id === null,
+      onBacklog: link.requests.onBacklog,
+    });
   };
 
   const join = async (): Promise<Connected> => {

@@ -6,7 +6,7 @@ import type { EventSource, ProducerEvents } from './events.js';
 
 export interface ProducerConfig {
   createPartitioner?: ICustomPartitioner;
-  /** The broker drops the duplicates that retries cause. Default false. */
+  /** The broker drops the duplicates that retries cause. By default that applies to sends with `acks: -1`, if it assigns a producer ID. */
   idempotent?: boolean;
   transactionalId?: string;
   /** Default 60000 ms. */

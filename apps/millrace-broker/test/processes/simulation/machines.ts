@@ -135,7 +135,9 @@ class OperatedCluster {
     switch (command.type) {
       case 'set':
         return check(
-          await resultsOf(admin.alterConfigs([{ type: 'broker', name: String(command.id), changes: [{ name: command.name, value: command.value }] }])),
+          await resultsOf(
+            admin.alterConfigs([{ type: 'broker', name: String(command.id), changes: [{ name: command.name, value: command.value }] }]),
+          ),
         );
       case 'restart':
         await this.#machines[command.id - 1]!.stop();
@@ -164,10 +166,12 @@ class OperatedCluster {
         // The controller holds the elections by itself after a while.
         if (command.type === 'wait') await pause(this.#client.platform, 3500);
         else
-          await resultsOf(admin.electLeaders(
-            'preferred',
-            moves.map(({ topic, partition }) => ({ topic, partition })),
-          ));
+          await resultsOf(
+            admin.electLeaders(
+              'preferred',
+              moves.map(({ topic, partition }) => ({ topic, partition })),
+            ),
+          );
         if (this.#topics()[0]!.partitions.some(({ leader, replicas }) => leader !== replicas[0]))
           throw new Error('an election was not held');
         return null;

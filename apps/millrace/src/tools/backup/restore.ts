@@ -151,7 +151,8 @@ async function writeRecords(transfer: Transfer, targets: readonly Target[], star
 
 async function deleteFillers({ admin }: Transfer, targets: readonly Target[]): Promise<void> {
   const filled = targets.flatMap(({ topic, partition, base }) => (base === 0 ? [] : [{ topic, partition, beforeOffset: base }]));
-  if (filled.length > 0) requireAll(await resultsOf(admin.deleteRecords(filled)), ({ topic, partition }) => `move the start of ${topic}-${partition}`);
+  if (filled.length > 0)
+    requireAll(await resultsOf(admin.deleteRecords(filled)), ({ topic, partition }) => `move the start of ${topic}-${partition}`);
 }
 
 /** Returns the number of groups. A group that has read further since an earlier restore keeps its position. */

@@ -20,7 +20,9 @@ export async function cancelReassignments(
   const active = (await admin.listPartitionReassignments(partitions)).toSorted(byTopicAndPartition);
   if (active.length === 0) io.out('None of the specified partition reassignments are active.');
   else {
-    const results = await resultsOf(admin.alterPartitionReassignments(active.map(({ topic, partition }) => ({ topic, partition, replicas: null }))));
+    const results = await resultsOf(
+      admin.alterPartitionReassignments(active.map(({ topic, partition }) => ({ topic, partition, replicas: null }))),
+    );
     throwFailures(`Error cancelling partition reassignment${active.length === 1 ? '' : 's'} for`, results);
     const names = active.map(({ topic, partition }) => `${topic}-${partition}`).join(',');
     io.out(`Successfully cancelled partition reassignment${active.length === 1 ? '' : 's'} for: ${names}`);

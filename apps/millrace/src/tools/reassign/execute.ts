@@ -43,10 +43,12 @@ export async function executeReassignments(
   if (throttle >= 0) await throttleReplication(throttle, { targets, current, ongoing }, admin, io);
   if (logDirThrottle >= 0) await throttleLogDirs(logDirThrottle, new Set(moves.map(({ nodeId }) => nodeId)), admin, io);
 
-  const results = await resultsOf(admin.alterPartitionReassignments(
-    targets.map(({ topic, partition, replicas }) => ({ topic, partition, replicas })),
-    { allowReplicationFactorChange: options.disallowReplicationFactorChange !== true },
-  ));
+  const results = await resultsOf(
+    admin.alterPartitionReassignments(
+      targets.map(({ topic, partition, replicas }) => ({ topic, partition, replicas })),
+      { allowReplicationFactorChange: options.disallowReplicationFactorChange !== true },
+    ),
+  );
   throwFailures('Error reassigning partition(s)', results);
   const names = targets.map(({ topic, partition }) => `${topic}-${partition}`);
   io.out(`Successfully started partition reassignment${names.length === 1 ? '' : 's'} for ${names.join(',')}`);

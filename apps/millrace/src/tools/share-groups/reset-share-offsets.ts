@@ -17,8 +17,7 @@ export async function resetShareOffsets(groupId: string, options: ShareGroupsOpt
   if (plan !== null) await requirePartitions(plan, admin);
   const partitions = plan ?? (await partitionsToReset(groupId, options, admin));
   const offsets = await newOffsets(groupId, partitions, options, plan, admin, io);
-  if (options.execute && offsets.length > 0)
-    await admin.alterShareGroupOffsets(groupId, offsets);
+  if (options.execute && offsets.length > 0) await admin.alterShareGroupOffsets(groupId, offsets);
   printOffsets(new Map([[groupId, offsets]]), io);
   return 0;
 }

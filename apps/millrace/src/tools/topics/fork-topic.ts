@@ -40,13 +40,18 @@ export async function forkTopic(options: TopicsOptions, io: ToolIo): Promise<voi
     const { whileCopying, afterwards } = settingsInTwoSteps(configs, entries);
     const replicationFactor =
       options.replicationFactor ?? (await replicationFactors(admin, transfer.signal))(topic, partitions[0]!).current;
-    const created = await resultsOf(admin.createTopics([{ topic: to, partitions: partitions.length, replicationFactor, configs: whileCopying }]));
+    const created = await resultsOf(
+      admin.createTopics([{ topic: to, partitions: partitions.length, replicationFactor, configs: whileCopying }]),
+    );
     if (options.ifNotExists && created[0]?.error?.code === ErrorCode.TOPIC_ALREADY_EXISTS) return;
     requireAll(created, () => `create ${to}`);
     const copied = await removingOnFailure(transfer, to, async () => {
       const lifeMs = at === Infinity ? tombstoneLifeMs(entries) : null;
       const result = await (lifeMs === null ? copyRecords(transfer, ranges, to, at) : copyTable(transfer, ranges, to, lifeMs));
-      requireAll(await resultsOf(admin.alterConfigs([{ type: 'topic', name: to, changes: afterwards }])), () => `change the settings of ${to}`);
+      requireAll(
+        await resultsOf(admin.alterConfigs([{ type: 'topic', name: to, changes: afterwards }])),
+        () => `change the settings of ${to}`,
+      );
       return result;
     });
     warnAboutCleanup(transfer, options, entries, overrides, copied);
