@@ -1,13 +1,10 @@
 /** The codes of all warnings about a program's usage, in the order of docs/reference/warnings.md. A code is deleted with its warning. */
 export const warningCodes = [
   'MLR_COMPRESSION_LEVEL',
-  'MLR_IGNORED_MEMBER',
-  'MLR_MISSING_VALUE',
   'MLR_NESTED_TRANSACTION',
   'MLR_PRODUCER_STALLED',
   'MLR_SLOW_CLOSE',
   'MLR_SLOW_ON_ERROR',
-  'MLR_TOPIC_NOT_CREATED',
   'MLR_ACKNOWLEDGE_FAILED',
   'MLR_FETCH_TIMEOUTS',
   'MLR_LOCK_EXPIRED',

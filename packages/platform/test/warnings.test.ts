@@ -41,7 +41,7 @@ test('warns once for each object, code and name', () => {
   for (const oncePer of [first, first, {}]) {
     warn(logger, CODE, 'a', { oncePer });
     warn(logger, CODE, 'b', { oncePer, name: 'b' });
-    warn(logger, 'MLR_MISSING_VALUE', 'c', { oncePer });
+    warn(logger, 'MLR_SLOW_ON_ERROR', 'c', { oncePer });
   }
   expect(lines.join('')).toBe('abcabc');
 });
@@ -52,7 +52,7 @@ test('remembers 100 names of up to 300 characters for each code', () => {
   expect(logger.warn).not.toHaveBeenCalled();
   for (let index = 0; index < 1_000; index++) warn(logger, CODE, 'text', { oncePer: logger, name: String(index).padEnd(300) });
   expect(logger.warn).toHaveBeenCalledTimes(100);
-  expect(hasWarned(logger, 'MLR_MISSING_VALUE')).toBe(false);
+  expect(hasWarned(logger, 'MLR_SLOW_ON_ERROR')).toBe(false);
 });
 
 test('silences only the given code, until that call is undone', () => {
@@ -61,7 +61,7 @@ test('silences only the given code, until that call is undone', () => {
   onTestFinished(undo);
   silenceWarnings(CODE)();
   warn(logger, CODE, 'silent', { oncePer: logger });
-  warn(logger, 'MLR_MISSING_VALUE', 'other');
+  warn(logger, 'MLR_SLOW_ON_ERROR', 'other');
   expect(hasWarned(logger, CODE)).toBe(true);
   undo();
   warn(logger, CODE, 'undone');
