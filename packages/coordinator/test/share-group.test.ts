@@ -35,6 +35,14 @@ test('begins partitions that are added later at their first record', () => {
   expect(beat(driver, joined.response.memberEpoch!).initialize).toMatchObject([{ partition: 2, startOffset: 0 }]);
 });
 
+test('begins a topic that is created while a member waits for it at its first record', () => {
+  const driver = new Driver();
+  driver.topics = topicsOf();
+  const { response } = beat(driver, 0);
+  driver.topics = topicsOf({ id: TOPIC_ID, name: 'orders', partitionCount: 2 });
+  expect(startOffsets(beat(driver, response.memberEpoch!))).toEqual([0, 0]);
+});
+
 test('begins a topic where the settings say, also if the first attempt got no answer', () => {
   const driver = driverWithTopic(2);
   const { response } = beat(driver, 0);

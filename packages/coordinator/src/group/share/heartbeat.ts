@@ -255,17 +255,19 @@ function statesToBegin(
   return withoutPartitions(subscribed, isWaiting ? withPartitions(states.initialized, states.initializing) : states.initialized);
 }
 
-function initializations(
-  { states }: ShareGroup,
-  stateEpoch: number,
-  topics: ReadonlyMap<string, NamedPartitions>,
-): ShareStateInitialization[] {
-  return [...topics].flatMap(([topicId, { partitions }]) => {
+function initializations(group: ShareGroup, stateEpoch: number, topics: ReadonlyMap<string, NamedPartitions>): ShareStateInitialization[] {
+  return [...topics].flatMap(([topicId, { name, partitions }]) => {
     // A partition that was added to a topic of the group has no records to skip. Kafka also begins there if the first attempt for the topic
     // got no answer, and then delivers the whole topic.
-    const startOffset = states.initialized.has(topicId) ? FIRST_RECORDS_OF_NEW_PARTITION : BY_SETTINGS;
+    const startOffset = group.states.initialized.has(topicId) || wasAwaited(group, name) ? FIRST_RECORDS_OF_NEW_PARTITION : BY_SETTINGS;
     return [...partitions].map((partition) => ({ topicId, partition, stateEpoch, startOffset }));
   });
+}
+
+/** The write that creates a topic comes before the next heartbeat, so the end of such a topic would skip the first records. */
+function wasAwaited({ comparedTopics, members }: ShareGroup, name: string): boolean {
+  const wasMissing = comparedTopics !== null && comparedTopics.byName(name) === undefined;
+  return wasMissing && [...members.values()].some(({ topicNames }) => topicNames.includes(name));
 }
 
 function isSameMember(one: ShareMember, other: ShareMember): boolean {
