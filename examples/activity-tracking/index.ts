@@ -35,7 +35,7 @@ await producer.close(); // sends what is waiting
 
 /** Reads the activities of all visitors. Each group reads everything, when and as fast as it likes. */
 async function read(groupId: string, handle: (visitor: string, activity: Activity) => void): Promise<void> {
-  const consumer = kafka.consumer({ groupId, autoOffsetReset: 'earliest' });
+  const consumer = kafka.consumer({ groupId });
   consumer.subscribe(activities.name);
   let count = 0;
   for await (const record of consumer) {

@@ -56,7 +56,7 @@ interface Product {
 }
 type Change = { op: 'r' | 'c'; after: Product } | { op: 'u'; before: Product; after: Product } | { op: 'd'; before: Product };
 
-const consumer = kafka.consumer({ groupId: 'price-watch', autoOffsetReset: 'earliest' });
+const consumer = kafka.consumer({ groupId: 'price-watch' });
 consumer.subscribe('shop.public.products');
 for await (const { valueText } of consumer) {
   if (valueText === null) break; // the tombstone after the deletion; a service would go on

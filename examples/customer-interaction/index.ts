@@ -55,7 +55,7 @@ const server = createServer((request, response) => {
 await once(server, 'listening');
 
 // Each web server reads all offers, without a group, because a customer can be connected to any of them.
-const offers = kafka.consumer({ autoOffsetReset: 'earliest', isolationLevel: 'read_committed' });
+const offers = kafka.consumer();
 offers.assign(await offers.partitionsFor('offers'));
 const pushing = offers.run({
   eachMessage: async ({ message }) => void openPages.get(message.keyText ?? '')?.write(`data: ${message.valueText}\n\n`),

@@ -27,7 +27,7 @@ async function startBank(name: string) {
   const producer = kafka.producer({ transactionalId: 'bank' });
   await producer.transaction(async () => {});
 
-  const reader = kafka.consumer({ autoOffsetReset: 'earliest', isolationLevel: 'read_committed' });
+  const reader = kafka.consumer();
   const partitions = await reader.partitionsFor(events.name);
   // The ends of the log, including the last transaction of the previous instance, whose markers may still be on their way.
   const ends = await admin.listOffsets(partitions.map(({ topic, partition }) => ({ topic, partition, at: 'latest' })));

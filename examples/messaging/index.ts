@@ -18,7 +18,7 @@ const handled = { packing: 0, mail: 0 };
 const consumers: Consumer[] = [];
 
 async function work(name: string, group: 'packing' | 'mail'): Promise<void> {
-  const consumer = kafka.consumer({ groupId: group, autoOffsetReset: 'earliest' });
+  const consumer = kafka.consumer({ groupId: group });
   consumers.push(consumer);
   consumer.subscribe('orders');
   await consumer.run({

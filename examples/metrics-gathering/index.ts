@@ -27,7 +27,7 @@ const timeOf = (timestamp: number): string => new Date(timestamp).toISOString().
 
 // 1. The averages per machine and minute.
 const averages = new Map<string, { sum: number; count: number }>();
-const reader = kafka.consumer({ groupId: 'averages', autoOffsetReset: 'earliest' });
+const reader = kafka.consumer({ groupId: 'averages' });
 reader.subscribe(load.name);
 for (let total = 3 * 6 * machines.length; total > 0;) {
   const records = await reader.poll();

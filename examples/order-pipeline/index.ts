@@ -40,7 +40,7 @@ await producer.send({ topic: orders.name, value: 'I want a lamp' });
 // 3. Billing. The first call for order a1 fails, as if the payment service were busy, and is repeated.
 async function bill(): Promise<void> {
   let isBusy = true;
-  const consumer = kafka.consumer({ groupId: 'billing', autoOffsetReset: 'earliest' });
+  const consumer = kafka.consumer({ groupId: 'billing' });
   consumer.subscribe(orders.name);
   await consumer.run({
     retries: 3,
@@ -63,7 +63,7 @@ async function bill(): Promise<void> {
 
 // 4. Repair. Orders with a negative total are corrected and sent again; the rest is for a person to look at.
 async function repair(): Promise<void> {
-  const consumer = kafka.consumer({ groupId: 'repair', autoOffsetReset: 'earliest' });
+  const consumer = kafka.consumer({ groupId: 'repair' });
   consumer.subscribe('orders.dead');
   let open = 2;
   for await (const { key, value, headers, valueText } of consumer) {

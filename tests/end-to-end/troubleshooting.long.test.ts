@@ -84,8 +84,7 @@ test('every text of the page is what the code prints', async () => {
   const partition = { topic: 'orders', partition: 0 };
   late.assign([partition]);
   late.seek(partition, 999);
-  void late.poll({ timeoutMs: 60_000 });
-  seen.push(await log.line('is out of range'));
+  seen.push(await failure(() => late.poll({ timeoutMs: 60_000 })));
   await late.close();
 
   const hasty = kafka.consumer({ groupId: 'd', sessionTimeoutMs: 1000, heartbeatIntervalMs: 300 });
@@ -183,6 +182,7 @@ test('every text of the page is what the code prints', async () => {
   elsewhere.push('the ACLs of the controller at … deny the requests of this node'); // voters.test.ts
   elsewhere.push('a partition keeps refusing records'); // delivery.test.ts
   elsewhere.push('a request to … timed out', '… throttles this client'); // wait-warnings.test.ts
+  elsewhere.push('…: offsets … were deleted before they were read …'); // consumer-starts.test.ts
   elsewhere.push('… keeps failing'); // failure-streaks.test.ts
   const unseen = texts.filter((text) => !elsewhere.includes(text) && !seen.some((line) => explained(text).test(line)));
   expect({ unseen, seen: unseen.length === 0 ? [] : seen }).toEqual({ unseen: [], seen: [] });

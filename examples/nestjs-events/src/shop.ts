@@ -16,7 +16,7 @@ const kafka = () => ({ client: { bootstrapServers: process.env['KAFKA_BROKERS'] 
     MillraceModule.forRootAsync({
       useFactory: () => ({
         ...kafka(),
-        consumer: { groupId: 'billing', autoOffsetReset: 'earliest' },
+        consumer: { groupId: 'billing' },
         run: {
           retries: 1000, // survives an outage of about 8 hours
           handlerTimeoutMs: 30_000,

@@ -6,7 +6,7 @@ import { Assignment } from './assignment.js';
 import type { GroupMembershipOperation } from './call-options.js';
 import { Commits } from './commits.js';
 import { memberReadings, PollMetrics, RebalanceMetrics } from './consumer-metrics.js';
-import type { ConsumerSettings } from './consumer-options.js';
+import { startsAtEnd, type ConsumerSettings } from './consumer-options.js';
 import { Fetcher } from './fetcher.js';
 import { ClassicMembership, type ForeignAssignors } from './group/classic-membership.js';
 import { ConsumerGroupMembership } from './group/consumer-group-membership.js';
@@ -16,7 +16,7 @@ import { StreamsGroupMembership } from './group/streams-group-membership.js';
 import { HandedOut, type Place } from './handed-out.js';
 import type { PartitionState } from './partition-state.js';
 import { Poller } from './poller.js';
-import { Positions } from './positions.js';
+import { Positions, type AddedPartitions } from './positions.js';
 import { ProcessSpans } from './process-spans.js';
 import { Departure } from './run/departure.js';
 import { HandlerOffsets } from './run/handler-offsets.js';
@@ -30,6 +30,8 @@ export interface ConsumerApi {
   isClosing(): boolean;
   /** Polls go on for the last handlers, but the member does not join again. */
   isLeaving?(): boolean;
+  /** The listener is the application's, which may send records in `onAssigned` and expect to get them. */
+  readonly announcesPositions?: boolean;
 }
 
 export class ConsumerCore {
@@ -86,9 +88,14 @@ export class ConsumerCore {
       ...memberReadings(client),
       ...this.rebalances.readings,
     });
-    // Without commits, each new owner of an added partition would read it from its start again.
-    const isAdded = (state: PartitionState): boolean => this.commits.isInUse && this.subscription.isAdded(state);
-    this.positions = new Positions(client, settings, this.assigned, this.changed, membership, retryTopics, isAdded);
+    // Without commits, each new owner of an added partition would read it from its start again. Only an awaited topic counts then, and once.
+    const added: AddedPartitions = {
+      has: (state) => (this.commits.isInUse ? this.subscription.isAdded(state) : this.subscription.wasMissing(state.topic)),
+      onStarted: (states) => {
+        if (!this.commits.isInUse) for (const { topic } of states) this.subscription.forgetMissing(topic);
+      },
+    };
+    this.positions = new Positions(client, settings, this.assigned, this.changed, membership, retryTopics, added);
     this.positions.onStartChosen = () => this.commits.makeDue();
     this.membership = this.#newMembership();
     const { subscription, changed, commits, fetcher, positions, handed, slice, rebalanceTrace } = this;
@@ -150,12 +157,14 @@ export class ConsumerCore {
   #newMembership(): GroupMembership | null {
     const { groupId, groupProtocol, streamsGroup } = this.#settings;
     if (groupId === null) return null;
+    const waitsForPositions = this.#api.announcesPositions === true && startsAtEnd(this.#settings);
     const owner: MembershipOwner = {
       topics: () => this.groupTopics(),
       pattern: () => this.subscription.remotePattern,
       isFinishing: () => this.#api.isClosing() || this.runs.isStopping || this.departure.state === 'staying',
       partitionCounts: (topics) => this.#partitionCounts(topics),
       onAssigned: (states) => this.departure.onAssigned(states),
+      beforeListener: (states) => (waitsForPositions ? this.positions.waitFor(states, () => owner.isFinishing()) : null),
       beforeRevoke: async (states) => {
         await this.runs.release(states);
         await this.commits.autoCommit();
@@ -170,7 +179,8 @@ export class ConsumerCore {
 
   async #partitionCounts(topics: readonly string[]): Promise<Map<string, number>> {
     const { metadata } = this.#client;
-    const isNew = topics.filter((topic) => metadata.watch(topic) || !metadata.view.topics.has(topic)).length > 0;
+    // Another member may have begun this rebalance because a missing topic was created.
+    const isNew = topics.filter((topic) => metadata.watch(topic) || !metadata.view.topics.get(topic)?.partitions.length).length > 0;
     const view = isNew || this.#api.assignors !== undefined ? await metadata.refresh() : await metadata.current();
     return new Map(topics.map((topic) => [topic, view.topics.get(topic)?.partitions.length ?? 0]));
   }

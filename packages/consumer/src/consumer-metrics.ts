@@ -158,6 +158,7 @@ export class FetchMetrics {
   readonly #byPartition = new Map<PartitionState, Distances>();
   readonly #assigned: ReadonlyMap<string, PartitionState>;
   readonly #lagOf: (state: PartitionState) => number;
+  #missedOffsets = 0;
 
   /** @param lagOf how many records the consumer has not returned yet; NaN if that is unknown */
   constructor(
@@ -187,7 +188,13 @@ export class FetchMetrics {
       ...sizeOf('fetch-throttle-time', fetched.throttleMs),
       'records-lag-max': extreme(lagOf, (value, best) => value > best),
       'records-lead-min': extreme(leadOf, (value, best) => value < best),
+      'missed-offsets-total': () => this.#missedOffsets,
     });
+  }
+
+  /** This many offsets were deleted before the consumer could read them. */
+  missed(count: number): void {
+    this.#missedOffsets += count;
   }
 
   /** A response has records of this partition. */

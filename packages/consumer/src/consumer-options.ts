@@ -1,11 +1,11 @@
-/** The options of a consumer. Names and defaults are Kafka's, in camelCase. */
+/** The options of a consumer. Their names are Kafka's, in camelCase. */
 import { booleanOption, numberOption, type OptionTable, valueText } from '@millrace/config/options';
 import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
 import { checkSharedOptions } from '@millrace/network-client';
 import { assignors, type Assignor, type AssignorName } from './assignors/index.js';
 import type { StreamsGroupMember } from './group/streams-group-membership.js';
 
-/** Where to begin if there is no committed offset, or if it is out of range. With 'none', `poll` throws. */
+/** Where to begin without a committed offset, or with a position beyond the end of the log. With 'none', `poll` throws. */
 export type AutoOffsetReset = 'earliest' | 'latest' | 'none' | { byDurationMs: number };
 
 /** 'classic': a member computes the assignments. 'consumer': the group coordinator does (KIP-848). */
@@ -22,7 +22,7 @@ export interface ConsumerOptions extends ClientOptions {
   groupProtocol?: GroupProtocol | undefined;
   /** With the group protocol 'consumer': the assignor of the coordinator, such as 'uniform' or 'range'. Default: the coordinator's first. */
   groupRemoteAssignor?: string | undefined;
-  /** Default 'latest'. */
+  /** By default, a partition without a committed offset is read from its beginning, and a position beyond the end makes `poll` throw. */
   autoOffsetReset?: AutoOffsetReset | undefined;
   /** Commits the positions every `autoCommitIntervalMs` and on close. Default true with a group. */
   enableAutoCommit?: boolean | undefined;
@@ -44,11 +44,11 @@ export interface ConsumerOptions extends ClientOptions {
   maxPartitionFetchBytes?: number | undefined;
   /** The most records that one `poll` returns. Default 500. */
   maxPollRecords?: number | undefined;
-  /** 'read_committed' leaves out records of aborted and open transactions. Default 'read_uncommitted'. */
+  /** 'read_committed' leaves out records of aborted and open transactions. Default 'read_committed'. */
   isolationLevel?: IsolationLevel | undefined;
   /** In order of preference. Default range, cooperative-sticky. Rebalances are cooperative if all of them are. Only for 'classic'. */
   partitionAssignors?: readonly (AssignorName | Assignor)[];
-  /** Lets the broker create a topic that is subscribed to and missing. Default true. */
+  /** Lets the broker create a topic that is subscribed to and missing. Default false. */
   allowAutoCreateTopics?: boolean | undefined;
   /** A RegExp in `subscribe` matches no internal topic. Default true. */
   excludeInternalTopics?: boolean | undefined;
@@ -83,7 +83,8 @@ export interface ConsumerSettings {
   groupInstanceId: string | null;
   groupProtocol: GroupProtocol;
   groupRemoteAssignor: string | null;
-  autoOffsetReset: AutoOffsetReset;
+  /** Null if the application has not chosen. */
+  autoOffsetReset: AutoOffsetReset | null;
   enableAutoCommit: boolean;
   autoCommitIntervalMs: number;
   sessionTimeoutMs: number;
@@ -125,8 +126,8 @@ export const consumerOptionTable: OptionTable<ConsumerOptions> = {
   },
   autoOffsetReset: {
     type: "'earliest' | 'latest' | 'none' | { byDurationMs: number }",
-    default: 'latest',
-    about: "Where to begin if there is no committed offset, or if it is out of range. With 'none', `poll` throws.",
+    about:
+      "Where to begin without a committed offset, or with a position beyond the end of the log. With 'none', `poll` throws. Default: the beginning in the first case, and an error in the second.",
   },
   enableAutoCommit: {
     type: 'boolean',
@@ -166,7 +167,7 @@ export const consumerOptionTable: OptionTable<ConsumerOptions> = {
   maxPollRecords: { type: 'number', default: 500, min: 1, about: 'The maximum number of records that one `poll` returns.' },
   isolationLevel: {
     type: "'read_uncommitted' | 'read_committed'",
-    default: 'read_uncommitted',
+    default: 'read_committed',
     about: "'read_committed' leaves out records of aborted and open transactions.",
   },
   partitionAssignors: {
@@ -175,7 +176,7 @@ export const consumerOptionTable: OptionTable<ConsumerOptions> = {
     about:
       "In order of preference. Default: `['range', 'cooperative-sticky']`. Rebalances are cooperative if all of them are. Only with `groupProtocol: 'classic'`.",
   },
-  allowAutoCreateTopics: { type: 'boolean', default: true, about: 'Lets the broker create a subscribed topic that does not exist.' },
+  allowAutoCreateTopics: { type: 'boolean', default: false, about: 'Lets the broker create a subscribed topic that does not exist.' },
   excludeInternalTopics: { type: 'boolean', default: true, about: 'A `RegExp` in `subscribe` matches no internal topic.' },
   clientRack: { type: 'string', default: '', about: 'The rack of this consumer: it then fetches from a replica there (KIP-392).' },
   checkCrcs: { type: 'boolean', default: true, about: 'Verifies the CRC of every batch.' },
@@ -197,7 +198,7 @@ export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
   checkSharedOptions('new Consumer()', options, consumerOptionTable);
   const number = (name: keyof ConsumerOptions): number => numberOption(consumerOptionTable, options, name);
   const boolean = (name: keyof ConsumerOptions): boolean => booleanOption(consumerOptionTable, options, name);
-  const reset = options.autoOffsetReset === undefined ? 'latest' : options.autoOffsetReset;
+  const reset = options.autoOffsetReset === undefined ? 'earliest' : options.autoOffsetReset;
   if (typeof reset === 'string' ? !['earliest', 'latest', 'none'].includes(reset) : !(reset?.byDurationMs >= 0)) {
     throw new TypeError(`autoOffsetReset=${JSON.stringify(reset)}: expected 'earliest', 'latest', 'none' or { byDurationMs }`);
   }
@@ -211,7 +212,7 @@ export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
     if (id !== undefined && (typeof id !== 'string' || id === ''))
       throw new TypeError(`${name}='${String(id)}': expected a string that is not empty`);
   }
-  const isolationLevel = options.isolationLevel ?? 'read_uncommitted';
+  const isolationLevel = options.isolationLevel ?? 'read_committed';
   if (!['read_uncommitted', 'read_committed'].includes(isolationLevel))
     throw new TypeError(`isolationLevel='${String(isolationLevel)}': expected 'read_uncommitted' or 'read_committed'`);
   const partitionAssignors = options.partitionAssignors ?? ['range', 'cooperative-sticky'];
@@ -225,7 +226,7 @@ export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
     groupInstanceId: options.groupInstanceId ?? null,
     groupProtocol,
     groupRemoteAssignor: options.groupRemoteAssignor ?? null,
-    autoOffsetReset: reset,
+    autoOffsetReset: options.autoOffsetReset ?? null,
     enableAutoCommit: (options.enableAutoCommit ?? null) === null ? options.groupId !== undefined : boolean('enableAutoCommit'),
     autoCommitIntervalMs: number('autoCommitIntervalMs'),
     sessionTimeoutMs,
@@ -246,6 +247,11 @@ export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
     rebalanceListener: options.rebalanceListener ?? {},
     streamsGroup: options.streamsGroup ?? null,
   };
+}
+
+/** Whether the start of a new partition depends on the moment of its lookup, so that a record sent just before could be skipped. */
+export function startsAtEnd({ autoOffsetReset }: ConsumerSettings): boolean {
+  return autoOffsetReset !== null && autoOffsetReset !== 'earliest' && autoOffsetReset !== 'none';
 }
 
 /** @throws TypeError for an option that the protocol would ignore, as Kafka's consumer does */

@@ -25,6 +25,7 @@ import { warn } from '@millrace/platform/warnings';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { closeSettings, pollSettings, type ConsumerCloseOptions, type GroupMembershipOperation, type PollOptions } from './call-options.js';
 import { ConsumerCore } from './consumer-core.js';
+import { ConsumerHealth } from './consumer-health.js';
 import { consumerSettings, type ConsumerOptions, type ConsumerSettings } from './consumer-options.js';
 import { ConsumerRecords, type ConsumerRecord, type PollProgress } from './consumer-record.js';
 import { listenerProblems } from './group/assigned-partitions.js';
@@ -34,7 +35,6 @@ import { PartitionState } from './partition-state.js';
 import { LONGEST_SLEEP_MS } from './poller.js';
 import { feeds, recordLoop, type RecordFeed } from './record-feed.js';
 import { warnOfMissingTopic } from './run/dead-letter.js';
-import { RUN_HAS_ENDED } from './run/departure.js';
 import { outsideHandler } from './run/handler-calls.js';
 import { recordStrategy } from './run/record-strategy.js';
 import { runSettings, type RunOptions } from './run/run-options.js';
@@ -51,6 +51,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   readonly #settings: ConsumerSettings;
   readonly #core: ConsumerCore;
   readonly #lookups: Lookups;
+  readonly #health: ConsumerHealth;
   /** Aborted when `close` must stop waiting. */
   readonly #hurry = new AbortController();
   #closing: Promise<void> | null = null;
@@ -63,7 +64,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#client.metadata.allowAutoTopicCreation = this.#settings.allowAutoCreateTopics;
     for (const problem of listenerProblems(this.#settings.rebalanceListener))
       warn(this.#client.platform.logger, 'MLR_UNUSED_LISTENER', problem);
-    this.#core = new ConsumerCore(this.#client, this.#settings, { isClosing: () => this.#closing !== null });
+    this.#core = new ConsumerCore(this.#client, this.#settings, { isClosing: () => this.#closing !== null, announcesPositions: true });
+    this.#health = new ConsumerHealth(this.#core, this.#client, this.#settings);
     this.#lookups = new Lookups(this.#client, this.#settings, (caller) => this.#ensureOpen(caller));
     feeds.set(this, this.#newFeed());
   }
@@ -397,14 +399,9 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     return this.#awaitEnd(this.#closing);
   }
 
-  /** Whether a broker responds, no run has ended or is stuck, and a consumer with a subscription is a member of its group. Resolves also if not. */
+  /** Whether a broker responds, the consumer is in its group and knows where it starts, and no run or partition is stuck. Resolves also if not. */
   health(options: HealthOptions = {}): Promise<Health> {
-    return checkHealth(this.#client, options, () => {
-      if (this.#core.departure.state !== 'reading') return [{ code: 'RUN_ENDED', text: RUN_HAS_ENDED }];
-      const isOutside = this.#core.groupTopics() !== null && this.#core.membership!.generation < 0;
-      if (isOutside) return [{ code: 'NOT_IN_GROUP', text: `the consumer is not a member of group '${this.#settings.groupId}'` }];
-      return this.#core.runs.problems;
-    });
+    return checkHealth(this.#client, options, (late) => this.#health.problems(late));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -19,7 +19,7 @@ import { fetchApi, type FetchResponse } from '@millrace/protocol/messages/fetch'
 import type { Assignment } from './assignment.js';
 import { BrokerFetches } from './broker-fetches.js';
 import { PolledRecords } from './consumer-record.js';
-import type { AutoOffsetReset, ConsumerSettings } from './consumer-options.js';
+import type { ConsumerSettings } from './consumer-options.js';
 import { FetchMetrics } from './consumer-metrics.js';
 import { FetchMemory } from './fetch-memory.js';
 import { fetchRequestOf, LAST_VERSION_BY_NAME } from './fetch-request.js';
@@ -76,7 +76,8 @@ export class Fetcher {
       },
     });
     this.#validator = new PositionValidator(client, {
-      resetOf: (state) => this.#resetOf(state),
+      resetOf: ({ topic, ownReset }) => (retryTopics.has(topic) ? 'earliest' : (ownReset ?? settings.autoOffsetReset)),
+      onMissed: (count) => this.#metrics.missed(count),
       fail: (state, detail) => this.#fail(state, ErrorCode.OFFSET_OUT_OF_RANGE, detail),
       onPartitionError: (state, errorCode) => this.#onPartitionError(state, errorCode),
       onRequestFailure: (error, states) => this.#onRequestFailure(error, states),
@@ -315,7 +316,10 @@ export class Fetcher {
           const { leaderId, leaderEpoch } = partition.currentLeader;
           this.#client.metadata.learnLeader(state.topic, state.partition, leaderId, leaderEpoch, response.nodeEndpoints);
         }
-        if (partition.errorCode !== ErrorCode.NONE) this.#onPartitionError(state, partition.errorCode);
+        // A follower may lag behind the leader. Only the leader knows whether the offset exists.
+        if (partition.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && state.readReplica !== null) state.readReplica = null;
+        else if (partition.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) this.#validator.onOutOfRange(state, target.leaderEpoch);
+        else if (partition.errorCode !== ErrorCode.NONE) this.#onPartitionError(state, partition.errorCode);
         else if (this.#keep(state, partition, node, target)) {
           state.fetchedIn = memory;
           state.turn = ++this.#turns;
@@ -334,14 +338,26 @@ export class Fetcher {
     }
     state.topicId = target.topicId;
     state.validatedEpoch = target.leaderEpoch;
-    state.highWatermark = response.highWatermark;
-    state.lastStableOffset = response.lastStableOffset;
+    const { highWatermark, lastStableOffset } = response;
+    if (lastStableOffset !== state.lastStableOffset || lastStableOffset >= highWatermark) state.unstableSinceMs = null;
+    if (lastStableOffset >= 0 && lastStableOffset < highWatermark) state.unstableSinceMs ??= this.#client.platform.clock.monotonic();
+    state.highWatermark = highWatermark;
+    state.lastStableOffset = lastStableOffset;
     state.logStartOffset = response.logStartOffset;
+    if (state.isStarting) this.#logStart(state);
     if (response.records === null || response.records.length === 0) return false;
     this.#metrics.fetched(state, response.records.length);
     const aborted = this.#settings.readCommitted ? (response.abortedTransactions ?? []) : null;
     state.fetched = new FetchedRecords(state.topic, state.partition, response.records, state.position, this.#settings.checkCrcs, aborted);
     return true;
+  }
+
+  /** The first fetch response has the end of the log, so the count costs no request. */
+  #logStart(state: PartitionState): void {
+    const { groupId } = this.#settings;
+    state.isStarting = false;
+    const message = `${partitionText(state)} has no committed offset: starting at offset ${state.position}, records waiting: ${this.#lagOf(state)}`;
+    this.#client.platform.logger.info(message, groupId === null ? {} : { group: groupId });
   }
 
   /** The leader sent no records but named a replica in this consumer's rack. Ask the leader again after `metadataMaxAgeMs`. */
@@ -357,16 +373,8 @@ export class Fetcher {
   }
 
   #onPartitionError(state: PartitionState, errorCode: number): void {
-    const wasReplica = state.readReplica !== null;
     state.readReplica = null;
     switch (errorCode) {
-      case ErrorCode.OFFSET_OUT_OF_RANGE:
-        // A follower may lag behind the leader. Only the leader knows whether the offset exists.
-        if (wasReplica) return;
-        if (this.#resetOf(state) === 'none')
-          this.#fail(state, errorCode, `offset ${state.position} is out of range and autoOffsetReset is 'none'`);
-        else this.#reset(state, this.#resetOf(state));
-        return;
       case ErrorCode.NOT_LEADER_OR_FOLLOWER:
       case ErrorCode.REPLICA_NOT_AVAILABLE:
       case ErrorCode.KAFKA_STORAGE_ERROR:
@@ -385,22 +393,11 @@ export class Fetcher {
     }
   }
 
-  #resetOf({ topic, ownReset }: PartitionState): AutoOffsetReset {
-    return this.#retryTopics.has(topic) ? 'earliest' : (ownReset ?? this.#settings.autoOffsetReset);
-  }
-
   /** Such a topic never gets a leader, and would look like one without records. */
   #failIfRefused(state: PartitionState): void {
     const errorCode = this.#client.metadata.view.topics.get(state.topic)?.errorCode;
     if (errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED || errorCode === ErrorCode.INVALID_TOPIC_EXCEPTION)
       this.#fail(state, errorCode, errorMessage(errorCode));
-  }
-
-  /** Warns, because records were deleted before they were read, or the position is wrong. */
-  #reset(state: PartitionState, to: AutoOffsetReset): void {
-    const where = typeof to === 'object' ? `the records of the last ${to.byDurationMs} ms` : `the ${to} offset`;
-    this.#client.platform.logger.warn(`${partitionText(state)}: offset ${state.position} is out of range, continuing at ${where}`);
-    state.resetTo(to);
   }
 
   #fail(state: PartitionState, errorCode: number, detail: string): void {

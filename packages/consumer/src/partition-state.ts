@@ -29,12 +29,18 @@ export class PartitionState {
   /** The epoch of the last leader that is known to have the records before the position; -1 if there is none. */
   validatedEpoch = -1;
   isValidating = false;
+  /** Why the leader in this epoch does not have the position. The start of its log has yet to show whether the records were deleted. */
+  outOfRange: { readonly problem: string; readonly leaderEpoch: number } | null = null;
   /** Where this consumer met each of its recent leader epochs. */
   epochStarts: { readonly epoch: number; readonly offset: number }[] = [];
   /** The ID of the topic that the position belongs to; null while it is not known. */
   topicId: string | null = null;
   /** Where to begin if the position is not known; null: at the committed offset. */
   reset: AutoOffsetReset | null = null;
+  /** `autoOffsetReset` chooses the position because there is no committed offset. It holds until the first fetch response, or a seek. */
+  isStarting = false;
+  /** The group has assigned the partition, and the listener's `onAssigned` has not returned yet. */
+  isNew = false;
   /** The partition at the end of this consumer's last run, until the first position is known. */
   former: PartitionState | null = null;
   /** Replaces the option `autoOffsetReset` for this partition. */
@@ -64,6 +70,8 @@ export class PartitionState {
   seeks = 0;
   highWatermark = -1;
   lastStableOffset = -1;
+  /** Since when an open transaction has held `lastStableOffset` below the high watermark; null without one. */
+  unstableSinceMs: number | null = null;
   logStartOffset = -1;
   /** Set while the partition is assigned. It runs after a seek, and after a change of the fields below. */
   onChange: ((state: PartitionState) => void) | null = null;
@@ -139,7 +147,9 @@ export class PartitionState {
     if (leaderEpoch < 0) this.topicId = this.finished = null;
     this.validatedEpoch = -1;
     this.minLeaderEpoch = -1;
+    this.outOfRange = null;
     this.reset = null;
+    this.isStarting = false;
     this.fetched = null;
   }
 

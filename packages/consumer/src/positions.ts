@@ -24,6 +24,13 @@ import { topicIdIn } from './topic-ids.js';
 const LOOKUP_MS = 10_000;
 const METADATA_WAIT_MS = 1_000;
 
+/** The topics and partitions that came into being while the consumer was waiting for their records. */
+export interface AddedPartitions {
+  has(state: PartitionState): boolean;
+  /** These partitions have been given their first positions. */
+  onStarted(states: readonly PartitionState[]): void;
+}
+
 export class Positions {
   /** Called for a position that the next owner of its partition would not find again, such as the end. */
   onStartChosen: () => void = () => {};
@@ -33,7 +40,7 @@ export class Positions {
   readonly #changed: ChangeSignal;
   readonly #membership: () => GroupMembership | null;
   readonly #retryTopics: ReadonlySet<string>;
-  readonly #isAdded: (state: PartitionState) => boolean;
+  readonly #added: AddedPartitions;
   readonly #inLookup = new Set<PartitionState>();
   readonly #former = new WeakSet<PartitionState>();
   #failure: Error | null = null;
@@ -45,7 +52,7 @@ export class Positions {
     changed: ChangeSignal,
     membership: () => GroupMembership | null,
     retryTopics: ReadonlySet<string>,
-    isAdded: (state: PartitionState) => boolean,
+    added: AddedPartitions,
   ) {
     this.#client = client;
     this.#settings = settings;
@@ -53,7 +60,7 @@ export class Positions {
     this.#changed = changed;
     this.#membership = membership;
     this.#retryTopics = retryTopics;
-    this.#isAdded = isAdded;
+    this.#added = added;
   }
 
   /**
@@ -81,6 +88,21 @@ export class Positions {
         if (isNeeded && !isRetriableFailure(error) && !isEpochError(error)) this.#failure = error;
       })
       .finally(() => this.#endLookup(missing));
+  }
+
+  /** Resolves when these partitions have positions. A partition without a leader must not hold up the others, so the wait is limited. */
+  async waitFor(states: readonly PartitionState[], isOver: () => boolean): Promise<void> {
+    const { clock, logger } = this.#client.platform;
+    const deadlineMs = clock.monotonic() + Math.min(LOOKUP_MS, this.#settings.maxPollIntervalMs / 2);
+    // The poll throws the failure of a lookup.
+    while (this.#failure === null && !isOver()) {
+      const missing = states.find((state) => this.#isStillMissing(state));
+      if (missing === undefined) return;
+      const leftMs = deadlineMs - clock.monotonic();
+      if (leftMs <= 0) return logger.warn(`${partitionText(missing)}: onAssigned is called although the position is still unknown`);
+      this.find();
+      await this.#changed.wait(leftMs);
+    }
   }
 
   async #find(missing: PartitionState[]): Promise<void> {
@@ -111,10 +133,9 @@ export class Positions {
       if (offset !== undefined) state.startAtCommitted(offset.offset, offset.leaderEpoch);
       // A record can be written to a retry topic before a member has its partition. It must not be skipped.
       else if (this.#retryTopics.has(state.topic)) state.resetTo('earliest');
-      // All its records were written after the subscription, and its end would skip those that came before the rebalance.
-      else if (autoOffsetReset === 'latest' && this.#isAdded(state)) state.resetTo('earliest');
-      else if (autoOffsetReset !== 'none') state.resetTo(state.ownReset ?? autoOffsetReset);
+      else if (autoOffsetReset !== 'none') state.resetTo(state.ownReset ?? autoOffsetReset ?? 'earliest');
       else without ??= state;
+      state.isStarting = state.reset !== null;
       if (offset === undefined) continue;
       state.finished = FinishedRecords.of(offset);
       state.committedOffset = offset.offset;
@@ -179,8 +200,13 @@ export class Positions {
         const { state, reset, askedEpoch } = resets.get(partitionKey(found.topic, found.partition))!;
         // A seek may have changed the position meanwhile.
         if (this.#isStillMissing(state) && state.reset === reset) {
-          if (found.offset >= 0) state.seek(found.offset, found.leaderEpoch);
+          const { isStarting } = state;
+          // All records of an added partition were written after the subscription, and its end would skip the first ones.
+          if (isStarting && reset === 'latest' && this.#settings.autoOffsetReset === 'latest' && this.#added.has(state))
+            state.resetTo('earliest');
+          else if (found.offset >= 0) state.seek(found.offset, found.leaderEpoch);
           else state.resetTo('latest'); // no record is that recent: begin with the next one
+          state.isStarting = isStarting;
           // The offset comes from the leader itself. Checking it there could only reset it again and again.
           state.validatedEpoch = askedEpoch ?? this.#leaderEpochOf(state) ?? -1;
           if (reset !== 'earliest') this.onStartChosen();
@@ -188,6 +214,7 @@ export class Positions {
         this.#endLookup([state]);
       },
     });
+    this.#added.onStarted(states);
   }
 
   #leaderEpochOf({ topic, partition }: PartitionState): number | undefined {

@@ -7,7 +7,7 @@ import type { GroupMembership } from './group/group-membership.js';
 import type { PartitionState } from './partition-state.js';
 import type { RunSettings } from './run/run-options.js';
 import { ensureTopics, matchingTopics, subscribedTopics, type Subscription, type TopicPattern } from './subscription.js';
-import { isRecreated, topicIdIn } from './topic-ids.js';
+import { isMissing, isRecreated, topicIdIn } from './topic-ids.js';
 import { TopicRefresher } from './topic-refresher.js';
 
 /** A pattern can match ever new topics, so only this many deleted ones are remembered. */
@@ -22,7 +22,7 @@ export class SubscriptionState {
   readonly #assigned: Assignment;
   readonly #changed: ChangeSignal;
   readonly #membership: () => GroupMembership | null;
-  /** Each subscribed topic as this consumer first saw it. */
+  /** Each topic as this consumer first saw it. One that did not exist has no partitions. */
   readonly #firstSeen = new Map<string, { readonly topicId: string | null; readonly partitions: number }>();
   #current: Subscription = { kind: 'none' };
 
@@ -39,7 +39,11 @@ export class SubscriptionState {
     this.#changed = changed;
     this.#membership = membership;
     const chosen = (): Iterable<PartitionState> => (this.kind === 'partitions' ? assigned.values() : []);
-    this.refresher = new TopicRefresher(client, changed, () => this.topics, chosen);
+    this.refresher = new TopicRefresher(client, changed, {
+      topics: () => this.topics,
+      partitions: chosen,
+      onCreated: (topic) => this.#onCreated(topic),
+    });
     client.metadata.onUpdate(() => this.#onMetadata());
     client.metadata.isUnused = (topic, idleMs) => idleMs >= client.settings.metadataMaxAgeMs && !this.#uses(topic);
   }
@@ -81,16 +85,30 @@ export class SubscriptionState {
     return first !== undefined && (partition >= first.partitions || isRecreated(this.#client.metadata.view, topic, first.topicId));
   }
 
+  /** Whether the consumer had to wait for the creation of this topic. */
+  wasMissing(topic: string): boolean {
+    return this.#firstSeen.get(topic)?.partitions === 0;
+  }
+
+  /** From here on, the partitions that this topic has count as old ones. */
+  forgetMissing(topic: string): void {
+    if (!this.wasMissing(topic)) return;
+    this.#firstSeen.delete(topic);
+    this.countPartitions();
+  }
+
   countPartitions(): void {
     const { view } = this.#client.metadata;
-    const names = new Set(this.kind === 'remote pattern' ? view.topics.keys() : this.topics);
+    const chosen = this.kind === 'partitions' ? Array.from(this.#assigned.values(), ({ topic }) => topic) : this.topics;
+    const names = new Set(this.kind === 'remote pattern' ? view.topics.keys() : chosen);
     for (const name of this.#firstSeen.keys()) {
       const mayReturn = this.kind !== 'topics' && !view.topics.has(name) && this.#firstSeen.size <= names.size + MAX_DELETED_TOPICS;
       if (!names.has(name) && !mayReturn) this.#firstSeen.delete(name);
     }
     for (const name of names) {
       const partitions = view.topics.get(name)?.partitions.length ?? 0;
-      if (partitions > 0 && !this.#firstSeen.has(name)) this.#firstSeen.set(name, { topicId: topicIdIn(view, name), partitions });
+      if ((partitions > 0 || isMissing(view, name)) && !this.#firstSeen.has(name))
+        this.#firstSeen.set(name, { topicId: topicIdIn(view, name), partitions });
     }
   }
 
@@ -141,6 +159,12 @@ export class SubscriptionState {
     }
     this.countPartitions();
     this.#changed.raise();
+  }
+
+  /** The leader of a classic group may not read this topic, and would notice it only when its metadata expire. */
+  #onCreated(topic: string): void {
+    if (![...this.#assigned.values()].some((state) => state.topic === topic))
+      this.#membership()?.onSubscriptionChange(`topic '${topic}' was created`);
   }
 
   #uses(topic: string): boolean {

@@ -48,7 +48,7 @@ export function ensureTopics(what: string, topics: unknown): void {
 function hintFor(topics: unknown): string {
   if (isRegExp(topics)) return `; use { pattern: ${String(topics)} }, which must match the whole name`;
   if (typeof topics !== 'object' || topics === null || !('topic' in topics || 'topics' in topics)) return '';
-  return ". Coming from kafkajs, pass all names in one list, and replace fromBeginning by the consumer's option autoOffsetReset: 'earliest'";
+  return ". Coming from kafkajs, pass all names in one list, and leave out fromBeginning: a new group starts at the beginning, unless the consumer has autoOffsetReset: 'latest'";
 }
 
 /** @throws TypeError */

@@ -10,25 +10,25 @@ import { isMissing } from './topic-ids.js';
 /** Apache Kafka reports a topic as unknown while it creates it automatically. */
 const CREATION_MS = 3_000;
 
+export interface TopicReader {
+  topics(): readonly string[];
+  /** The partitions that the caller of the consumer has chosen, instead of topics. */
+  partitions?(): Iterable<TopicPartition>;
+  /** A topic that was missing exists. */
+  onCreated(topic: string): void;
+}
+
 export class TopicRefresher {
   readonly refresh: () => void;
   readonly #client: NetworkClient;
-  readonly #topics: () => readonly string[];
-  readonly #partitions: () => Iterable<TopicPartition>;
+  readonly #reader: TopicReader;
   #fruitlessRefreshes = 0;
   #missingSinceMs = new Map<string, number>();
   #refusal: KafkaError | NetworkError | null = null;
 
-  /** @param partitions those that the caller of the consumer has chosen, instead of topics */
-  constructor(
-    client: NetworkClient,
-    changed: ChangeSignal,
-    topics: () => readonly string[],
-    partitions: () => Iterable<TopicPartition> = () => [],
-  ) {
+  constructor(client: NetworkClient, changed: ChangeSignal, reader: TopicReader) {
     this.#client = client;
-    this.#topics = topics;
-    this.#partitions = partitions;
+    this.#reader = reader;
     const backoff = new Backoff(client.platform.random, client.settings.retryBackoffMs, client.settings.retryBackoffMaxMs);
     const pauseMs = (): number => {
       this.#fruitlessRefreshes = this.#hasMissingTopics() ? this.#fruitlessRefreshes + 1 : 0;
@@ -39,7 +39,7 @@ export class TopicRefresher {
       this.#refusal = isRefusal ? error : null;
     };
     this.refresh = pacedRefresh(client, { onReady: () => changed.raise(), onFailure, pauseMs });
-    client.metadata.onUpdate(() => this.#warnOfMissing());
+    client.metadata.onUpdate(() => this.#followMissing());
   }
 
   /**
@@ -55,30 +55,35 @@ export class TopicRefresher {
     // Joins and fetches retry every network error, so they would hide a wrong truststore. A running consumer outlasts a bad certificate.
     if (refusal instanceof NetworkError && metadata.ageMs === Infinity) throw refusal;
     // Until a pattern has matched a topic, no other request would show a wrong password.
-    if (refusal instanceof KafkaError && metadata.view.brokers.size === 0 && this.#topics().length === 0) throw refusal;
-    for (const topic of this.#topics()) throwIfRefused(this.#client, topic);
+    if (refusal instanceof KafkaError && metadata.view.brokers.size === 0 && this.#reader.topics().length === 0) throw refusal;
+    for (const topic of this.#reader.topics()) throwIfRefused(this.#client, topic);
   }
 
   /** A subscribed topic has no partitions yet. Only new metadata shows when it is created. */
   #hasMissingTopics(): boolean {
     const { topics } = this.#client.metadata.view;
-    return this.#topics().some((topic) => (topics.get(topic)?.partitions.length ?? 0) === 0);
+    return this.#reader.topics().some((topic) => (topics.get(topic)?.partitions.length ?? 0) === 0);
   }
 
   /** A misspelt name would otherwise look like a topic without records. */
-  #warnOfMissing(): void {
+  #followMissing(): void {
     const { view, allowAutoTopicCreation } = this.#client.metadata;
     const { topics } = view;
     const nowMs = this.#client.platform.clock.monotonic();
-    const missing = this.#topics().filter((topic) => isMissing(view, topic));
+    const partitions = [...(this.#reader.partitions?.() ?? [])];
+    const wanted = new Set([...this.#reader.topics(), ...partitions.map(({ topic }) => topic)]);
+    const hasPartitions = (topic: string): boolean => (topics.get(topic)?.partitions.length ?? 0) > 0;
+    const created = [...this.#missingSinceMs.keys()].filter((topic) => wanted.has(topic) && hasPartitions(topic));
+    const missing = [...wanted].filter((topic) => isMissing(view, topic) || (this.#missingSinceMs.has(topic) && !hasPartitions(topic)));
     this.#missingSinceMs = new Map(missing.map((topic) => [topic, this.#missingSinceMs.get(topic) ?? nowMs]));
     for (const [topic, sinceMs] of this.#missingSinceMs) {
       if (!allowAutoTopicCreation || nowMs - sinceMs >= CREATION_MS) this.#warnOnce(`topic '${topic}' does not exist`);
     }
-    for (const { topic, partition } of this.#partitions()) {
+    for (const { topic, partition } of partitions) {
       const count = topics.get(topic)?.partitions.length ?? 0;
       if (count > 0 && partition >= count) this.#warnOnce(`topic '${topic}' has no partition ${partition}`);
     }
+    for (const topic of created) this.#reader.onCreated(topic);
   }
 
   #warnOnce(what: string): void {

@@ -134,7 +134,7 @@ test('resets the position when its records were deleted', async () => {
     return [...first, ...(await read(consumer, 50))];
   });
   expect(values).toEqual([...numbers(0, 10), ...numbers(50, 100)]);
-  expect(warnings).toEqual(['t-0: offset 20 is out of range, continuing at the earliest offset']);
+  expect(warnings).toEqual(['t-0: offsets 20 to 49 were deleted before they were read (30 missed)']);
 });
 
 test('poll throws if there is no committed offset and autoOffsetReset is none', async () => {
@@ -147,7 +147,7 @@ test('poll throws if there is no committed offset and autoOffsetReset is none', 
     return [first, await read(consumer, 1).catch((error: Error) => error)];
   });
   expect(missing).toMatchObject({ name: 'OFFSET_OUT_OF_RANGE', message: "t-0 has no committed offset, and autoOffsetReset is 'none'" });
-  expect(outside).toMatchObject({ message: "Fetch of t-0: offset 500 is out of range and autoOffsetReset is 'none'" });
+  expect(outside).toMatchObject({ message: "Fetch of t-0: offset 500 is out of range, and autoOffsetReset is 'none'" });
 });
 
 test('poll throws an authorization error', async () => {

@@ -47,7 +47,6 @@ class EpochWorld {
       bootstrapServers: 'broker:9092',
       platform,
       logger: this.logger,
-      autoOffsetReset: 'earliest',
       ...options,
     });
     this.consumer.assign([at]);
@@ -108,7 +107,10 @@ test("throws after a truncation with autoOffsetReset 'none', until the applicati
 });
 
 test.each([{ leaderEpoch: -1 }, { endOffset: -1 }])('follows autoOffsetReset if the leader responds with %o', async (end) => {
-  const world = new EpochWorld();
+  const plain = new EpochWorld();
+  plain.onQuestion = () => end;
+  await plain.afterElection([2], () => expect(plain.read()).rejects.toThrow(/does not know epoch 1 of offset 4: .* set autoOffsetReset/));
+  const world = new EpochWorld({ autoOffsetReset: 'earliest' });
   world.onQuestion = () => end;
   await world.afterElection([2], async () => expect(await world.read()).toEqual(['0/2']));
   const strict = new EpochWorld({ autoOffsetReset: 'none' });

@@ -41,7 +41,12 @@ test.each<[string, State, Partial<ConsumerOptions>, (consumer: Consumer) => unkn
   ['run: subscribe to topics or assign partitions first', 'new', {}, (consumer) => consumer.run({ eachMessage })],
   ['run: this consumer is running already', 'running', {}, (consumer) => consumer.run({ eachMessage })],
   ['run: transaction needs subscribe', 'assigned', committed, (consumer) => consumer.run({ eachMessage, transaction })],
-  ["needs a consumer with isolationLevel: 'read_committed'", 'subscribed', {}, (consumer) => consumer.run({ eachMessage, transaction })],
+  [
+    "needs a consumer with isolationLevel: 'read_committed'",
+    'subscribed',
+    { isolationLevel: 'read_uncommitted' },
+    (consumer) => consumer.run({ eachMessage, transaction }),
+  ],
   ['enforceRebalance: expected the reason as a string', 'subscribed', {}, (consumer) => consumer.enforceRebalance(5 as never)],
   ['enforceRebalance: subscribe to topics first', 'assigned', {}, (consumer) => consumer.enforceRebalance()],
   ["requires groupProtocol 'classic'", 'subscribed', { groupProtocol: 'consumer' }, (consumer) => consumer.enforceRebalance()],

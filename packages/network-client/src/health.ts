@@ -9,7 +9,15 @@ export interface HealthOptions extends SignalOptions {
 }
 
 /** The kinds of problems. Later releases can add others. */
-export type HealthCode = 'CLIENT_CLOSED' | 'NO_BROKER' | 'NOT_IN_GROUP' | 'RUN_ENDED' | 'RECORD_STUCK' | 'PRODUCER_FAILED';
+export type HealthCode =
+  | 'CLIENT_CLOSED'
+  | 'NO_BROKER'
+  | 'NOT_IN_GROUP'
+  | 'NO_POSITION'
+  | 'RUN_ENDED'
+  | 'RECORD_STUCK'
+  | 'OPEN_TRANSACTION'
+  | 'PRODUCER_FAILED';
 
 export interface HealthProblem {
   readonly code: HealthCode;
@@ -33,7 +41,7 @@ export interface Health {
 export async function checkHealth(
   client: NetworkClient,
   options: HealthOptions,
-  ownProblems: () => HealthProblem[] = () => [],
+  ownProblems: (late: AbortSignal) => HealthProblem[] | Promise<HealthProblem[]> = () => [],
 ): Promise<Health> {
   checkOptionNames<HealthOptions>('health', options, { timeoutMs: {}, signal: {} }, '{ timeoutMs: 1000 }');
   const timeoutMs = checkedNumber('health: timeoutMs', options.timeoutMs ?? 5_000, 1);
@@ -49,9 +57,11 @@ export async function checkHealth(
     }),
     (error: Error) => ({ failure: error.message, clusterId: null, brokers: 0 }),
   );
-  const { failure, clusterId, brokers } = await abortable(options.signal, probe).finally(() => timer.cancel());
-  const unreachable: HealthProblem[] = failure === null ? [] : [{ code: 'NO_BROKER', text: failure }];
-  return healthOf([...unreachable, ...ownProblems()], clusterId, brokers);
+  const checking = probe.then(async ({ failure, clusterId, brokers }) => {
+    const unreachable: HealthProblem[] = failure === null ? [] : [{ code: 'NO_BROKER', text: failure }];
+    return healthOf([...unreachable, ...(await ownProblems(late.signal))], clusterId, brokers);
+  });
+  return abortable(options.signal, checking).finally(() => timer.cancel());
 }
 
 function healthOf(found: readonly HealthProblem[], clusterId: string | null, brokers: number): Health {

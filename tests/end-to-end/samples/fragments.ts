@@ -40,9 +40,7 @@ const withTopics = (topics: readonly string[], values: readonly string[]): strin
   await producer.sendBatch('${topics[0]}', ${JSON.stringify(values.map((value) => ({ key: 'ann', value })))});
   const textOf = (bytes: Uint8Array | null) => Buffer.from(bytes ?? []).toString();`;
 
-/** Without an offset, the group would start at the end of the topic. */
-const BILLING = `${withTopics(['orders-eu'], ['a lamp'])}
-  await admin.alterConsumerGroupOffsets('billing', [{ topic: 'orders-eu', partition: 0, offset: 0 }]);`;
+const BILLING = withTopics(['orders-eu'], ['a lamp']);
 
 const MAILS = `${withTopics(['mails'], ['to Ann', 'to Bob'])}
   await admin.alterConfigs([{ type: 'group', name: 'mailer', changes: [{ name: 'share.auto.offset.reset', value: 'earliest' }] }]);
@@ -52,7 +50,7 @@ const consumers: Fragment[] = [
   {
     has: 'deadLetter',
     before: `${withTopics(['orders'], ['a lamp'])}
-      const consumer = new Consumer({ bootstrapServers, groupId: 'billing', autoOffsetReset: 'earliest' });
+      const consumer = new Consumer({ bootstrapServers, groupId: 'billing' });
       consumer.subscribe('orders');
       const billed: string[] = [];
       async function bill(key: Uint8Array | null, value: Uint8Array | null) {

@@ -25,7 +25,11 @@ export interface OptionStep {
  * The upgrade steps for new defaults of the clients. Today's clients get these options in every area, unless the program sets them itself.
  * For example: `{ entry: 'Producers wait longer.', Producer: { lingerMs: 5 } }`.
  */
-export const optionSteps: OptionStep[] = [];
+export const optionSteps: OptionStep[] = [
+  { entry: 'A new group starts at the beginning.', Consumer: { autoOffsetReset: 'latest' } },
+  { entry: 'Consumers read only committed records.', Consumer: { isolationLevel: 'read_uncommitted' } },
+  { entry: 'Consumers create no topics.', Consumer: { allowAutoCreateTopics: true } },
+];
 
 export const clients: Changes<ClientProgram, ClientResult> = { steps: [], corrections: [] };
 

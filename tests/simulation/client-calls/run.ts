@@ -7,15 +7,22 @@ import { group } from './consumers.js';
 import { jobs } from './jobs.js';
 import { sends, transactions } from './producers.js';
 import { Scene } from './scene.js';
+import { starts } from './starts.js';
 
 const stories = [sends, transactions, group];
 
 /** Returns the number of checked records. @throws Error that names the broken guarantee, the choices and the faults */
 export async function runClientCalls(seed: number): Promise<number> {
   await warmUp();
-  const scene = new Scene(seed, seed % 2 === 0 ? 'kafkajs' : 'millrace');
   // Only our own API has `stopAtEnd`, and that has the odd seeds.
   const story = seed % 8 === 7 ? jobs : stories[seed % stories.length]!;
+  const checked = await tell(seed, story);
+  // The kafkajs package has fewer choices in this story, so half of its seeds suffice.
+  return seed % 4 === 0 ? checked : checked + (await tell(seed, starts));
+}
+
+async function tell(seed: number, story: (scene: Scene) => Promise<number>): Promise<number> {
+  const scene = new Scene(seed, seed % 2 === 0 ? 'kafkajs' : 'millrace');
   try {
     return await scene.simulation.complete(
       scene.start().then(() => story(scene)),

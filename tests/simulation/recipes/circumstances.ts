@@ -1,6 +1,6 @@
 /**
  * The guides' services in circumstances that their samples leave out. The seed chooses default options, slow handlers, a backlog, quiet
- * partitions, transactional input, and when the topic is created or recreated. The broker has no faults, so progress has tight limits.
+ * partitions, transactional input with aborts, records that retention deletes, and when the topic is created or recreated. The broker has no faults, so progress has tight limits.
  */
 import type { RunningBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
@@ -17,6 +17,7 @@ const PARTITIONS = 3;
 const SLACK_MS = 40_000;
 const BACKLOG = 520;
 const SLOW_MS = 170;
+const ABORTED = '{"price":-1}';
 
 const named = (wanted: string): Recipe => recipes.find(({ name }) => name === wanted)!;
 const plain = named('waiting out an outage');
@@ -45,7 +46,7 @@ class Circumstances {
   readonly #processed = new Set<string>();
   readonly #history: string[] = [];
   readonly #exits: string[] = [];
-  /** The values in the present topic. All were written after the group began. */
+  /** The values in the present topic that the group must process. */
   #owed: string[] = [];
   #written = 0;
   #nextCallMs = 0;
@@ -78,15 +79,17 @@ class Circumstances {
 
   async #live(): Promise<void> {
     const { input, deadLetters, results, retryTopics = [] } = this.#recipe;
-    const { isTopicLate, syncDelayMs } = this.#chosen;
+    const { isTopicLate, startsAtEnd, syncDelayMs } = this.#chosen;
     for (const topic of [deadLetters, results?.topic, ...retryTopics]) if (topic !== undefined) await this.#create(topic);
     // One sample writes an invalid record of its own, to show a dead letter.
     if (this.#recipe.code.includes("'not JSON'")) allowLoggedErrors(/^a record could not be processed.*error="not an order"/);
     if (syncDelayMs > 0) this.#broker.faults.inject({ api: 'SyncGroup', delayMs: syncDelayMs });
     if (!isTopicLate) await this.#create(input);
+    if (!isTopicLate && !startsAtEnd) await this.#write(6, PARTITIONS);
     this.#start(0);
     await this.#wait(this.#simulation.random.below(2_000));
     if (isTopicLate) await this.#create(input);
+    if (!startsAtEnd) await this.#write(6, PARTITIONS);
     await this.#untilAssigned();
     const events = {
       restart: () => this.#restart(),
@@ -107,6 +110,10 @@ class Circumstances {
     for (const instance of this.#running.keys()) await this.#terminate(instance);
     const done = await this.#done();
     expect(done.length - new Set(done).size, 'duplicate results').toBe(0);
+    expect(
+      done.filter((value) => value.includes('-')),
+      'results of aborted records',
+    ).toEqual([]);
   }
 
   /** Three workers with ten slots each need four rounds for these jobs. One worker that takes them all needs twelve. */
@@ -121,8 +128,18 @@ class Circumstances {
 
   async #restart(): Promise<void> {
     await this.#terminate(0);
+    if (this.#running.size === 0 && this.#oneOf([true, false])) await this.#expire();
     await this.#write(6, PARTITIONS);
     this.#start(0);
+  }
+
+  /** Retention deletes all records of a partition, among them one that the group has not read. */
+  async #expire(): Promise<void> {
+    const { input: topic } = this.#recipe;
+    await this.#write(1, 1);
+    const records = (await this.#broker.readRecords({ topic })).filter(({ partition }) => partition === 0);
+    await this.#kafka.admin().deleteRecords([{ topic, partition: 0, beforeOffset: records.at(-1)!.offset + 1 }]);
+    this.#owed = this.#owed.filter((value) => !records.some(({ valueText }) => valueText === value));
   }
 
   /** One attempt at a whole poll may be in vain. A transaction for each of 500 records would only make the test slow. */
@@ -153,14 +170,13 @@ class Circumstances {
     const node = this.#simulation.node(`instance-${instance}-${this.#programs.length}`);
     const isTransactional = this.#recipe.results !== undefined;
     let { code } = this.#recipe;
-    if (startsAtEnd) code = code.replace("autoOffsetReset: 'earliest'", '...{}');
     // The time of a transaction counts from its first record, so the handler must be slow between its records.
     if (isTransactional && recordMs > 0)
       code = edited(code, { 'void transaction.send(': `await setTimeout(${recordMs}), void transaction.send(` });
     const program = new Program(node, code, {
       bootstrapServers,
       instance,
-      consumerOptions: { ...protocols[protocol], allowAutoCreateTopics: false },
+      consumerOptions: { ...protocols[protocol], ...(startsAtEnd && { autoOffsetReset: 'latest' }) },
       beforeHandler: () => {
         const delayMs = this.#nextCallMs + (isTransactional ? 0 : recordMs);
         this.#nextCallMs = 0;
@@ -191,6 +207,12 @@ class Circumstances {
     const { hasTransactionalInput } = this.#chosen;
     const records = Array.from({ length: count }, (_, index) => ({ partition: index % partitions, value: `{"price":${this.#written++}}` }));
     const producer = this.#kafka.producer(hasTransactionalInput ? { transactionalId: 'shop' } : {});
+    // The isolation level of a share group is a setting of the broker.
+    if (hasTransactionalInput && this.#recipe.isShared !== true) {
+      const transaction = await producer.beginTransaction();
+      await transaction.send({ topic: input, partition: 0, value: ABORTED });
+      await transaction.abort();
+    }
     await (hasTransactionalInput ? producer.transaction((txn) => txn.sendBatch(input, records)) : producer.sendBatch(input, records));
     await producer.close();
     this.#owed.push(...records.map(({ value }) => value));

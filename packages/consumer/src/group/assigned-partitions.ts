@@ -11,6 +11,8 @@ export class AssignedPartitions {
   readonly #states: Map<string, PartitionState>;
   readonly #owner: MembershipOwner;
   readonly #metrics: RebalanceMetrics;
+  /** The listener has not heard of these yet, so it is not called when they go. */
+  readonly #unannounced = new Set<PartitionState>();
 
   constructor(client: NetworkClient, listener: RebalanceListener, states: Map<string, PartitionState>, owner: MembershipOwner) {
     this.#client = client;
@@ -25,7 +27,7 @@ export class AssignedPartitions {
   }
 
   names(): TopicPartition[] {
-    return this.states().map(({ topic, partition }) => ({ topic, partition }));
+    return this.states().map(nameOf);
   }
 
   /** The partitions that are not among these. */
@@ -41,35 +43,55 @@ export class AssignedPartitions {
       this.#states.set(partitionKey(topic, partition), new PartitionState(topic, partition));
       this.#client.metadata.watch(topic);
     }
-    this.#owner.onAssigned(added.map(({ topic, partition }) => this.#states.get(partitionKey(topic, partition))!));
-    const names = added.map(({ topic, partition }) => ({ topic, partition }));
-    await this.#metrics.measure(this.#metrics.assignedMs, () => this.#listener.onAssigned?.(names));
+    let states = added.map(({ topic, partition }) => this.#states.get(partitionKey(topic, partition))!);
+    this.#owner.onAssigned(states);
+    const waiting = this.#listener.onAssigned === undefined || states.length === 0 ? null : this.#owner.beforeListener(states);
+    if (waiting !== null) {
+      for (const state of states) this.#unannounced.add(state);
+      await waiting;
+      states = states.filter((state) => this.#unannounced.delete(state));
+      if (states.length === 0) return;
+    }
+    for (const state of states) state.isNew = true;
+    try {
+      await this.#metrics.measure(this.#metrics.assignedMs, () => this.#listener.onAssigned?.(states.map(nameOf)));
+    } finally {
+      for (const state of states) state.isNew = false;
+    }
   }
 
   /** Gives these up, even if the listener throws. @throws what the listener throws */
   async revoke(states: readonly PartitionState[]): Promise<void> {
-    if (states.length === 0) return;
-    const names = states.map(({ topic, partition }) => ({ topic, partition }));
+    const names = this.#announced(states);
     try {
-      await this.#metrics.measure(this.#metrics.revokedMs, () => this.#listener.onRevoked?.(names));
+      if (names.length > 0) await this.#metrics.measure(this.#metrics.revokedMs, () => this.#listener.onRevoked?.(names));
     } finally {
-      this.#drop(names);
+      this.#drop(states);
     }
   }
 
   /** All are gone already, and other members may own them. @throws what the listener throws */
   async lose(): Promise<void> {
-    const names = this.names();
-    this.#drop(names);
+    const names = this.#announced(this.states());
+    this.#drop(this.states());
     if (names.length === 0) return;
     await this.#metrics.measure(this.#metrics.lostMs, () =>
       this.#listener.onLost === undefined ? this.#listener.onRevoked?.(names) : this.#listener.onLost(names),
     );
   }
 
+  /** The others of these partitions are never announced. */
+  #announced(going: readonly PartitionState[]): TopicPartition[] {
+    return going.filter((state) => !this.#unannounced.delete(state)).map(nameOf);
+  }
+
   #drop(partitions: readonly TopicPartition[]): void {
     for (const { topic, partition } of partitions) this.#states.delete(partitionKey(topic, partition));
   }
+}
+
+function nameOf({ topic, partition }: TopicPartition): TopicPartition {
+  return { topic, partition };
 }
 
 /** A listener may be any object, so other members are no error. But one with Java's names would silently miss its last chance to commit. */

@@ -67,6 +67,8 @@ export interface MembershipOwner {
   partitionCounts(topics: readonly string[]): Promise<ReadonlyMap<string, number>>;
   /** Called for new partitions, before the rebalance listener. */
   onAssigned(partitions: readonly PartitionState[]): void;
+  /** What the listener's `onAssigned` has to wait for, if anything. Never rejects. */
+  beforeListener(partitions: readonly PartitionState[]): Promise<void> | null;
   /** Called before partitions are given up: ends their processing and commits, if that is automatic. Never throws. */
   beforeRevoke(partitions: readonly PartitionState[]): Promise<void>;
   readonly metrics: RebalanceMetrics;

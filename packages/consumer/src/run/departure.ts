@@ -134,7 +134,7 @@ export class Departure {
   onSeek(state: PartitionState): void {
     this.#stay?.onSeek(state);
     if (this.state !== 'reading' || !state.isAssigned) this.#sought.add(state);
-    else if (!state.hasPosition) this.#hasChosenStart = true;
+    else if (!state.hasPosition || state.isNew) this.#hasChosenStart = true;
   }
 
   /** Hands on what the application has done to the former partitions. With KIP-848, the first assignment of a member can be empty. */

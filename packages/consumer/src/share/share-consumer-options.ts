@@ -27,7 +27,7 @@ export interface ShareConsumerOptions extends ClientOptions {
   fetchMaxWaitMs?: number | undefined;
   /** Default 52428800. */
   fetchMaxBytes?: number | undefined;
-  /** Default true. */
+  /** Default false. */
   allowAutoCreateTopics?: boolean | undefined;
   clientRack?: string | undefined;
   /** Default true. */
@@ -86,7 +86,7 @@ export const shareConsumerOptionTable: OptionTable<ShareConsumerOptions> = {
     default: 52_428_800,
     about: 'The maximum size of a fetch response. One batch is always returned, however large.',
   },
-  allowAutoCreateTopics: { type: 'boolean', default: true, about: 'Lets the broker create a subscribed topic that does not exist.' },
+  allowAutoCreateTopics: { type: 'boolean', default: false, about: 'Lets the broker create a subscribed topic that does not exist.' },
   clientRack: { type: 'string', default: '', about: 'The rack of this consumer.' },
   checkCrcs: { type: 'boolean', default: true, about: 'Verifies the CRC of every batch.' },
 };

@@ -116,7 +116,10 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#spans = new ProcessSpans(this.#client, groupId);
     this.#calls = new HandlerCalls(this.#client.platform.timers);
     this.#slice = new TimeSlice(this.#client.platform);
-    this.#refresher = new TopicRefresher(this.#client, this.#changed, () => this.#topics);
+    this.#refresher = new TopicRefresher(this.#client, this.#changed, {
+      topics: () => this.#topics,
+      onCreated: () => void this.#member.beat(),
+    });
     this.#names = new TopicNames(this.#client, this.#changed);
     this.#member = new HeartbeatMember<PartitionAssignment>(this.#client, {
       groupId,
