@@ -21,7 +21,7 @@ import type { Logger } from '../types/client.js';
 import type { Assigner } from '../types/consumer.js';
 import { BatchLane, isWorthRetry, type LaneParts } from './batch-lane.js';
 import { GroupEvents } from './group-events.js';
-import { CommitPolicy, type NumberedOffset } from './offsets.js';
+import { CommitPolicy, isRebalanceError, type NumberedOffset } from './offsets.js';
 import type { Pauses } from './pauses.js';
 import type { RunSettings } from './settings.js';
 
@@ -67,6 +67,8 @@ export class Member implements RunStrategy {
   readonly #group: GroupEvents;
   #firstJoinMs: number | null = null;
   #hasBegun = false;
+  /** The number of commits of start positions that have not ended. */
+  #startCommits = 0;
 
   constructor(parts: MemberParts) {
     const { client, events, logger, run, link } = parts;
@@ -187,6 +189,7 @@ export class Member implements RunStrategy {
       this.runner.failure = { error: retry.exceeded(outage.error) };
     if (this.isDone) this.#core.poller.wakeup();
     if (!this.#isRunning) return false;
+    this.#commitStarts();
     if (this.commits.takeMoves()) void this.#commitOrWarn();
     if (!this.#hasBegun && !this.#begin()) return false;
     if ((run.eachMessage ?? run.eachBatch) !== null && this.#core.membership!.generation >= 0)
@@ -198,13 +201,13 @@ export class Member implements RunStrategy {
   };
 
   /**
-   * Lets `run` resolve once the first positions are known, so that a consumer that begins at the end gets what is sent after that. Nothing
+   * Lets `run` resolve once the first positions are known and committed, so that a consumer that begins at the end gets what is sent after that. Nothing
    * is fetched before, so a `seek` after `await run()` comes before the first message.
    */
   #begin(): boolean {
     if (this.#firstJoinMs === null) return false;
     const waitedMs = this.#parts.client.platform.clock.monotonic() - this.#firstJoinMs;
-    this.#hasBegun = this.#core.assigned.withoutPosition.size === 0 || waitedMs >= POSITIONS_WAIT_MS;
+    this.#hasBegun = (this.#core.assigned.withoutPosition.size === 0 && this.#startCommits === 0) || waitedMs >= POSITIONS_WAIT_MS;
     if (this.#hasBegun) this.#parts.onBegun();
     return this.#hasBegun;
   }
@@ -218,9 +221,8 @@ export class Member implements RunStrategy {
     if (this.runner.running > 0) await this.#core.changed.wait(BUSY_WAIT_MS);
   };
 
-  async onReleased(states: Iterable<PartitionState> = this.#core.assigned.values()): Promise<void> {
-    // After `stop`, a group without offsets begins at the end again, as in kafkajs.
-    if (!this.#parts.controls.isStopping) this.commits.keepStarts(states);
+  async onReleased(): Promise<void> {
+    this.#commitStarts();
     await this.#commitOrWarn();
     await this.#core.commits.flush();
     if (this.#isRunning) this.#group.onRebalance(this.#core.membership!.memberId);
@@ -273,12 +275,27 @@ export class Member implements RunStrategy {
     this.applyControls();
   }
 
+  /** After a failure, the next automatic commit includes the start positions. */
+  #commitStarts(): void {
+    const committing = this.commits.commitStarts();
+    if (committing === null) return;
+    this.#startCommits++;
+    void committing
+      .catch((error: unknown) => (isRebalanceError(translateError(error)) ? undefined : this.#warnOfCommit(translateError(error))))
+      .finally(() => {
+        this.#startCommits--;
+        this.#core.changed.raise();
+      });
+  }
+
   #commitOrWarn(): Promise<void> {
+    return this.commits.autoCommit().catch((error: Error) => this.#warnOfCommit(error));
+  }
+
+  #warnOfCommit(error: Error): void {
     const { logger, settings } = this.#parts;
-    return this.commits.autoCommit().catch((error: Error) => {
-      logFailure(logger, 'silent', 'offsets could not be committed', error, { groupId: settings.groupId });
-      logger.warn(`offsets could not be committed: ${error.message}`, { groupId: settings.groupId });
-    });
+    logFailure(logger, 'silent', 'offsets could not be committed', error, { groupId: settings.groupId });
+    logger.warn(`offsets could not be committed: ${error.message}`, { groupId: settings.groupId });
   }
 }
 

@@ -20,7 +20,7 @@ interface LastCommit {
   offset: number;
   /** False while the group may have no offset, and would begin at the end again after a crash. */
   isStored: boolean;
-  /** A partition is not committed until a handler, a seek or a rebalance has touched it. */
+  /** A partition is not committed until a handler, a seek or `commitStarts` has touched it. */
   isBegun: boolean;
   /** The position after the last batch, or at the last call of `takeMoves`. */
   seen: number;
@@ -82,9 +82,29 @@ export class CommitPolicy {
     this.#lastOf(state).seen = offset;
   }
 
-  /** For partitions that no handler has had. Without an offset, their next owner would begin at the end and skip what has arrived. */
-  keepStarts(states: Iterable<PartitionState>): void {
-    for (const state of states) if (!this.#lastOf(state).isStored && !state.beganAtCommitted) this.begin(state);
+  /**
+   * Commits where the partitions without an offset begin, as far as that is known. Their next owner would otherwise begin at the end, and
+   * skip what has arrived. It emits no event, because programs take COMMIT_OFFSETS as a sign of processed messages.
+   * @returns null if there is nothing to commit
+   */
+  commitStarts(): Promise<void> | null {
+    const { assigned, commits } = this.#core;
+    if (!this.#rules.isAutomatic || commits.committer.generation < 0) return null;
+    const starts: NumberedOffset[] = [];
+    for (const state of assigned.values()) {
+      const last = this.#lastOf(state);
+      if (last.isBegun || last.isStored || state.beganAtCommitted || !state.hasPosition) continue;
+      this.begin(state);
+      this.noteResolved(state, state.position);
+      starts.push({ topic: state.topic, partition: state.partition, offset: state.position });
+    }
+    if (starts.length === 0) return null;
+    // The program may have committed an offset of its own in the meantime.
+    const isMissing = ({ topic, partition }: NumberedOffset): boolean => {
+      const state = assigned.get(partitionKey(topic, partition));
+      return state !== undefined && !this.#lastOf(state).isStored;
+    };
+    return commits.enqueue({ offsets: () => starts.filter(isMissing), onCommitted: (done) => this.noteCommitted(done) });
   }
 
   /**
