@@ -38,6 +38,11 @@ export interface RecordOrigin {
   readonly timestamp: number;
 }
 
+/** A copy, because a logger would print the whole record, and a spread would lack its getters. */
+export function originOf({ topic, partition, offset, timestamp }: ConsumerRecord): RecordOrigin {
+  return { topic, partition, offset, timestamp };
+}
+
 /** What happened to a record before it was read from its topic. */
 export interface RecordHistory {
   readonly origin: RecordOrigin;
@@ -155,7 +160,7 @@ export function historyOf(record: ConsumerRecord): RecordHistory {
   const hasOnlyAttempts = origin.topic === '' && attempts > 0;
   return isComplete
     ? { origin, timestamp: BigInt(text('timestamp')), attempts, headers: own }
-    : { origin: record, timestamp: record.exactTimestamp, attempts: hasOnlyAttempts ? attempts : 0, headers: own };
+    : { origin: originOf(record), timestamp: record.exactTimestamp, attempts: hasOnlyAttempts ? attempts : 0, headers: own };
 }
 
 /** The texts of the headers that say what happened. */

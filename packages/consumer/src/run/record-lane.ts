@@ -7,7 +7,7 @@ import type { ConsumerSettings } from '../consumer-options.js';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
 import type { ProcessSpans } from '../process-spans.js';
-import { failureFields, historyOf, moveFailedRecord, sendLetter, type DeadLetterRecord } from './dead-letter.js';
+import { failureFields, historyOf, moveFailedRecord, originOf, sendLetter, type DeadLetterRecord } from './dead-letter.js';
 import type { Departure } from './departure.js';
 import { isWriteTimeout, verdictOn, type Interruption } from './failure-policy.js';
 import { Scope } from './handler-calls.js';
@@ -186,8 +186,9 @@ export abstract class RecordLane extends Lane {
     const { eachMessage } = this.run.settings;
     const { topic, partition } = message;
     const history = this.#stage < 0 ? null : historyOf(message);
-    const attempt = (history?.attempts ?? 0) + retries.failuresAt(message.offset) + 1;
-    const processing = { topic, partition, signal, pause: this.pause, message, attempt, origin: history?.origin ?? message };
+    const own = originOf(message);
+    const attempt = (history?.attempts ?? 0) + retries.failuresAt(own.offset) + 1;
+    const processing = { topic, partition, signal, pause: this.pause, message, attempt, origin: history?.origin ?? own };
     if (!spans.isOn) return this.callHandler(call, message, eachMessage!, processing);
     return spans.around([message], () => this.callHandler(call, message, eachMessage!, processing));
   }
