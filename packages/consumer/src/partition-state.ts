@@ -68,6 +68,8 @@ export class PartitionState {
   turn = 0;
   /** How often the application has moved the position during a run. Each time makes the records in progress stale. */
   seeks = 0;
+  /** How often the partition was paused. A batch handler can pause and resume it within one call. */
+  pauses = 0;
   highWatermark = -1;
   lastStableOffset = -1;
   /** Since when an open transaction has held `lastStableOffset` below the high watermark; null without one. */
@@ -99,6 +101,7 @@ export class PartitionState {
   }
 
   set isPaused(value: boolean) {
+    if (value) this.pauses++;
     this.#isPaused = value;
     this.onChange?.(this);
   }

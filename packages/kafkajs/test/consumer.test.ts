@@ -155,6 +155,41 @@ test('pauses and resumes', async () => {
   expect(seen[0]).toBe('1:0 1:1 1:2 0:0 0:1 0:2');
 });
 
+test.each([
+  ['resolves and pauses', { resolves: true, pauses: true }, '2'],
+  ['only resolves', { resolves: true, pauses: false }, '5'],
+  ['only pauses', { resolves: false, pauses: true }, '5'],
+])('commits the resolved part of a batch only if its handler also pauses: %s', async (_, { resolves, pauses }, expected) => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 5);
+  const consumer = await world.consumer('orders');
+  const committed = nextEvent(consumer, 'COMMIT_OFFSETS');
+  await consumer.run({
+    async eachBatch({ resolveOffset, pause }) {
+      if (resolves) resolveOffset('1');
+      if (pauses) pause();
+    },
+  });
+  await committed;
+  expect(await world.committed('orders')).toEqual([expected]);
+});
+
+test.each([
+  [true, ['4', '4']],
+  [false, ['-1', '-1']],
+])('begins a new group at the end, and with autoCommit %s has the offsets %j, without an event', async (autoCommit, expected) => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 2, 4);
+  const consumer = await world.consumer([]);
+  await consumer.subscribe({ topic: 'orders' });
+  const seen = [];
+  consumer.on(consumer.events.COMMIT_OFFSETS, (event) => seen.push(event));
+  await consumer.run({ autoCommit, eachMessage: async ({ message }) => void seen.push(message) });
+  await expect.poll(() => world.committed('orders')).toEqual(expected);
+  await consumer.stop();
+  expect([await world.committed('orders'), seen]).toEqual([expected, []]);
+});
+
 test('commits by hand, with metadata', async () => {
   const [, [{ partitions }]] = await compare(async (world) => {
     await world.topic('orders', 1, 3);

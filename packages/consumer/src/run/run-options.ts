@@ -36,7 +36,7 @@ export interface MessageProcessing extends Processing {
 export interface BatchProcessing extends Processing {
   /** Records of the partition in order, at most `maxPollRecords`. */
   readonly messages: readonly ConsumerRecord[];
-  /** Marks the records up to this offset as processed. If the call fails later, only the others are processed again. */
+  /** Marks the records up to this offset as processed. If the call fails or pauses the partition, only the others are processed again. */
   resolveOffset(offset: number): void;
 }
 

@@ -164,6 +164,8 @@ export class BatchLane extends Lane {
   async #eachBatch(batch: Batch, handler: EachBatchHandler): Promise<void> {
     const { commits, run, slowCalls } = this.#parts;
     const lastMessage = Number(batch.messages.at(-1)!.offset);
+    const { pauses } = this.state;
+    let hasResolved = false;
     slowCalls.begin(this, Number(batch.firstOffset()));
     try {
       await handler({
@@ -172,6 +174,7 @@ export class BatchLane extends Lane {
         pause: this.#pause,
         resolveOffset: (given) => {
           const offset = offsetNumber('resolveOffset: offset', given, -1);
+          hasResolved = true;
           this.#resolve(offset === lastMessage ? this.#end : offset + 1);
         },
         commitOffsetsIfNecessary: async (given) => {
@@ -189,6 +192,8 @@ export class BatchLane extends Lane {
     } finally {
       slowCalls.end(this);
     }
+    // A handler that reports its progress and pauses may have returned in the middle of its batch.
+    this.#interruptsIf(hasResolved && this.state.pauses > pauses);
     if (run.resolvesAll && !this.#wasInterrupted) this.#resolve(this.#end);
   }
 
