@@ -6,13 +6,11 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { Catch, HttpException, UseFilters, UseInterceptors, type NestInterceptor } from '@nestjs/common';
 import { RpcException, type MessageHandler } from '@nestjs/microservices';
-import { catchError, EMPTY, isObservable, lastValueFrom, mergeMap, Observable, of, tap, throwError } from 'rxjs';
+import { catchError, EMPTY, isObservable, lastValueFrom, mergeMap, Observable, of, throwError } from 'rxjs';
 import type { MillraceContext } from './context.js';
 
-export interface Call {
+interface Call {
   failure?: { readonly error: unknown };
-  /** A filter has responded to the failure with a value, which an event has no use for. */
-  hasFilterValue?: boolean;
 }
 
 const calls = new AsyncLocalStorage<Call>();
@@ -54,7 +52,7 @@ export function watchErrors(prototype: object, name: string, method: object): vo
 }
 
 /** Resolves when the handler has finished, or when a filter has handled its error. @throws the error of the handler, a guard, a pipe or an interceptor */
-export async function callHandler(handler: MessageHandler, payload: unknown, context: MillraceContext): Promise<Call> {
+export async function callHandler(handler: MessageHandler, payload: unknown, context: MillraceContext): Promise<void> {
   const call: Call = {};
   try {
     await calls.run(call, async () => {
@@ -62,7 +60,6 @@ export async function callHandler(handler: MessageHandler, payload: unknown, con
       const values = isObservable(result) ? result : of(result);
       await lastValueFrom(values.pipe(mergeMap((value) => filterOutcome(call, value))), { defaultValue: undefined });
     });
-    return call;
   } catch (error) {
     // A filter can decide about retries with an error of its own.
     const isDeclared = error instanceof Error && 'retriable' in error;
@@ -70,16 +67,14 @@ export async function callHandler(handler: MessageHandler, payload: unknown, con
   }
 }
 
-/** After a failure, the values of a call come from a filter. */
+/** After a failure, the values of a call come from a filter. Only a filter without any, such as `EMPTY`, has dealt with the record. */
 function filterOutcome(call: Call, value: unknown): Observable<unknown> {
   const { failure } = call;
   if (failure === undefined) return EMPTY;
   // NestJS 11 emits the observable of an async filter as a value. Without a subscription, its error would be lost and the record committed.
-  if (isObservable(value)) return value.pipe(tap(() => (call.hasFilterValue = true)));
-  // Filters for HTTP return nothing, and those for GraphQL return the error. Neither has dealt with the record.
-  if (value === undefined || value instanceof Error) return throwError(() => value ?? failure.error);
-  call.hasFilterValue = true;
-  return EMPTY;
+  if (isObservable(value)) return value.pipe(mergeMap((inner) => filterOutcome(call, inner)));
+  // Filters for HTTP return nothing, those for GraphQL the error, and those for requests a response that an event has no use for.
+  return throwError(() => (value instanceof Error ? value : failure.error));
 }
 
 /** `ValidationPipe` keeps its findings in the response, and its message is only "Bad Request Exception". */

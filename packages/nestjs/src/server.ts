@@ -4,15 +4,13 @@ import type { Timer } from '@millrace/platform';
 import { KafkaParser, Server, type CustomTransportStrategy, type MessageHandler } from '@nestjs/microservices';
 import { CloseTimer } from './close-timer.js';
 import { MillraceContext } from './context.js';
-import { callHandler, type Call } from './handler-errors.js';
+import { callHandler } from './handler-errors.js';
 import { MILLRACE_TRANSPORT, type HandlerProblem } from './handlers.js';
 import { numberOption, runOptionTable, warn } from './millrace.js';
 import { kafkaOf, nestLogger, platformOf, type MillraceModuleOptions } from './options.js';
 import { readPayload } from './payloads.js';
 
 const START_WARNING_MS = 30_000;
-const FILTER_VALUE =
-  'an exception filter returned a value, so the failed record is committed without a retry or a dead letter. Return throwError(() => error) to keep the failure, or EMPTY if this is intended';
 
 /** `MillraceModule` provides it. Pass it to NestJS as the `strategy` of a microservice. */
 export class MillraceServer extends Server implements CustomTransportStrategy {
@@ -149,15 +147,7 @@ export class MillraceServer extends Server implements CustomTransportStrategy {
     const context = new MillraceContext([message, processing, this.unwrap(), this.#producer]);
     // A retry or a shutdown must not begin while another handler of the record still runs.
     const results = await this.#withHooks(context, () => Promise.allSettled(handlers.map((one) => callHandler(one, payload, context))));
-    const calls: Call[] = [];
-    for (const result of results) {
-      if (result.status === 'rejected') throw result.reason;
-      calls.push(result.value);
-    }
-    const dropped = calls.find(({ hasFilterValue }) => hasFilterValue)?.failure;
-    if (dropped === undefined) return;
-    const fields = { topic, partition: message.partition, offset: processing.origin.offset, error: dropped.error };
-    warn(nestLogger, 'MLR_FILTER_VALUE', FILTER_VALUE, { oncePer: this, fields });
+    for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
 
   /** Tracers set these hooks, which early versions of NestJS 11 lack. A hook need not return the promise of its work. */

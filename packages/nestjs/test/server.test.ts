@@ -18,7 +18,7 @@ import { BaseRpcExceptionFilter, EventPattern, MessagePattern, Payload, RpcExcep
 import { concatWith, EMPTY, map, of, Subject, throwError } from 'rxjs';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { MILLRACE_TRANSPORT, MillraceModule, MillraceServer, Producer } from '../src/index.js';
-import { failureOf, logged, microservice, nestVersion, rootModule } from './application.js';
+import { failureOf, logged, microservice, rootModule } from './application.js';
 
 let broker;
 beforeAll(async () => {
@@ -67,7 +67,7 @@ describe('the error of a handler', () => {
     pipe: [() => 1, (to, name) => Payload(new ParseIntPipe({ exceptionFactory: () => bad('pipe') }))(to, name, 0), 'RangeError', 'pipe', 1],
     interceptor: [() => 1, UseInterceptors({ intercept: fail(bad('interceptor')) }), 'RangeError', 'interceptor', 1],
     'global-interceptor': [() => 'refuse', null, 'RangeError', 'outer', 1],
-    'handling-filter': [fail(bad('handled')), filter(() => of(null))],
+    'handling-filter': [fail(bad('handled')), filter(() => EMPTY)],
     'global-filter': [fail(new Expected())],
     'logging-filter': [fail(bad('logged')), filter(() => {}), 'RangeError', 'logged', 1],
     'async-logging-filter': [fail(bad('logged')), filter(async () => {}), 'RangeError', 'logged', 1],
@@ -175,19 +175,16 @@ test.each([
   ['empty', () => EMPTY, 'committed'],
   ['async-empty', async () => EMPTY, 'committed'],
   ['nothing', () => {}, 'dead'],
-  ['object', () => ({ status: 'error' }), nestVersion === 11 ? 'dead' : 'warned'],
-  ['null', () => null, nestVersion === 11 ? 'dead' : 'warned'],
-  ['async-object', async () => ({ status: 'error' }), 'warned'],
-  ['observable', () => of(null), 'warned'],
-  ['async-observable', async () => of(null), 'warned'],
+  ['object', () => ({ status: 'error' }), 'dead'],
+  ['null', () => null, 'dead'],
+  ['async-object', async () => ({ status: 'error' }), 'dead'],
+  ['observable', () => of({ status: 'error' }), 'dead'],
+  ['observable-null', () => of(null), 'dead'],
+  ['async-observable', async () => of(null), 'dead'],
   ['value-and-error', (error) => of(1).pipe(concatWith(throwError(() => error))), 'dead'],
-])('warns once if the value of a filter commits failed records: %s', async (name, handle, outcome) => {
+])('only a filter that returns EMPTY commits a failed record: %s', async (name, handle, outcome) => {
   const letters = await consume(`filter-${name}`, ['lamp', 'desk'], fail(bad('no price')), { decorator: filter(handle) });
-  expect(letters).toHaveLength(outcome === 'dead' ? 2 : 0);
-  const warning = new RegExp(
-    `^an exception filter returned a value.* topic="filter-${name}" partition=0 offset=0 error=RangeError: no price`,
-  );
-  expect(logged.filter((line) => line.includes('MLR_FILTER_VALUE'))).toEqual(outcome === 'warned' ? [expect.stringMatching(warning)] : []);
+  expect(letters.map(({ message }) => message)).toEqual(outcome === 'dead' ? ['no price', 'no price'] : []);
 });
 
 test('a tracer gets the topic as the pattern, and its end hook runs in the context of its start hook, also after a failure', async () => {
