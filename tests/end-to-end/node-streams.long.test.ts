@@ -72,8 +72,10 @@ test.each([
   expect(committed).toBe(expected);
 });
 
-test('commits nothing that Readable.from has read ahead of a failure', async () => {
-  expect(await committedAfter((consumer) => expect(pipeline(Readable.from(consumer), sink(failAt3))).rejects.toThrow('down'))).toBe(0);
+test('refuses Readable.from, which reads ahead, and commits nothing', async () => {
+  expect(
+    await committedAfter((consumer) => expect(pipeline(Readable.from(consumer), sink(failAt3))).rejects.toThrow('use consumerStream')),
+  ).toBe(0);
 });
 
 test('commits a record when its result is acknowledged, and not after the first result that is refused', async () => {

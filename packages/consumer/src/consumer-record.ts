@@ -195,13 +195,33 @@ class RecordIterator implements Iterator<ConsumerRecord> {
     this.#left--;
     return { done: false, value: record };
   }
+
+  return(): IteratorResult<ConsumerRecord> {
+    return endLoop(this.#progress);
+  }
 }
 
 /** How far the application has got with the records of one `poll`. */
 export interface PollProgress {
-  /** The number of records that a loop has left behind. All of them if the application took a list, whose use cannot be seen. */
+  /** The number of records that the last loop has left behind. */
   finished: number;
   isIterated?: boolean;
+  /** The last loop has ended early, by `break`, `return` or an error. */
+  hasEnded?: boolean;
+  /** The application has taken the list of the records, and has begun no loop since. */
+  isListed?: boolean;
+  /** A loop before the last one has finished all records. */
+  wasFinished?: boolean;
+}
+
+/** Whether the application has received only the records up to the one that its last loop has. */
+export function hasOnlyPart({ finished, isIterated, isListed, wasFinished }: PollProgress, count: number): boolean {
+  return isIterated === true && finished < count && isListed !== true && wasFinished !== true;
+}
+
+function endLoop(progress: PollProgress): IteratorResult<ConsumerRecord> {
+  progress.hasEnded = true;
+  return { done: true, value: undefined };
 }
 
 /** A loop asks for the next record when it has finished the last one. */
@@ -218,6 +238,10 @@ class ProgressIterator implements IterableIterator<ConsumerRecord> {
   next(): IteratorResult<ConsumerRecord> {
     this.#progress.finished = this.#calls++;
     return this.#records.next();
+  }
+
+  return(): IteratorResult<ConsumerRecord> {
+    return endLoop(this.#progress);
   }
 
   [Symbol.iterator](): this {
@@ -239,9 +263,12 @@ export class ConsumerRecords implements Iterable<ConsumerRecord> {
     this.#source = records;
   }
 
-  /** All records in a list. To read them once, iterate instead: that needs less memory. */
+  /**
+   * All records in a list. They count as processed at the next `poll` or `commit`, and not at `close`. To read them once, iterate instead:
+   * that needs less memory, and shows the consumer how far you have got.
+   */
   get records(): readonly ConsumerRecord[] {
-    if (this.#records === null) this.#progress.finished = this.count;
+    this.#progress.isListed = true;
     this.#records ??= [...this.#source];
     return this.#records;
   }
@@ -256,7 +283,9 @@ export class ConsumerRecords implements Iterable<ConsumerRecord> {
   }
 
   [Symbol.iterator](): Iterator<ConsumerRecord> {
+    if (this.#progress.finished >= this.count) this.#progress.wasFinished = true;
     this.#progress.isIterated = true;
+    this.#progress.hasEnded = this.#progress.isListed = false;
     if (this.#records === null && this.#source instanceof PolledRecords) return this.#source.iterator(this.#progress);
     return new ProgressIterator((this.#records ?? this.#source)[Symbol.iterator](), this.#progress);
   }

@@ -31,6 +31,7 @@ import { ConsumerRecords, type ConsumerRecord, type PollProgress } from './consu
 import { listenerProblems } from './group/assigned-partitions.js';
 import { ClassicMembership } from './group/classic-membership.js';
 import { Lookups } from './lookups.js';
+import { doubtError, refuse } from './loop-errors.js';
 import { PartitionState } from './partition-state.js';
 import { LONGEST_SLEEP_MS } from './poller.js';
 import { feeds, recordLoop, type RecordFeed } from './record-feed.js';
@@ -159,11 +160,12 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
 
   /** For `sendOffsets` of a transaction: binds offsets from a handler of `run` to the assignment of its records. Null for other callers. */
   asHandlerMember(offsets: readonly OffsetToCommit[]): ((send: (member: Committer) => Promise<void>) => Promise<void>) | null {
+    this.#core.handed.acceptUpTo(offsets);
     return this.#core.handlerOffsets.asMember(offsets);
   }
 
   /**
-   * The positions after all polled records, for a producer that commits them in a transaction.
+   * The positions after all received records, for a producer that commits them in a transaction.
    * @throws TypeError with `enableAutoCommit`, which would also commit records of aborted transactions, and during `run`
    */
   consumedOffsets(): OffsetToCommit[] {
@@ -191,11 +193,16 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /**
    * Returns the next records as soon as there are any, and none after `timeoutMs` or `wakeup`. Rebalances happen inside.
    * @throws KafkaError if a retry would not help: no authorization, damaged records, no offset to begin at
+   * @throws TypeError if a loop has ended early, until `commit` or `rewind` has settled its last record
    */
   async poll(options: PollOptions = {}): Promise<ConsumerRecords> {
     this.#ensureFree('poll');
     const settings = pollSettings(options, this.#settings.maxPollRecords);
-    if (this.#core.poller.isFree) this.#readOn();
+    try {
+      if (this.#core.poller.isFree) this.#readOn('poll');
+    } catch (error) {
+      await refuse(this.#client.platform.timers, error);
+    }
     let progress: PollProgress | undefined;
     const records = await this.#core.poller.poll(settings, (polled) => {
       progress = this.#core.handed.polled(polled);
@@ -209,7 +216,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
 
   /**
    * Yields records until the consumer is closed. A record counts as processed when the loop asks for the next one. After `break` or an
-   * error, `close` does not commit the last record; `commit` does, and another loop or `poll` goes on after it.
+   * error, `close` does not commit the last record. Call `commit` or `rewind` before you read on.
    */
   [Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord, void, void> {
     return this.records();
@@ -241,8 +248,9 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     if (settings.stopAtEnd) this.#ensureKnownEnd();
     this.#ensureFree('run');
     settings.signal?.throwIfAborted();
+    this.#ensureNoDoubt('run');
     this.#core.subscription.setRetryTopics(settings);
-    this.#readOn();
+    this.#readOn('run');
     const parts = { settings, consumerSettings: this.#settings, consumer: this, platform: this.#client.platform };
     const polls = { timeoutMs: LONGEST_SLEEP_MS, maxRecords: this.#settings.maxPollRecords, signal: settings.signal };
     const endCheck = warnOfMissingTopic(this, settings.deadLetter, parts.platform.logger);
@@ -268,9 +276,10 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /**
-   * Commits these offsets, or the positions after all polled records. @throws KafkaError; after REBALANCE_IN_PROGRESS,
-   * ILLEGAL_GENERATION and UNKNOWN_MEMBER_ID the partitions may belong to another member. In a handler of `run`, it waits for a rebalance,
-   * and without offsets it leaves out the handler's own records, which may only be in a buffer.
+   * Commits these offsets, or all records that you have received: in a loop, up to its current one.
+   * @throws KafkaError; after REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION and UNKNOWN_MEMBER_ID the partitions may belong to another member.
+   * In a handler of `run`, it waits for a rebalance, and without offsets it leaves out the handler's own records, which may only be
+   * in a buffer.
    */
   commit(options?: SignalOptions): Promise<void>;
   commit(offsets?: readonly OffsetToCommit[], options?: SignalOptions): Promise<void>;
@@ -283,6 +292,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const signal = signalOf('commit', hasOnlyOptions ? first : second);
     const { commits, departure, handlerOffsets, runs } = this.#core;
     if (commits.isTransactional && runs.runner !== null) throw new TypeError('commit: the transactions of this run commit the offsets');
+    if (offsets !== undefined) this.#core.handed.acceptUpTo(offsets);
     const call = handlerOffsets.calls.current;
     if (departure.acceptsCommitOf(call)) return abortable(signal, departure.commit(offsets, signal));
     await abortable(signal, handlerOffsets.commit(call, offsets ?? this.#acceptedOffsets(), signal));
@@ -301,7 +311,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
       this.#ensureOpen('position');
       signal?.throwIfAborted();
       const state = this.#state(partition, 'position');
-      if (state.hasPosition) return state.position;
+      if (state.hasPosition) return this.#core.handed.nextOffset(state);
       this.#core.positions.find(state);
       const leftMs = deadlineMs - this.#client.platform.clock.monotonic();
       if (leftMs <= 0)
@@ -443,7 +453,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
       commitsByItself: this.#settings.enableAutoCommit,
       begin: (caller) => {
         this.#ensureFree(caller);
-        this.#readOn();
+        this.#readOn(caller);
         handed.beginLoop();
       },
       closing: () => this.#closing,
@@ -456,29 +466,32 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     };
   }
 
-  #readOn(): void {
+  #readOn(caller: string): void {
+    this.#ensureNoDoubt(caller);
     this.#core.departure.onRead();
     this.#core.commits.transactions = null;
     this.#core.spans.endAll();
-    const doubt = this.#core.handed.readOn();
-    if (doubt === undefined || !this.#settings.enableAutoCommit) return;
-    const advice = 'If the loop failed, call rewind first; if it was done, call commit';
-    warn(
-      this.#client.platform.logger,
-      'MLR_LOOP_RESUMED',
-      `${partitionText(doubt)}: a loop ended early at offset ${doubt.offset}. Reading on commits the records that it was given. ${advice}`,
-      { oncePer: this },
-    );
+    this.#core.handed.readOn(this.#settings.enableAutoCommit);
+  }
+
+  /** Without a group there is nothing to commit. With manual commits, a loop may poll in its body to stay in the group. */
+  #ensureNoDoubt(caller: string): void {
+    const doubt = this.#settings.groupId === null ? undefined : this.#core.handed.inDoubt(this.#settings.enableAutoCommit);
+    if (doubt !== undefined) throw doubtError(caller, doubt);
   }
 
   #warnOfRepeat(): void {
-    const doubt = this.#core.handed.inDoubt();
-    if (doubt === undefined || !this.#settings.enableAutoCommit || this.#settings.groupId === null) return;
-    warn(
-      this.#client.platform.logger,
-      'MLR_LOOP_UNCOMMITTED',
-      `${partitionText(doubt)}: a loop ended at offset ${doubt.offset}, so that record is not committed and will be redelivered. If it was processed, call commit() before break or close`,
-    );
+    if (!this.#settings.enableAutoCommit || this.#settings.groupId === null) return;
+    const { handed } = this.#core;
+    const doubt = handed.current ?? handed.inDoubt(true);
+    const record = doubt ?? handed.firstListed();
+    if (record === undefined) return;
+    const problem =
+      doubt === undefined
+        ? `the array of the last poll is not committed, and will be redelivered from offset ${record.offset}`
+        : `a loop ended at offset ${record.offset}, so that record is not committed and will be redelivered`;
+    const advice = 'If it was processed, call commit() before break or close';
+    warn(this.#client.platform.logger, 'MLR_LOOP_UNCOMMITTED', `${partitionText(record)}: ${problem}. ${advice}`);
   }
 
   async #close(timeoutMs: number, operation: GroupMembershipOperation): Promise<void> {
@@ -502,7 +515,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     await this.#core.leave(operation);
   }
 
-  /** An application that commits has finished the records of its last poll, and the one in its loop. A listener in `close` cannot know that. */
+  /** An application that commits has finished the records that it has received. A listener in `close` cannot know that. */
   #acceptedOffsets(): OffsetToCommit[] {
     if (this.#closing === null) this.#core.handed.accept();
     return this.#core.consumed();

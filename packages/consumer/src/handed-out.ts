@@ -1,17 +1,18 @@
 /**
  * Records that have moved the positions and are not known to be processed. Commits must not go beyond them.
  *
- * | way of reading | a record is processed when                                           |
- * | -------------- | -------------------------------------------------------------------- |
- * | `for await`    | the loop asks for the next one                                       |
- * | `poll`         | a loop over the records asks for the next one, or the next poll begins |
- * | a Node stream  | the end of the pipeline says so                                      |
+ * | way of reading      | a record is processed when           |
+ * | ------------------- | ------------------------------------ |
+ * | `for await`         | the loop asks for the next one       |
+ * | a loop over a poll  | the loop asks for the next one       |
+ * | the array of a poll | the next poll or commit begins       |
+ * | a Node stream       | the end of the pipeline says so      |
  *
  * JavaScript ends an iterator in the same way after `break` and after an error, so the record at which a loop ended is in doubt. Automatic
- * commits leave it out, until the application commits or reads on.
+ * commits leave it out, and the application must commit it or move its partition before it reads on. The records after it are returned again.
  */
-import { partitionKey } from '@millrace/network-client';
-import type { ConsumerRecord, PolledRecords, PollProgress } from './consumer-record.js';
+import { partitionKey, type OffsetToCommit } from '@millrace/network-client';
+import { hasOnlyPart, type ConsumerRecord, type PolledRecords, type PollProgress } from './consumer-record.js';
 import type { PartitionState } from './partition-state.js';
 
 /** Where a record is in its partition. */
@@ -35,9 +36,9 @@ export class HandedOut {
   #ahead: ConsumerRecord[] = [];
   /** The partitions of those records. One that is assigned again has another object. */
   #aheadStates: PartitionState[] = [];
-  #polled: { readonly records: PolledRecords; readonly progress: PollProgress } | null = null;
-  /** Partitions that were moved by a seek since that poll. */
-  readonly #moved = new Set<PartitionState>();
+  #polled: { readonly records: PolledRecords; readonly progress: PollProgress; list: ConsumerRecord[] | null } | null = null;
+  /** By partition key, the offset before which the application has committed the records of that poll. Infinity after a seek. */
+  readonly #settled = new Map<string, number>();
   /** The first record of each partition that is on its way through a pipeline, and the offset of the last. */
   readonly #streamed = new Map<PartitionState, { first: Place; last: number }>();
   /** The first places of the recent polls of a loop, in two windows of at least `READ_AHEAD_RECORDS`. */
@@ -55,7 +56,8 @@ export class HandedOut {
 
   /** Takes the records that `poll` returns. */
   polled(records: PolledRecords): PollProgress {
-    this.#polled = { records, progress: { finished: 0, isIterated: false } };
+    this.#polled = { records, list: null, progress: { finished: 0, isIterated: false, hasEnded: false, isListed: false } };
+    if (this.#settled.size > 0) this.#settled.clear();
     return this.#polled.progress;
   }
 
@@ -100,31 +102,56 @@ export class HandedOut {
   }
 
   /**
-   * The application reads on, and so declares the records in doubt as finished. What an ended stream has left unprocessed is read again.
-   * @returns the record at which a loop ended early, if any
+   * The application reads on. What a loop has not reached, or an ended stream has left unprocessed, is read again.
+   * @param followsOpenLoop whether that includes a loop over the last poll that has not ended. Otherwise its records count as a list
    */
-  readOn(): ConsumerRecord | undefined {
+  readOn(followsOpenLoop: boolean): void {
     this.settleStream?.();
     this.settleStream = null;
-    const isEarly = this.#polled !== null && this.#polled.progress.finished > 0;
-    const doubt = this.isInLoopBody ? undefined : (this.current ?? (isEarly ? this.#unfinishedPolled()[0] : undefined));
-    this.accept();
+    if (this.#isFollowed(followsOpenLoop)) for (const record of this.#unfinishedPolled(1)) moveBack(this.#stateOf(record)!, record);
+    this.current = this.#polled = null;
     if (!this.isStreaming && this.#streamed.size > 0) {
       for (const [state, { first }] of this.#streamed) moveBack(state, first);
       this.#streamed.clear();
     }
-    return doubt;
   }
 
-  /** The record that a loop has got and not left behind. */
-  inDoubt(): ConsumerRecord | undefined {
-    return this.current ?? (this.#polled?.progress.isIterated === true ? this.#unfinishedPolled()[0] : undefined);
+  /** The record that a loop has got and not left behind. The parameter is that of `readOn`. */
+  inDoubt(followsOpenLoop: boolean): ConsumerRecord | undefined {
+    if (this.current !== null) return this.isInLoopBody ? undefined : this.current;
+    const record = this.#isFollowed(followsOpenLoop) ? this.#inPollLoop() : undefined;
+    return record !== undefined && this.#isOpen(record) ? record : undefined;
   }
 
-  /** The application has committed the records in doubt. */
+  /** The first record of the last poll that is not committed, if the application has taken them as a list. */
+  firstListed(): ConsumerRecord | undefined {
+    const progress = this.#polled?.progress;
+    return progress?.isIterated === false && progress.isListed === true ? this.#unfinishedPolled()[0] : undefined;
+  }
+
+  /** The offset of the next record that a poll returns for this partition. */
+  nextOffset(state: PartitionState): number {
+    const unreached = this.#isFollowed(false) ? this.#unfinishedPolled(1).find((record) => isOf(state, record)) : undefined;
+    return Math.min(state.position, unreached?.offset ?? Infinity);
+  }
+
+  /** The application commits all records that it has received. Those that a loop has not reached are not among them. */
   accept(): void {
-    this.current = this.#polled = null;
-    if (this.#moved.size > 0) this.#moved.clear();
+    this.current = null;
+    const isPart = this.#polled !== null && hasOnlyPart(this.#polled.progress, this.#polled.records.length);
+    const record = isPart ? this.#inPollLoop() : undefined;
+    if (record === undefined) this.#polled = null;
+    else this.acceptUpTo([{ topic: record.topic, partition: record.partition, offset: record.offset + 1 }]);
+  }
+
+  /** The application commits these offsets. An automatic commit must not go back behind them. */
+  acceptUpTo(offsets: readonly OffsetToCommit[]): void {
+    for (const { topic, partition, offset } of offsets) {
+      const { current } = this;
+      if (current?.topic === topic && current.partition === partition && current.offset < offset) this.current = null;
+      const key = partitionKey(topic, partition);
+      if (this.#polled !== null && this.#assigned.has(key)) this.#settled.set(key, Math.max(offset, this.#settled.get(key) ?? 0));
+    }
   }
 
   /** The first place of each partition that must not be committed. */
@@ -143,12 +170,13 @@ export class HandedOut {
   forget(state: PartitionState): void {
     this.#ahead = this.#ahead.filter((record) => !isOf(state, record));
     if (this.current !== null && isOf(state, this.current)) this.current = null;
-    if (this.#polled !== null) this.#moved.add(state);
+    if (this.#polled !== null) this.#settled.set(state.key, Infinity);
     for (const places of [this.#streamed, this.#older, this.#newer]) places.delete(state);
   }
 
   /** Call after partitions may have gone: their records belong to another consumer. */
   dropUnassigned(): void {
+    if (this.#assigned.size === 0) this.#polled = null;
     for (const state of [...this.#aheadStates, ...this.#streamed.keys()]) if (!state.isAssigned) this.forget(state);
   }
 
@@ -164,16 +192,40 @@ export class HandedOut {
     [this.#older, this.#newer, this.#newerRecords] = [new Map(), new Map(), 0];
   }
 
-  /** A reader that buffers has failed, such as `Readable.from`. Nobody knows at which of the recent records. */
+  /** A reader that buffers has failed, such as a stream with manual commits. Nobody knows at which of the recent records. */
   takeBackRecent(): void {
     this.putBackAhead();
     for (const [state, place] of [...this.#newer, ...this.#older]) moveBack(state, place);
     this.current = null;
   }
 
-  #unfinishedPolled(): ConsumerRecord[] {
+  /** Whether a loop over the last poll has stopped before its end. */
+  #isFollowed(followsOpenLoop: boolean): boolean {
+    if (this.#polled === null) return false;
+    const { records, progress } = this.#polled;
+    return progress.finished < records.length && (followsOpenLoop ? progress.isIterated : progress.hasEnded) === true;
+  }
+
+  #inPollLoop(): ConsumerRecord | undefined {
+    return this.#polledList()[this.#polled!.progress.finished];
+  }
+
+  /** @param skipped 1 to leave out the record that the loop has */
+  #unfinishedPolled(skipped = 0): ConsumerRecord[] {
     if (this.#polled === null || this.#polled.progress.finished >= this.#polled.records.length) return [];
-    return [...this.#polled.records].slice(this.#polled.progress.finished).filter((record) => !this.#moved.has(this.#stateOf(record)!));
+    return this.#polledList()
+      .slice(this.#polled.progress.finished + skipped)
+      .filter((record) => this.#isOpen(record));
+  }
+
+  /** It is kept, because a loop may commit after each of its records. */
+  #polledList(): ConsumerRecord[] {
+    return (this.#polled!.list ??= this.#polled!.records.toArray());
+  }
+
+  #isOpen({ topic, partition, offset }: ConsumerRecord): boolean {
+    const key = partitionKey(topic, partition);
+    return this.#assigned.has(key) && offset >= (this.#settled.get(key) ?? 0);
   }
 
   #stateOf({ topic, partition }: ConsumerRecord): PartitionState | undefined {

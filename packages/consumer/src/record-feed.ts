@@ -1,19 +1,15 @@
 /** The records of a consumer one by one, for `for await` and for Node streams. */
 import type { Platform } from '@millrace/platform';
-import { warn } from '@millrace/platform/warnings';
 import type { ConsumerRecord } from './consumer-record.js';
 import type { HandedOut } from './handed-out.js';
+import { ensureNoReadAhead, refuse } from './loop-errors.js';
 import type { ProcessSpans } from './process-spans.js';
-import { isCalledByStream } from './stream-caller.js';
-
-const READ_AHEAD =
-  'pipeline or Readable.from reads this consumer. Records are committed when they are read ahead, so a failure can skip them: use consumerStream';
 
 export interface RecordFeed {
   readonly handed: HandedOut;
   readonly spans: ProcessSpans;
   readonly platform: Platform;
-  /** Call before the first record. @throws TypeError if the consumer is closed, or is read in another way */
+  /** Call before the first record. @throws TypeError if the consumer is closed or is read in another way, or if a record is in doubt */
   begin(caller: string): void;
   /** Whether the consumer commits a record when the loop asks for the next one. */
   readonly commitsByItself: boolean;
@@ -72,8 +68,12 @@ async function* generate(
   signal: AbortSignal | undefined,
 ): AsyncGenerator<ConsumerRecord, void, void> {
   const { handed, spans } = feed;
-  if (feed.closing() === null) feed.begin('for await');
-  if (feed.commitsByItself && isCalledByStream()) warn(feed.platform.logger, 'MLR_READ_AHEAD', READ_AHEAD);
+  if (feed.commitsByItself) ensureNoReadAhead('use consumerStream(consumer)');
+  try {
+    if (feed.closing() === null) feed.begin('for await');
+  } catch (error) {
+    await refuse(feed.platform.timers, error);
+  }
   state.isActive = true;
   try {
     while (feed.closing() === null && !state.isOver) {

@@ -264,10 +264,10 @@ test('unsubscribe drops the partitions of a consumer without a group', async () 
 });
 
 test('close retries its automatic commit while the coordinator loads', async () => {
-  const { world, consumer, offsets } = reading({ enableAutoCommit: true });
+  const { world, consumer } = reading({ enableAutoCommit: true });
   const errors = [ErrorCode.COORDINATOR_LOAD_IN_PROGRESS];
   await world.run(async () => {
-    await offsets();
+    expect([...(await consumer.poll({ maxRecords: 1 }))]).toHaveLength(1);
     world.fate = () => errors.shift() ?? 0;
     await consumer.close();
   });

@@ -1,7 +1,7 @@
 /** Only processed records are committed, in every way of reading. */
 import { memoryLogger } from '@millrace/platform/memory';
-import { expect, test } from 'vitest';
-import type { Consumer } from '../src/index.js';
+import { describe, expect, test } from 'vitest';
+import type { Consumer, ConsumerRecord } from '../src/index.js';
 import { GroupWorld } from './group-world.js';
 
 const at = { topic: 't', partition: 0 };
@@ -87,7 +87,46 @@ test.each<[string, number, (consumer: Consumer, world: GroupWorld) => Promise<un
     },
   ],
   ['a loop over polled records that ends', 10, async (consumer) => [...(await poll(consumer))]],
-  ['a poll whose list was taken', 10, async (consumer) => (await poll(consumer)).records],
+  ['a poll whose list was taken', 0, async (consumer) => (await poll(consumer)).records],
+  ['a poll whose list of one partition was taken', 0, async (consumer) => (await poll(consumer)).of('t', 0)],
+  ['a list and another poll', 10, async (consumer) => [(await poll(consumer)).records, (await poll(consumer)).records]],
+  ['a list and commit', 10, async (consumer) => [(await poll(consumer)).records, await consumer.commit()]],
+  ['a list and a commit of a part', 6, async (consumer) => [(await poll(consumer)).records, await consumer.commit([{ ...at, offset: 6 }])]],
+  ['a loop that ends and a list', 10, (consumer) => poll(consumer).then((polled) => [[...polled], polled.records])],
+  ['a list and a loop that ends', 10, (consumer) => poll(consumer).then((polled) => [polled.records, [...polled]])],
+  [
+    'a loop that ends, a look at the first record, and commit',
+    10,
+    async (consumer) => {
+      const polled = await poll(consumer);
+      expect([...polled]).toHaveLength(10);
+      const [first] = polled;
+      expect(first.offset).toBe(0);
+      await consumer.commit();
+    },
+  ],
+  [
+    'a loop over polled records that commits before its break',
+    4,
+    async (consumer) => {
+      const polled = await poll(consumer);
+      expect(polled.records).toHaveLength(10);
+      for (const { offset } of polled) {
+        await consumer.commit();
+        if (offset === 3) break;
+      }
+    },
+  ],
+  [
+    'a loop over polled records that commits and then throws',
+    3,
+    async (consumer) => {
+      for (const record of await poll(consumer)) {
+        failAt3(record);
+        await consumer.commit();
+      }
+    },
+  ],
   ['a poll that nobody looked at', 10, async (consumer) => [await poll(consumer), await poll(consumer)]],
   ['a seek after a poll that nobody looked at', 50, async (consumer) => [await poll(consumer), consumer.seek(at, 50)]],
   [
@@ -115,21 +154,118 @@ test('a listener that commits during close leaves out the record that failed', a
   expect(await committedAfter(read, { enableAutoCommit: false, rebalanceListener })).toBe(3);
 });
 
-test('a second loop goes on after the last record with one warning, or repeats it after rewind', async () => {
+/** Each ends at this offset of the first partition, and returns its last record. */
+const loopsUntil = {
+  async 'for await'(consumer: Consumer, offset: number) {
+    for await (const record of consumer) if (record.offset === offset) return record;
+    throw new Error('closed');
+  },
+  async poll(consumer: Consumer, offset: number) {
+    for (const record of await poll(consumer)) if (record.offset === offset) return record;
+    throw new Error('not polled');
+  },
+};
+
+describe.each([
+  ['for await', 3, true],
+  ['for await', 3, false],
+  ['poll', 0, true],
+  ['poll', 3, true],
+  ['poll', 3, false],
+  ['poll', 9, true],
+] as const)('after a loop over %s has ended at offset %i, with enableAutoCommit: %s,', (way, offset, enableAutoCommit) => {
+  test.each<[string, number, (consumer: Consumer, record: ConsumerRecord) => unknown]>([
+    ['commit', offset + 1, (consumer) => consumer.commit()],
+    ['a commit of its offset', offset + 1, (consumer) => consumer.commit([{ ...at, offset: offset + 1 }])],
+    ['rewind', offset, (consumer, record) => consumer.rewind([record])],
+    ['seek', 1, (consumer) => consumer.seek(at, 1)],
+  ])('reading on is refused until %s, and then goes on at offset %i', async (_, next, settle) => {
+    const world = new GroupWorld(2, 2);
+    const consumer = world.consumer({ enableAutoCommit });
+    consumer.subscribe('t');
+    await world.run(async () => {
+      const record = await loopsUntil[way](consumer, offset);
+      await consumer.commit([{ ...at, offset }]);
+      const refusal = new RegExp(`not finished offset ${offset} of t-0.*commit\\(\\).*rewind\\(`);
+      for (const read of [() => poll(consumer), () => consumer.records().next(), () => consumer.run({ eachMessage() {} })])
+        await expect(read()).rejects.toSatisfy((error: Error) => error instanceof TypeError && refusal.test(error.message));
+      await settle(consumer, record);
+      expect(await consumer.position(at)).toBe(next);
+      const first = new Map<number, number>();
+      while (first.size < 2) for (const one of await poll(consumer)) if (!first.has(one.partition)) first.set(one.partition, one.offset);
+      expect([first.get(0), first.get(1)]).toEqual([next, 0]);
+    });
+  });
+});
+
+test('a loop that catches the refusal lets time pass', async () => {
+  const world = new GroupWorld(2, 1);
+  const consumer = world.consumer();
+  consumer.subscribe('t');
+  await world.run(async () => {
+    await loopsUntil.poll(consumer, 3);
+    const beforeMs = world.simulation.timeMs;
+    await expect(poll(consumer)).rejects.toThrow(TypeError);
+    expect(world.simulation.timeMs - beforeMs).toBeGreaterThan(99);
+  });
+});
+
+test('a consumer without a group goes on after the last record of its loop', async () => {
+  const world = new GroupWorld(2, 1);
+  const consumer = world.consumer({ groupId: undefined });
+  consumer.assign([at]);
+  consumer.seek(at, 0);
+  await world.run(async () => {
+    const [first] = await poll(consumer);
+    const [second] = await poll(consumer);
+    expect([first.offset, second.offset]).toEqual([0, 1]);
+  });
+});
+
+test('a loop may poll in its body only with manual commits', async () => {
+  const read = async (consumer: Consumer): Promise<void> => {
+    const polled = await poll(consumer);
+    consumer.pause([at]);
+    for (const { offset } of polled) expect((await consumer.poll({ timeoutMs: 0 })).count, `at ${offset}`).toBe(0);
+    await consumer.commit();
+  };
+  expect(await committedAfter(read, { enableAutoCommit: false })).toBe(10);
+  expect(await committedAfter((consumer) => expect(read(consumer)).rejects.toThrow('not finished offset 0'))).toBe(0);
+});
+
+test('close warns of an array that is not committed', async () => {
   const world = new GroupWorld(2, 1);
   const logger = memoryLogger(world.simulation.node('client').platform.clock);
   const consumer = world.consumer({ logger });
   consumer.subscribe('t');
-  const next = async () => {
-    for await (const record of consumer) return record;
-    throw new Error('closed');
-  };
-  await world.run(async () => {
-    consumer.rewind([await next()]);
-    expect((await next()).offset).toBe(0);
-    expect(logger.lines).toEqual([]);
-    expect([(await next()).offset, (await next()).offset]).toEqual([1, 2]);
-    expect(logger.lines).toEqual([expect.stringContaining('t-0: a loop ended early at offset 0')]);
+  await world.run(async () => [(await poll(consumer)).records, await consumer.close()]);
+  expect(logger.lines).toContainEqual(expect.stringContaining('t-0: the array of the last poll is not committed'));
+});
+
+test.each<[string, number, { resolves: boolean; pauses: boolean; resumes?: boolean }]>([
+  ['resolves and pauses', 4, { resolves: true, pauses: true }],
+  ['resolves, pauses and resumes', 4, { resolves: true, pauses: true, resumes: true }],
+  ['only resolves', 10, { resolves: true, pauses: false }],
+  ['only pauses', 10, { resolves: false, pauses: true }],
+])('a batch handler that %s has offset %i committed', async (_, offset, { resolves, pauses, resumes }) => {
+  const read = (consumer: Consumer): Promise<void> =>
+    consumer.run({
+      eachBatch({ resolveOffset }) {
+        if (resolves) resolveOffset(3);
+        if (pauses) consumer.pause([at]);
+        if (resumes) consumer.resume([at]);
+        void consumer.stop();
+      },
+    });
+  expect(await committedAfter(read)).toBe(offset);
+});
+
+test('origin is a plain object with four members', async () => {
+  await committedAfter(async (consumer) => {
+    const seen = [];
+    await consumer.run({ eachMessage: (given) => void (seen.push(given), consumer.stop()) });
+    const [{ origin, message }] = seen;
+    expect(origin).toStrictEqual({ topic: 't', partition: 0, offset: 0, timestamp: message.timestamp });
   });
 });
 

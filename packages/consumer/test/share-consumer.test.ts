@@ -1,4 +1,5 @@
-import { PassThrough, Readable, Writable } from 'node:stream';
+import { Duplex, PassThrough, Readable, Writable } from 'node:stream';
+import { EventEmitter } from 'node:events';
 import { pipeline } from 'node:stream/promises';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
@@ -6,9 +7,8 @@ import { RecordBatchBuilder, type Decoded } from '@millrace/protocol';
 import { shareAcknowledgeApi, type ShareAcknowledgeRequest } from '@millrace/protocol/messages/share-acknowledge';
 import { shareFetchApi, type ShareFetchRequest } from '@millrace/protocol/messages/share-fetch';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatRequest } from '@millrace/protocol/messages/share-group-heartbeat';
-import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
-import { describe, expect, test } from 'vitest';
+import { describe, expect, onTestFinished, test } from 'vitest';
 import { Consumer, ShareConsumer, type AcknowledgementResult, type ConsumerRecord, type ShareConsumerOptions } from '../src/index.js';
 import { findCoordinator, TOPIC_ID } from './group-world.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
@@ -519,7 +519,7 @@ test('refuses to acknowledge a value that is not a record', () => {
   expect(() => consumer.acknowledge(undefined as never)).toThrow('acknowledge: expected { topic, partition }, but got undefined');
 });
 
-test('releases the records whose acceptance is not sent when Readable.from fails', async () => {
+test('releases the records whose acceptance is not sent when a reader that buffers fails', async () => {
   const world = new ShareWorld(1, 1, 5);
   const consumer = world.consumer();
   await world.run(async () => {
@@ -541,49 +541,64 @@ const streamReaders = {
   pipeline: (consumer) => pipeline(consumer, stuckWritable()),
   'pipeline with records()': (consumer) => pipeline(consumer.records(), stuckWritable()),
   'pipeline with a generator': (consumer) => pipeline(consumer, passOn, stuckWritable()),
-  'Readable.from': (consumer) => Readable.from(consumer).read(),
+  'Readable.from': (consumer) => Readable.from(consumer).toArray(),
+  'Readable.from with map': (consumer) => Readable.from(consumer).map(String).toArray(),
+  'Duplex.from': (consumer) => Duplex.from(consumer).toArray(),
   'ReadableStream.from': (consumer) => ReadableStream.from(consumer).getReader().read(),
 };
 
+const loopReaders = {
+  'that an event of a stream begins': (consumer) =>
+    new Promise((resolve) => new PassThrough().on('data', () => resolve(passOn(consumer).next())).end('go')),
+  'that is the last stage of a pipeline': (consumer) => pipeline(consumer, (records) => passOn(records).next()),
+  'in a method named next that Node.js calls': (consumer) =>
+    new Promise((resolve) => {
+      const next = function () {
+        resolve(passOn(consumer).next());
+      };
+      new EventEmitter().on('job', next).emit('job');
+    }),
+};
+
 /** No record arrives, because the simulation does not run. */
-async function warningsAtStart(Kind, options, read) {
-  const warnings = [];
-  const logger = { debug() {}, info() {}, error() {}, warn: (message) => warnings.push(message) };
+async function errorAtStart(Kind, options, read) {
   const { platform } = new Simulation(1).node('client');
-  const consumer = new Kind({ bootstrapServers: 'broker:9092', platform, groupId: 'g', logger, ...options });
+  const consumer = new Kind({ bootstrapServers: 'broker:9092', platform, groupId: 'g', ...options });
   consumer.subscribe('t');
-  void read(consumer);
-  await new Promise((resolve) => setImmediate(resolve));
-  return warnings;
+  const reading = Promise.resolve(read(consumer)).catch((error) => error);
+  const outcome = await Promise.race([reading, new Promise((resolve) => setImmediate(resolve))]);
+  return outcome instanceof Error ? outcome : null;
 }
 
 describe.each([
   ['a share consumer', ShareConsumer, { shareAcknowledgementMode: 'explicit' }],
   ['a consumer', Consumer, { enableAutoCommit: false }],
 ])('%s', (_, Kind, byHand) => {
-  test.each(Object.keys(streamReaders))('warns before the first record that %s reads ahead', async (name) => {
-    expect(await warningsAtStart(Kind, {}, streamReaders[name])).toEqual([expect.stringContaining('read ahead')]);
-    expect(await warningsAtStart(Kind, byHand, streamReaders[name])).toEqual([]);
+  test.each(Object.keys(streamReaders))('refuses %s before the first record, unless the program commits', async (name) => {
+    expect(String(await errorAtStart(Kind, {}, streamReaders[name]))).toMatch(/^TypeError: .*read ahead.*; use (run|consumerStream)/);
+    expect(await errorAtStart(Kind, byHand, streamReaders[name])).toBeNull();
   });
 
-  test('does not warn of a loop, also if an event of a stream begins it', async () => {
-    const read = (consumer) => new PassThrough().on('data', () => void passOn(consumer).next()).end('go');
-    expect(await warningsAtStart(Kind, {}, read)).toEqual([]);
+  test('refuses a stream also if errors have no stack', async () => {
+    const limit = Error.stackTraceLimit;
+    onTestFinished(() => void (Error.stackTraceLimit = limit));
+    Error.stackTraceLimit = 0;
+    expect(await errorAtStart(Kind, {}, streamReaders.pipeline)).toBeInstanceOf(TypeError);
+    expect(Error.stackTraceLimit).toBe(0);
   });
 
-  test('does not warn of a loop that is the last stage of a pipeline', async () => {
-    const read = (consumer) => pipeline(consumer, (records) => passOn(records).next());
-    expect(await warningsAtStart(Kind, {}, read)).toEqual([]);
+  test.each(Object.keys(loopReaders))('allows a loop %s', async (name) => {
+    expect(await errorAtStart(Kind, {}, loopReaders[name])).toBeNull();
   });
 });
 
-knownBug('accepts no record that a stream has only read ahead', 'accepted records: expected 5 to be +0', async () => {
+test('accepts no record that a stream has only read ahead', async () => {
   const world = new ShareWorld(1, 1, 5);
   const consumer = world.consumer();
   await world.run(async () => {
-    void streamReaders.pipeline(consumer);
+    await expect(streamReaders.pipeline(consumer)).rejects.toThrow('use run');
     await world.wait(5_000);
     await consumer.close();
   });
-  expect(world.count('accepted'), 'accepted records').toBe(0);
+  expect(world.count('accepted')).toBe(0);
 });

@@ -28,6 +28,32 @@ test.each<[string, Partial<ShareConsumerOptions>, (worker: ShareConsumer) => Pro
     },
     ['accept 0', 'release 1'],
   ],
+  ['close releases an array', {}, async (worker) => (await worker.poll()).records, ['release 0', 'release 1']],
+  [
+    'the next poll accepts an array',
+    {},
+    async (worker) => [(await worker.poll()).records, await worker.poll({ timeoutMs: 0 })],
+    ['accept 0', 'accept 1'],
+  ],
+  [
+    'commit in a loop leaves out the records that it has not reached',
+    {},
+    async (worker) => {
+      for (const _ of await worker.poll()) return await worker.commit();
+    },
+    ['accept 0', 'release 1'],
+  ],
+  [
+    'a loop keeps the release of rewind',
+    {},
+    async (worker) => {
+      for await (const record of worker) {
+        if (record.offset === 1) return await worker.commit();
+        worker.rewind([record]);
+      }
+    },
+    ['release 0', 'accept 1'],
+  ],
   [
     'a loop keeps explicit acknowledgements',
     explicit,
@@ -43,6 +69,25 @@ test.each<[string, Partial<ShareConsumerOptions>, (worker: ShareConsumer) => Pro
   const group = new ScriptedShareGroup(options).offer([1, 1]);
   await group.tell(story);
   expect(group.acknowledged).toEqual(expected);
+});
+
+test.each([
+  ['poll', 'commit', 'accept 1'],
+  ['poll', 'rewind', 'release 1'],
+  ['for await', 'commit', 'accept 1'],
+  ['for await', 'rewind', 'release 1'],
+])('after a loop over %s has ended early, reading on is refused until %s, and returns the other records', async (way, remedy, outcome) => {
+  const group = new ScriptedShareGroup().offer([1, 1, 1, 1, 1]);
+  await group.tell(async (worker) => {
+    let last;
+    for await (last of way === 'poll' ? await worker.poll() : worker) if (last.offset === 1) break;
+    for (const read of [() => worker.poll(), () => worker.records().next(), () => worker.run({ eachMessage() {} })])
+      await expect(read()).rejects.toThrow(/not finished offset 1 of t-0.*commit\(\).*rewind\(/);
+    await (remedy === 'commit' ? worker.commit() : worker.rewind([last]));
+    expect(Array.from(await worker.poll({ maxRecords: 2 }), ({ offset }) => offset)).toEqual([2, 3]);
+  });
+  // The end of the session releases a record that no read has returned.
+  expect(group.acknowledged).toEqual(['accept 0', outcome, 'accept 2', 'accept 3', ...(way === 'poll' ? ['release 4'] : [])]);
 });
 
 test.each<[Partial<ShareConsumerOptions>, number[], number]>([

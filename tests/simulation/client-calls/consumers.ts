@@ -50,6 +50,7 @@ async function join(scene: Scene, plan: Plan, pattern?: RegExp): Promise<() => P
             for (const { value, offset } of messages) {
               await handle(Number(String(value)), { pause, signal, claim });
               if (isUnsteady) resolveOffset(offset);
+              if (isUnsteady && scene.below(20) === 0) return void scene.simulation.after(scene.below(200), pause());
             }
           },
         }
@@ -153,7 +154,12 @@ export async function group(scene: Scene): Promise<number> {
     }
   };
 
-  if (!plan.fromBeginning)
+  if (!plan.fromBeginning && scene.isCalm && way !== 'own commits') {
+    // The first deployment gets no record, so its successor depends on the commit of its start positions.
+    const closeFirst = await join(scene, plan);
+    await scene.wait(3_000);
+    await scene.close(closeFirst);
+  } else if (!plan.fromBeginning)
     await scene.admin.alterConsumerGroupOffsets(
       'g',
       scenePartitions.map((one) => ({ ...one, offset: 0 })),

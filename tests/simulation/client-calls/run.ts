@@ -5,6 +5,7 @@
 import { warmUp } from '../warm-up.js';
 import { group } from './consumers.js';
 import { jobs } from './jobs.js';
+import { loops } from './loops.js';
 import { sends, transactions } from './producers.js';
 import { Scene } from './scene.js';
 import { starts } from './starts.js';
@@ -14,8 +15,8 @@ const stories = [sends, transactions, group];
 /** Returns the number of checked records. @throws Error that names the broken guarantee, the choices and the faults */
 export async function runClientCalls(seed: number): Promise<number> {
   await warmUp();
-  // Only our own API has `stopAtEnd`, and that has the odd seeds.
-  const story = seed % 8 === 7 ? jobs : stories[seed % stories.length]!;
+  // Only our own API has `stopAtEnd` and loops, and that has the odd seeds.
+  const story = seed % 8 === 7 ? jobs : seed % 8 === 1 ? loops : stories[seed % stories.length]!;
   const checked = await tell(seed, story);
   // The kafkajs package has fewer choices in this story, so half of its seeds suffice.
   return seed % 4 === 0 ? checked : checked + (await tell(seed, starts));

@@ -16,7 +16,7 @@ const UNREAD = -1;
 const DELIVERED = -2;
 /** The lock is being extended. */
 const RENEWING = -3;
-/** The lock was extended: `poll` returns the record again. */
+/** The lock was extended, or a loop has not reached the record: `poll` returns the record again. */
 const RENEWED = -4;
 /** The acknowledgement is sent. */
 const DONE = -5;
@@ -121,7 +121,7 @@ export class AcquiredRecords implements Deliveries {
 
   /** Returns false if the consumer does not hold the record. A later acknowledgement replaces an earlier one that is not sent yet. */
   acknowledge(offset: number, type: AcknowledgeType): boolean {
-    const range = this.#ranges.find(({ firstOffset, lastOffset }) => offset >= firstOffset && offset <= lastOffset);
+    const range = this.#rangeOf(offset);
     const state = range?.states[offset - range.firstOffset] ?? DONE;
     if (state === UNREAD || state === DONE || state === GAP) return false;
     if (state === DELIVERED) this.unacknowledged--;
@@ -129,6 +129,19 @@ export class AcquiredRecords implements Deliveries {
     this.hasNews = true;
     this.hasRenewals ||= type === 'renew';
     return true;
+  }
+
+  /** Whether `poll` has returned the record, and it is not acknowledged. */
+  isOpen(offset: number): boolean {
+    const range = this.#rangeOf(offset);
+    return range?.states[offset - range.firstOffset] === DELIVERED;
+  }
+
+  /** Keeps an open record for `takeRenewed`. */
+  putBack(offset: number): void {
+    const range = this.#rangeOf(offset)!;
+    range.states[offset - range.firstOffset] = RENEWED;
+    this.unacknowledged--;
   }
 
   /** Accepts all records that `poll` has returned and that are not acknowledged. */
@@ -205,10 +218,14 @@ export class AcquiredRecords implements Deliveries {
 
   /** True if the record was renewed: it is delivered again. */
   takeRenewed(offset: number): boolean {
-    const range = this.#ranges.find(({ firstOffset, lastOffset }) => offset >= firstOffset && offset <= lastOffset);
+    const range = this.#rangeOf(offset);
     if (range?.states[offset - range.firstOffset] !== RENEWED) return false;
     range.states[offset - range.firstOffset] = DELIVERED;
     this.unacknowledged++;
     return true;
+  }
+
+  #rangeOf(offset: number): Range | undefined {
+    return this.#ranges.find(({ firstOffset, lastOffset }) => offset >= firstOffset && offset <= lastOffset);
   }
 }

@@ -17,24 +17,24 @@ import {
 } from '@millrace/network-client';
 import { abortable, ChangeSignal, checkHealth, checkSignal, onAbort, signalOf, TimeSlice, waitForFarewell } from '@millrace/network-client';
 import type { Timer } from '@millrace/platform';
-import { warn } from '@millrace/platform/warnings';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import { closeTimeoutMs, pollSettings, type CloseOptions, type PollOptions } from '../call-options.js';
 import { PollMetrics, ShareMetrics } from '../consumer-metrics.js';
-import { ConsumerRecords, type ConsumerRecord, type PollProgress } from '../consumer-record.js';
+import { ConsumerRecords, type ConsumerRecord } from '../consumer-record.js';
 import { HeartbeatMember, type PartitionAssignment, type TopicIdPartitions } from '../group/heartbeat-member.js';
 import { TopicNames } from '../group/topic-names.js';
+import { ensureNoReadAhead, refuse } from '../loop-errors.js';
 import { ProcessSpans } from '../process-spans.js';
 import { warnOfMissingTopic } from '../run/dead-letter.js';
 import { IDLE_AFTER_RUN_MS, LEAVE_DELAY_MS, RUN_HAS_ENDED } from '../run/departure.js';
 import { HandlerCalls } from '../run/handler-calls.js';
-import { isCalledByStream } from '../stream-caller.js';
 import { ensureTopics } from '../subscription.js';
 import { TopicRefresher } from '../topic-refresher.js';
 import { acknowledgeTypes, type AcknowledgeType } from './acquired-records.js';
 import { blocksPartition } from './blocked-partition.js';
 import { DEFAULT_LIMIT, deliveryLimit } from './delivery-limit.js';
+import { LastPoll } from './last-poll.js';
 import { shareConsumerSettings, type ShareConsumerOptions, type ShareConsumerSettings } from './share-consumer-options.js';
 import { ShareFetcher, type Delivery } from './share-fetcher.js';
 import { shareRunSettings, type ShareRunOptions } from './share-run-options.js';
@@ -51,8 +51,6 @@ const LONGEST_WAIT_FOR_SLOT_MS = 5_000;
 const RENEW_AFTER_SHARE = 1 / 30;
 /** After this part, they also wait for the response. Work that blocks the event loop for so long would otherwise hold the renewal back. */
 const AWAIT_RENEWAL_AFTER_SHARE = 1 / 10;
-const READ_AHEAD =
-  'pipeline or Readable.from reads this share consumer. Records are accepted when they are read ahead, so a failure can lose them: use run';
 
 export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   readonly #client: NetworkClient;
@@ -66,14 +64,13 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   readonly #member: HeartbeatMember<PartitionAssignment>;
   readonly #spans: ProcessSpans;
   readonly #fetcher: ShareFetcher;
+  readonly #last: LastPoll;
+  /** `for await` must not replace the release of these records when its body goes on. */
+  readonly #rewound = new WeakSet<ConsumerRecord>();
   #topics: readonly string[] = [];
   /** The topics that the coordinator has. */
   #sentTopics: readonly string[] | null = null;
   #followed: readonly TopicIdPartitions[] | null = null;
-  /** The records of the last poll, in case that their locks are renewed. */
-  #polled: readonly ConsumerRecord[] = [];
-  /** How many of them the application has finished. */
-  #progress: PollProgress = { finished: 0 };
   readonly #slice: TimeSlice;
   /** Aborted when `close` must stop waiting. */
   readonly #hurry = new AbortController();
@@ -132,6 +129,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       refreshMetadata: () => this.#refresher.refresh(),
       onFetched: (records, bytes) => this.#shared.fetched(records, bytes),
     });
+    this.#last = new LastPoll(this.#fetcher);
   }
 
   /** Calls `listener` at each event of this name; returns a function that removes it. */
@@ -167,7 +165,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     // The handlers of `run` can still fail, so it acknowledges their records itself.
     if (this.#runner === null) {
       this.#releaseUnfinished();
-      this.#endPolled();
+      this.#endPolled('unsubscribe');
     }
     // A later delivery may be the last one, which a run with dead letters must not release. That run processes the record instead.
     this.#fetcher.releaseUnread(this.#runner?.settings.deadLetter === undefined ? Infinity : 1);
@@ -179,22 +177,27 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   /**
    * Returns the next records as soon as there are any, and none after `timeoutMs` or `wakeup`. Accepts the records of the last poll, unless
    * the acknowledgement mode is explicit: then they must be acknowledged before. Renews the locks of fetched records that it has not returned yet.
-   * @throws TypeError if one is not; KafkaError if a retry would not help
+   * @throws TypeError if one is not, and if a loop has ended early, until `commit` or `rewind` has settled its last record
+   * @throws KafkaError if a retry would not help
    */
   async poll(options: PollOptions = {}): Promise<ConsumerRecords> {
     this.#ensureReady('poll');
     const { timeoutMs, maxRecords, signal } = pollSettings(options, this.#settings.maxPollRecords);
-    this.#endPolled();
+    try {
+      this.#endPolled('poll');
+    } catch (error) {
+      await refuse(this.#client.platform.timers, error);
+    }
     return this.#exclusively(async () => {
       const renewed = await this.#takeRenewed(signal);
-      const collect = (): ConsumerRecord[] => this.#fetcher.collect(maxRecords);
+      const collect = (): ConsumerRecord[] => this.#last.take(maxRecords);
       if (renewed.length > 0) {
-        this.#handOut(renewed);
+        this.#last.handOut(renewed);
         this.#renewUnread();
       }
       const records = renewed.length > 0 ? renewed : await this.#next(timeoutMs, signal, collect);
       this.#spans.polled(records);
-      return new ConsumerRecords(records, this.#progress);
+      return new ConsumerRecords(records, this.#last.progress);
     });
   }
 
@@ -215,7 +218,20 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#hasRenewals ||= type === 'renew';
   }
 
-  /** Sends the acknowledgements now. Without explicit ones, accepts all polled records. Returns the outcome by partition. */
+  /** Releases these records of the last poll or loop, so that the group delivers them again. Those that this consumer does not hold are left out. */
+  rewind(records: Iterable<ConsumerRecord>): void {
+    if (this.#runner !== null) throw new TypeError('rewind: run acknowledges the records itself');
+    for (const record of records) {
+      checkPartition('rewind', record);
+      this.#fetcher.acknowledge(record.topic, record.partition, record.offset, 'release');
+      this.#rewound.add(record);
+    }
+  }
+
+  /**
+   * Sends the acknowledgements now. Without explicit ones, accepts all records that you have received: in a loop, up to its current one.
+   * Returns the outcome by partition.
+   */
   commit(options?: SignalOptions): Promise<AcknowledgementResult[]> {
     this.#ensureOpen('commit');
     return this.#commit(options);
@@ -228,7 +244,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
 
   /**
    * Yields records until the consumer is closed. A record is accepted when the loop asks for the next one, unless the acknowledgement mode is
-   * explicit. After `break` or an error, `close` releases the last record; `commit`, `poll` and another loop accept it.
+   * explicit. After `break` or an error, `close` releases the last record. Call `commit` or `rewind` before you read on.
    */
   [Symbol.asyncIterator](): AsyncGenerator<ConsumerRecord, void, void> {
     return this.records();
@@ -238,7 +254,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   records(options?: SignalOptions): AsyncGenerator<ConsumerRecord, void, void> {
     const loop = this.#records(options);
     const fail = loop.throw.bind(loop);
-    // `for await` never calls this, but a stream that has read ahead does when it fails. Nobody knows at which of the recent records.
+    // `for await` never calls this, but another library's stream does when it fails. Nobody knows at which of the recent records.
     loop.throw = (error) => {
       if (!this.#settings.isExplicit) this.#fetcher.releaseUnsent();
       return fail(error);
@@ -248,21 +264,29 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
 
   async *#records(options: SignalOptions | undefined): AsyncGenerator<ConsumerRecord, void, void> {
     const signal = signalOf('records', options);
-    const { isExplicit, groupId } = this.#settings;
-    if (!isExplicit && isCalledByStream()) warn(this.#client.platform.logger, 'MLR_READ_AHEAD', READ_AHEAD, { fields: { groupId } });
+    const { isExplicit } = this.#settings;
+    if (!isExplicit) ensureNoReadAhead('use run');
     while (this.#closing === null) {
       this.#ensureReady('for await');
-      this.#endPolled();
-      const [record] = await this.#exclusively(() => this.#next(LONGEST_SLEEP_MS, signal, () => this.#fetcher.collect(1)));
+      try {
+        this.#endPolled('for await');
+      } catch (error) {
+        await refuse(this.#client.platform.timers, error);
+      }
+      const [record] = await this.#exclusively(() => this.#next(LONGEST_SLEEP_MS, signal, () => this.#last.take(1)));
       if (record === undefined) continue;
+      const { progress } = this.#last;
       this.#spans.yielded(record);
       try {
         yield record;
       } finally {
         this.#spans.endAll();
+        // From here on the record is in doubt, unless the loop goes on.
+        progress.isIterated = true;
       }
-      if (!isExplicit && this.#closing === null) this.#fetcher.acknowledge(record.topic, record.partition, record.offset, 'accept');
-      this.#progress.finished = 1;
+      progress.finished = 1;
+      if (!isExplicit && this.#closing === null && !this.#rewound.has(record))
+        this.#fetcher.acknowledge(record.topic, record.partition, record.offset, 'accept');
       this.#sendSometimes();
     }
     await this.#closing;
@@ -274,7 +298,8 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
    */
   async run(options: ShareRunOptions): Promise<void> {
     this.#ensureReady('run');
-    this.#endPolled();
+    this.#endPolled('run');
+    this.#releaseUnfinished();
     const signal = checkSignal('run', options?.signal);
     signal?.throwIfAborted();
     const runner = new ShareRunner(shareRunSettings(options), {
@@ -367,31 +392,18 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   async #commit(options: SignalOptions | undefined): Promise<AcknowledgementResult[]> {
     const signal = signalOf('commit', options);
     // `run` acknowledges each record when its call has ended.
-    if (!this.#settings.isExplicit && this.#runner === null) this.#fetcher.acceptAll();
-    this.#progress = { finished: Infinity };
+    if (!this.#settings.isExplicit && this.#runner === null) this.#last.accept();
     return abortable(signal, this.#fetcher.send());
   }
 
-  #handOut(records: readonly ConsumerRecord[]): void {
-    this.#polled = records;
-    this.#progress = { finished: 0 };
-  }
-
-  /** A loop that ended early may have failed, so its record and those after it go back to the group. */
   #releaseUnfinished(): void {
-    if (this.#settings.isExplicit) return;
-    for (const { topic, partition, offset } of this.#polled.slice(this.#progress.finished))
-      this.#fetcher.acknowledge(topic, partition, offset, 'release');
-    this.#polled = [];
+    if (!this.#settings.isExplicit) this.#last.releaseUnfinished();
   }
 
   /** Before the next records: those of the last poll must be acknowledged. */
-  #endPolled(): void {
+  #endPolled(caller: string): void {
     this.#spans.endAll();
-    if (!this.#settings.isExplicit) {
-      this.#polled = [];
-      return this.#fetcher.acceptAll();
-    }
+    if (!this.#settings.isExplicit) return this.#last.readOn(caller);
     const { unacknowledged } = this.#fetcher;
     if (unacknowledged > 0)
       throw new TypeError(`${unacknowledged} records of the last poll are not acknowledged; call acknowledge for each of them first`);
@@ -415,7 +427,8 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     const { clock } = this.#client.platform;
     const deadlineMs = clock.monotonic() + timeoutMs;
     if (this.#slice.isOver) await this.#slice.next();
-    if (this.#renewUnread()) {
+    if (this.#last.hasUnreached) this.#renewSometimes();
+    else if (this.#renewUnread()) {
       const mayGoOn = (): boolean => !this.#fetcher.isRenewing || this.#isWoken || this.#closing !== null;
       await abortable(signal, this.#changed.until(mayGoOn, Math.min(timeoutMs, LONGEST_SLEEP_MS)));
     }
@@ -425,7 +438,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       this.#step();
       const taken = take();
       if (taken.length > 0) {
-        this.#handOut(taken);
+        this.#last.handOut(taken);
         // Otherwise the acknowledgements go along with the next fetch.
         this.#sendSometimes();
         return taken;
@@ -461,7 +474,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#step();
     await abortable(signal, this.#fetcher.send());
     this.#hasRenewals = false;
-    return this.#fetcher.takeRenewed(this.#polled);
+    return this.#fetcher.takeRenewed(this.#last.records);
   }
 
   /**

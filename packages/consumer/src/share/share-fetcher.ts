@@ -202,6 +202,16 @@ export class ShareFetcher {
     return found !== undefined;
   }
 
+  /** Those of the records that were returned and are not acknowledged. */
+  open(records: readonly ConsumerRecord[]): Delivery[] {
+    const held = this.#held();
+    return records.flatMap((record) => {
+      const { topic, partition, offset } = record;
+      const acquired = held.find((one) => one.topic === topic && one.partition === partition && one.isOpen(offset));
+      return acquired === undefined ? [] : [{ record, acquired }];
+    });
+  }
+
   /** Accepts all records that were returned and not acknowledged. */
   acceptAll(): void {
     for (const acquired of this.#held()) acquired.acceptAll();

@@ -67,7 +67,8 @@ export function connectConsumer(properties: Readonly<Record<string, string>>, pl
     subscribe: (topics) => consumer.subscribe(topics instanceof RegExp ? { pattern: topics } : topics),
     assign: (topic, partition, from) => assign(consumer, topic, partition, from),
     poll: async (timeoutMs) => {
-      const records = bounded === null ? (await consumer.poll({ timeoutMs })).records : await bounded.poll(timeoutMs);
+      // Iterating lets `close` commit the records. Those that are not printed are put back.
+      const records = bounded === null ? [...(await consumer.poll({ timeoutMs }))] : await bounded.poll(timeoutMs);
       isAtEnd = records === null;
       return records?.filter(({ timestamp }) => timestamp >= fromMs).map(consumedRecord) ?? [];
     },
@@ -87,7 +88,7 @@ export function connectShareConsumer(properties: Readonly<Record<string, string>
   const consumer = new ShareConsumer({ ...shareConsumerOptions(clientSettings(consumerTable, properties)), platform });
   return {
     subscribe: (topic) => consumer.subscribe(topic),
-    poll: async (timeoutMs) => (await consumer.poll({ timeoutMs })).records.map(consumedRecord),
+    poll: async (timeoutMs) => Array.from(await consumer.poll({ timeoutMs }), consumedRecord),
     acknowledge: (record, type) => consumer.acknowledge(record, type),
     wakeup: () => consumer.wakeup(),
     close: (timeoutMs) => consumer.close(timeoutMs === undefined ? {} : { timeoutMs }),

@@ -46,10 +46,15 @@ export async function printRecords(options: PrintOptions, source: RecordSource, 
       const records = await source.poll(Math.min(POLL_MS, options.timeoutMs));
       if (records.length > 0) lastRecordMs = io.nowMs();
       else if (io.nowMs() - lastRecordMs >= options.timeoutMs) break;
-      const printed = await printAll(records, options, source, state, io);
+      const before = state.processed;
+      try {
+        await printAll(records, options, source, state, io);
+      } finally {
+        // Also after a failure, or the group would commit records that were never printed.
+        source.onRest?.(records.slice(state.processed - before));
+      }
       // Otherwise the records themselves show the progress.
-      if (io.isOutputFile === true) count(printed);
-      source.onRest?.(records.slice(printed));
+      if (io.isOutputFile === true) count(state.processed - before);
     }
     return 0;
   } finally {
@@ -59,20 +64,18 @@ export async function printRecords(options: PrintOptions, source: RecordSource, 
   }
 }
 
-/** Returns the number of records that were printed before the end. */
 async function printAll(
   records: readonly ConsumedRecord[],
   options: PrintOptions,
   source: RecordSource,
   state: { isStopped: boolean; processed: number },
   io: ToolIo,
-): Promise<number> {
-  for (const [index, record] of records.entries()) {
-    if (state.isStopped || state.processed >= options.maxMessages) return index;
+): Promise<void> {
+  for (const record of records) {
+    if (state.isStopped || state.processed >= options.maxMessages) return;
     await print(record, options, source, io);
     state.processed++;
   }
-  return records.length;
 }
 
 async function print(record: ConsumedRecord, { formatter }: PrintOptions, source: RecordSource, io: ToolIo): Promise<void> {

@@ -25,7 +25,7 @@ export class BoundedReader {
   /** Null at the end. */
   async poll(timeoutMs: number = POLL_MS): Promise<ConsumerRecord[] | null> {
     if (await this.#isAtEnd()) return null;
-    const { records } = await this.#consumer.poll({ timeoutMs: Math.min(timeoutMs, POLL_MS) });
+    const records = [...(await this.#consumer.poll({ timeoutMs: Math.min(timeoutMs, POLL_MS) }))];
     // Otherwise a group would commit the offsets of later records that nobody has seen.
     for (const record of records.toReversed()) if (record.offset >= this.#endOf(record)) this.#consumer.seek(record, record.offset);
     return records.filter((record) => record.offset < this.#endOf(record));

@@ -88,7 +88,8 @@ class Stream {
     try {
       for (let nextCommitMs = clock.monotonic() + this.#options.commitIntervalMs; !this.#isStopped && this.#failure === null;) {
         const records = await this.#consumer.poll();
-        if (!records.isEmpty) this.#inFlight.push(this.#send(records.records));
+        // Iterating puts the records into `consumedOffsets` also while the consumer closes.
+        if (!records.isEmpty) this.#inFlight.push(this.#send([...records]));
         if (this.#inFlight.length > MAX_POLLS_IN_FLIGHT) await this.#inFlight.shift();
         if (clock.monotonic() < nextCommitMs) continue;
         // After a failure, or in a rebalance, the next commit includes these offsets.

@@ -79,7 +79,8 @@ function consumerOverrides(flags: VerifiableConsumerFlags): Properties {
 
 async function consumeAndCommit(load: Load, consumer: Consumer, flags: VerifiableConsumerFlags): Promise<void> {
   for (let left = flags.maxMessages < 0 ? Infinity : flags.maxMessages; left > 0 && !load.signal.aborted;) {
-    const polled = (await consumer.poll()).records;
+    // Iterating lets `close` commit the records.
+    const polled = [...(await consumer.poll())];
     if (polled.length === 0) continue;
     const records = polled.slice(0, left);
     // Otherwise the automatic commit would include the records after the limit.
