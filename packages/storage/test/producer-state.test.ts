@@ -2,7 +2,7 @@
 import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol/internal';
 import { type Log, type LogEnvironment, openLog } from '@millrace/storage';
 import { describe, expect, test } from 'vitest';
-import { asClient, asCoordinator, batchOf, bytesAt, logOptions, memoryEnvironment, newLog, START_MS } from './world.js';
+import { asClient, asCoordinator, batchOf, bytesAt, logOptions, environmentAt, memoryEnvironment, newLog, START_MS } from './world.js';
 
 const LAST_SEQUENCE = 0x7fff_ffff;
 const { OUT_OF_ORDER_SEQUENCE_NUMBER: OUT_OF_ORDER, INVALID_PRODUCER_EPOCH: OLD_EPOCH } = ErrorCode;
@@ -158,7 +158,7 @@ describe('an open transaction', () => {
   });
 
   test('keeps its producer from expiring, at run time and at a start, while others expire', async () => {
-    const environment = memoryEnvironment();
+    const environment = environmentAt();
     const config = { producerIdExpirationMs: 1000 };
     const first = await newLog(environment, config);
     send(first, 0, { producerId: 1 });

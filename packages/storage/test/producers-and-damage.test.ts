@@ -10,6 +10,7 @@ import {
   drain,
   environmentOver,
   logOptions,
+  environmentAt,
   memoryEnvironment,
   newLog,
   START_MS,
@@ -86,7 +87,7 @@ describe('idempotent producers', () => {
   });
 
   test('expire', async () => {
-    const log = await newLog(memoryEnvironment(), { producerIdExpirationMs: 1000 });
+    const log = await newLog(environmentAt(), { producerIdExpirationMs: 1000 });
     send(log, 0);
     log.producerState.expire(START_MS + 1);
     expect(log.activeProducers().length).toBe(1);

@@ -23,6 +23,11 @@ export function memoryEnvironment(): LogEnvironment {
   return environmentOver(memoryFiles());
 }
 
+/** The clock starts at `START_MS`, and moves only when the test changes `time.ms`. The files take their times from it. */
+export function environmentAt(time = { ms: START_MS }, files: Files = memoryFiles({ now: () => time.ms })): LogEnvironment {
+  return { ...environmentOver(files), clock: { ...nodeClock(), now: () => time.ms } };
+}
+
 export function logOptions(config: Partial<LogConfig> = {}, more: Partial<OpenLogOptions> = {}): OpenLogOptions {
   return {
     directory: '/data/orders-0',

@@ -500,7 +500,9 @@ describe('an idempotent producer', () => {
         ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
       ]);
       expect(await put(story, 11)).toMatchObject({ errorCode: OUT_OF_ORDER_SEQUENCE_NUMBER });
-      await story.wait(601_000);
+      await story.wait(640_000);
+      expect((await ask())[0]!.partitions[0]!.activeProducers).toHaveLength(1);
+      await story.wait(3_600_000);
       expect((await ask())[0]!.partitions[0]!.activeProducers).toEqual([]);
     }));
 });

@@ -5,6 +5,7 @@ import { ownOffsets } from '../log/log-offsets.js';
 import { SEGMENTS_PER_STEP } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';
 import { defaultLogConfig, type LogConfig, type LogEnvironment } from '../log/log-config.js';
+import { AppendClock } from '../producer-state/append-times.js';
 import { ProducerLimit } from '../producer-state/producer-limit.js';
 import { asStorageError, StorageError } from '../storage-error.js';
 import { defaultLogCleanerSettings, LogCleaner, type LogCleanerSettings } from '../cleaner/log-cleaner.js';
@@ -571,7 +572,7 @@ export class LogManager {
 
 function limitThatWarns({ clock, logger }: LogEnvironment, maxBytes: number): ProducerLimit {
   const warnings = new WarningLimit(clock, EVICTION_WARNING_PERIOD_MS);
-  const limit: ProducerLimit = new ProducerLimit(maxBytes, () => {
+  const limit: ProducerLimit = new ProducerLimit(maxBytes, new AppendClock(clock), () => {
     if (!warnings.allows()) return;
     const topics = limit.largestTopics(MAX_NAMED_TOPICS).map(([topic, producers]) => `${topic}: ${producers}`);
     logger.warn(

@@ -147,7 +147,7 @@ function appendBatch(log: Log, batch: Uint8Array, now: number, isReplicated: boo
   log.tail.add(batch, baseOffset, segment.size, isReplicated);
   segment.append(batch, lastOffset + 1, onStored);
   if (hasProducerId(batch, 0)) {
-    const completed = log.producerState.apply(batch, 0);
+    const completed = log.producerState.append(batch);
     if (completed?.aborted === true) segment.transactionIndex.append(completed);
   }
   log.producerState.endOffset = lastOffset + 1;

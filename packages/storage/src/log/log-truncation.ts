@@ -201,6 +201,7 @@ export function restartAt(log: Log, offset: number, logStartOffset: number = off
   log.leaderEpochs.clear();
   snapshots.removeWhere((other) => other !== offset || !needsSnapshot);
   log.producerState.clear(offset);
+  log.producerState.appendTimes?.clear();
   if (offset < log.recoveryPoint) log.onRecoveryPointLowered?.();
   log[ownOffsets].restart(logStartOffset, offset);
   log.onTruncated(NO_OFFSET);

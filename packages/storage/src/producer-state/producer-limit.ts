@@ -1,5 +1,6 @@
-/** The limit on the producers of all logs of a node. At the limit, a new producer evicts one from the log that has the most. */
-import { ProducerTable } from './producer-table.js';
+/** The limit on the producers of all logs of a node. At the limit, a new producer evicts the one whose last append is the oldest. */
+import type { AppendClock } from './append-times.js';
+import type { ProducerTable } from './producer-table.js';
 
 /** What one producer takes in one partition: its row, its share of the hash table, and unused rows. */
 export const PRODUCER_BYTES = 200;
@@ -7,54 +8,70 @@ export const PRODUCER_BYTES = 200;
 /** The producers of one log, as the limit counts them. */
 export class LimitedProducers {
   readonly topic: string;
-  table: ProducerTable = new ProducerTable();
-  /** The size of the table at the last `update`. */
+  table: ProducerTable;
+  /** These three are the table's values at the last `update`. */
   size = 0;
-  /** Those of `size` that have no open transaction. */
-  evictable = 0;
+  oldestAppendMs: number = Infinity;
+  undatedCount = 0;
   /** The position in the limit's ranking; -1 while the table is empty. */
   rank = -1;
 
-  constructor(topic: string) {
+  constructor(topic: string, table: ProducerTable) {
     this.topic = topic;
+    this.table = table;
+  }
+
+  /** Among producers of unknown age, the log with the most loses its first. So every log keeps its newest ones for longest. */
+  losesBefore(other: LimitedProducers): boolean {
+    return this.oldestAppendMs === other.oldestAppendMs
+      ? this.undatedCount > other.undatedCount
+      : this.oldestAppendMs < other.oldestAppendMs;
   }
 }
 
 export class ProducerLimit {
   readonly maxBytes: number;
   readonly maxProducers: number;
+  /** All logs of a node share it, so that the ages of their producers can be compared. */
+  readonly clock: AppendClock | null;
   readonly #onEviction: (() => void) | null;
-  /** A binary heap with the most evictable producers first. A scan of thousands of partitions would be too slow for each new producer. */
+  /** A binary heap with the log of the oldest producer first. A scan of thousands of partitions would be too slow for each new producer. */
   readonly #ranking: LimitedProducers[] = [];
   #size = 0;
 
   /** @param onEviction runs before each eviction */
-  constructor(maxBytes: number, onEviction: (() => void) | null = null) {
+  constructor(maxBytes: number, clock: AppendClock | null = null, onEviction: (() => void) | null = null) {
     this.maxBytes = maxBytes;
     this.maxProducers = Math.floor(maxBytes / PRODUCER_BYTES);
+    this.clock = clock;
     this.#onEviction = onEviction;
   }
 
-  /** Evicts producers until `count` more fit, or until all have an open transaction. Row numbers are invalid afterwards. */
-  makeRoom(count: number): void {
+  /**
+   * Evicts producers until `count` more fit, or until all have an open transaction. Row numbers are invalid afterwards.
+   * @param upToMs producers with a later append stay
+   */
+  makeRoom(count: number, upToMs: number = Number.MAX_VALUE): void {
     while (this.#size + count > this.maxProducers) {
-      const largest = this.#ranking[0];
-      if (largest === undefined || largest.evictable === 0) return;
+      const first = this.#ranking[0];
+      if (first === undefined || first.oldestAppendMs > upToMs) return;
       this.#onEviction?.();
-      largest.table.evictOldest();
-      this.update(largest);
+      first.table.evictOldest();
+      this.update(first);
     }
   }
 
   /** Call this after each change of the table. */
   update(producers: LimitedProducers): void {
-    const { size, openCount } = producers.table;
-    if (size !== producers.size || size - openCount !== producers.evictable) this.#count(producers, size, size - openCount);
+    const { table } = producers;
+    producers.oldestAppendMs = table.oldestAppendMs();
+    producers.undatedCount = table.undatedCount;
+    this.#count(producers, table.size);
   }
 
   /** Stops counting the producers of a log. */
   remove(producers: LimitedProducers): void {
-    if (producers.size > 0) this.#count(producers, 0, 0);
+    this.#count(producers, 0);
   }
 
   /** The topics with the most producers, and their numbers. */
@@ -64,11 +81,11 @@ export class ProducerLimit {
     return [...byTopic].sort(([, left], [, right]) => right - left).slice(0, count);
   }
 
-  #count(producers: LimitedProducers, size: number, evictable: number): void {
+  #count(producers: LimitedProducers, size: number): void {
+    if (size === 0 && producers.size === 0) return;
     const ranking = this.#ranking;
     this.#size += size - producers.size;
     producers.size = size;
-    producers.evictable = evictable;
     if (size > 0) return this.#place(producers, producers.rank < 0 ? ranking.length : producers.rank);
     const last = ranking.pop()!;
     if (last !== producers) this.#place(last, producers.rank);
@@ -82,9 +99,9 @@ export class ProducerLimit {
     for (;;) {
       const parent = (rank - 1) >> 1;
       let child = 2 * rank + 1;
-      if (child + 1 < ranking.length && ranking[child + 1]!.evictable > ranking[child]!.evictable) child++;
-      const goesUp = rank > 0 && ranking[parent]!.evictable < producers.evictable;
-      const goesDown = child < ranking.length && ranking[child]!.evictable > producers.evictable;
+      if (child + 1 < ranking.length && ranking[child + 1]!.losesBefore(ranking[child]!)) child++;
+      const goesUp = rank > 0 && producers.losesBefore(ranking[parent]!);
+      const goesDown = child < ranking.length && ranking[child]!.losesBefore(producers);
       if (!goesUp && !goesDown) break;
       const next = goesUp ? parent : child;
       ranking[rank] = ranking[next]!;

@@ -1,16 +1,15 @@
 /**
  * A hash table of producers in rows of integers. The rows are outside the JavaScript heap, so millions of them cost the garbage collector
- * nothing. Each row is in one of three queues, in the order of the last append.
+ * nothing. Each row is in one of two queues, in the order of the last append.
  *
  * Rows have no gaps, so that memory returns when producers leave. Therefore a removal changes the number of the last row.
  */
 
 export const NO_ROW: number = -1;
 
-export const IDEMPOTENT_QUEUE = 0;
-export const TRANSACTIONAL_QUEUE = 1;
+export const EVICTABLE_QUEUE = 0;
 /** The producers with an open transaction. */
-export const OPEN_QUEUE = 2;
+export const OPEN_QUEUE = 1;
 
 /** The fields of a row. An int64 takes two: the high half, then the low one. */
 export const PRODUCER_ID = 0;
@@ -20,7 +19,7 @@ const OLDER = 4;
 const NEWER = 5;
 /** The fields from here on belong to the user of the table. */
 export const FIRST_FREE_FIELD = 6;
-const ROW_FIELDS = 43;
+const ROW_FIELDS = 45;
 
 const PAGE_BITS = 6;
 const PAGE_ROWS = 1 << PAGE_BITS;
@@ -30,8 +29,8 @@ export class ProducerRows {
   /** The first page starts with one row and doubles, because most partitions have few producers. */
   readonly #pages: Int32Array[] = [];
   #buckets = new Int32Array(MIN_BUCKETS).fill(NO_ROW);
-  readonly #oldest = [NO_ROW, NO_ROW, NO_ROW];
-  readonly #newest = [NO_ROW, NO_ROW, NO_ROW];
+  readonly #oldest = [NO_ROW, NO_ROW];
+  readonly #newest = [NO_ROW, NO_ROW];
   #size = 0;
   #openCount = 0;
 
@@ -68,7 +67,7 @@ export class ProducerRows {
     return row;
   }
 
-  /** Adds a row for a new ID, as the newest idempotent producer. The caller must set all of its own fields. */
+  /** Adds a row for a new ID, as the newest evictable producer. The caller must set all of its own fields. */
   add(high: number, low: number): number {
     const row = this.#size;
     if (row === this.#buckets.length) this.#rehash(2 * row);
@@ -77,7 +76,7 @@ export class ProducerRows {
     this.set(row, PRODUCER_ID, high);
     this.set(row, PRODUCER_ID + 1, low);
     this.#addToBucket(row);
-    this.#enqueue(row, IDEMPOTENT_QUEUE);
+    this.#enqueue(row, EVICTABLE_QUEUE);
     return row;
   }
 

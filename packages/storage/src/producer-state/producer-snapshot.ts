@@ -16,7 +16,7 @@ import { readRawInt64, writeInt16, writeInt32, writeInt64 } from '../raw-int64.j
 import { NO_SEQUENCE } from '../segment/batch-fields.js';
 import { StorageError } from '../storage-error.js';
 import { RETAINED_BATCHES, type ProducerEntry } from './producer-entry.js';
-import { IDEMPOTENT_QUEUE, NO_ROW, OPEN_QUEUE, PRODUCER_ID, TRANSACTIONAL_QUEUE } from './producer-rows.js';
+import { EVICTABLE_QUEUE, NO_ROW, OPEN_QUEUE, PRODUCER_ID } from './producer-rows.js';
 import {
   BATCH_COUNT,
   batchField,
@@ -42,7 +42,7 @@ export function encodeProducerSnapshot(table: ProducerTable = new ProducerTable(
   writeInt16(bytes, 0, VERSION);
   writeInt32(bytes, 6, count);
   let at = HEADER_BYTES;
-  for (const queue of [IDEMPOTENT_QUEUE, TRANSACTIONAL_QUEUE, OPEN_QUEUE])
+  for (const queue of [EVICTABLE_QUEUE, OPEN_QUEUE])
     for (let row = table.oldestIn(queue); row !== NO_ROW; row = table.newerThan(row)) at = encodeProducer(table, row, bytes, at);
   writeInt32(bytes, 2, crc32c(bytes, 6));
   return bytes;

@@ -15,6 +15,7 @@ import {
 import { type RawInt64, numberOfRaw } from '../raw-int64.js';
 import { hasProducerId, PRODUCER_ID_AT } from '../segment/batch-fields.js';
 import { StorageError } from '../storage-error.js';
+import type { AppendTimes } from './append-times.js';
 import { type EndTransactionMarker, readEndTransactionMarker } from './end-transaction-marker.js';
 import { FirstSequences } from './first-sequences.js';
 import { OpenTransactions } from './open-transactions.js';
@@ -23,7 +24,7 @@ import type { ProducerEntry, RetainedBatch } from './producer-entry.js';
 import { LimitedProducers, PRODUCER_BYTES, ProducerLimit } from './producer-limit.js';
 import { NO_ROW, OPEN_QUEUE, PRODUCER_ID } from './producer-rows.js';
 import { checkProducerSnapshot, encodeProducerSnapshot, producersInLogOrder } from './producer-snapshot.js';
-import { COORDINATOR_EPOCH, EPOCH, LAST_TIMESTAMP, ProducerTable, TRANSACTION_OFFSET } from './producer-table.js';
+import { APPENDED_MS, COORDINATOR_EPOCH, EPOCH, LAST_TIMESTAMP, ProducerTable, TRANSACTION_OFFSET } from './producer-table.js';
 import type { SnapshotFiles } from './snapshot-files.js';
 
 export interface CompletedTransaction {
@@ -41,6 +42,8 @@ const EXPIRY_ROWS_PER_STEP = 4096;
 
 export class ProducerState {
   readonly snapshots: SnapshotFiles;
+  /** Null in a state that is read only for its transactions. */
+  readonly appendTimes: AppendTimes | null;
   readonly transactions: OpenTransactions = new OpenTransactions();
   /** A producer without an open transaction is forgotten after this time. */
   expirationMs: number;
@@ -53,10 +56,11 @@ export class ProducerState {
   readonly #firstSequences = new FirstSequences();
 
   /** @param topic for the warning about the limit */
-  constructor(snapshots: SnapshotFiles, expirationMs: number, topic = '') {
+  constructor(snapshots: SnapshotFiles, expirationMs: number, appendTimes: AppendTimes | null, topic = '') {
     this.snapshots = snapshots;
     this.expirationMs = expirationMs;
-    this.#producers = new LimitedProducers(topic);
+    this.appendTimes = appendTimes;
+    this.#producers = new LimitedProducers(topic, this.#newTable());
   }
 
   /** @internal Counts the producers against this limit from now on. Without one, they count against none. */
@@ -69,7 +73,11 @@ export class ProducerState {
 
   /** @internal An empty state for a replay. It has a limit of its own, because it must not evict producers that are in use. */
   scratch(): ProducerState {
-    return new ProducerState(this.snapshots, this.expirationMs).limitBy(new ProducerLimit(this.#limit.maxBytes));
+    return new ProducerState(this.snapshots, this.expirationMs, this.appendTimes).limitBy(new ProducerLimit(this.#limit.maxBytes));
+  }
+
+  #newTable(): ProducerTable {
+    return new ProducerTable(this.appendTimes?.clock.startedMs);
   }
 
   get #table(): ProducerTable {
@@ -144,29 +152,36 @@ export class ProducerState {
     this.#firstSequences.note(key, batchProducerEpoch(bytes, at), beginsAtZero ? 0 : Math.max(0, batchBaseSequence(bytes, at)), now);
   }
 
-  /** Adds an appended batch to the state. Returns the transaction that it ended, if any. */
+  /** Like `apply`, for a batch that the log appends at this moment. */
+  append(batch: Uint8Array): CompletedTransaction | null {
+    this.appendTimes?.noteAppend(batchBaseOffset(batch, 0));
+    return this.apply(batch, 0);
+  }
+
+  /** Adds a batch of the log to the state. Returns the transaction that it ended, if any. */
   apply(bytes: Uint8Array, at: number): CompletedTransaction | null {
     const marker = isControlBatch(bytes, at) ? readEndTransactionMarker(bytes, at) : undefined;
     if (marker === null) return null;
-    const row = this.#rowFor(readInt32(bytes, at + PRODUCER_ID_AT), readInt32(bytes, at + PRODUCER_ID_AT + 4));
+    const appendedMs = this.appendTimes?.of(batchBaseOffset(bytes, at)) ?? 0;
+    const row = this.#rowFor(readInt32(bytes, at + PRODUCER_ID_AT), readInt32(bytes, at + PRODUCER_ID_AT + 4), appendedMs);
     let completed: CompletedTransaction | null = null;
     if (marker === undefined) this.#addBatch(row, bytes, at);
     else completed = this.#endTransaction(row, marker, bytes, at);
-    this.#noteChanged(row);
+    this.#noteChanged(row, appendedMs);
     return completed;
   }
 
-  /** Adds a row if the producer is new. Room is made first, so that a producer never evicts itself. */
-  #rowFor(high: number, low: number): number {
+  /** Adds a row if the producer is new. Room is made first, so that a producer never evicts itself. A replay evicts no newer producer. */
+  #rowFor(high: number, low: number, appendedMs: number): number {
     const row = this.#table.find(high, low);
     if (row !== NO_ROW) return row;
-    this.#limit.makeRoom(1);
+    this.#limit.makeRoom(1, appendedMs);
     this.#firstSequences.forget(producerKey(high, low >>> 0));
     return this.#table.addProducer(high, low);
   }
 
-  #noteChanged(row: number): void {
-    this.#table.markNewest(row);
+  #noteChanged(row: number, appendedMs: number): void {
+    this.#table.markNewest(row, appendedMs);
     this.#limit.update(this.#producers);
   }
 
@@ -204,12 +219,12 @@ export class ProducerState {
     while (table.openCount > 0) {
       const row = table.oldestIn(OPEN_QUEUE);
       table.setInt64(row, TRANSACTION_OFFSET, -1);
-      this.#noteChanged(row);
+      this.#noteChanged(row, table.getInt64(row, APPENDED_MS));
     }
     this.transactions.clear();
   }
 
-  /** Forgets producers whose last batch is older than `expirationMs`. */
+  /** Forgets producers whose last append was `expirationMs` ago. */
   expire(now: number): void {
     for (const _ of this.expirySteps(now)) void _;
   }
@@ -218,7 +233,7 @@ export class ProducerState {
   *expirySteps(now: number): Generator<void, void, void> {
     for (let row = this.size - 1; row >= 0; row = Math.min(row, this.size) - 1) {
       const table = this.#table;
-      if (!table.hasOpenTransaction(row) && this.#isExpired(table.getInt64(row, LAST_TIMESTAMP), now)) {
+      if (!table.hasOpenTransaction(row) && this.#isExpired(table.getInt64(row, APPENDED_MS), now)) {
         table.remove(row);
         this.#limit.update(this.#producers);
       }
@@ -227,8 +242,8 @@ export class ProducerState {
     this.#firstSequences.forgetUpTo(now - this.expirationMs);
   }
 
-  #isExpired(lastTimestamp: number, now: number): boolean {
-    return now - lastTimestamp >= this.expirationMs;
+  #isExpired(appendedMs: number, now: number): boolean {
+    return (this.appendTimes?.clock.at(now) ?? now) - appendedMs >= this.expirationMs;
   }
 
   /** @internal The content of a snapshot file. */
@@ -296,7 +311,7 @@ export class ProducerState {
 
   /** Forgets all producers. The state then begins at `endOffset`. */
   clear(endOffset: number): void {
-    this.#producers.table = new ProducerTable();
+    this.#producers.table = this.#newTable();
     this.#limit.update(this.#producers);
     this.#firstSequences.forgetUpTo(Infinity);
     this.transactions.clear();
@@ -307,19 +322,28 @@ export class ProducerState {
   /** Adds the producers of a snapshot that have not expired. The limit evicts them in this order. */
   load(entries: Iterable<ProducerEntry>, now: number): void {
     for (const entry of entries) {
-      const { producerId, lastTimestamp, currentTransactionFirstOffset: firstOffset } = entry;
-      if (firstOffset < 0 && this.#isExpired(numberOfRaw(lastTimestamp), now)) continue;
-      const row = this.#rowFor(producerId.high, producerId.low | 0);
+      const { producerId, currentTransactionFirstOffset: firstOffset } = entry;
+      const appendedMs = this.#lastAppendOf(entry);
+      if (firstOffset < 0 && this.#isExpired(appendedMs, now)) continue;
+      const row = this.#rowFor(producerId.high, producerId.low | 0, appendedMs);
       this.#table.setEntry(row, entry);
-      this.#noteChanged(row);
+      this.#noteChanged(row, appendedMs);
       if (firstOffset >= 0) this.transactions.begin(producerKey(producerId.high, producerId.low), firstOffset);
     }
+  }
+
+  /** A snapshot lacks the offset of a marker. But it has the marker's timestamp, which a broker has chosen. */
+  #lastAppendOf({ batches, coordinatorEpoch, lastTimestamp }: ProducerEntry): number {
+    const times = this.appendTimes;
+    if (times === null) return 0;
+    const markerMs = coordinatorEpoch < 0 && batches.length > 0 ? 0 : times.clock.ofStored(numberOfRaw(lastTimestamp));
+    return Math.max(times.of(batches.at(-1)?.lastOffset ?? -1), markerMs);
   }
 }
 
 /** An empty state for a caller that needs only the transactions. It keeps all open ones, and few other producers. */
 export function transactionsOnly(snapshots: SnapshotFiles): ProducerState {
-  return new ProducerState(snapshots, Infinity).limitBy(new ProducerLimit(TRANSACTIONS_ONLY_BYTES));
+  return new ProducerState(snapshots, Infinity, null).limitBy(new ProducerLimit(TRANSACTIONS_ONLY_BYTES));
 }
 
 /** The key of the producer of the batch at this position: its ID as a number, or as text if it is too large for an exact number. */

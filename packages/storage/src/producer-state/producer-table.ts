@@ -1,30 +1,22 @@
 /**
  * What a log knows about its producers, in one row each. A row has room for all retained batches, so every producer has the same size.
  *
- *     epoch · coordinatorEpoch · lastTimestamp (2) · first offset of the open transaction (2) · number of batches
+ *     epoch · coordinatorEpoch · lastTimestamp (2) · first offset of the open transaction (2) · time of the last append (2) · number of batches
  *     · then for each batch, oldest first: lastSequence · lastOffset (2) · offsetDelta · timestamp (2)
  */
 import { batchLastOffset, batchLastOffsetDelta, batchLastSequence, readInt32 } from '@millrace/protocol/internal';
 import type { RawInt64 } from '../raw-int64.js';
 import { MAX_TIMESTAMP_AT, NO_PRODUCER_EPOCH, NO_SEQUENCE, sequenceBefore } from '../segment/batch-fields.js';
 import { type ProducerEntry, RETAINED_BATCHES, type RetainedBatch } from './producer-entry.js';
-import {
-  FIRST_FREE_FIELD,
-  IDEMPOTENT_QUEUE,
-  NO_ROW,
-  OPEN_QUEUE,
-  PRODUCER_ID,
-  ProducerRows,
-  startOfRow,
-  TRANSACTIONAL_QUEUE,
-} from './producer-rows.js';
+import { FIRST_FREE_FIELD, EVICTABLE_QUEUE, NO_ROW, OPEN_QUEUE, PRODUCER_ID, ProducerRows, startOfRow } from './producer-rows.js';
 
 export const EPOCH: number = FIRST_FREE_FIELD;
 export const COORDINATOR_EPOCH: number = EPOCH + 1;
 export const LAST_TIMESTAMP: number = EPOCH + 2;
 export const TRANSACTION_OFFSET: number = EPOCH + 4;
-export const BATCH_COUNT: number = EPOCH + 6;
-const BATCHES = EPOCH + 7;
+export const APPENDED_MS: number = EPOCH + 6;
+export const BATCH_COUNT: number = EPOCH + 8;
+const BATCHES = EPOCH + 9;
 
 /** The fields of a batch, from `batchField` on. */
 export const LAST_SEQUENCE = 0;
@@ -40,6 +32,15 @@ export function batchField(index: number): number {
 }
 
 export class ProducerTable extends ProducerRows {
+  /** The producers that count as appended at the start of the node: see `AppendClock.ofStored`. */
+  undatedCount = 0;
+  readonly #startedMs: number;
+
+  constructor(startedMs = 0) {
+    super();
+    this.#startedMs = startedMs;
+  }
+
   /** Adds a producer that has no epoch and no batches yet. */
   addProducer(high: number, low: number): number {
     const row = this.add(high, low);
@@ -123,17 +124,27 @@ export class ProducerTable extends ProducerRows {
     page[start + LAST_TIMESTAMP + 1] = page[batch + TIMESTAMP + 1] = readInt32(bytes, at + MAX_TIMESTAMP_AT + 4);
   }
 
-  /** Call this after each change. The queue depends only on what a snapshot stores, so that a restart keeps it. */
-  markNewest(row: number): void {
-    const hasMarker = this.get(row, COORDINATOR_EPOCH) >= 0 || this.get(row, BATCH_COUNT) === 0;
-    this.moveToEnd(row, this.hasOpenTransaction(row) ? OPEN_QUEUE : hasMarker ? TRANSACTIONAL_QUEUE : IDEMPOTENT_QUEUE);
+  /** Call this after each change. */
+  markNewest(row: number, appendedMs: number): void {
+    this.undatedCount += Number(appendedMs === this.#startedMs) - Number(this.getInt64(row, APPENDED_MS) === this.#startedMs);
+    this.setInt64(row, APPENDED_MS, appendedMs);
+    this.moveToEnd(row, this.hasOpenTransaction(row) ? OPEN_QUEUE : EVICTABLE_QUEUE);
   }
 
-  /** Does nothing if all producers have an open transaction. */
+  override remove(row: number): void {
+    if (this.getInt64(row, APPENDED_MS) === this.#startedMs) this.undatedCount--;
+    super.remove(row);
+  }
+
+  /** The last append of the producer that is evicted next. Infinity if all producers have an open transaction. */
+  oldestAppendMs(): number {
+    const row = this.oldestIn(EVICTABLE_QUEUE);
+    return row === NO_ROW ? Infinity : this.getInt64(row, APPENDED_MS);
+  }
+
+  /** Some producer must be without an open transaction. */
   evictOldest(): void {
-    const idempotent = this.oldestIn(IDEMPOTENT_QUEUE);
-    const row = idempotent === NO_ROW ? this.oldestIn(TRANSACTIONAL_QUEUE) : idempotent;
-    if (row !== NO_ROW) this.remove(row);
+    this.remove(this.oldestIn(EVICTABLE_QUEUE));
   }
 
   /** Returns a copy. */

@@ -5,6 +5,7 @@ import type { LogEnvironment } from '../log/log-config.js';
 import { summarize, summarizeRecoveredDamage } from '../log/log-summaries.js';
 import { logSummariesIn } from '../log/log-summary.js';
 import { Log } from '../log/log.js';
+import { AppendClock, AppendTimes } from '../producer-state/append-times.js';
 import { ProducerState, transactionsOnly } from '../producer-state/producer-state.js';
 import { SnapshotFiles } from '../producer-state/snapshot-files.js';
 import { DELETED_SUFFIX, EPOCHS_SUFFIX, LEFTOVER_SUFFIX, offsetOfFileName, PURGED_SUFFIX } from '../segment/file-names.js';
@@ -38,7 +39,10 @@ export class LogScan {
     this.#examined = examined;
     this.#facts = examined.facts;
     const snapshots = new SnapshotFiles(files, directory, examined.facts.names);
-    this.#state = new ProducerState(snapshots, config.producerIdExpirationMs, options.topic).limitBy(options.producerLimit);
+    const appendTimes = new AppendTimes(options.producerLimit?.clock ?? new AppendClock(environment.clock));
+    for (const segment of examined.segments)
+      appendTimes.noteSegment(segment.baseOffset, files.stat(segment.pathOf('.log'))?.modifiedMs ?? segment.createdMs);
+    this.#state = new ProducerState(snapshots, config.producerIdExpirationMs, appendTimes, options.topic).limitBy(options.producerLimit);
     this.#epochs = new LeaderEpochs(files, directory, [...examined.epochs.entries]);
     this.#segments = [...examined.segments];
     this.#logEndOffset = examined.endOffset ?? 0;
