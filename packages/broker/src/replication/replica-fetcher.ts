@@ -31,6 +31,7 @@ import { PartitionMap } from './partition-map.js';
 import type { Partition } from './partition.js';
 import { type HealthReport, healthTag, type ReplicaHealth } from './replica-health.js';
 import { ResponseMemory } from './response-memory.js';
+import { SilenceWatch } from './silence-watch.js';
 import type { ReplicationQuota } from '../quotas/replication-throttles.js';
 
 const EARLIEST = -2;
@@ -193,6 +194,7 @@ class ReplicaFetcher {
   /** The partitions that the leader is told to be unfit. */
   readonly #unfit = new Map<string, ReplicaHealth>();
   readonly #memory: ResponseMemory;
+  readonly #silence: SilenceWatch;
   #session = new FetchSession();
   /** The partitions to fetch, and when all were last looked at. */
   #wanted = new Map<string, FetchTarget>();
@@ -226,6 +228,7 @@ class ReplicaFetcher {
     this.#fetcherId = fetcherId;
     this.#recent = recent;
     this.#memory = new ResponseMemory(platform.clock);
+    this.#silence = new SilenceWatch(platform);
     this.#run().catch((error: unknown) => {
       platform.logger.error(`fetching from broker ${leaderId} ended`, {
         error: error instanceof Error ? (error.stack ?? error.message) : String(error),
@@ -407,19 +410,22 @@ class ReplicaFetcher {
 
   async #fetch(wanted: ReadonlyMap<string, FetchTarget>, changed: readonly string[] | null): Promise<void> {
     // A new address of the leader is noticed with the next look at all partitions.
-    if (changed === null || this.#connection?.isOpen !== true) this.#connection = await this.#connect();
-    const connection = this.#connection;
+    const connection = changed === null || this.#connection?.isOpen !== true ? await this.#connect() : this.#connection;
+    if (connection !== this.#connection) this.#silence.watch((this.#connection = connection));
     const request = changed === null ? this.#session.request(wanted) : this.#session.requestChanges(wanted, changed);
     const waitMs = wanted.size === this.#followed.size ? this.#settings.maxWaitMs : this.#waitMs();
     this.#meters?.requests.mark();
     this.#isWaiting = true;
+    const dueMs = this.#platform.clock.monotonic() + waitMs;
     const response = await connection
       .send(fetchApi, (version) => this.#message(request, version, waitMs), {
         maxVersion: this.#cluster.maxFetchVersion,
         timeoutMs: this.#settings.socketTimeoutMs,
+        maxWaitMs: waitMs,
         memory: this.#memory.take,
       })
       .finally(() => (this.#isWaiting = false));
+    this.#silence.noteResponse(connection.lastReadMs - dueMs);
     if (!this.#session.onResponse(response.errorCode, response.sessionId)) return;
     const outOfRange = this.#takeAll(response, wanted);
     // The offsets of the next request tell the leader what is safe here. All logs write in the same turn, so usually only the first is waited for.

@@ -272,3 +272,42 @@ describe('a follower whose log has the offsets 0 and 1 of epoch 0, and 2 and 3 o
     expect([log.highWatermark, maxLag]).toEqual([4, 6]);
   });
 });
+
+describe('a leader that is silent', () => {
+  /** Returns when the leader got each fetch. `delayOf` is how long it takes for the fetch with this number. */
+  async function fetchesWith(delayOf: (count: number) => number, forMs: number, pause?: { atMs: number; ms: number }) {
+    const simulation = new Simulation(1);
+    const leader = new FakeBroker(simulation.node('leader').platform, 'leader', 2);
+    const times: number[] = [];
+    leader.handle(fetchApi, async () => {
+      const delayMs = delayOf(times.push(simulation.timeMs));
+      await new Promise<void>((resolve) => delayMs < Infinity && simulation.after(delayMs, resolve));
+      return { throttleTimeMs: 0, errorCode: 0, sessionId: 0, responses: [] };
+    });
+    await simulation.complete(leader.listen());
+    const host = simulation.node('follower');
+    const fetchers = fetchersOn(host.platform);
+    fetchers.follow(await simulation.complete(follower(host.platform, 0)), 2);
+    if (pause !== undefined) simulation.after(pause.atMs, () => host.pause(pause.ms));
+    await simulation.run({ maxTimeMs: forMs });
+    fetchers.close();
+    return { times, warnings: host.logger.lines.filter((line) => line.includes('WARN')) };
+  }
+
+  test('gets a new connection within five seconds each time, with a warning', async () => {
+    const { times, warnings } = await fetchesWith((count) => (count % 3 === 0 ? Infinity : 500), 17_000);
+    const gaps = times.slice(1).map((ms, index) => ms - times[index]!);
+    expect(gaps.filter((ms) => ms > 3000 && ms < 5000)).toHaveLength(3);
+    expect(warnings).toEqual(Array(3).fill(expect.stringMatching(/cannot fetch from broker 2.*was silent for 3000 ms/)));
+  });
+
+  test('gets more time if it is only slow', async () => {
+    const { times, warnings } = await fetchesWith(() => 10_000, 60_000);
+    expect(times.slice(3).map((ms, index) => Math.round((ms - times[index + 2]!) / 1000))).toEqual([10, 10, 10, 10]);
+    expect(warnings).toHaveLength(1);
+  });
+
+  test('is not blamed for a pause of the follower', async () => {
+    expect((await fetchesWith(() => 500, 15_000, { atMs: 1200, ms: 8000 })).warnings).toEqual([]);
+  });
+});
