@@ -19,6 +19,7 @@ export const allParts = [
 export type Part = (typeof allParts)[number];
 export const allLoads = [
   'plain',
+  'syncs',
   '1-partition',
   'snappy',
   'lz4',

@@ -16,6 +16,8 @@ export interface Results {
   takenAt: string;
   machine: Machine;
   warmPages: boolean;
+  /** Which brokers of `rows` sync before they acknowledge. */
+  guarantees: string;
   /** How the broker was started, and the name of the profile. */
   broker: string;
   profile: string;

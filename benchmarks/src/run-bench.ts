@@ -60,14 +60,14 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
     const command = brokerCommand(options.source);
     const run = { options, parts, profile, limits, generator, directory, command, progress };
     const applications = parts.includes('applications') ? await measureApplications(run) : null;
-    if (applications !== null) print(`${brokersTable(applications.targets, applications.rows)}\n`);
+    if (applications !== null) print(`${brokersTable(applications.targets, applications.rows)}\n${applications.guarantees}\n`);
     if (parts.includes('micro')) progress('codec and batches');
     const micro = parts.includes('micro') ? measureMicro(profile.microMs) : [];
     if (micro.length > 0) print(`${microTable(micro)}\n`);
-    const { targets, rows } = await measureBrokers(run);
-    if (rows.length > 0) print(`${brokersTable(targets, rows)}\n\n${NOTE}`);
+    const { targets, rows, guarantees } = await measureBrokers(run);
+    if (rows.length > 0) print(`${brokersTable(targets, rows)}\n${guarantees}\n\n${NOTE}`);
     const librdkafka = parts.includes('librdkafka') ? await measureBesideLibrdkafka(run) : null;
-    if (librdkafka !== null) print(`\n${brokersTable(librdkafka.targets, librdkafka.rows)}`);
+    if (librdkafka !== null) print(`\n${brokersTable(librdkafka.targets, librdkafka.rows)}\nThe broker runs without syncs.`);
     const counts = parts.includes('counts') ? await measureCounts(run) : [];
     if (counts.length > 0) print(`\n${countsTable(counts)}`);
     const summary = summaryTable(rows, limits);
@@ -84,6 +84,7 @@ export async function runBench(options: BenchOptions, print: (line: string) => v
       profile: options.quick ? 'quick' : 'full',
       warmPages: options.warmPages,
       targets,
+      guarantees,
       limits,
       applications,
       librdkafka,

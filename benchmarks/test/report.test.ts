@@ -107,7 +107,7 @@ describe('the plan', () => {
     expect(seconds(quick, 1, tables)).toBeLessThan(90);
     expect(seconds(full, 1, ['overview'])).toBeLessThan(300);
     expect(seconds(full, 1)).toBeLessThan(300);
-    expect(seconds(full, 1, ['applications'])).toBeLessThan(450);
+    expect(seconds(full, 1, ['applications'])).toBeLessThan(480);
     expect(seconds(compared, 2)).toBeLessThan(900);
   });
 

@@ -3,9 +3,10 @@ import { join } from 'node:path';
 import { allLoads, type LoadName } from '../arguments.js';
 import { apacheJars, apacheProgram, type ClusterProgram, millraceProgram, startCluster } from '../cluster/three-nodes.js';
 import type { MachineLimits } from '../limits/measure-limits.js';
-import type { BrokersRun } from '../macro/measure-brokers.js';
+import type { BrokersRun, BrokersTable } from '../macro/measure-brokers.js';
 import { startSingleNode } from '../macro/millrace-process.js';
 import { residentBytes } from '../macro/resident-memory.js';
+import { APACHE_WITH_SYNCS, CLUSTER_NOTE, WITH_SYNCS, WITH_SYNCS_NOTE, WITHOUT_SYNCS_NOTE } from '../macro/syncs.js';
 import { inTurns, type Outcome } from '../macro/target.js';
 import { MIB } from '../profile.js';
 import { type Limit, lowestLimit, row, type Row } from '../rows.js';
@@ -34,7 +35,9 @@ const MAX_ROUND_WARMUP_MS = 3000;
 /** In this time, retention deletes the whole topic many times. */
 const SUSTAINED_MS = 20_000;
 
-export async function measureApplications(run: BrokersRun): Promise<{ targets: string[]; rows: Row[] }> {
+type OneNodeLoad = Exclude<LoadName, 'syncs' | 'three-nodes'>;
+
+export async function measureApplications(run: BrokersRun): Promise<BrokersTable> {
   const programs = (formatArguments: readonly string[]): ClusterProgram[] =>
     [millraceProgram(run.command), run.options.quick ? null : apacheProgram(HEAP, formatArguments)].filter((program) => program !== null);
   const targets = programs([]).map(({ name }) => name);
@@ -42,28 +45,68 @@ export async function measureApplications(run: BrokersRun): Promise<{ targets: s
   // The first one runs every load, and the other only the usual one.
   const applications = [...(targets.length > 1 ? [javaApplication(apacheJars())] : []), ours];
   try {
-    const rows = await onOneNode(run, programs(['--standalone']), applications);
-    if (loadsOf(run).includes('three-nodes')) rows.push(...(await onThreeNodes(run, programs([]), applications[0]!)));
-    return { targets, rows };
+    const rows: Row[] = [];
+    const notes: string[] = [];
+    const names = loadsOf(run).filter((name) => name !== 'syncs' && name !== 'three-nodes');
+    if (names.length > 0) {
+      rows.push(...(await withoutSyncs(run, programs(['--standalone']), applications, names)));
+      notes.push(`${WITHOUT_SYNCS_NOTE} This applies to one node, unless a row says "with syncs".`);
+    }
+    if (loadsOf(run).includes('syncs')) {
+      rows.push(...(await withSyncs(run, programs(['--standalone']), applications)));
+      notes.push(WITH_SYNCS_NOTE);
+    }
+    if (loadsOf(run).includes('three-nodes')) {
+      rows.push(...(await onThreeNodes(run, programs([]), applications[0]!)));
+      notes.push(CLUSTER_NOTE);
+    }
+    return { targets, rows, guarantees: notes.join('\n') };
   } finally {
     for (const application of applications) application.stop();
   }
 }
 
-async function onOneNode(run: BrokersRun, programs: readonly ClusterProgram[], applications: readonly Application[]): Promise<Row[]> {
-  const all: Brokers[] = [];
-  const first = applications[0]!;
-  try {
-    for (const program of programs) {
-      const directory = join(run.directory, `one-node-${all.length}`);
-      const node = await startSingleNode((file, port) => program.start(file, port), directory, brokerSettings, true);
-      all.push({ name: program.name, nodes: [node], directory });
-    }
-    await warmUp(run, first, all);
+function withoutSyncs(
+  run: BrokersRun,
+  programs: readonly ClusterProgram[],
+  applications: readonly Application[],
+  names: readonly OneNodeLoad[],
+): Promise<Row[]> {
+  return onOneNode(run, programs, applications[0]!, false, async (all) => {
     const rows: Row[] = [];
-    for (const name of loadsOf(run)) rows.push(...(await measureNamed(run, name, applications, all)));
+    for (const name of names) rows.push(...(await measureNamed(run, name, applications, all)));
     const memory = await inTurns(all, 1, ({ nodes }) => Promise.resolve({ megabytes: residentBytes(nodes[0]!.pid) / MEGABYTE }));
     return [...rows, row('applications', 'memory of one node after these loads', 'MB', null, memory, 'megabytes')];
+  });
+}
+
+function withSyncs(run: BrokersRun, programs: readonly ClusterProgram[], applications: readonly Application[]): Promise<Row[]> {
+  return onOneNode(run, programs, applications[0]!, true, async (all) => {
+    const rows: Row[] = [];
+    for (const application of applications)
+      rows.push(...(await measureLoad(run, application, all, { ...usualLoad, name: `${usualLoad.name}, with syncs` })));
+    return rows;
+  });
+}
+
+/** @param programs Millrace, and perhaps Apache Kafka */
+async function onOneNode(
+  run: BrokersRun,
+  programs: readonly ClusterProgram[],
+  application: Application,
+  syncs: boolean,
+  measure: (all: readonly Brokers[]) => Promise<Row[]>,
+): Promise<Row[]> {
+  const all: Brokers[] = [];
+  try {
+    for (const program of programs) {
+      const directory = join(run.directory, `${syncs ? 'with-syncs' : 'one-node'}-${all.length}`);
+      const settings = [...brokerSettings, ...(syncs ? [all.length === 0 ? WITH_SYNCS : APACHE_WITH_SYNCS] : [])];
+      const node = await startSingleNode((file, port) => program.start(file, port), directory, settings, true);
+      all.push({ name: program.name, nodes: [node], directory });
+    }
+    await warmUp(run, application, all);
+    return await measure(all);
   } finally {
     await Promise.all(all.map(({ nodes }) => nodes[0]!.kill()));
   }
@@ -75,12 +118,11 @@ export function loadsOf({ options }: Pick<BrokersRun, 'options'>): readonly Load
 
 async function measureNamed(
   run: BrokersRun,
-  name: LoadName,
+  name: OneNodeLoad,
   applications: readonly Application[],
   all: readonly Brokers[],
 ): Promise<Row[]> {
   const first = applications[0]!;
-  if (name === 'three-nodes') return [];
   if (name === 'go') return measureGo(run, all);
   if (name === 'sustained') return measureSustained(run, first, all);
   if (name === 'catch-up') return process.platform === 'linux' ? measureCatchUp(run, first, all) : [];

@@ -101,7 +101,9 @@ interface ThroughputResult {
 async function run(broker: string, near: string = broker): Promise<void> {
   const machine = describeMachine();
   const distance = roundTripMs === null ? '' : ` with a round trip of ${roundTripMs} ms`;
-  console.log(`Machine: ${machineLine(machine)}\nOn ${broker}${distance}, medians of ${rounds} round(s), lowest–highest in brackets.\n`);
+  console.log(
+    `Machine: ${machineLine(machine)}\nOn ${broker}${values.broker === undefined ? ' without syncs' : ''}${distance}, medians of ${rounds} round(s), lowest–highest in brackets.\n`,
+  );
   const address = remoteAddressOf(near);
   if (address === null) throw new Error(`${broker} is not an address (host:port)`);
   const hasServices = values.only !== 'throughput' && !values.kafkajs;

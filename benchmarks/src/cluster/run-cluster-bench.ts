@@ -12,6 +12,7 @@ import { workDirectory } from '../work-directory.js';
 import { type ClusterBench, measureCatchUp, measureReassignment, measureReplication, warmUp } from './copying.js';
 import { measureFailover } from './failover.js';
 import { measureController } from './many-partitions.js';
+import { CLUSTER_NOTE } from '../macro/syncs.js';
 import { apacheProgram, type ClusterProgram, millraceProgram, type RunningCluster, startCluster } from './three-nodes.js';
 
 /** The heap of each node of Apache Kafka, as in its own start script. */
@@ -32,7 +33,7 @@ export async function runClusterBench(
   const command = brokerCommand(options.source);
   const apache = apacheProgram(HEAP);
   const programs = [millraceProgram(command), ...(apache === null ? [] : [apache])];
-  print(`Machine: ${machineLine(machine)}`);
+  print(`Machine: ${machineLine(machine)}\n${CLUSTER_NOTE}`);
   if (apache === null) print('Without the jars of Apache Kafka only Millrace is measured; see tests/README.md.');
   const directory = workDirectory(options.directory);
   const generator = new LoadGenerator();

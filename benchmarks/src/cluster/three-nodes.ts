@@ -8,6 +8,7 @@ import { Admin } from '@millrace/admin';
 import { addressText } from '@millrace/text/address';
 import { type BrokerCommand, freePorts, HOST, propertyPath, type RunningBroker, startBroker } from '../macro/millrace-process.js';
 import { processorMs } from '../macro/resident-memory.js';
+import { WITHOUT_SYNCS } from '../macro/syncs.js';
 
 export const NODES = 3;
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
@@ -118,6 +119,8 @@ function properties(id: number, port: number, controllerPort: number, voters: st
     'controller.listener.names=CONTROLLER',
     `controller.quorum.voters=${voters}`,
     `log.dirs=${propertyPath(directory)}`,
+    // Three replicas need no syncs. This covers the topics with one replica, and a follower that falls behind on a busy machine.
+    WITHOUT_SYNCS,
     '',
   ].join('\n');
 }

@@ -8,6 +8,7 @@ import type { Address } from '../arguments.js';
 import { apacheProgram, type ClusterProgram, millraceProgram } from '../cluster/three-nodes.js';
 import { brokerCommand, startSingleNode } from '../macro/millrace-process.js';
 import { processorMs, residentBytes } from '../macro/resident-memory.js';
+import { WITHOUT_SYNCS_NOTE } from '../macro/syncs.js';
 import { formatCount, formatNumber, formatTable } from '../table.js';
 import { workDirectory } from '../work-directory.js';
 import { type State, states } from './states.js';
@@ -30,7 +31,7 @@ export async function largeState(share: number): Promise<void> {
       lines.push([name, ...figures]);
     }
   }
-  console.log(formatTable(['', ...columns], lines));
+  console.log(`${formatTable(['', ...columns], lines)}\n${WITHOUT_SYNCS_NOTE}`);
 }
 
 /** Returns a figure for each of `columns`. */

@@ -14,6 +14,7 @@ import { idleMemory, loadedMemory } from './memory.js';
 import { type BrokerCommand, startMillrace, startSingleNode } from './millrace-process.js';
 import { measureProduce } from './produce.js';
 import { measureStart } from './start.js';
+import { syncsAt, syncsNote, WITH_SYNCS } from './syncs.js';
 import { inTurns, type Target } from './target.js';
 import { measureTls } from './tls.js';
 
@@ -32,7 +33,14 @@ export interface BrokersRun {
 const APACHE_HEAP = '1g';
 const loads: readonly Part[] = ['produce', 'fetch', 'tls', 'latency', 'memory'];
 
-export async function measureBrokers(run: BrokersRun): Promise<{ targets: string[]; rows: Row[] }> {
+export interface BrokersTable {
+  targets: string[];
+  rows: Row[];
+  /** Which of the brokers sync before they acknowledge. */
+  guarantees: string;
+}
+
+export async function measureBrokers(run: BrokersRun): Promise<BrokersTable> {
   const { options, parts, directory } = run;
   // Both brokers need the same certificate, so this part starts Apache's broker itself.
   const isOnlyTls = options.compare === null && parts.includes('tls') && parts.every((part) => part === 'tls' || part === 'limits');
@@ -46,25 +54,29 @@ export async function measureBrokers(run: BrokersRun): Promise<{ targets: string
   }
 }
 
-async function measureWith(run: BrokersRun, compared: readonly Target[]): Promise<{ targets: string[]; rows: Row[] }> {
+async function measureWith(run: BrokersRun, compared: readonly Target[]): Promise<BrokersTable> {
   const { options, parts, profile, limits, directory, command, progress } = run;
   const targets = ['Millrace', ...compared.map(({ name }) => name)];
+  const others = await Promise.all(compared.map(async ({ name, address }) => ({ name, syncs: await syncsAt(address) })));
+  // The broker that the benchmark starts gives the same guarantee as the other one.
+  const syncs = options.broker === null ? others[0]?.syncs === true : await syncsAt(options.broker);
+  const guarantees = syncsNote([{ name: 'Millrace', syncs }, ...others]);
   const rows: Row[] = [];
   if (parts.includes('start')) {
     progress('start');
     rows.push(await measureStart(command, directory, profile, limits, compared.length));
   }
-  if (!parts.some((part) => loads.includes(part))) return { targets, rows };
+  if (!parts.some((part) => loads.includes(part))) return { targets, guarantees, rows };
   if (options.broker !== null) {
     const target = { name: 'Millrace', address: options.broker, pid: options.brokerPid };
-    return { targets, rows: [...rows, ...(await underLoad(run, [target, ...compared]))] };
+    return { targets, guarantees, rows: [...rows, ...(await underLoad(run, [target, ...compared]))] };
   }
   // The pages of a deleted topic can then serve the next round.
-  const settings = options.warmPages ? ['log.segment.delete.delay.ms=1000'] : [];
+  const settings = [...(options.warmPages ? ['log.segment.delete.delay.ms=1000'] : []), ...(syncs === true ? [WITH_SYNCS] : [])];
   const broker = await startMillrace(command, join(directory, 'broker'), settings, { hasTls: parts.includes('tls') });
   try {
     const target = { ...broker, name: 'Millrace' };
-    return { targets, rows: [...rows, ...(await underLoad(run, [target, ...compared]))] };
+    return { targets, guarantees, rows: [...rows, ...(await underLoad(run, [target, ...compared]))] };
   } finally {
     await broker.stop();
   }

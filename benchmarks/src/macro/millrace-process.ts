@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import type { Address } from '../arguments.js';
 import { beforeExitBySignal, interruption } from '../interruption.js';
 import { respondsToApiVersions } from './broker-calls.js';
+import { WITH_SYNCS, WITHOUT_SYNCS } from './syncs.js';
 
 const START_LIMIT_MS = 300_000;
 const STOP_LIMIT_MS = 30_000;
@@ -54,7 +55,10 @@ export function startMillrace(
   return startSingleNode(start, directory, settings, hasTls);
 }
 
-/** Writes the server.properties of a node on free ports, and passes its path and the port for clients to `start`. */
+/**
+ * Writes the server.properties of a node on free ports, and passes its path and the port for clients to `start`. Unless the settings have
+ * `WITH_SYNCS`, Millrace runs without syncs as Apache Kafka does, so that the disk does not hide the differences between clients.
+ */
 export async function startSingleNode(
   start: (file: string, port: number) => Promise<RunningBroker>,
   directory: string,
@@ -64,9 +68,10 @@ export async function startSingleNode(
   const [port, controllerPort, tlsPort] = await freePorts(3);
   mkdirSync(directory, { recursive: true });
   const file = join(directory, 'server.properties');
+  const syncs = settings.includes(WITH_SYNCS) ? [] : [WITHOUT_SYNCS];
   writeFileSync(
     file,
-    [...properties(port!, controllerPort!, hasTls ? tlsPort! : null, join(directory, 'data')), ...settings, ''].join('\n'),
+    [...properties(port!, controllerPort!, hasTls ? tlsPort! : null, join(directory, 'data')), ...settings, ...syncs, ''].join('\n'),
   );
   const broker = await start(file, port!);
   return { ...broker, ...(hasTls && { tlsPort: tlsPort! }) };

@@ -9,7 +9,7 @@ import { LoadGenerator } from '../load/load-generator.js';
 import { KIB, MIB } from '../profile.js';
 
 const TMPFS = 0x01021994;
-/** A broker leaves its syncs to the system, so the bandwidth of the disk matters, and not the latency of a sync. */
+/** A cluster leaves its syncs to the system, so its sizing needs the bandwidth of the disk, and not the latency of a sync. */
 const SYNCED_BYTES = 32 * MIB;
 const IDLE_MS = 1000;
 

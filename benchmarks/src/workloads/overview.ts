@@ -8,6 +8,7 @@ import { until } from '../cluster/cluster-topic.js';
 import { millraceProgram, type RunningCluster, startCluster } from '../cluster/three-nodes.js';
 import { interruption } from '../interruption.js';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
+import { WITH_SYNCS } from '../macro/syncs.js';
 import type { Profile } from '../profile.js';
 import { measureHardware } from './hardware.js';
 import { localCluster } from './measure-workload.js';
@@ -15,6 +16,7 @@ import { reportedRun } from './reported-run.js';
 import { fittedTo, forSizing, onOneNode } from './workloads.js';
 
 const MAX_LIMIT_MS = 2000;
+const CLUSTER = 'Millrace and its clients on this machine. As by default, 1 node syncs before it acknowledges, and 3 nodes do not';
 
 /** The clients get half of the cores, and at most one each. */
 export function localClientProcesses(): number {
@@ -32,11 +34,11 @@ export function runOverview(options: BenchOptions, { rounds, overviewMs }: Pick<
     async describe(directory) {
       console.error('Measuring the disk and the network …');
       const hardware = await measureHardware(resolve(directory), Math.min(MAX_LIMIT_MS, overviewMs));
-      return { cluster: 'Millrace, whose nodes and clients all share this machine', hardware };
+      return { cluster: CLUSTER, hardware };
     },
     async run(measure, directory) {
       interruption.throwIfAborted();
-      const node = await startMillrace(command, join(directory, 'one'), brokerSettings);
+      const node = await startMillrace(command, join(directory, 'one'), [...brokerSettings, WITH_SYNCS]);
       try {
         for (const workload of onOneNode) await measure(localCluster([node], directory), fittedTo(options, workload), processes);
       } finally {
