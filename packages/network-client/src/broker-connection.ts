@@ -99,6 +99,8 @@ export class BrokerConnection {
   readonly address: BrokerAddress;
   /** `host:port`, for messages. */
   readonly where: string;
+  /** @internal Runs as soon as the broker's side has ended, which is up to two turns of the event loop before `onClose`. */
+  onPeerEnd: (() => void) | null = null;
   readonly #settings: ConnectionSettings;
   readonly #socket: Connection;
   readonly #frames: FrameReader;
@@ -148,6 +150,7 @@ export class BrokerConnection {
       onBytes: (view) => this.#onBytes(view),
       nextMemory: () => this.#frames.unfilled,
       onDrain: () => this.#drain(),
+      onEnd: () => this.onPeerEnd?.(),
       onClose: (error) => this.#end(error ?? new NetworkError('ECONNRESET', `${this.where} closed the connection`)),
     });
   }

@@ -93,7 +93,10 @@ export interface ConnectionHandler {
   onDrain(): void;
   /** The last call, made exactly once. `error` is null after an orderly close. */
   onClose(error: Error | null): void;
-  /** The peer will send no more. Our side also closes, after it has sent what was written. */
+  /**
+   * The peer will send no more. Our side also closes, after it has sent what was written. A real connection also calls this when it fails,
+   * because `onClose` comes only after the other work of that turn of the event loop.
+   */
   onEnd?(): void;
 }
 

@@ -102,6 +102,18 @@ export class BrokerStanding {
     else this.#controllerSinceMs ??= this.#platform.clock.monotonic();
   }
 
+  /** Resolves when the image has all records that the active controller has committed by now. Returns false if it does not say which. */
+  async catchUp(): Promise<boolean> {
+    const { controller, quorum } = this.#options;
+    const { errorCode, topics } = await controller.send(describeQuorumApi, quorumRequest, SILENCE_MS);
+    // Apache Kafka requires a permission that nodes need for nothing else.
+    if (errorCode === ErrorCode.CLUSTER_AUTHORIZATION_FAILED) return quorum.isCaughtUp;
+    const partition = topics[0]?.partitions[0];
+    if (partition?.errorCode !== ErrorCode.NONE || partition.highWatermark < 0) return false;
+    await quorum.applied(partition.highWatermark - 1);
+    return true;
+  }
+
   /** Call this when the broker serves clients. Resolves after `close`. */
   async watch(broker: StandingBroker): Promise<void> {
     while (await this.#tick()) {

@@ -19,15 +19,26 @@ export class HandoverRequests {
     const own = [...this.open].filter(({ brokerId }) => brokerId === request.brokerId);
     if (own.length === 0) return {};
     const leaderships = new Map(own.flatMap((one) => one.leaderships).map((one) => [keyOf(one), one]));
-    return handoverTag({ ticket: own.at(-1)!.ticket, leaderships: [...leaderships.values()] });
+    const { ticket, isFinal = false } = own.at(-1)!;
+    return handoverTag({ ticket, leaderships: [...leaderships.values()], isFinal });
   }
 
   isReady(image: MetadataImage, { brokerId, ticket }: Pick<HandoverRequest, 'brokerId' | 'ticket'>): boolean {
     return !isActive(image, brokerId) || (this.#readyTickets.get(brokerId) ?? 0) >= ticket;
   }
 
-  /** The requests that are needed, beyond the `made` ones, before these records take leaderships from running brokers. */
+  /**
+   * The requests that are needed, beyond the `made` ones, before these records take leaderships from running brokers. The final ones follow
+   * when all leaders are ready, so that one slow leader does not make the others refuse writes.
+   */
   needed(image: MetadataImage, records: readonly MetadataRecord[], made: readonly HandoverRequest[]): HandoverRequest[] {
+    const first = this.#lacking(image, records, made);
+    if (first.length > 0) return first;
+    const final = made.filter(({ isFinal }) => isFinal === true);
+    return this.#lacking(image, records, final).map((request) => ({ ...request, isFinal: true }));
+  }
+
+  #lacking(image: MetadataImage, records: readonly MetadataRecord[], made: readonly HandoverRequest[]): HandoverRequest[] {
     const known = new Set(made.flatMap(({ leaderships }) => leaderships.map(keyOf)));
     const ticket = image.offset + 1;
     const byBroker = new Map<number, Leadership[]>();

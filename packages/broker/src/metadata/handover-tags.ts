@@ -14,6 +14,8 @@ export interface Handover {
   /** The metadata offset at which the controller asked. */
   readonly ticket: number;
   readonly leaderships: readonly Leadership[];
+  /** All leaders of the election are ready, so they refuse new writes, and respond to the others before they report this ticket. */
+  readonly isFinal?: boolean;
 }
 
 export function handoverTag(value: number | Handover): Tagged {

@@ -10,6 +10,7 @@ import { sleep } from '@millrace/platform/waiting';
 import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { brokerHeartbeatApi } from '@millrace/protocol/messages/broker-heartbeat';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.js';
+import type { EarlyFence } from './early-fence.js';
 import { ANNOUNCEMENT_TAG, linesOfTag, type Tagged, tagOfLines } from './tagged-fields.js';
 
 export interface Announcement {
@@ -44,16 +45,22 @@ export function announcementOf(heartbeat: Tagged): Announcement | null {
   return { brokerId, brokerEpoch, listenerName };
 }
 
+type Quorum = Pick<MetadataQuorum, 'image' | 'voters' | 'endpoint' | 'leaderId'>;
+
 export class HeartbeatConnections {
+  /** Learns of the lost connections, on which a controller can base a fence. */
+  watcher: Pick<EarlyFence, 'noteLoss' | 'noteStillLost'> | null = null;
   readonly #platform: Platform;
-  readonly #quorum: Pick<MetadataQuorum, 'image' | 'voters' | 'endpoint'>;
+  readonly #quorum: Quorum;
   readonly #options: HeartbeatConnectionsOptions;
   readonly #pool: ConnectionPool;
   /** The controllers to which a connection is being kept. */
   readonly #controllerIds = new Set<number>();
+  /** Those of them that have no announcement on an open connection. */
+  readonly #unreachedIds = new Set<number>();
   #brokerEpoch = -1;
 
-  constructor(platform: Platform, quorum: Pick<MetadataQuorum, 'image' | 'voters' | 'endpoint'>, options: HeartbeatConnectionsOptions) {
+  constructor(platform: Platform, quorum: Quorum, options: HeartbeatConnectionsOptions) {
     this.#platform = platform;
     this.#quorum = quorum;
     this.#options = options;
@@ -69,6 +76,13 @@ export class HeartbeatConnections {
       reconnectBackoffMaxMs: 0,
       sasl: options.sasl,
     });
+  }
+
+  /** Whether a controller without a connection is the active one, or may have been elected without this node knowing. */
+  get isAtRisk(): boolean {
+    const { leaderId, voters } = this.#quorum;
+    const unreached = this.#unreachedIds;
+    return unreached.size > 0 && (leaderId < 0 || unreached.has(leaderId) || 2 * unreached.size >= voters.length);
   }
 
   /** Call this for each new image. @param brokerEpoch -1 until this process is registered */
@@ -93,18 +107,32 @@ export class HeartbeatConnections {
     const { timers, logger } = this.#platform;
     this.#controllerIds.add(controllerId);
     let failures = 0;
+    // A controller watches only the brokers that have announced themselves.
+    let hasAnnounced = false;
     while (this.#isWanted(controllerId)) {
       try {
         const connection = await this.#announce(controllerId);
         failures = 0;
-        await this.#whileOpen(connection, controllerId);
+        hasAnnounced = true;
+        this.#unreachedIds.delete(controllerId);
+        // A broker that was paused reads the end of this connection together with writes, and must not acknowledge those first.
+        connection.onPeerEnd = () => this.#noteLoss(controllerId);
+        await this.#whileOpen(connection, controllerId).finally(() => this.#noteLoss(controllerId));
       } catch (error) {
         failures++;
+        this.#unreachedIds.add(controllerId);
+        if (hasAnnounced) this.watcher?.noteStillLost();
         logFailure(logger, 'silent', `cannot keep a connection to controller ${controllerId}`, error);
         await sleep(timers, failures < QUICK_RETRIES ? QUICK_RETRY_MS : SLOW_RETRY_MS, { keepAlive: false });
       }
     }
     this.#controllerIds.delete(controllerId);
+    this.#unreachedIds.delete(controllerId);
+  }
+
+  #noteLoss(controllerId: number): void {
+    this.#unreachedIds.add(controllerId);
+    this.watcher?.noteLoss();
   }
 
   /** Repeats the announcement in each session, so that no proxy or firewall drops the connection as idle. */

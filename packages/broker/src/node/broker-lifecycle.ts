@@ -77,6 +77,8 @@ export class BrokerLifecycle {
   readonly #handovers: LeaderHandovers;
   /** Whether the heartbeat that is on its way is outdated. */
   #isBeatDue = false;
+  /** These wait for the next heartbeat that is sent. */
+  readonly #beatWaiters: ((response: BrokerHeartbeatResponse | null) => void)[] = [];
   #timer: Timer | null = null;
   #epoch = -1;
   #registration: BrokerRegistrationRequest | null = null;
@@ -267,6 +269,12 @@ export class BrokerLifecycle {
     this.#schedule(0);
   }
 
+  /** Like `beatSoon`. Resolves with the response, or with null if that heartbeat fails. Never resolves once the broker stops. */
+  beatAgain(): Promise<BrokerHeartbeatResponse | null> {
+    this.beatSoon();
+    return new Promise((resolve) => this.#beatWaiters.push(resolve));
+  }
+
   #schedule(delayMs: number = this.#config.int('broker.heartbeat.interval.ms')): void {
     if (this.#isStopped) return;
     const { clock, timers } = this.#platform;
@@ -275,13 +283,15 @@ export class BrokerLifecycle {
       this.#timer = null;
       this.#isBeatDue = false;
       const nextMs = clock.monotonic() + intervalMs;
+      const waiters = this.#beatWaiters.splice(0);
       // A request to the controller of this node has no timeout, and its response waits for the disk. The session would end meanwhile.
       withTimeout(timers, LATE_INTERVALS * intervalMs, this.#heartbeat(false), timedOut, { keepAlive: false })
         .then(
-          (response) => this.#noteResponse(response),
-          (error: unknown) => this.#noteFailure(error),
+          (response) => (this.#noteResponse(response), response),
+          (error: unknown) => (this.#noteFailure(error), null),
         )
-        .then(() => {
+        .then((response) => {
+          for (const resolve of waiters) resolve(response);
           const isUrgent = this.#failures === 0 && (this.#isBeatDue || this.#handovers.isAwaited);
           this.#schedule(isUrgent ? HANDOVER_INTERVAL_MS : Math.max(0, nextMs - clock.monotonic()));
         })

@@ -17,6 +17,7 @@ import { REPLICA_LOGGER } from '../dynamic-config/log-levels.js';
 import type { ActiveController } from '../metadata/active-controller.js';
 import { BrokerPeers, justFenced } from '../metadata/broker-peers.js';
 import { BrokerStanding } from '../metadata/broker-standing.js';
+import { EarlyFence } from '../metadata/early-fence.js';
 import { HeartbeatConnections } from '../metadata/heartbeat-connections.js';
 import { logEndsTags } from '../replication/log-ends-tag.js';
 import { ProducerIds } from '../metadata/producer-ids.js';
@@ -91,12 +92,23 @@ export function brokerParts(shared: SharedParts, node: NodeServices, security: N
   const services = brokerServices(node, config, toBrokers, lifecycle, optional);
   const repairs = new ReplicaRepairs(services);
   const ofReplicas = { ...toBrokers, logger: shared.loggerOf(REPLICA_LOGGER) };
-  const cluster = replicaCluster(services, lifecycle, repairs);
+  const earlyFence: EarlyFence = new EarlyFence(platform, config.int('broker.session.timeout.ms'), {
+    isAtRisk: () => connections?.isAtRisk === true,
+    async confirm() {
+      // The heartbeat itself may have ended a fence, which this broker must apply first.
+      if ((await lifecycle.beatAgain())?.isFenced !== false || !(await standing.catchUp())) return false;
+      await publisher.whenIdle();
+      return true;
+    },
+    release: () => replicas.brokersChanged(),
+  });
+  const cluster = replicaCluster(services, lifecycle, repairs, earlyFence);
   const replicas = new ReplicaManager(ofReplicas, node.partitions, replicaManagerOptions(config), cluster);
   const { nodeId, logs, dynamicConfig, moves, peers, groups, transactions, shareStates, shareGroups, standing } = services;
   const publisher = new MetadataPublisher({ platform, nodeId, logs, dynamicConfig, replicas, moves, groups, transactions, shareStates });
   lifecycle.onBeat = (response) => standing.noteHeartbeat(response);
   const connections = heartbeatConnections(shared);
+  if (connections !== null) connections.watcher = earlyFence;
   lifecycle.onRegistered = () => connections?.update(lifecycle.epoch);
   shared.subscribers.push({
     publish: (update) => {
@@ -118,7 +130,7 @@ export function brokerParts(shared: SharedParts, node: NodeServices, security: N
     return lifecycle.stop(stop.isOrderly && config.boolean('controlled.shutdown.enable'));
   });
   stops.set('broker', () => {
-    for (const part of [standing, groups, transactions, shareStates, shareGroups, peers, replicas]) part.close();
+    for (const part of [earlyFence, standing, groups, transactions, shareStates, shareGroups, peers, replicas]) part.close();
     return publisher.stop();
   });
   services.remoteLogs?.attach(services);
@@ -279,7 +291,12 @@ function coordinators(
   return { groups, transactions, shareStates, shareGroups };
 }
 
-function replicaCluster(services: BrokerServices, lifecycle: BrokerLifecycle, repairs: ReplicaRepairs): ReplicaCluster {
+function replicaCluster(
+  services: BrokerServices,
+  lifecycle: BrokerLifecycle,
+  repairs: ReplicaRepairs,
+  earlyFence: EarlyFence,
+): ReplicaCluster {
   const { quorum, controller, logs, remoteLogs, throttles, moves, replicationMetrics: metrics } = services;
   return {
     get image() {
@@ -292,6 +309,7 @@ function replicaCluster(services: BrokerServices, lifecycle: BrokerLifecycle, re
     assignDirectories: (request) => controller.send(assignReplicasToDirsApi, request),
     directoryOf: (log) => logs.directoryOf(log)?.directoryId ?? null,
     skipTiered: remoteLogs?.skipTiered,
+    mayBeFenced: () => earlyFence.isPossible,
     throttles,
     moves,
     repairs,

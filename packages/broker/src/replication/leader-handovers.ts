@@ -3,7 +3,7 @@ import type { Platform } from '@millrace/platform';
 import { sleep } from '@millrace/platform/waiting';
 import { type Handover, handoverOf, handoverTag } from '../metadata/handover-tags.js';
 import type { Tagged } from '../metadata/tagged-fields.js';
-import { HANDOVER_HOLD_MS } from './handover-gate.js';
+import { HANDOVER_HOLD_MS, HANDOVER_SEAL_MS } from './handover-gate.js';
 import type { Partitions } from './partitions.js';
 
 const POLL_MS = 10;
@@ -11,6 +11,8 @@ const POLL_MS = 10;
 const SHUTDOWN_LIMIT_MS = 10_000;
 /** A broker that steps aside may not learn that a dead follower has left the in-sync set, so a longer wait would not help. */
 const FENCE_LIMIT_MS = 5000;
+/** Shorter than a seal, which must last until the controller has moved the leaderships. */
+const RESPONSES_LIMIT_MS = 1000;
 
 export class LeaderHandovers {
   readonly #platform: Platform;
@@ -48,15 +50,15 @@ export class LeaderHandovers {
   }
 
   prepareShutdown(): Promise<void> {
-    return this.#prepareAll(Infinity, SHUTDOWN_LIMIT_MS, 'stopping');
+    return this.#prepareAll(Infinity, Infinity, SHUTDOWN_LIMIT_MS, 'stopping');
   }
 
   /** The gates open by themselves, unless `holdAll` keeps them closed. */
   prepareFence(): Promise<void> {
-    return this.#prepareAll(this.#holdMs, FENCE_LIMIT_MS, 'stepping aside');
+    return this.#prepareAll(this.#holdMs, HANDOVER_SEAL_MS, FENCE_LIMIT_MS, 'stepping aside');
   }
 
-  async #prepareAll(holdMs: number, limitMs: number, step: string): Promise<void> {
+  async #prepareAll(holdMs: number, sealMs: number, limitMs: number, step: string): Promise<void> {
     const { clock, timers, logger } = this.#platform;
     const endMs = clock.monotonic() + limitMs;
     for (let late = this.holdAll(holdMs); late.length > 0; late = this.holdAll(holdMs)) {
@@ -67,13 +69,18 @@ export class LeaderHandovers {
         });
       await sleep(timers, POLL_MS);
     }
+    const sealAll = (): boolean => [...this.#partitions.all()].filter((partition) => !partition.sealHandover(sealMs)).length === 0;
+    const sealEndMs = clock.monotonic() + RESPONSES_LIMIT_MS;
+    while (!sealAll() && clock.monotonic() < sealEndMs) await sleep(timers, POLL_MS);
   }
 
   #prepare(): boolean {
+    const isFinal = this.#requested?.isFinal === true;
     const late = this.#requested?.leaderships.filter(({ topicId, partition: index, leaderEpoch }) => {
       const partition = this.#partitions.get(topicId, index);
       if (partition === undefined || partition.isOffline || partition.leaderEpoch > leaderEpoch) return false;
-      return partition.leaderEpoch < leaderEpoch || !partition.prepareHandover(this.#holdMs);
+      if (partition.leaderEpoch < leaderEpoch || !partition.prepareHandover(this.#holdMs)) return true;
+      return isFinal && !partition.sealHandover(HANDOVER_SEAL_MS);
     });
     return late?.length === 0;
   }

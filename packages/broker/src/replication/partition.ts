@@ -10,7 +10,7 @@ import { type AppendOptions, type AppendResult, type CheckedBatch, type Log, typ
 import type { OffsetRange } from '@millrace/storage';
 import { isInternalTopic } from '../internal-topics.js';
 import { type CopyVerdict, FollowerCopies } from './follower-copies.js';
-import { HANDOVER_HOLD_MS, HandoverGate } from './handover-gate.js';
+import { HANDOVER_HOLD_MS, HANDOVER_SEAL_MS, HandoverGate } from './handover-gate.js';
 import { InSyncReplicas, type ReplicaAssignment } from './in-sync-replicas.js';
 import type { IsrChange } from './isr-changes.js';
 import { healthOf, type ReplicaHealth } from './replica-health.js';
@@ -36,6 +36,8 @@ export interface ReplicaNode {
   activeBrokerEpoch(brokerId: number): number | null;
   requestIsr(change: IsrChange): void;
   readonly needsSync?: NeedsSync | undefined;
+  /** See `EarlyFence.isPossible`. */
+  readonly mayBeFenced?: (() => boolean) | undefined;
   readonly repairs?: { add(partition: Partition): void; suspect(partition: Partition, offset: number, bytes: number): void } | undefined;
 }
 
@@ -96,7 +98,7 @@ export class Partition {
     this.index = log.partition;
     this.#log = log;
     this.#node = node;
-    this.#gate = new HandoverGate(node.clock);
+    this.#gate = new HandoverGate(node.clock, node.mayBeFenced);
     this.#resignation = new Resignation(node.maxLagMs);
     this.#sync = new UnreplicatedSync(node.needsSync);
     this.#watchLog();
@@ -292,6 +294,18 @@ export class Partition {
     return Math.max(this.log.highWatermark, this.#replicas.highWatermark(Infinity)) >= this.#acknowledgedOffset();
   }
 
+  /** Refuses new writes of clients for `sealMs`. Returns whether the earlier ones have their responses, or the seal has ended. */
+  sealHandover(sealMs: number): boolean {
+    const gate = this.#gate;
+    gate.seal(sealMs, this.log.logEndOffset);
+    if (this.#replicas === null || this.isOffline || !gate.isSealed()) return true;
+    return !this.#hasWaitingWrites() && (this.isUnderMinIsr || this.log.highWatermark >= gate.sealedOffset);
+  }
+
+  isSealed(): boolean {
+    return this.#gate.isSealed();
+  }
+
   /** The first offset that this leader or a follower on an active broker still has. */
   get lowWatermark(): number {
     const followers = (this.#replicas?.all ?? []).filter((id) => id !== this.#node.nodeId && this.#node.activeBrokerEpoch(id) !== null);
@@ -409,7 +423,7 @@ export class Partition {
 
   /** Completes what waits only for followers that were fenced or have stopped before they joined the in-sync set. */
   stopWaitingForAbsent(): void {
-    if ((this.isUnderReplicated || this.#gate.hasWaiters) && !this.isOffline) this.advanceHighWatermark();
+    if ((this.isUnderReplicated || this.#hasWaitingWrites()) && !this.isOffline) this.advanceHighWatermark();
     if (this.isLeader && !this.#deletedWaiters.isEmpty) this.#deletedWaiters.reached(this.lowWatermark);
   }
 
@@ -496,7 +510,7 @@ export class Partition {
   advanceHighWatermark(): void {
     const replicas = this.#replicas;
     const { log } = this;
-    if (replicas !== null && this.#gate.hasWaiters) this.#releaseHeld(replicas);
+    if (replicas !== null && this.#hasWaitingWrites()) this.#releaseHeld(replicas);
     if (replicas === null || replicas.isr.length < this.#minIsr(replicas)) return;
     const inSync = Math.min(replicas.highWatermark(this.#committableOffset()), log.logEndOffset);
     if (!log.updateHighWatermark(replicas.isr.length < replicas.all.length ? Math.min(inSync, this.#lowestJoining(replicas)) : inSync))
@@ -509,14 +523,22 @@ export class Partition {
   #releaseHeld(replicas: InSyncReplicas): void {
     const own = this.#ownOffset();
     const isClosed = this.#gate.isClosed(replicas.hasPendingChange);
-    this.#gate.release(isClosed ? Math.min(replicas.highWatermark(own), this.#lowestJoining(replicas)) : own);
+    const offset = isClosed ? Math.min(replicas.highWatermark(own), this.#lowestJoining(replicas)) : own;
+    this.#writtenWaiters.reached(offset);
+    this.#gate.release(offset);
+  }
+
+  /** Whether writes with acks=1 wait for the disk or for the followers. */
+  #hasWaitingWrites(): boolean {
+    return this.#gate.hasWaiters || !this.#writtenWaiters.isEmpty;
   }
 
   /** The controller replaces a leaving leader in the same step in which the last new replica joins the in-sync set. */
   #mayJoin(isr: readonly number[], fetchOffset: number): boolean {
     const endsLeadership = this.#isLeaving && this.#addingReplicas.every((id) => isr.includes(id));
     if (endsLeadership && !this.prepareHandover(HANDOVER_HOLD_MS)) return false;
-    return !this.#gate.isClosed(false) || fetchOffset >= this.#acknowledgedOffset();
+    if (this.#gate.isClosed(false) && fetchOffset < this.#acknowledgedOffset()) return false;
+    return !endsLeadership || this.sealHandover(HANDOVER_SEAL_MS);
   }
 
   /** Writes that a full disk has failed were never acknowledged, and no follower can read them. */
@@ -638,7 +660,8 @@ export class Partition {
 
   #written(): void {
     if (this.#isClosed || this.#replicas === null) return;
-    this.#writtenWaiters.reached(this.#ownOffset());
+    // Otherwise the writes that were waiting for the disk wait for the followers too.
+    if (this.#node.mayBeFenced?.() !== true) this.#writtenWaiters.reached(this.#ownOffset());
     this.advanceHighWatermark();
     // Followers read up to the end of the log, not only what is committed.
     if (this.#replicas.all.length > 1) this.notifyData('written');

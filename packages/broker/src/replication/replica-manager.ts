@@ -33,6 +33,8 @@ export interface ReplicaCluster {
   assignDirectories(request: AssignReplicasToDirsRequest): Promise<AssignReplicasToDirsResponse>;
   /** The ID of the log directory that has the log; null if it has none. */
   directoryOf(log: Log): string | null;
+  /** See `EarlyFence.isPossible`. */
+  readonly mayBeFenced: () => boolean;
   readonly throttles: ReplicationThrottles;
   readonly moves: ReplicaMoves;
   readonly repairs: ReplicaRepairs;
@@ -83,6 +85,7 @@ export class ReplicaManager {
       },
       requestIsr: (change) => isrChanges.submit(change),
       needsSync: (isr) => syncsUnreplicated && areOnOneMachine(cluster.image, options.nodeId, isr),
+      mayBeFenced: cluster.mayBeFenced,
       repairs: cluster.repairs,
     };
     this.#fetchers = new ReplicaFetchers(platform, options, {
@@ -127,7 +130,7 @@ export class ReplicaManager {
     return this.#apply(partition, registration);
   }
 
-  /** Call this when a broker may have been fenced or has begun to shut down. */
+  /** Call this when a broker may have been fenced or has begun to shut down, and when this one turns out to be unfenced. */
   brokersChanged(): void {
     for (const partition of this.partitions.all()) partition.stopWaitingForAbsent();
   }

@@ -60,6 +60,7 @@ export class NodeConnection implements Connection {
     }
     socket.on('error', (error: NodeJS.ErrnoException) => {
       this.#error = wire.isForeign === true ? new NetworkError(error.code ?? 'ECONNRESET', error.message, error) : networkFailure(error);
+      this.#handler?.onEnd?.();
     });
     socket.on('close', () => {
       this.#closed = true;

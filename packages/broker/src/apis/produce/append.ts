@@ -184,6 +184,11 @@ function appendOne(
       `${partition.name} has fewer in-sync replicas than min.insync.replicas.`,
     );
   }
+  // With acks=0 nobody would retry.
+  if (acks !== 0 && partition.isSealed()) {
+    expectAgain(node, partition, records);
+    return failedPartition(data.index, ErrorCode.NOT_LEADER_OR_FOLLOWER, `${partition.name} is moving to another leader.`);
+  }
   const { memory } = context;
   memory?.hold();
   const more = { checked: ahead?.batch, onStored: memory?.release };
