@@ -130,6 +130,12 @@ export class CompactedModel {
     if (isClean) expect(cleanKeys.toSorted()).toEqual([...new Set(cleanKeys)].toSorted());
   }
 
+  /** With max.compaction.lag.ms, an idle log ends up with nothing but the last value of each key that is not deleted. */
+  async verifyErased(log: Log): Promise<void> {
+    await this.verify(log, log.logEndOffset, true);
+    expect((await readCommitted(log)).filter(({ value }) => value === null)).toEqual([]);
+  }
+
   /** The log must still detect duplicates of the last batch of each producer. */
   verifyProducers(log: Log): void {
     const known = new Map(log.activeProducers().map((producer) => [producer.producerId, producer.lastSequence]));

@@ -31,21 +31,24 @@ interface History {
   written: number;
   /** Power was lost since the last check. */
   powerLost: boolean;
+  /** max.compaction.lag.ms of this seed; null for none. */
+  maxLagMs: number | null;
   cleanings: number;
   removed: number;
 }
 
 async function live(platform: Platform, history: History, random: Random): Promise<void> {
+  const own = history.maxLagMs === null ? config : { ...config, maxCompactionLagMs: history.maxLagMs };
   const manager = await LogManager.open({
     platform,
     directories: ['/data'],
     clusterId: 'cluster',
     nodeId: 1,
-    configOf: () => config,
+    configOf: () => own,
     // A map of 20 slots is often full before the end of the uncleaned part.
     settings: { cleaner: { ...defaultLogCleanerSettings, ioBufferBytes: 600, dedupeBufferBytes: random.below(2) === 0 ? 480 : 100_000 } },
   });
-  const log = manager.get('orders', 0) ?? manager.create({ topic: 'orders', partition: 0, topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', config });
+  const log = manager.get('orders', 0) ?? manager.create({ topic: 'orders', partition: 0, topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', config: own });
   const { model } = history;
   expect(log.logEndOffset).toBeGreaterThanOrEqual(history.powerLost ? history.flushed : history.written);
   history.powerLost = false;
@@ -60,7 +63,21 @@ async function live(platform: Platform, history: History, random: Random): Promi
     history.written = Math.max(history.written, it.writtenOffset);
   };
   for (let count = 0; count < STEPS_PER_LIFE; count++) await step(platform, manager, log, history, random);
+  if (history.maxLagMs !== null) await stayIdle(platform, manager, log, history.model);
   if (random.below(2) === 0) await manager.shutdown(1);
+}
+
+async function stayIdle(platform: Platform, manager: LogManager, log: Log, model: CompactedModel): Promise<void> {
+  // Two producers have transactions.
+  model.endTransaction(log);
+  model.endTransaction(log);
+  await log.flush();
+  log.updateHighWatermark(log.logEndOffset);
+  for (let round = 0; round < 3; round++) {
+    await new Promise<void>((resolve) => platform.timers.schedule(defaultLogCleanerSettings.backoffMs + 1000, resolve));
+    await manager.cleaner.cleanNow();
+  }
+  await model.verifyErased(log);
 }
 
 async function step(platform: Platform, manager: LogManager, log: Log, history: History, random: Random): Promise<void> {
@@ -96,6 +113,7 @@ async function runLives(node: SimulatedNode, random: Random): Promise<History> {
     flushed: 0,
     written: 0,
     powerLost: false,
+    maxLagMs: random.below(2) === 0 ? null : 1 + random.below(1000),
     cleanings: 0,
     removed: 0,
   };

@@ -50,6 +50,29 @@ test('cleans the log with the largest share of dirty bytes first', () =>
     expect(cleaned).toEqual(['half', 'most', 'most', 'half']);
   }));
 
+test.each([
+  [10_000, ['0:a=1 1:b=1 2:a', '1:b=1 2:a', '1:b=1']],
+  [2 ** 63, ['0:a=1 1:b=1 2:a', '0:a=1 1:b=1 2:a', '0:a=1 1:b=1 2:a']],
+])('with max.compaction.lag.ms=%d, an idle log goes through %j', (lagMs, expected) =>
+  withLogs(async ({ create, manager: { cleaner }, wait, platform, node }) => {
+    // The records are from START_MS.
+    const maxCompactionLagMs = lagMs + platform.clock.now() - START_MS;
+    const log = await create('0:a=1 1:b=1 2:a', { cleanupCompact: true, deleteRetentionMs: 60_000, maxCompactionLagMs });
+    const contents: string[] = [];
+    for (const ms of [5000, 6000, 61_000]) {
+      await wait(ms);
+      await cleaner.cleanNow();
+      contents.push(await contentOf(log));
+    }
+    expect(contents).toEqual(expected);
+    // Nothing is left to remove, so the log is not written again.
+    const cleanings = node.logger.lines.filter((line) => line.includes('cleaned a log')).length;
+    await wait(200_000);
+    await cleaner.cleanNow();
+    expect(node.logger.lines.filter((line) => line.includes('cleaned a log'))).toHaveLength(cleanings);
+  }),
+);
+
 test('reports how long a log has waited beyond max.compaction.lag.ms', () =>
   withLogs(async ({ create, manager: { cleaner }, wait }) => {
     cleaner.updateSettings({ ...defaultLogCleanerSettings, maxBytesPerSecond: 100 });

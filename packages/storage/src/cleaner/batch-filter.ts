@@ -71,6 +71,8 @@ interface Kept {
 export class BatchFilter {
   /** The end of the last batch that has lost a tombstone or a marker; 0 if none has. */
   purgedOffset = 0;
+  /** When the first of the remaining tombstones can be removed. */
+  nextPurgeMs: number = Infinity;
   readonly #options: FilterOptions;
 
   constructor(options: FilterOptions) {
@@ -96,7 +98,11 @@ export class BatchFilter {
     const filtered: Filtered =
       open === null ? yield* callTask(filterRecordsTask, { batch, table: keys.table, rules }) : yield* filterRecords(open, keys, rules);
     if (mayPurge && filtered !== 'unchanged') this.purgedOffset = endOffset;
-    return filtered === 'unchanged' ? batch : filtered;
+    const result = filtered === 'unchanged' ? batch : filtered;
+    if (result !== null && !isControl && !mayPurge && !isLegacy(result, 0) && hasDeleteHorizon(result, 0))
+      // An expired tombstone waits for a copy of the log, which can take long.
+      this.nextPurgeMs = Math.min(this.nextPurgeMs, isExpired ? nowMs + deleteRetentionMs : batchBaseTimestamp(result, 0));
+    return result;
   }
 
   #isObsolete(batch: Uint8Array, isControl: boolean): boolean {

@@ -37,6 +37,8 @@ export interface CleaningResult {
   bytesRead: number;
   bytesWritten: number;
   keyBufferUtilization: number;
+  /** When the first of the remaining tombstones can be removed; Infinity if there is none. */
+  nextPurgeMs: number;
 }
 
 const SMALLEST_BUFFER_BYTES = 4096;
@@ -57,6 +59,7 @@ class LogCleaning {
   readonly #buffer: Uint8Array;
   #bytesRead = 0;
   #bytesWritten = 0;
+  #nextPurgeMs = Infinity;
 
   constructor(log: Log, claim: Claim, range: CleanableRange, options: CleaningOptions) {
     this.#log = log;
@@ -82,7 +85,13 @@ class LogCleaning {
     for (const group of groupSegments(this.#log.segments, cleanedOffset, this.#log.config)) await this.#cleanGroup(group, transactions);
     this.#check();
     this.#log[ownOffsets].noteCleaned(cleanedOffset);
-    return { cleanedOffset, bytesRead: this.#bytesRead, bytesWritten: this.#bytesWritten, keyBufferUtilization: keys.utilization };
+    return {
+      cleanedOffset,
+      bytesRead: this.#bytesRead,
+      bytesWritten: this.#bytesWritten,
+      keyBufferUtilization: keys.utilization,
+      nextPurgeMs: this.#nextPurgeMs,
+    };
   }
 
   async #readAllKeys(): Promise<void> {
@@ -142,6 +151,7 @@ class LogCleaning {
       this.#check();
       if (filter.purgedOffset > copies.purgeableOffset) throw new JobAborted('a new copy of the log needs its tombstones');
       copies.notePurged(filter.purgedOffset);
+      this.#nextPurgeMs = Math.min(this.#nextPurgeMs, filter.nextPurgeMs);
     } catch (error) {
       await cleaned.discard();
       throw error;

@@ -8,7 +8,7 @@ import type { LogDirectory } from '../directory/log-directory.js';
 import type { LogEnvironment } from '../log/log-config.js';
 import { type Claim, JobAborted } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';
-import { type CleanableRange, cleanableRange } from './cleanable-range.js';
+import { type CleanableRange, cleanableRange, hasMaxLag, needsRoll } from './cleanable-range.js';
 import { type CleaningResult, cleanLog, lacksRoom } from './clean-log.js';
 
 export interface LogCleanerSettings {
@@ -67,6 +67,8 @@ export class LogCleaner {
   #settings: LogCleanerSettings;
   readonly #inProgress: Set<Log> = new Set();
   readonly #uncleanable: WeakSet<Log> = new WeakSet();
+  /** When the tombstones of a log are due. */
+  readonly #nextPurgeMs: WeakMap<Log, number> = new WeakMap();
   readonly #workers: Set<Promise<void>> = new Set();
   #timer: Timer | null = null;
   #isStopped = false;
@@ -98,7 +100,7 @@ export class LogCleaner {
       Math.max(SMALLEST_BACKOFF_MS, this.#settings.backoffMs),
       () => {
         this.start();
-        this.#startWorkers();
+        void this.cleanNow();
       },
       { keepAlive: false },
     );
@@ -113,7 +115,13 @@ export class LogCleaner {
 
   /** Cleans everything that is worth it. The timer does the same. */
   async cleanNow(): Promise<void> {
+    const rolled = this.#rollOverdue();
     this.#startWorkers();
+    if (rolled.length > 0) {
+      // Only a synced segment is cleaned. A log whose flush fails reports that itself.
+      await Promise.allSettled([...rolled.map((log) => log.flush()), ...this.#workers]);
+      this.#startWorkers();
+    }
     await Promise.all(this.#workers);
   }
 
@@ -125,6 +133,32 @@ export class LogCleaner {
     return Array.from(directory.logs.values()).filter(
       (log) => this.#uncleanable.has(log) || (log.config.cleanupCompact && log.damage.needsRepair),
     );
+  }
+
+  /** Once per round, and not before each cleaning: a producer of old timestamps would otherwise keep the cleaner busy. */
+  #rollOverdue(): Log[] {
+    const nowMs = this.#environment.clock.now();
+    const rolled: Log[] = [];
+    for (const directory of this.#directories) {
+      for (const log of [...directory.logs.values()]) {
+        try {
+          if (this.#isStopped || log.isClosed || !this.#mayClean(log) || !needsRoll(log, nowMs)) continue;
+          log.roll();
+          rolled.push(log);
+        } catch (error) {
+          if (!lacksRoom(error)) log.fail(error);
+        }
+      }
+    }
+    return rolled;
+  }
+
+  /** A tombstone still has its key, so a log with `max.compaction.lag.ms` does not wait for new records to remove it. */
+  #hasDueTombstones(log: Log, nowMs: number): boolean {
+    if (!hasMaxLag(log, nowMs)) return false;
+    // The delete horizons of cleanings before the start are unknown, but none is later than this.
+    if (!this.#nextPurgeMs.has(log)) this.#nextPurgeMs.set(log, nowMs + log.config.deleteRetentionMs);
+    return this.#nextPurgeMs.get(log)! < nowMs;
   }
 
   #startWorkers(): void {
@@ -162,7 +196,8 @@ export class LogCleaner {
         const range = cleanableRange(log, nowMs);
         maxDirtyRatio = Math.max(maxDirtyRatio, range.dirtyRatio);
         maxCompactionDelayMs = Math.max(maxCompactionDelayMs, range.overdueMs);
-        const isWorthIt = range.dirtyRatio > log.config.minCleanableDirtyRatio || (range.overdueMs > 0 && range.dirtyBytes > 0);
+        const isOverdue = range.overdueMs > 0 && range.dirtyBytes > 0;
+        const isWorthIt = range.dirtyRatio > log.config.minCleanableDirtyRatio || isOverdue || this.#hasDueTombstones(log, nowMs);
         if (isWorthIt && !postponed.has(log) && (best === null || range.dirtyRatio > best.range.dirtyRatio))
           best = { directory, log, range };
         yield;
@@ -189,12 +224,14 @@ export class LogCleaner {
     try {
       claim = log.removals.claim();
       // The log may have been truncated since it was chosen.
-      const range = cleanableRange(log, clock.now());
+      const range = cleanableRange(log, clock.now(), this.#hasDueTombstones(log, clock.now()));
       if (range.dirtyBytes === 0 || log.damage.needsRepair) return false;
       // Recovery must not scan a cleaned segment: where its leader epochs began can no longer be seen in it.
       await log.flush();
       if (!(await directory.checkpointRecoveryPoints())) return false;
       const result = await this.#run(log, claim, range);
+      // A log whose tombstones are due at once waits for the next round.
+      this.#nextPurgeMs.set(log, Math.max(result.nextPurgeMs, clock.now() + this.#settings.backoffMs));
       await directory.checkpointCleanedOffsets();
       this.#note(result, clock.monotonic() - startMs);
       const { bytesRead, bytesWritten, cleanedOffset } = result;
