@@ -19,6 +19,7 @@ const FETCH = 1;
 const API_VERSIONS = 18;
 /** The largest memory that several responses share. */
 const MAX_SHARED_BYTES = 4096;
+const MAX_LOGGED_CLIENT_ID = 200;
 const unlimited = new Access(null, { user: '', host: '', api: '' });
 
 /** A request on its way through the router. */
@@ -30,6 +31,11 @@ interface Exchange extends RequestContext {
 
 interface Throttled {
   throttleTimeMs?: number;
+}
+
+/** Any client can send this string before it authenticates, so it must not flood the log or forge a line. */
+function clientIdText(clientId: string | null): string {
+  return clientId === null ? 'no client ID' : `client ID ${JSON.stringify(clientId.slice(0, MAX_LOGGED_CLIENT_ID))}`;
 }
 
 export class Router implements RequestRunner {
@@ -64,9 +70,9 @@ export class Router implements RequestRunner {
     const reader = new Reader(frame, 0, frame.length, MAX_REQUEST_ELEMENTS);
     const { requestApiKey: apiKey, requestApiVersion: apiVersion, correlationId, clientId } = decodeRequestHeader(reader);
     const api = this.#apis[apiKey];
-    if (api === undefined) throw new CloseConnection(`API key ${apiKey} is not supported on this listener`);
+    if (api === undefined) throw new CloseConnection(`API key ${apiKey} is not supported on this listener (${clientIdText(clientId)})`);
     if (apiVersion < api.minVersion || apiVersion > api.maxVersion)
-      return this.#refuseVersion(connection, correlationId, apiVersion, api, respond);
+      return this.#refuseVersion(connection, correlationId, apiVersion, api, clientId, respond);
     const { user } = connection;
     const clientHost = connection.socket.remoteHost;
     const exchange: Exchange = {
@@ -230,9 +236,18 @@ export class Router implements RequestRunner {
   }
 
   /** Only ApiVersions responds to an unknown version: in version 0, with its own version range (KIP-511). */
-  #refuseVersion(connection: ClientConnection, correlationId: number, apiVersion: number, api: ApiRow, respond: Respond): 'after-response' {
+  #refuseVersion(
+    connection: ClientConnection,
+    correlationId: number,
+    apiVersion: number,
+    api: ApiRow,
+    clientId: string | null,
+    respond: Respond,
+  ): 'after-response' {
     if (api.key !== API_VERSIONS) {
-      throw new CloseConnection(`${api.name} v${apiVersion} is not supported, only v${api.minVersion} to v${api.maxVersion}`);
+      throw new CloseConnection(
+        `${api.name} v${apiVersion} is not supported, only v${api.minVersion} to v${api.maxVersion} (${clientIdText(clientId)})`,
+      );
     }
     void this.#load(api).then(
       (handler) => {

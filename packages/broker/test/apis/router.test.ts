@@ -2,7 +2,7 @@ import { ErrorCode, ProtocolError } from '@millrace/protocol';
 import { expect, test, vi } from 'vitest';
 import { apiTable } from '../../src/internal.js';
 import { refusalOf } from '../../src/apis/shared/request-limits.js';
-import { describeCluster } from '../apis.js';
+import { describeCluster, fetch } from '../apis.js';
 import { withBroker } from '../story.js';
 
 test.each([new TypeError('a bug'), new ProtocolError('invalid-value', 'a bug')])(
@@ -24,6 +24,25 @@ test.each([new TypeError('a bug'), new ProtocolError('invalid-value', 'a bug')])
       const logged = ['DescribeClusterRequest failed', { error: bug.stack }];
       expect(errors.mock.calls).toEqual([logged, logged]);
     }),
+);
+
+test.each([
+  ['Telegraf', '"Telegraf"'],
+  [`two\nlines${'x'.repeat(1000)}`, `"two\\nlines${'x'.repeat(191)}"`],
+])('logs the client ID with a refused version (%#)', (clientId, shown) =>
+  withBroker({}, async (story) => {
+    const id = new TextEncoder().encode(clientId);
+    const frame = Buffer.alloc(14 + id.length);
+    frame.writeInt32BE(frame.length - 4);
+    frame.writeInt16BE(fetch.key, 4);
+    frame.writeInt16BE(3, 6);
+    frame.writeInt16BE(id.length, 12);
+    frame.set(id, 14);
+    (await story.rawConnection()).write(frame);
+    await story.wait(1000);
+    const lines = story.host.logger.lines.filter((line) => line.includes('Fetch v3 is not supported'));
+    expect(lines).toEqual([expect.stringContaining(`(client ID ${shown})`)]);
+  }),
 );
 
 test('every version of every API is refused with a response or by closing the connection', async () => {
