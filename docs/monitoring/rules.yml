@@ -181,7 +181,7 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its heap, and crashes at the limit'
-          description: Delete unused groups and topics, or raise the limit with NODE_OPTIONS=--max-old-space-size.
+          description: Delete unused groups and topics, add memory, or raise NODE_OPTIONS=--max-old-space-size to at most half of the memory.
 
       - alert: KafkaTooManyProducers
         expr: kafka_server_replicamanager_produceridcount / kafka_server_replicamanager_produceridlimit > 0.8

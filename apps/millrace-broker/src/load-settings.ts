@@ -44,5 +44,7 @@ export async function loadSettings({ file, overrides, imageFile }: BrokerArgumen
 /** Compose files that were written for Apache Kafka set Java's heap, and their owners expect that size. */
 function heapWarnings({ KAFKA_HEAP_OPTS: java = '', NODE_OPTIONS: node = '' }: Machine['environment']): string[] {
   if (java.trim() === '' || /--max[-_]old[-_]space[-_]size/.test(node)) return [];
-  return ['KAFKA_HEAP_OPTS has no effect. To set the heap limit in MiB, use for example NODE_OPTIONS=--max-old-space-size=2048'];
+  return [
+    'KAFKA_HEAP_OPTS has no effect. To set the heap limit, use NODE_OPTIONS=--max-old-space-size=<MiB> with at most half of the memory',
+  ];
 }

@@ -3,4 +3,6 @@ export interface Heap {
   limitBytes(): number;
   /** Includes garbage that has not been collected yet. */
   usedBytes(): number;
+  /** The memory of the container, or of the machine if that is less. */
+  memoryBytes(): number;
 }

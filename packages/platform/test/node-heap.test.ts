@@ -15,4 +15,5 @@ test('reports a used heap below its limit', () => {
   const heap = nodeHeap()!;
   expect(heap.usedBytes()).toBeGreaterThan(1_000_000);
   expect(heap.usedBytes()).toBeLessThan(heap.limitBytes());
+  expect(heap.memoryBytes()).toBeGreaterThan(heap.usedBytes());
 });

@@ -3,6 +3,7 @@
  * and can lead it, a broker has partitions, and a combined node is both.
  */
 import type { BrokerConfig } from '@millrace/config';
+import { machinesByBroker } from '@millrace/metadata';
 import type { Files, Platform } from '@millrace/platform';
 import { ensureCodec, ZSTD } from '@millrace/protocol/internal';
 import { DiskSpace } from '@millrace/storage';
@@ -110,7 +111,8 @@ async function assemble(base: NodeBase, options: StartNodeOptions): Promise<Runn
   let reached: number = BrokerState.STARTING;
   const state = (): number => (stops.hasBegun ? BrokerState.PENDING_CONTROLLED_SHUTDOWN : reached);
   registerNodeGauges(node, broker?.services ?? null, state);
-  const heapWatch = platform.heap ? watchHeap(platform, platform.heap, () => heapContents(broker?.services ?? null)) : null;
+  const processes = (): number => machinesByBroker(node.image.brokers.values()).get(config.nodeId)?.brokerIds.length ?? 1;
+  const heapWatch = platform.heap ? watchHeap(platform, platform.heap, () => heapContents(broker?.services ?? null), processes) : null;
   stops.set('heapWatch', () => heapWatch?.cancel());
   const listeners = new NodeListeners(platform, config, node, security);
   stops.set('listeners', () => listeners.close());
