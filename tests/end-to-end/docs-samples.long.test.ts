@@ -100,11 +100,8 @@ test('each setting of docs/before-production.md changes a default of the program
   const sources = ["Debezium's PostgreSQL", 'MySQL'];
   const aliases = ["Confluent's sink", "Debezium's sink"];
   expect(changedDefaults('docs/before-production.md')).toEqual({
-    'default.replication.factor': ['broker'],
-    'min.insync.replicas': ['broker'],
     'log.flush.interval.messages': ['broker'],
     'auto.create.topics.enable': ['broker'],
-    'offsets.retention.minutes': ['broker'],
     'millrace.auto.create.cluster.enable': ['broker'],
     'exactly.once.source.support': ['worker'],
     'consumer.isolation.level': ['consumer of a worker'],

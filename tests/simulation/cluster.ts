@@ -97,7 +97,7 @@ class ClusterStory {
     const hosts = shape.nodes.map(({ id }): BrokerHost => {
       const host: BrokerHost = new BrokerHost(simulation, {
         name: hostOf(id),
-        properties: clusterProperties(shape, id, variant),
+        properties: withDefaults(clusterProperties(shape, id, variant), variant),
         observer: { onStarted: (running) => started(host, running) },
         planRestart: () => this.#chaos.planRestart(hostOf(id)),
         wrap,
@@ -259,4 +259,10 @@ export function onDisk(hosts: readonly BrokerHost[], topic: string, partition: n
   const { leader } = partitions[partition]!;
   const { node, running } = hosts.find((host) => host.running!.nodeId === leader)!;
   return recordsOfLog(node.disk, running!.node.partitions.get(id, partition)!.log);
+}
+
+/** A third of the seeds leave out the replication settings, whose defaults must give the same guarantees. */
+function withDefaults(properties: Record<string, string>, variant: number): Record<string, string> {
+  const { 'default.replication.factor': _factor, 'min.insync.replicas': _minimum, ...rest } = properties;
+  return variant === 0 ? rest : properties;
 }

@@ -11,6 +11,7 @@ import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { runTool } from '../src/run-tool.js';
 import { fakeIo, type FakeIo } from './fake-io.js';
 import { anyRecords } from './random-records.js';
+import { startPatientCluster } from './test-cluster.js';
 
 const root = mkdtempSync(join(tmpdir(), 'millrace-backup-'));
 let broker: RunningBroker;
@@ -401,4 +402,20 @@ test('restores timestamps that the topic allows and the defaults of the brokers 
   expect(await runTool(['restore', '--bootstrap-server', other.bootstrapServers, '--directory', join(root, 'scheduled')], fakeIo())).toBe(
     0,
   );
+});
+
+test('restore gives the topic of a single node the default factor of the target, unless the flag names one', async () => {
+  await admin.ensureTopics([{ topic: 'single' }]);
+  await producer.send({ topic: 'single', value: 'v' });
+  expect(await run('backup', 'single')).toMatch(/^0 /);
+  await using cluster = await startPatientCluster(3);
+  await using target = new Admin({ bootstrapServers: cluster.bootstrapServers });
+  for (const [prefix, more, replicas] of [
+    ['a.', [], 3],
+    ['b.', ['--replication-factor', '1'], 1],
+  ] as const) {
+    const flags = ['--bootstrap-server', cluster.bootstrapServers, '--directory', join(root, 'single'), '--prefix', prefix];
+    expect(await runTool(['restore', ...flags, ...more], fakeIo())).toBe(0);
+    await expect.poll(async () => (await target.describeTopics([`${prefix}single`]))[0].partitions[0]?.replicas.length).toBe(replicas);
+  }
 });

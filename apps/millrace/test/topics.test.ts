@@ -75,6 +75,12 @@ describe('kafka-topics', () => {
     expect(await report('--topics-with-overrides')).toBe(null);
   });
 
+  test('limits min.insync.replicas to the number of replicas, as the broker does', async () => {
+    const cluster = await brokerWith({ properties: { 'min.insync.replicas': 2 }, topics: { a: 1 } });
+    expect((await topics('--describe --under-min-isr-partitions', cluster)).printed).toBe('');
+    expect((await topics('--describe --at-min-isr-partitions', cluster)).printed).toContain('Topic: a\tPartition: 0');
+  });
+
   test('describes a topic by its ID, and refuses unknown topics', async () => {
     const cluster = await brokerWith({ topics: { a: 1, b: 1 } });
     const [{ topicId }] = await cluster.describeTopics(['b']);

@@ -43,9 +43,9 @@ const options = {
   },
   'checkpoints.topic.replication.factor': {
     type: 'SHORT',
-    default: 3,
+    default: null,
     importance: 'LOW',
-    doc: 'The replication factor of the checkpoints topic, and of the offset-syncs topic if this connector creates it. It is reduced to the number of running brokers.',
+    doc: 'The replication factor of the checkpoints topic, and of the offset-syncs topic if this connector creates it. It is reduced to the number of brokers. If unset, it is one replica on each machine, up to three.',
   },
   'sync.group.offsets.enabled': {
     type: 'BOOLEAN',
@@ -114,17 +114,13 @@ class Checkpoints {
     const topic = this.#policy.checkpointsTopic(source);
     using metrics = new MirrorMetrics(this.#context);
     const syncSeconds = given['sync.group.offsets.enabled'] ? given['sync.group.offsets.interval.seconds'] : Infinity;
+    const factor = given['checkpoints.topic.replication.factor'];
     let isPrepared = false;
     while (!signal.aborted) {
       try {
         if (!isPrepared) {
-          await ensureCompactedTopic(
-            isInSource ? this.#source : this.#target,
-            syncs.topic,
-            given['checkpoints.topic.replication.factor'],
-            this.#context.logger,
-          );
-          await ensureCompactedTopic(this.#target, topic, given['checkpoints.topic.replication.factor'], this.#context.logger);
+          await ensureCompactedTopic(isInSource ? this.#source : this.#target, syncs.topic, factor, this.#context.logger);
+          await ensureCompactedTopic(this.#target, topic, factor, this.#context.logger);
           this.#consumer.assign([syncs]);
           isPrepared = true;
         }

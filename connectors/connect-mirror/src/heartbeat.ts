@@ -23,9 +23,9 @@ export const mirrorHeartbeat: SourceConnector = defineSource({
     },
     'heartbeats.topic.replication.factor': {
       type: 'SHORT',
-      default: 3,
+      default: null,
       importance: 'LOW',
-      doc: 'The replication factor of the `heartbeats` topic. It is reduced to the number of running brokers.',
+      doc: 'The replication factor of the `heartbeats` topic. It is reduced to the number of brokers. If unset, it is one replica on each machine, up to three.',
     },
   },
   tasks: (options) => (options['emit.heartbeats.enabled'] ? [{}] : []),

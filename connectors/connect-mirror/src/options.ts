@@ -135,7 +135,7 @@ export function clientProperties(config: Config, side: 'source' | 'target', kind
 }
 
 /** Creates a topic for the last record of each key, unless it exists. */
-export async function ensureCompactedTopic(admin: Admin, topic: string, replicationFactor: number, logger: Logger): Promise<void> {
+export async function ensureCompactedTopic(admin: Admin, topic: string, replicationFactor: number | null, logger: Logger): Promise<void> {
   const [found] = await admin.describeTopics([topic]);
   if (found?.error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return;
   const { error } = await createCompactedTopic(admin, { topic, partitions: 1, replicationFactor }, logger);

@@ -1,6 +1,6 @@
 /** Copies the records of topics with their partitions, keys, headers and timestamps, and keeps the topics themselves alike. */
 import type { Acl, Admin, ConfigDescription, ItemResult } from '@millrace/admin';
-import { possibleReplicas, resultsOf } from '@millrace/admin/internal';
+import { defaultReplicas, possibleReplicas, registeredBrokers, resultsOf } from '@millrace/admin/internal';
 import { defineSource, type SourceConnector, type SourceContext, type SourceRecord } from '@millrace/connect';
 import type { Consumer, ConsumerRecord } from '@millrace/consumer';
 import { ErrorCode, partitionKey, type TopicPartition } from '@millrace/network-client';
@@ -27,9 +27,9 @@ const options = {
   },
   'replication.factor': {
     type: 'INT',
-    default: 2,
+    default: null,
     importance: 'LOW',
-    doc: 'The replication factor of new topics in the target cluster. It is reduced to the number of running brokers.',
+    doc: 'The replication factor of new topics in the target cluster. It is reduced to the number of brokers. If unset, it is the default of that cluster, and at least 2.',
   },
   'refresh.topics.enabled': isOn('Whether to discover new topics and partitions.'),
   'refresh.topics.interval.seconds': seconds(600, 'How often to check for new topics and partitions.'),
@@ -42,9 +42,9 @@ const options = {
   'emit.offset-syncs.enabled': isOn('Whether the offsets of both clusters are recorded, which checkpoints need.'),
   'offset-syncs.topic.replication.factor': {
     type: 'SHORT',
-    default: 3,
+    default: null,
     importance: 'LOW',
-    doc: 'The replication factor of the offset-syncs topic. It is reduced to the number of running brokers.',
+    doc: 'The replication factor of the offset-syncs topic. It is reduced to the number of brokers. If unset, it is one replica on each machine, up to three.',
   },
   'offset.lag.max': { type: 'LONG', default: 100, importance: 'LOW', doc: 'The number of records between two offset syncs.' },
   'heartbeats.replication.enabled': isOn('Whether heartbeats are copied even if `topics` does not name them.'),
@@ -262,9 +262,7 @@ class Mirror {
     };
     const missing = Array.from(names).filter(([, remote]) => !counts.has(remote) && !denied.has(remote));
     if (missing.length > 0) {
-      const { options: given, logger } = this.#context;
-      const remotes = missing.map(([, remote]) => remote);
-      const replicationFactor = await possibleReplicas(this.#target, remotes, given['replication.factor'], logger);
+      const replicationFactor = await this.#replicasOf(missing.map(([, remote]) => remote));
       const settings = new Map(
         (
           await this.#configsOf(
@@ -291,6 +289,16 @@ class Mirror {
     if (grown.length > 0)
       note(await resultsOf(this.#target.createPartitions(grown)), 'add partitions to topic', ErrorCode.INVALID_PARTITIONS);
     return new Map(Array.from(names, ([topic, remote]) => [topic, counts.get(remote) ?? 0]));
+  }
+
+  /** With fewer replicas than the target's other topics, its `min.insync.replicas` would stop writes to a copy at each restart of a broker. */
+  async #replicasOf(remotes: readonly string[]): Promise<number> {
+    const { options, logger } = this.#context;
+    const factor = options['replication.factor'];
+    if (factor !== null) return possibleReplicas(this.#target, remotes, factor, logger);
+    const byDefault = await defaultReplicas(this.#target, remotes[0]!);
+    if (byDefault === null) return possibleReplicas(this.#target, remotes, null, logger);
+    return byDefault > 1 ? byDefault : Math.min(2, await registeredBrokers(this.#target));
   }
 
   #remoteNames(topics: Iterable<string>): Map<string, string> {

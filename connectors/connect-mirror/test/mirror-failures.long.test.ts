@@ -73,7 +73,8 @@ test('warns of each topic that gets fewer replicas than configured', async () =>
   const [a, b] = [await cluster(), await cluster()];
   await a.producer.send({ topic: 'orders', value: 'x' });
   await a.admin.alterConsumerGroupOffsets('reader', [{ topic: 'orders', partition: 0, offset: 1 }]);
-  const { log } = await mirror(a, b);
+  const factors = ['', 'checkpoints.topic.', 'offset-syncs.topic.'].map((prefix) => `${prefix}replication.factor = 3`);
+  const { log } = await mirror(a, b, ...factors);
   await expect.poll(() => b.positionOf('reader')).toBe(1);
   for (const topic of ['a.orders', 'a.checkpoints.internal', 'mm2-offset-syncs.b.internal'])
     expect(log()).toMatch(new RegExp(`fewer replicas than configured.*topic=${topic} `));

@@ -1,6 +1,6 @@
 /** The source connector of MirrorMaker between two clusters with ACLs. */
 import { Admin, ErrorCode, KafkaError, NetworkError, type Acl } from '@millrace/admin';
-import { startBroker, type RunningBroker } from '@millrace/broker';
+import { startBroker, startCluster, type RunningBroker } from '@millrace/broker';
 import { mirrorHeartbeat, mirrorSource } from '../src/index.js';
 import { testSource } from '@millrace/connect/testing';
 import { serveMetrics } from '@millrace/metrics';
@@ -31,7 +31,7 @@ beforeAll(async () => {
 afterAll(() => primary.stop());
 
 /** Copies the record to a new cluster. */
-async function mirrorTo(backup: RunningBroker) {
+async function mirrorTo(backup: RunningBroker, more = {}) {
   onTestFinished(() => backup.stop());
   await using admin = new Admin({ bootstrapServers: primary.bootstrapServers });
   await expect.poll(() => admin.describeAcls()).toHaveLength(4);
@@ -43,12 +43,25 @@ async function mirrorTo(backup: RunningBroker) {
     'target.cluster.bootstrap.servers': backup.bootstrapServers,
     'value.converter': 'ByteArrayConverter',
     topics: 'orders',
+    ...more,
   };
   const source = await testSource(mirrorSource, config, { platform });
   onTestFinished(() => source.stop());
   await source.take(1);
   return { source, platform, lines };
 }
+
+test.each([
+  [undefined, {}, 3],
+  [1, {}, 2],
+  [undefined, { 'replication.factor': '1' }, 1],
+])('on three brokers with the default factor %s and the options %j, a copy gets %i replicas', async (factor, more, expected) => {
+  const properties = { 'broker.session.timeout.ms': 60_000, ...(factor && { 'default.replication.factor': factor }) };
+  const backup = await startCluster({ nodes: 3, controllers: 1, logLevel: 'silent', properties });
+  await mirrorTo(backup, { 'sync.topic.acls.enabled': 'false', ...more });
+  await using admin = new Admin({ bootstrapServers: backup.bootstrapServers });
+  await expect.poll(async () => (await admin.describeTopics(['primary.orders']))[0].partitions[0]?.replicas.length).toBe(expected);
+});
 
 test('copies the ACLs of its topics, but lets nobody write to the copy', async () => {
   const backup = await startBroker(secured);

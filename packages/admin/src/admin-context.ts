@@ -81,7 +81,8 @@ export interface QuotaOptions {
 }
 
 /**
- * Sends the items that the quota for changes refuses again, after the time that the controller names (KIP-599).
+ * Sends the items that the quota for changes refuses again, after the time that the controller names (KIP-599). A new topic that waits for
+ * a broker to register is sent again too, because Apache Kafka's brokers forward that refusal at once.
  * @param isOf whether a result is that of an item
  */
 export async function sendWithinQuota<Item, Result extends ItemResult>(
@@ -95,7 +96,8 @@ export async function sendWithinQuota<Item, Result extends ItemResult>(
   const deadlineMs = clock.monotonic() + timeoutMs;
   let { throttleTimeMs, results } = await send(items);
   for (;;) {
-    const isRefused = ({ error }: Result): boolean => error?.code === ErrorCode.THROTTLING_QUOTA_EXCEEDED;
+    const isRefused = ({ error }: Result): boolean =>
+      error?.code === ErrorCode.THROTTLING_QUOTA_EXCEEDED || error?.code === ErrorCode.LEADER_NOT_AVAILABLE;
     const refused = items.filter((item) => results.some((result) => isRefused(result) && isOf(item, result)));
     const delayMs = Math.max(throttleTimeMs, client.settings.retryBackoffMs);
     if (!retryOnQuotaViolation || refused.length === 0 || clock.monotonic() + delayMs >= deadlineMs) return results;

@@ -3,6 +3,7 @@ import { resultsOf } from './change-error.js';
 import type { Logger } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import type { Admin, ItemResult, NewTopic, TopicDescription } from './index.js';
+import { possibleReplicas } from './replication-factors.js';
 
 /** Returns null if the topic does not exist. @throws KafkaError */
 export async function existingTopic(admin: Admin, topic: string): Promise<TopicDescription | null> {
@@ -12,23 +13,19 @@ export async function existingTopic(admin: Admin, topic: string): Promise<TopicD
   return found;
 }
 
-/** The topic gets at most one replica for each broker. It is no error if another instance creates it at the same time. */
+/** `possibleReplicas` chooses its factor. It is no error if another instance creates it at the same time. */
 export async function createCompactedTopic(
   admin: Admin,
-  { topic, partitions, replicationFactor: configured, configs }: NewTopic & { readonly replicationFactor: number },
+  {
+    topic,
+    partitions,
+    replicationFactor: configured,
+    configs,
+  }: Omit<NewTopic, 'replicationFactor'> & { readonly replicationFactor: number | null },
   logger: Logger,
 ): Promise<ItemResult & { readonly replicationFactor: number }> {
   const replicationFactor = await possibleReplicas(admin, [topic], configured, logger);
   const compacted = { ...configs, 'cleanup.policy': 'compact' };
   const { error } = (await resultsOf(admin.createTopics([{ topic, partitions, replicationFactor, configs: compacted }])))[0]!;
   return { replicationFactor, error: error?.code === ErrorCode.TOPIC_ALREADY_EXISTS ? null : error };
-}
-
-/** Limits the replication factor of these new topics to the number of running brokers. They keep it, so each gets a warning. */
-export async function possibleReplicas(admin: Admin, topics: readonly string[], configured: number, logger: Logger): Promise<number> {
-  const brokers = (await admin.describeCluster()).brokers.length;
-  if (brokers >= configured) return configured;
-  for (const topic of topics)
-    logger.warn('the topic gets fewer replicas than configured, because there are not enough brokers', { topic, configured, brokers });
-  return brokers;
 }

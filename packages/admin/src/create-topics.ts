@@ -5,7 +5,7 @@ export interface NewTopic {
   readonly topic: string;
   /** Default: the broker's `num.partitions`. */
   readonly partitions?: number | undefined;
-  /** Default: the broker's `default.replication.factor`. */
+  /** Default: the cluster's `default.replication.factor`, which in Millrace is one replica on each machine, up to three. */
   readonly replicationFactor?: number | undefined;
   /** For each partition the ids of its brokers, the preferred leader first. Replaces `partitions` and `replicationFactor`. */
   readonly assignments?: readonly (readonly number[])[] | undefined;

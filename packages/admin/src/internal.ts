@@ -1,5 +1,6 @@
 /** What only the packages of Millrace use. It can change with every release. */
-export { createCompactedTopic, existingTopic, possibleReplicas } from './compacted-topic.js';
+export { createCompactedTopic, existingTopic } from './compacted-topic.js';
+export { defaultReplicas, possibleReplicas, registeredBrokers } from './replication-factors.js';
 export { aclCreation, aclOf, createAcls, deleteAcls, describeAcls } from './acls.js';
 export { sendForGroup, type AdminContext } from './admin-context.js';
 export { resultsOf } from './change-error.js';

@@ -96,7 +96,7 @@ export class ClusterStory {
     const { platform } = member.host;
     const host = member.host.name;
     const { config, errors } = loadBrokerConfig({
-      properties: {
+      properties: withoutUnset({
         ...embeddedDefaults({ directory: member.directory, host, port: BROKER_PORT }),
         'node.id': String(id),
         listeners: `PLAINTEXT://${host}:${BROKER_PORT},CONTROLLER://${host}:${CONTROLLER_PORT}`,
@@ -107,7 +107,7 @@ export class ClusterStory {
         'min.insync.replicas': '2',
         ...this.#properties,
         ...member.properties,
-      },
+      }),
       overrides: [],
     });
     if (errors.length > 0) throw new Error(problemsText(errors));
@@ -222,6 +222,11 @@ export class ClusterStory {
     const { responses } = await this.ask(id, fetch, { maxWaitMs: 0, minBytes: 0, maxBytes: 2 ** 26, isolationLevel: 0, topics }, 12);
     return responses[0]!.partitions[0]!;
   }
+}
+
+/** A test takes a setting out of the file by giving it as undefined. */
+function withoutUnset(properties: Properties): Properties {
+  return Object.fromEntries(Object.entries(properties).filter(([, value]) => value !== undefined));
 }
 
 // The first uuid that formatting takes is that of the cluster, which all nodes must share.

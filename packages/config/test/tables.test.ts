@@ -44,6 +44,9 @@ const tables = {
   brokerQuota: settingsTable(brokerQuotas),
 };
 
+/** Where Kafka's default can lose records. */
+const ownDefaults: Record<string, string> = { 'broker default.replication.factor': '3', 'broker offsets.retention.minutes': '525600' };
+
 describe.each(Object.entries(tables))('the %s table', (kind, table) => {
   const expected = reference[kind] ?? [];
 
@@ -54,7 +57,11 @@ describe.each(Object.entries(tables))('the %s table', (kind, table) => {
 
   test.each(expected)('declares $name like Kafka', (setting) => {
     const ours = table.get(setting.name);
-    expect(ours).toMatchObject({ type: setting.type, importance: setting.importance, default: setting.default ?? null });
+    expect(ours).toMatchObject({
+      type: setting.type,
+      importance: setting.importance,
+      default: ownDefaults[`${kind} ${setting.name}`] ?? setting.default ?? null,
+    });
     expect(ours?.check).toEqual(setting.validator);
     expect(ours?.update).toEqual(setting.update);
     expect(ours?.required ?? false).toBe(setting.required ?? false);

@@ -5,7 +5,7 @@
 import { metadataRecord, type MetadataRecord, METADATA_VERSION_FEATURE, supportsMetadataTransactions } from '@millrace/metadata';
 import type { ControllerState } from './controller-state.js';
 import type { Decision, FormerLeader } from './decision.js';
-import { minInSyncReplicasRecord } from './bootstrap.js';
+import { minIsrOfNewCluster } from './initial-min-isr.js';
 
 export function activate(
   state: ControllerState,
@@ -26,8 +26,7 @@ function bootstrapBatch(state: ControllerState, bootstrap: readonly MetadataReco
     const record = bootstrap.find((one) => one.type === 'FeatureLevelRecord' && one.record.name === feature);
     return record?.type === 'FeatureLevelRecord' ? record.record.featureLevel : 0;
   };
-  const content = [...bootstrap];
-  if (level('eligible.leader.replicas.version') > 0) content.push(minInSyncReplicasRecord(state));
+  const content = [...bootstrap, ...minIsrOfNewCluster(state, level('eligible.leader.replicas.version') > 0)];
   if (!supportsMetadataTransactions(level(METADATA_VERSION_FEATURE))) return content;
   return [
     metadataRecord('BeginTransactionRecord', 0, { name: 'Bootstrap records' }),

@@ -1,13 +1,5 @@
 /** The first records of a cluster, which `kafka-storage format` writes to the bootstrap snapshot. */
-import {
-  bootstrapLevel,
-  ConfigResourceType,
-  LATEST_METADATA_VERSION,
-  METADATA_VERSION_FEATURE,
-  metadataRecord,
-  type MetadataRecord,
-} from '@millrace/metadata';
-import type { ControllerState } from './controller-state.js';
+import { bootstrapLevel, LATEST_METADATA_VERSION, METADATA_VERSION_FEATURE, metadataRecord, type MetadataRecord } from '@millrace/metadata';
 
 export interface BootstrapOptions {
   /** Default: the latest. */
@@ -36,15 +28,4 @@ export function bootstrapRecords(options: BootstrapOptions = {}): MetadataRecord
     if (featureLevel > 0) records.push(metadataRecord('FeatureLevelRecord', 0, { name, featureLevel }));
   }
   return records;
-}
-
-/** With eligible leader replicas all nodes must use the same minimum, so it is stored for the whole cluster (KIP-966). */
-export function minInSyncReplicasRecord(state: ControllerState): MetadataRecord {
-  const key = 'min.insync.replicas';
-  return metadataRecord('ConfigRecord', 0, {
-    resourceType: ConfigResourceType.BROKER,
-    resourceName: '',
-    name: key,
-    value: state.options.configs.defaultValue(ConfigResourceType.BROKER, key) ?? '1',
-  });
 }

@@ -15,6 +15,8 @@ interface Session {
 export class BrokerSessions {
   /** The tool unregisters a machine with all its processes. A script that goes on with the ID of each process must not fail. */
   readonly removedProcesses: Set<number> = new Set();
+  /** By controller that has just registered for the first time: until when its node may still register a broker. */
+  readonly brokerDeadlines: Map<number, number> = new Map();
   readonly #timeoutMs: number;
   readonly #sessions = new Map<number, Session>();
   /** By broker in controlled shutdown: the offset that all active brokers must have read before it may stop. */

@@ -30,7 +30,10 @@ export interface DelegationTokenOptions {
 export interface ControllerOptions {
   readonly nodeId: number;
   readonly clusterId: string;
-  readonly defaultReplicationFactor: number;
+  /** `default.replication.factor`; null for one replica on each machine, up to three. */
+  readonly defaultReplicationFactor: number | null;
+  /** The `min.insync.replicas` of a new cluster; null if the file of this node sets it. */
+  readonly initialMinIsr?: number | null;
   readonly defaultNumPartitions: number;
   /** `broker.session.timeout.ms`. */
   readonly sessionTimeoutMs: number;
@@ -54,9 +57,10 @@ export interface ControllerOptions {
 export const defaultOptions: Required<
   Pick<
     ControllerOptions,
-    'leaderBalanceIntervalMs' | 'uncleanElectionIntervalMs' | 'delegationTokens' | 'controllerIds' | 'kraftVersionProblem'
+    'initialMinIsr' | 'leaderBalanceIntervalMs' | 'uncleanElectionIntervalMs' | 'delegationTokens' | 'controllerIds' | 'kraftVersionProblem'
   >
 > = {
+  initialMinIsr: null,
   leaderBalanceIntervalMs: Infinity,
   uncleanElectionIntervalMs: Infinity,
   delegationTokens: { secretKey: null, maxLifetimeMs: 0, expiryTimeMs: 0, checkIntervalMs: Infinity },

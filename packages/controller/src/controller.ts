@@ -62,6 +62,7 @@ import {
   type PeriodicElection,
   refusal,
 } from './decision.js';
+import { BROKER_REGISTRATION_MS } from './default-replicas.js';
 import {
   createDelegationToken,
   expireDelegationToken,
@@ -207,6 +208,9 @@ export class Controller implements ControllerState {
         return;
       case 'processRemoved':
         this.sessions.removedProcesses.add(event.brokerId);
+        return;
+      case 'controllerJoined':
+        this.sessions.brokerDeadlines.set(event.controllerId, now + BROKER_REGISTRATION_MS);
         return;
       case 'kraftVersionChosen':
         // The driver passes it to the quorum.

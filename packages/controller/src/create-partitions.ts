@@ -9,6 +9,7 @@ import type {
 } from '@millrace/protocol/messages/create-partitions';
 import type { ControllerState } from './controller-state.js';
 import type { Decision, DecisionContext } from './decision.js';
+import { replicasOfNewTopic } from './default-replicas.js';
 import { checkAssignment, newPartition } from './new-partition.js';
 import { isRefused, overQuota, type Refused, refused } from './refused.js';
 import { placeReplicas } from './replica-placement.js';
@@ -99,7 +100,8 @@ function assigned(
 
 function placed(state: ControllerState, topic: TopicImage, added: number, context: DecisionContext): Replicas | Refused {
   const [first] = topic.partitions;
-  const replicationFactor = first === undefined ? state.options.defaultReplicationFactor : targetReplicationFactor(first);
+  const replicationFactor =
+    first === undefined ? replicasOfNewTopic(state, -1, context.now).replicationFactor : targetReplicationFactor(first);
   const placement = placeReplicas(state.image, { partitions: added, replicationFactor }, context.random);
   if ('assignments' in placement) return placement.assignments;
   return refused(

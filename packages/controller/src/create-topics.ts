@@ -10,6 +10,7 @@ import type {
 import { changeSettings } from './config-changes.js';
 import type { ControllerState } from './controller-state.js';
 import type { Decision, DecisionContext } from './decision.js';
+import { replicasOfNewTopic } from './default-replicas.js';
 import { checkAssignment, newPartition } from './new-partition.js';
 import { placeReplicas } from './replica-placement.js';
 import { type Refused, isRefused, overQuota, refused } from './refused.js';
@@ -126,8 +127,15 @@ function placedReplicas(
     return refused(ErrorCode.INVALID_PARTITIONS, 'Number of partitions was set to an invalid non-positive value.');
   }
   const partitions = topic.numPartitions === -1 ? state.options.defaultNumPartitions : topic.numPartitions;
-  const replicationFactor = topic.replicationFactor === -1 ? state.options.defaultReplicationFactor : topic.replicationFactor;
   if (partitions >= recordsLeft) return refused(ErrorCode.POLICY_VIOLATION, 'Excessively large number of partitions per request.');
+  const { replicationFactor, awaited } = replicasOfNewTopic(state, topic.replicationFactor, context.now);
+  // Clients retry this error, and the broker that has forwarded the request holds it back.
+  if (awaited.length > 0)
+    return refused(
+      ErrorCode.LEADER_NOT_AVAILABLE,
+      `The topic needs ${replicationFactor} replicas, but node ${awaited.join(' and node ')} of the quorum has not registered as a broker. ` +
+        'Start it, or set a lower replication factor.',
+    );
   const placement = placeReplicas(state.image, { partitions, replicationFactor }, context.random);
   if ('assignments' in placement) return placement.assignments;
   return refused(

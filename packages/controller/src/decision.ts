@@ -66,6 +66,8 @@ export type ControllerEvent =
   | { readonly type: 'processEnded'; readonly brokerId: number; readonly brokerEpoch: number }
   /** A further process of a machine was unregistered. */
   | { readonly type: 'processRemoved'; readonly brokerId: number }
+  /** A controller has registered for the first time. */
+  | { readonly type: 'controllerJoined'; readonly controllerId: number }
   /** The quorum must write this kraft.version to its log: the level is in a control record, not in the metadata. */
   | { readonly type: 'kraftVersionChosen'; readonly level: number }
   /** This controller became active: every broker that is not fenced gets a session. */

@@ -20,3 +20,5 @@ export {
   type ProcessSigns,
   verdictOn,
 } from './process-signs.js';
+export { automaticReplicationFactor, DEFAULT_REPLICAS, rolesFeature } from './default-replicas.js';
+export { initialMinIsrFeature } from './initial-min-isr.js';

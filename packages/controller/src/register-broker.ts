@@ -14,6 +14,7 @@ import type { BrokerRegistrationRequest, BrokerRegistrationResponse } from '@mil
 import { type ControllerState, elrEnabled } from './controller-state.js';
 import { type Decision, type DecisionContext, refusal } from './decision.js';
 import { whyUnsupported } from './feature-support.js';
+import { minIsrOfFirstBroker } from './initial-min-isr.js';
 import { forgetReplicasOf, leaveIsr } from './leadership-changes.js';
 import { clearLeftovers } from './process-settings.js';
 
@@ -30,7 +31,12 @@ export function registerBroker(
   const epoch = sameProcess?.epoch ?? context.nextOffset + cleanUp.length;
   const broker = registration(state, request, epoch, sameProcess);
   return {
-    records: [...cleanUp, brokerRecord(broker, state.image.metadataVersion), ...clearLeftovers(state.image, broker)],
+    records: [
+      ...cleanUp,
+      brokerRecord(broker, state.image.metadataVersion),
+      ...clearLeftovers(state.image, broker),
+      ...minIsrOfFirstBroker(state, broker),
+    ],
     events: [
       ...(sameProcess === undefined ? ([{ type: 'sessionEnded', brokerId: broker.id }] as const) : []),
       {

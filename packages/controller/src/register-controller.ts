@@ -24,5 +24,7 @@ export function registerController(
       maxSupportedVersion,
     })),
   });
-  return { records: [record], events: [], response: { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: null } };
+  const { controllerId } = request;
+  const events = state.image.controllers.has(controllerId) ? [] : [{ type: 'controllerJoined' as const, controllerId }];
+  return { records: [record], events, response: { throttleTimeMs: 0, errorCode: ErrorCode.NONE, errorMessage: null } };
 }

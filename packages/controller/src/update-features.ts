@@ -18,10 +18,10 @@ import type {
   UpdateFeaturesRequestFeatureUpdateKey,
   UpdateFeaturesResponse,
 } from '@millrace/protocol/messages/update-features';
-import { minInSyncReplicasRecord } from './bootstrap.js';
 import { type ControllerState, elrEnabled } from './controller-state.js';
 import { type Decision, refusal } from './decision.js';
 import { whyUnsupported } from './feature-support.js';
+import { minIsrRecord } from './initial-min-isr.js';
 
 type UpgradeType = 'upgrade' | 'safeDowngrade' | 'unsafeDowngrade' | 'unknown';
 
@@ -71,7 +71,7 @@ export function updateFeatures(state: ControllerState, request: UpdateFeaturesRe
 /** With eligible leader replicas `min.insync.replicas` is the same on all brokers, so their own values are removed (KIP-966). */
 function oneMinInSyncReplicas(state: ControllerState): MetadataRecord[] {
   const { image } = state;
-  const record = minInSyncReplicasRecord(state);
+  const record = minIsrRecord(state);
   if (record.type !== 'ConfigRecord') return [];
   const { resourceType, name } = record.record;
   const own = Array.from(image.configs.values()).filter(

@@ -76,7 +76,6 @@ function withBrokers({ bootstrapServers, properties, ...sources }: StartRegistry
   if (bootstrapServers === undefined) return { ...sources, ...(properties !== undefined && { properties }) };
   const embedded = {
     'kafkastore.bootstrap.servers': [bootstrapServers].flat().join(),
-    'kafkastore.topic.replication.factor': '1',
     listeners: 'http://127.0.0.1:0',
     'millrace.log.level': 'warn',
   };
@@ -214,7 +213,9 @@ async function openTopic(
       admin,
       {
         topic: settings.string('kafkastore.topic'),
-        replicationFactor: settings.int('kafkastore.topic.replication.factor'),
+        replicationFactor: settings.isGiven('kafkastore.topic.replication.factor')
+          ? settings.int('kafkastore.topic.replication.factor')
+          : null,
         configs,
         skipsValidation: settings.boolean('kafkastore.topic.skip.validation'),
         maxRequestSize: settings.int('kafkastore.max.request.size'),

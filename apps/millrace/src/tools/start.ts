@@ -187,7 +187,6 @@ async function startSchemaRegistry(bootstrapServers: string, flags: StartFlags, 
     const registry = await startRegistry({
       properties: {
         'kafkastore.bootstrap.servers': bootstrapServers,
-        'kafkastore.topic.replication.factor': String(Math.min(3, flags.nodes ?? 1)),
         'millrace.log.level': flags.logLevel,
         listeners: registryAddress(flags),
       },

@@ -1,6 +1,7 @@
 /** CreateTopics (KIP-4, KIP-464, KIP-525): creates topics, and returns their settings. */
 import { configSourceCodes, describeTopic } from '@millrace/config';
 import type { Controller, Decision } from '@millrace/controller';
+import { sleep } from '@millrace/platform/waiting';
 import { AclOperation, AclResourceType, ErrorCode } from '@millrace/protocol/internal';
 import { createTopicsApi, type CreateTopicsRequest, type CreateTopicsResponse } from '@millrace/protocol/messages/create-topics';
 import { split } from '../access/guard.js';
@@ -9,7 +10,13 @@ import { createdTopics } from '../events/requested-changes.js';
 import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
 import type { RequestDetails } from '../metadata/controller-requests.js';
 import { withinRoom } from '../metadata/partition-room.js';
+import type { RequestContext } from './handler.js';
+import type { NodeServices } from './services.js';
 import { type ControllerHandler, controllerHandler, unchanged } from './shared/controller.js';
+
+const RETRY_MS = 200;
+/** Of the request's timeout. The client must get the reason before it gives up. */
+const WAIT_SHARE = 0.9;
 
 export const createTopics: ControllerHandler = controllerHandler(createTopicsApi, {
   permission(access, request) {
@@ -37,11 +44,47 @@ export const createTopics: ControllerHandler = controllerHandler(createTopicsApi
     };
   },
   strictMutationsSince: 6,
-  handle: (node, request, _, toController) => withinRoom(node, 'topics', request, toController),
+  handle: (node, request, context, toController) =>
+    withinRoom(node, 'topics', request, (part) =>
+      node.settings.listenerKind(context.listenerName) === 'controller'
+        ? toController(part)
+        : whenBrokersRegistered(node, part, context, toController),
+    ),
   decide: decideCreateTopics,
   refuse,
   changes: createdTopics,
 });
+
+/**
+ * Repeats the creation of topics that wait for a broker to register, because most clients would not. It must not wait in the controller,
+ * where it would delay the other requests of the broker that has sent it.
+ */
+async function whenBrokersRegistered(
+  { platform: { clock, timers } }: NodeServices,
+  request: CreateTopicsRequest,
+  { connection }: RequestContext,
+  toController: (part: CreateTopicsRequest) => Promise<CreateTopicsResponse>,
+): Promise<CreateTopicsResponse> {
+  const endMs = clock.monotonic() + WAIT_SHARE * (request.timeoutMs ?? 0) - RETRY_MS;
+  let response = await toController(request);
+  for (;;) {
+    const waiting = new Set(response.topics.flatMap(({ name, errorCode }) => (errorCode === ErrorCode.LEADER_NOT_AVAILABLE ? [name] : [])));
+    if (waiting.size === 0) return response;
+    const isOver = clock.monotonic() >= endMs;
+    if (!isOver) await sleep(timers, RETRY_MS);
+    if (isOver || connection.isClosed) {
+      const topics = response.topics.map((topic) =>
+        waiting.has(topic.name) ? { ...topic, errorCode: ErrorCode.REQUEST_TIMED_OUT } : topic,
+      );
+      return { ...response, topics };
+    }
+    const later = await toController({ ...request, topics: request.topics.filter(({ name }) => waiting.has(name)) });
+    // A client would repeat the whole request after this error, and find the other topics created.
+    if (later.topics.some(({ errorCode }) => errorCode === ErrorCode.NOT_CONTROLLER)) continue;
+    const results = new Map(later.topics.map((topic) => [topic.name, topic]));
+    response = { ...later, topics: response.topics.map((topic) => results.get(topic.name) ?? topic) };
+  }
+}
 
 function refuse(errorCode: number, { topics }: CreateTopicsRequest): CreateTopicsResponse {
   return { throttleTimeMs: 0, topics: topics.map(({ name }) => ({ name, errorCode, errorMessage: null })) };

@@ -22,6 +22,7 @@ import {
   type DescribeConfigsResponseDescribeConfigsResult,
 } from '@millrace/protocol/messages/describe-configs';
 import { loggerNames } from '../dynamic-config/log-levels.js';
+import { defaultReplicationFactor } from '../dynamic-config/replication-defaults.js';
 import type { NodeServices } from './services.js';
 import { type NodeHandler, nodeHandler } from './handler.js';
 import { checkResources } from './shared/config-refusals.js';
@@ -96,7 +97,7 @@ function settingsOf(node: NodeServices, { resourceType, resourceName, configurat
       if (resourceName === '') return { settings: [...describeClusterDefaults(broker), ...ownLoginEntries(node, configurationKeys)] };
       if (!isInteger(resourceName))
         return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: `Broker id must be an integer, but it is: ${resourceName}` };
-      if (Number(resourceName) === node.nodeId) return { settings: [...describeBroker(broker), ...stateEntries(node, configurationKeys)] };
+      if (Number(resourceName) === node.nodeId) return { settings: [...brokerSettings(node), ...stateEntries(node, configurationKeys)] };
       return {
         errorCode: ErrorCode.INVALID_REQUEST,
         errorMessage: `Unexpected broker id, expected ${node.nodeId} or empty string, but received ${resourceName}`,
@@ -113,6 +114,16 @@ function settingsOf(node: NodeServices, { resourceType, resourceName, configurat
     default:
       return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage: `Unsupported resource type ${resourceType}` };
   }
+}
+
+/** Tools read `default.replication.factor` and send it with their new topics, so it must be a factor that the cluster can give. */
+function brokerSettings({ dynamicConfig: { broker }, image }: NodeServices): ConfigDescription[] {
+  const value = String(defaultReplicationFactor(broker, image));
+  return describeBroker(broker).map((setting) =>
+    setting.name === 'default.replication.factor' && setting.source === 'DEFAULT_CONFIG'
+      ? { ...setting, value, synonyms: setting.synonyms.map((synonym) => ({ ...synonym, value })) }
+      : setting,
+  );
 }
 
 /** A client cannot address a fenced broker by its ID, so the broker that happens to get the request says who it is. */

@@ -55,6 +55,8 @@ export async function autoCreateTopics(
   if (response === null) for (const { name } of wanted) errors.set(name, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
   for (const topic of response?.topics ?? []) {
     if (topic.errorCode === ErrorCode.INVALID_REPLICATION_FACTOR) warnOfFactor(node, topic.name, topic.errorMessage);
+    if (topic.errorCode === ErrorCode.LEADER_NOT_AVAILABLE)
+      node.platform.logger.warn(`cannot create ${topic.name} yet, so its clients wait`, { error: topic.errorMessage ?? '' });
     if (topic.errorCode !== ErrorCode.NONE && topic.errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) errors.set(topic.name, topic.errorCode);
     // The image of this node lags far behind. Every client asks again after this error, but kafkajs gives up on an unknown topic.
     else if (node.image.topicByName(topic.name) === undefined) errors.set(topic.name, ErrorCode.LEADER_NOT_AVAILABLE);

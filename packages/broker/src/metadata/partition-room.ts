@@ -8,6 +8,7 @@ import { ErrorCode } from '@millrace/protocol';
 import type { CreatePartitionsRequest, CreatePartitionsResponse } from '@millrace/protocol/messages/create-partitions';
 import type { CreateTopicsRequest, CreateTopicsResponse } from '@millrace/protocol/messages/create-topics';
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';
+import { defaultReplicationFactor } from '../dynamic-config/replication-defaults.js';
 import { isInternalTopic } from '../internal-topics.js';
 
 /** The limit of the controller for one request. */
@@ -83,8 +84,9 @@ function newReplicas({ image, dynamicConfig }: RoomParts, topic: Wanted, brokers
   if ('count' in topic) return replicasOf(topic.count - (existing?.length ?? Infinity), factorOf(existing?.[0]));
   if (existing !== undefined) return 0;
   if (topic.assignments.length > 0) return topic.assignments.reduce((sum, { brokerIds }) => sum + brokerIds.length, 0);
-  const orDefault = (given: number, name: string): number => (given === -1 ? dynamicConfig.broker.int(name) : Math.max(0, given));
-  return replicasOf(orDefault(topic.numPartitions, 'num.partitions'), orDefault(topic.replicationFactor, 'default.replication.factor'));
+  const { broker } = dynamicConfig;
+  const factor = topic.replicationFactor === -1 ? defaultReplicationFactor(broker, image) : Math.max(0, topic.replicationFactor);
+  return replicasOf(topic.numPartitions === -1 ? broker.int('num.partitions') : topic.numPartitions, factor);
 }
 
 function replicaCount({ topics }: MetadataImage): number {

@@ -1,7 +1,7 @@
 /** Registers this broker with the controller, sends heartbeats until it is unfenced and while it runs, and shuts it down (KIP-631). */
 import { isDeepStrictEqual } from 'node:util';
 import type { BrokerConfig } from '@millrace/config';
-import { uncleanRecoveryFeature } from '@millrace/controller';
+import { initialMinIsrFeature, uncleanRecoveryFeature } from '@millrace/controller';
 import { machineFeature, type MetadataImage, supportedFeatures, supportsDirectoryAssignment } from '@millrace/metadata';
 import type { Platform, Timer } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
@@ -11,6 +11,7 @@ import { ErrorCode, errorName, isRetriable, KafkaError, type UnknownTag } from '
 import { brokerHeartbeatApi, type BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import { brokerRegistrationApi, type BrokerRegistrationRequest } from '@millrace/protocol/messages/broker-registration';
 import { addressText } from '@millrace/text/address';
+import { initialMinIsr } from '../dynamic-config/replication-defaults.js';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
 import type { LeaderHandovers } from '../replication/leader-handovers.js';
 import { StartError } from '../start-error.js';
@@ -129,9 +130,12 @@ export class BrokerLifecycle {
       clusterId: this.#clusterId,
       incarnationId: this.#incarnationId,
       listeners: listeners.map((listener) => ({ ...listener })),
-      features: [...supportedFeatures, uncleanRecoveryFeature, ...(machineId === null ? [] : [machineFeature(machineId)])].map(
-        (feature) => ({ ...feature }),
-      ),
+      features: [
+        ...supportedFeatures,
+        uncleanRecoveryFeature,
+        ...(machineId === null ? [] : [machineFeature(machineId)]),
+        ...(this.#config.isController ? [] : [initialMinIsrFeature(initialMinIsr(this.#config))]),
+      ].map((feature) => ({ ...feature })),
       rack: this.#config.stringOrNull('broker.rack'),
       logDirs: [...directories].sort(),
       previousBrokerEpoch: previousEpoch,

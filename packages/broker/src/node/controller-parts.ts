@@ -1,5 +1,5 @@
 /** The parts of a node with the role of a controller. */
-import { fastFailoverFeature } from '@millrace/controller';
+import { fastFailoverFeature, rolesFeature } from '@millrace/controller';
 import { ConfigResourceType, supportedFeatures } from '@millrace/metadata';
 import type { NodeServices } from '../apis/services.js';
 import { configKnowledge } from '../dynamic-config/config-knowledge.js';
@@ -39,7 +39,7 @@ export function controllerParts(shared: SharedParts, security: NodeSecurity | nu
   return {
     active,
     join(node, listeners) {
-      const features = options.hasFastFailover ? [fastFailoverFeature] : [];
+      const features = [rolesFeature(config.isBroker), ...(options.hasFastFailover ? [fastFailoverFeature] : [])];
       const registration = new ControllerRegistration(platform, node.controller, config.nodeId, listeners, features, quorum.image);
       stops.set('controllerRegistration', () => registration.stop());
       const metrics = new ControllerMetrics(node, active);

@@ -12,6 +12,7 @@ import type { MetadataQuorumOptions } from '../quorum/metadata-quorum.js';
 import type { QuorumPeersOptions } from '../quorum/quorum-peers.js';
 import type { ReplicaManagerOptions } from '../replication/replica-manager.js';
 import { nodeSettings } from '../dynamic-config/node-settings.js';
+import { initialMinIsr } from '../dynamic-config/replication-defaults.js';
 
 const FETCH_MAX_WAIT_MS = 500;
 /** Producer state is outside the heap, but the heap's limit shows how much memory the process may use. */
@@ -102,7 +103,8 @@ export function quorumOptions(config: BrokerConfig): Omit<MetadataQuorumOptions,
 export function controllerSettings(config: BrokerConfig): Omit<ControllerSettings, 'clusterId' | 'configs' | 'features'> {
   return {
     nodeId: config.nodeId,
-    defaultReplicationFactor: config.int('default.replication.factor'),
+    defaultReplicationFactor: config.isGiven('default.replication.factor') ? config.int('default.replication.factor') : null,
+    initialMinIsr: config.isGiven('min.insync.replicas') ? null : initialMinIsr(config),
     defaultNumPartitions: config.int('num.partitions'),
     sessionTimeoutMs: config.int('broker.session.timeout.ms'),
     leaderBalanceIntervalMs: config.boolean('auto.leader.rebalance.enable')

@@ -10,6 +10,7 @@ import { brokerHeartbeat } from '../apis/broker-heartbeat.js';
 import { brokerRegistration } from '../apis/broker-registration.js';
 import { controllerRegistration } from '../apis/controller-registration.js';
 import { createTopics } from '../apis/create-topics.js';
+import { incrementalAlterConfigs } from '../apis/incremental-alter-configs.js';
 import { type NodeLogins, type NodeServices, withImage } from '../apis/services.js';
 import { loadedLogConfig } from '../dynamic-config/log-config.js';
 import { nodeSettings } from '../dynamic-config/node-settings.js';
@@ -48,6 +49,7 @@ const ownRequests = [
   brokerRegistration,
   controllerRegistration,
   createTopics,
+  incrementalAlterConfigs,
 ];
 
 export interface SharedParts extends NodeBase {

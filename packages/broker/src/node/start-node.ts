@@ -24,6 +24,7 @@ import { LoginCheck } from './login-check.js';
 import { nodeChecks } from './node-checks.js';
 import { NodeListeners } from './node-listeners.js';
 import type { NodeSecurity } from './node-security.js';
+import { RaisedMinIsr } from './raised-min-isr.js';
 import { StartCancelledError, StartError } from '../start-error.js';
 import { nodeServices, openSecurity, sharedParts, type SharedParts } from './shared-parts.js';
 
@@ -125,6 +126,7 @@ async function assemble(base: NodeBase, options: StartNodeOptions): Promise<Runn
 
   const early = base.authorizer === null ? null : config.listOrNull('early.start.listeners');
   if (config.isController) listeners.begin('controller', early);
+  const isNewNode = shared.metadataLog.logEndOffset === 0;
   await shared.quorum.start();
   base.authorizer?.load(node.image.acls);
   // It fails only if the node stops first.
@@ -141,6 +143,12 @@ async function assemble(base: NodeBase, options: StartNodeOptions): Promise<Runn
   shared.metadataLog.space = space ?? new DiskSpace(platform, config.metadataLogDir);
   reached = BrokerState.RUNNING;
   logins.start();
+  const raisedMinIsr = new RaisedMinIsr(node, config, isNewNode);
+  stops.set('raisedMinIsr', () => raisedMinIsr.stop());
+  shared.quorum.caughtUp().then(
+    () => raisedMinIsr.start(),
+    () => {},
+  );
   return {
     nodeId: config.nodeId,
     clusterId: base.clusterId,

@@ -3,6 +3,7 @@ const order = [
   'slowness',
   'heapWatch',
   'logins',
+  'raisedMinIsr',
   'security',
   'balancer',
   'controllerRegistration',

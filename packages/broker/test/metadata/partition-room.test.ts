@@ -9,7 +9,13 @@ const orders = {
 };
 const node = {
   platform: { files: { maxOpenFiles: () => 4 }, logger: { warn() {} } },
-  dynamicConfig: { broker: { isBroker: true, int: (name: string) => ({ 'num.partitions': 4, 'default.replication.factor': 2 })[name] } },
+  dynamicConfig: {
+    broker: {
+      isBroker: true,
+      isGiven: () => true,
+      int: (name: string) => ({ 'num.partitions': 4, 'default.replication.factor': 2 })[name],
+    },
+  },
   image: {
     brokers: new Set([1, 2, 3]),
     topics: { byId: new Map([['id', orders]]) },

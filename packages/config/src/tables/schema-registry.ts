@@ -18,7 +18,7 @@ export const schemaRegistrySettingGroups: readonly (readonly [title: string, set
   ['Kafka', [
     { name: 'kafkastore.bootstrap.servers', type: 'LIST', default: null, required: true, importance: 'HIGH', doc: 'The Kafka cluster that stores the schemas, as `host:port` or `PLAINTEXT://host:port`.' },
     { name: 'kafkastore.topic', type: 'STRING', default: '_schemas', importance: 'HIGH', doc: 'The topic that stores the schemas. It has one partition and is compacted.' },
-    { name: 'kafkastore.topic.replication.factor', type: 'INT', default: '3', check: '[1,...]', importance: 'HIGH', doc: 'The replication factor of the topic when the registry creates it. At most the number of brokers.' },
+    { name: 'kafkastore.topic.replication.factor', type: 'INT', default: '3', check: '[1,...]', importance: 'HIGH', doc: 'The replication factor of the topic when the registry creates it. At most the number of brokers, or of machines if unset.' },
     { name: 'kafkastore.topic.skip.validation', type: 'BOOLEAN', default: 'false', importance: 'LOW', doc: 'Whether to accept an existing topic with several partitions or another cleanup policy.' },
     { name: 'kafkastore.timeout.ms', type: 'INT', default: '5000', check: '[1,...]', importance: 'MEDIUM', doc: 'How long a write to the topic may take, until the registry has read it back. Confluent\'s default is 500, with which a registration can fail although the schema was stored.' },
     { name: 'kafkastore.init.timeout.ms', type: 'INT', default: '60000', check: '[1,...]', importance: 'MEDIUM', doc: 'How long the registry may take to read the topic at startup.' },

@@ -125,7 +125,7 @@ export function kafkaLog(
     setting: `${prefix}topic`,
     topic: settings.string(`${prefix}topic`),
     partitions: name === 'config' ? 1 : settings.int(`${prefix}partitions`),
-    replicationFactor: settings.int(`${prefix}replication.factor`),
+    replicationFactor: settings.isGiven(`${prefix}replication.factor`) ? settings.int(`${prefix}replication.factor`) : null,
     topicConfigs,
     hasOnePartition: name === 'config',
     hasTransactions: name === 'offset' || (name === 'config' && fencesLeaders(settings)),

@@ -248,7 +248,7 @@ export const sinkOptions: typeof connectorOptions &
     order: 7,
     width: 'MEDIUM',
     displayName: 'Dead Letter Queue Topic Replication Factor',
-    doc: 'The replication factor of the dead-letter topic, if it has to be created. With fewer brokers, the task fails.',
+    doc: 'The replication factor of the dead-letter topic, if it has to be created. If unset, it is reduced to the number of machines. Otherwise the task fails with fewer brokers.',
   },
   'errors.deadletterqueue.context.headers.enable': {
     type: 'BOOLEAN',

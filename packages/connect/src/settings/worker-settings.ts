@@ -148,7 +148,7 @@ const storage = (name: string, partitions: string | null): readonly Setting[] =>
     type: 'SHORT',
     default: '3',
     importance: 'LOW',
-    doc: 'The replication factor of that topic, if it has to be created. It is reduced to the number of running brokers.',
+    doc: 'The replication factor of that topic, if it has to be created. It is reduced to the number of brokers, or of machines if unset.',
   },
   ...(partitions === null
     ? []

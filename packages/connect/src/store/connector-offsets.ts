@@ -29,13 +29,14 @@ export class ConnectorOffsets {
       this.topic === services.config['offset.storage.topic'] &&
       String(client.bootstrapServers) === String(services.client.bootstrapServers);
     if (this.topic === null || isOfWorker) return;
+    const factor = services.config['offset.storage.replication.factor'];
     const log = new KafkaLog({
       client,
       stopDeadline: services.stopDeadline,
       setting: 'offsets.storage.topic',
       topic: this.topic,
       partitions: Number(services.config['offset.storage.partitions'] ?? -1),
-      replicationFactor: Number(services.config['offset.storage.replication.factor'] ?? 3),
+      replicationFactor: factor === undefined ? null : Number(factor),
       mayCreate: services.config['internal.topics.automatic.creation.enable']?.trim().toLowerCase() !== 'false',
       topicConfigs: {},
       hasOnePartition: false,

@@ -22,7 +22,8 @@ export interface KafkaLogOptions {
   readonly mayCreate: boolean;
   /** For a new topic; -1 is the broker's default. */
   readonly partitions: number;
-  readonly replicationFactor: number;
+  /** Null if it is not set. */
+  readonly replicationFactor: number | null;
   readonly topicConfigs: Readonly<Record<string, string>>;
   /** Records must stay in one order, as those of `connect-configs`. */
   readonly hasOnePartition: boolean;

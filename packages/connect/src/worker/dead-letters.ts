@@ -1,6 +1,6 @@
 /** The topic for records that a sink has to skip, with the reason in their headers. */
 import { Admin, type AdminOptions } from '@millrace/admin';
-import { adminOptionTable, resultsOf } from '@millrace/admin/internal';
+import { adminOptionTable, possibleReplicas, resultsOf } from '@millrace/admin/internal';
 import type { ConsumerRecord } from '@millrace/consumer';
 import { sendWhatFits, type Letter } from '@millrace/consumer/internal';
 import { ErrorCode } from '@millrace/protocol';
@@ -13,6 +13,7 @@ import type { Progress } from './record-errors.js';
 import { waitOutOutage, type TaskId, type TaskServices } from './task.js';
 
 const HEADER_PREFIX = '__connect.errors.';
+const FACTOR = 'errors.deadletterqueue.topic.replication.factor';
 const SUBJECT = 'dead letters';
 
 export class DeadLetters {
@@ -46,7 +47,7 @@ export class DeadLetters {
     this.#id = id;
     this.#services = services;
     this.#signal = signal;
-    const replicationFactor = options['errors.deadletterqueue.topic.replication.factor'];
+    const replicationFactor = FACTOR in config ? options[FACTOR] : null;
     this.#ready = waitOutOutage(services, signal, SUBJECT, () => this.#create(replicationFactor, config));
     this.#ready.catch(() => {}); // `write` reports it
   }
@@ -96,11 +97,12 @@ export class DeadLetters {
     };
   }
 
-  async #create(replicationFactor: number, config: Config): Promise<void> {
+  async #create(configured: number | null, config: Config): Promise<void> {
     const { signal } = this.#services.stopDeadline;
     await using admin = new Admin(connectorClientOptions<AdminOptions>('admin', adminOptionTable, config, this.#services));
     const [found] = await admin.describeTopics([this.#topic], { signal });
     if (found?.error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return;
+    const replicationFactor = configured ?? (await possibleReplicas(admin, [this.#topic], null, this.#services.platform.logger));
     const [created] = await resultsOf(admin.createTopics([{ topic: this.#topic, partitions: 1, replicationFactor }], { signal }));
     if (created?.error !== null && created?.error.code !== ErrorCode.TOPIC_ALREADY_EXISTS)
       throw new Error(`errors.deadletterqueue.topic.name=${this.#topic}: ${created?.error.message}`, { cause: created?.error });

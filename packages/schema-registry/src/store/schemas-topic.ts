@@ -8,7 +8,8 @@ import { COMPACTION_LAG, COMPACTION_LAG_MS, ensureCompactionLag } from './compac
 
 export interface SchemasTopic {
   readonly topic: string;
-  readonly replicationFactor: number;
+  /** Null if it is not set. */
+  readonly replicationFactor: number | null;
   /** `kafkastore.topic.config.*` */
   readonly configs: Readonly<Record<string, string>>;
   readonly skipsValidation: boolean;

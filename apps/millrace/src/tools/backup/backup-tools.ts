@@ -61,7 +61,7 @@ function restoreCommand(io: ToolIo): Command {
     .option('--prefix <text>', 'a prefix for the names of the restored topics')
     .option(
       '--replication-factor <number>',
-      'the replication factor of new topics (default: the original, at most the broker count)',
+      'the replication factor of new topics (default: the original or the cluster default, whichever is higher)',
       wholeNumber,
     )
     .addOption(repeated('--config <name=value>', 'a setting of new topics, such as retention.ms=-1'))

@@ -1,8 +1,8 @@
 /** Creates the topics of a backup, so that they accept its records unchanged. */
-import type { ConfigDescription } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
+import type { Admin, ConfigDescription } from '@millrace/admin';
+import { defaultReplicas, registeredBrokers, resultsOf } from '@millrace/admin/internal';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol';
 import { ToolError } from '../../cli/tool.js';
 import { describeEachConfig } from '../batches.js';
 import type { SavedTopic } from './manifest.js';
@@ -23,7 +23,7 @@ const whileRestoring = Object.entries({
 
 /** Creates missing topics and partitions. Existing topics keep their settings. */
 export async function createTopics({ admin, io }: Transfer, topics: readonly SavedTopic[], replicas: number | undefined): Promise<void> {
-  const { brokers } = await admin.describeCluster();
+  let target: TargetReplicas | undefined;
   const described = await admin.describeTopics(topics.map(({ topic }) => topic));
   // The topics are created in turn, so that a setting that the cluster refuses leaves the later ones to the next run.
   for (const { topic, partitions, configs, replicationFactor: before } of topics) {
@@ -33,7 +33,7 @@ export async function createTopics({ admin, io }: Transfer, topics: readonly Sav
         requireAll(await resultsOf(admin.createPartitions([{ topic, totalCount: partitions.length }])), () => `add partitions to ${topic}`);
       continue;
     }
-    const replicationFactor = replicas ?? Math.min(before, brokers.length);
+    const replicationFactor = replicas ?? restoredReplicas(before, (target ??= await targetReplicas(admin, topic)));
     if (replicationFactor < (replicas ?? before))
       io.err(`${topic} had ${before} replicas and gets ${replicationFactor}, one for each broker.`);
     const early = Object.fromEntries([
@@ -45,6 +45,24 @@ export async function createTopics({ admin, io }: Transfer, topics: readonly Sav
       () => `create ${topic}`,
     );
   }
+}
+
+interface TargetReplicas {
+  readonly byDefault: number;
+  readonly brokers: number;
+}
+
+async function targetReplicas(admin: Admin, topic: string): Promise<TargetReplicas> {
+  const byDefault = await defaultReplicas(admin, topic).catch((error: unknown) => {
+    if (!(error instanceof KafkaError)) throw error;
+    throw new ToolError(`${error.message} To restore without waiting, add --replication-factor.`);
+  });
+  return { byDefault: byDefault ?? 1, brokers: await registeredBrokers(admin) };
+}
+
+/** The backup of a single node must not leave one copy in a cluster of three. */
+function restoredReplicas(saved: number, { byDefault, brokers }: TargetReplicas): number {
+  return Math.max(byDefault, Math.min(saved, brokers));
 }
 
 /** Warns if the cluster will delete records at once. @throws ToolError if it would replace their timestamps */

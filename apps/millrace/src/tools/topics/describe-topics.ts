@@ -85,12 +85,14 @@ function shownTopic(
 
 /** With several reports, a partition is shown if any of them includes it. */
 function isReported(
-  { leader, inSyncReplicas: isr }: PartitionDescription,
+  { leader, replicas, inSyncReplicas: isr }: PartitionDescription,
   replicationFactor: number,
   options: DescribeTopicsOptions,
-  minIsr: number,
+  configuredMinIsr: number,
   live: ReadonlySet<number>,
 ): boolean {
+  // Brokers limit the minimum to the number of replicas.
+  const minIsr = Math.min(configuredMinIsr, replicas.length);
   return (
     (options.underReplicatedPartitions === true && isr.length < replicationFactor) ||
     (options.unavailablePartitions === true && (leader === null || !live.has(leader.nodeId))) ||
