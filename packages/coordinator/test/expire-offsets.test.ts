@@ -99,3 +99,38 @@ test("a pending offset of a transaction protects the partition's offset and the 
   );
   expect(driver.response(listed)).toMatchObject({ groups: [] });
 });
+
+const DAY = 86_400_000;
+
+test('by default, an idle group keeps its offsets for a year', () => {
+  const driver = new Driver();
+  commitAs(driver, '', { orders: { 0: 1 } });
+  driver.pass(365 * DAY - 1);
+  expect(expire(driver)).toEqual([]);
+  driver.pass(1);
+  expect(expire(driver)).toEqual(['orders-0', 'group']);
+});
+
+test('the offsets of a topic that a live group has left expire after the minimum retention', () => {
+  const driver = new Driver({ offsetsMinRetentionMs: RETENTION });
+  const [memberId = ''] = stableGroup(driver, 1, { sessionTimeoutMs: 200_000 });
+  commitAs(driver, memberId, { orders: { 0: 1 }, former: { 0: 1 } });
+  driver.pass(RETENTION - 1);
+  expect(expire(driver)).toEqual([]);
+  driver.pass(1);
+  expect(expire(driver)).toEqual(['former-0']);
+});
+
+test('an eviction spares young offsets, and those with their own expiry time', () => {
+  const driver = new Driver();
+  commitAs(driver, '', { old: { 0: 1 } });
+  driver.request((coordinator, context) => coordinator.offsetCommit(commit({ own: { 0: 1 } }, { retentionTimeMs: 30 * DAY }), context), {
+    apiVersion: 2,
+  });
+  driver.pass(1);
+  commitAs(driver, '', { young: { 0: 1 } });
+  driver.pass(7 * DAY - 1);
+  const { records, logEvents } = driver.coordinator.expireOffsets(driver.now, Infinity);
+  expect(records.map(({ key }) => key.topic)).toEqual(['old']);
+  expect(logEvents).toMatchObject([{ fields: { offsets: 1, isGroupDeleted: false, reason: 'millrace.idle.offsets.max.bytes' } }]);
+});

@@ -19,6 +19,7 @@ export interface Versions {
 export const commonSettings: Readonly<Record<string, string>> = {
   'log.retention.ms': '-1',
   'log.retention.check.interval.ms': '86400000',
+  'offsets.retention.minutes': '10080',
   'offsets.retention.check.interval.ms': '86400000',
   'group.consumer.max.session.timeout.ms': '600000',
   'group.consumer.session.timeout.ms': '600000',

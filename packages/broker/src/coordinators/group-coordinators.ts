@@ -21,6 +21,8 @@ export interface GroupCoordinatorsOptions {
   readonly codec: number;
   /** offsets.retention.check.interval.ms */
   readonly expiryIntervalMs: number;
+  /** millrace.idle.offsets.max.bytes */
+  readonly idleOffsetsMaxBytes: number;
   /** offsets.topic.num.partitions */
   readonly partitionsWhenNew: number;
 }
@@ -29,6 +31,7 @@ export class GroupCoordinators extends Coordinators<GroupCoordinator, Coordinato
   readonly counts: GroupCounts;
   readonly #platform: Platform;
   readonly #expiryIntervalMs: number;
+  readonly #idleOffsetsMaxBytes: number;
   #expiry: Timer | null = null;
 
   constructor(platform: Platform, options: GroupCoordinatorsOptions) {
@@ -46,6 +49,7 @@ export class GroupCoordinators extends Coordinators<GroupCoordinator, Coordinato
     this.#platform = platform;
     this.counts = counts;
     this.#expiryIntervalMs = options.expiryIntervalMs;
+    this.#idleOffsetsMaxBytes = options.idleOffsetsMaxBytes;
     this.#scheduleExpiry();
   }
 
@@ -60,9 +64,31 @@ export class GroupCoordinators extends Coordinators<GroupCoordinator, Coordinato
 
   #scheduleExpiry(): void {
     const run = (): void => {
-      this.decideInSteps((core, now) => core.expireOffsets(now));
+      const { timers, logger } = this.#platform;
+      timers.runStepped(this.#expire()).catch((error: unknown) => logger.error('cannot expire offsets', { error }));
       this.#scheduleExpiry();
     };
     this.#expiry = this.#platform.timers.schedule(this.#expiryIntervalMs, run, { keepAlive: false });
+  }
+
+  /** The memory limit covers all coordinators of the node, so the oldest offsets go first whichever partition has them. */
+  *#expire(): Generator<void, void, void> {
+    const { clock, logger } = this.#platform;
+    const bytesByTime = new Map<number, number>();
+    for (const core of [...this.active()]) {
+      core.idleOffsets(clock.now(), (sinceMs, bytes) => bytesByTime.set(sinceMs, (bytesByTime.get(sinceMs) ?? 0) + bytes));
+      yield;
+    }
+    let room = this.#idleOffsetsMaxBytes;
+    const evictUntilMs = Float64Array.from(bytesByTime.keys())
+      .sort()
+      .findLast((sinceMs) => (room -= bytesByTime.get(sinceMs)!) < 0);
+    if (evictUntilMs !== undefined)
+      logger.warn(
+        'the offsets of idle groups have reached their memory limit, so the oldest ones expire early. Delete unused groups, ' +
+          'or raise millrace.idle.offsets.max.bytes',
+        { maxBytes: this.#idleOffsetsMaxBytes, idleSince: new Date(evictUntilMs).toISOString() },
+      );
+    this.decideInSteps((core, now) => core.expireOffsets(now, evictUntilMs));
   }
 }

@@ -39,6 +39,8 @@ export interface NodeSettings {
   readonly securityProtocols: Map<string, string>;
 }
 
+/** Kafka's default for `offsets.retention.minutes`. */
+const MIN_OFFSETS_RETENTION_MINUTES = 10_080;
 const MINUTE_MS = 60_000;
 
 /** @param current with the dynamic settings */
@@ -90,6 +92,8 @@ export function nodeSettings(config: BrokerConfig, current: () => BrokerConfig =
       maxSize: config.int('group.max.size'),
       offsetMetadataMaxBytes: config.int('offset.metadata.max.bytes'),
       offsetsRetentionMs: config.int('offsets.retention.minutes') * MINUTE_MS,
+      // A retention that the user has set holds for all offsets.
+      offsetsMinRetentionMs: config.isGiven('offsets.retention.minutes') ? Infinity : MIN_OFFSETS_RETENTION_MINUTES * MINUTE_MS,
       shareMaxSize: config.int('group.share.max.size'),
       shareInitializeRetryMs: config.int('group.share.initialize.retry.interval.ms'),
       streamsMaxSize: config.int('group.streams.max.size'),

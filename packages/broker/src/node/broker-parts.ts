@@ -43,7 +43,13 @@ import { confirmDirectories, refuseUnrelatedQuorum } from './missing-volumes.js'
 import type { NodeBase } from './node-base.js';
 import type { NodeListeners } from './node-listeners.js';
 import type { NodeSecurity } from './node-security.js';
-import { connectTimeouts, heartbeatConnectionsOptions, replicaManagerOptions, shareCoordinatorOptions } from './part-options.js';
+import {
+  connectTimeouts,
+  heartbeatConnectionsOptions,
+  idleOffsetsMaxBytes,
+  replicaManagerOptions,
+  shareCoordinatorOptions,
+} from './part-options.js';
 import { NO_EPOCH, type SharedParts } from './shared-parts.js';
 
 export interface BrokerParts {
@@ -269,6 +275,7 @@ function coordinators(
     commitTimeoutMs: config.int('offsets.commit.timeout.ms'),
     codec: config.int('offsets.topic.compression.codec'),
     expiryIntervalMs: settings.offsetsRetentionCheckIntervalMs,
+    idleOffsetsMaxBytes: idleOffsetsMaxBytes(config, platform.heap),
     partitionsWhenNew: settings.offsetsTopic.partitions,
   });
   const transactions = new TransactionCoordinators(platform, {

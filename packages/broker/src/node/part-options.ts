@@ -17,6 +17,7 @@ import { initialMinIsr } from '../dynamic-config/replication-defaults.js';
 const FETCH_MAX_WAIT_MS = 500;
 /** Producer state is outside the heap, but the heap's limit shows how much memory the process may use. */
 const PRODUCER_STATE_SHARE = 0.25;
+const IDLE_OFFSETS_SHARE = 0.1;
 const ASSUMED_HEAP_BYTES = 2 * 1024 ** 3;
 
 /** The listener for requests to controllers: the first of controller.listener.names. */
@@ -51,6 +52,12 @@ export function logManagerSettings(config: BrokerConfig, heap: Heap | null = nul
     fileDeleteDelayMs: config.long('log.segment.delete.delay.ms'),
     cleaner: logCleanerSettings(config),
   };
+}
+
+export function idleOffsetsMaxBytes(config: BrokerConfig, heap: Heap | null = null): number {
+  return (
+    config.longOrNull('millrace.idle.offsets.max.bytes') ?? Math.floor(IDLE_OFFSETS_SHARE * (heap?.limitBytes() ?? ASSUMED_HEAP_BYTES))
+  );
 }
 
 function quorumFetchLimits(config: BrokerConfig): Pick<MetadataQuorumOptions, 'fetchMaxBytes' | 'fetchSnapshotMaxBytes'> {

@@ -190,6 +190,7 @@ export interface BrokerNames {
     | 'millrace.balancer.dead.broker.ms'
     | 'millrace.balancer.interval.ms'
     | 'millrace.balancer.throttle.bytes.per.second'
+    | 'millrace.idle.offsets.max.bytes'
     | 'millrace.log.max.unwritten.bytes'
     | 'millrace.log.scrubber.bytes.per.second'
     | 'millrace.log.scrubber.interval.ms'

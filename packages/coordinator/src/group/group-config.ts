@@ -12,6 +12,8 @@ export interface GroupConfig {
   readonly offsetMetadataMaxBytes: number;
   /** `offsets.retention.minutes`, in milliseconds */
   readonly offsetsRetentionMs: number;
+  /** Offsets of a topic that a live group has left expire after this time, and no younger offset is evicted to save memory. */
+  readonly offsetsMinRetentionMs: number;
   /** `group.share.max.size`, in members */
   readonly shareMaxSize: number;
   /** `group.share.initialize.retry.interval.ms` */
@@ -31,14 +33,15 @@ export interface GroupConfig {
 /** Which changes between the classic and the consumer protocol a live group may make. */
 export type MigrationPolicy = 'disabled' | 'upgrade' | 'downgrade' | 'bidirectional';
 
-/** Kafka's defaults. */
+/** The defaults of a broker. */
 export const defaultGroupConfig: GroupConfig = {
   initialRebalanceDelayMs: 3_000,
   minSessionTimeoutMs: 6_000,
   maxSessionTimeoutMs: 1_800_000,
   maxSize: 2_147_483_647,
   offsetMetadataMaxBytes: 4_096,
-  offsetsRetentionMs: 10_080 * 60_000,
+  offsetsRetentionMs: 525_600 * 60_000,
+  offsetsMinRetentionMs: 10_080 * 60_000,
   shareMaxSize: 200,
   shareInitializeRetryMs: 30_000,
   streamsMaxSize: 2_147_483_647,

@@ -37,7 +37,7 @@ import { defaultGroupConfig } from './group-config.js';
 import { type GroupEnvironment, noTopics } from './group-environment.js';
 import type { CoordinatorCore, LogPosition } from '../coordinator-core.js';
 import { Groups } from './groups.js';
-import { expireOffsets } from './offsets/expire-offsets.js';
+import { expireOffsets, idleOffsets } from './offsets/expire-offsets.js';
 import { offsetCommit } from './offsets/offset-commit.js';
 import { offsetDelete } from './offsets/offset-delete.js';
 import { offsetFetch } from './offsets/offset-fetch.js';
@@ -216,9 +216,17 @@ export class GroupCoordinator implements CoordinatorCore<CoordinatorRecord, Grou
     return onDeadline(this.#environment, this.#groups, id, now);
   }
 
-  /** Deletes the offsets that `offsets.retention.minutes` allows (KIP-211). Call it every `offsets.retention.check.interval.ms`. */
-  expireOffsets(now: number): Decision {
-    return expireOffsets(this.#environment, this.#groups, now);
+  /**
+   * Deletes the offsets that `offsets.retention.minutes` allows (KIP-211). Call it every `offsets.retention.check.interval.ms`.
+   * @param evictUntilMs also deletes the offsets of `idleOffsets` that have been idle since this time or longer
+   */
+  expireOffsets(now: number, evictUntilMs: number = -Infinity): Decision {
+    return expireOffsets(this.#environment, this.#groups, now, evictUntilMs);
+  }
+
+  /** Reports the offsets that may be evicted to save memory: since when each is idle, and its approximate size. */
+  idleOffsets(now: number, report: (idleSinceMs: number, bytes: number) => void): void {
+    idleOffsets(this.#environment, this.#groups, now, report);
   }
 
   /** Deletes the offsets of deleted partitions. */

@@ -22,6 +22,8 @@ export interface LoggedGroup {
   /** As ListGroups returns it. */
   readonly state: string;
   readonly hasMembers: boolean;
+  /** Whether a member has subscribed to a pattern whose topics are not known yet. */
+  readonly hasUnresolvedPattern?: boolean;
   /** The log has no record of the group any more. */
   readonly isDeleted: boolean;
   /** Whether a member reads the topic, so that its offsets must be kept. */

@@ -116,6 +116,10 @@ export class ConsumerGroup implements LoggedGroup {
     return false;
   }
 
+  get hasUnresolvedPattern(): boolean {
+    return [...this.#regexSubscribers.keys()].some((regex) => !this.regexes.has(regex));
+  }
+
   /** Whether a member still has the partition, or has not confirmed that it gave it up. */
   isOwned(topicId: string, partition: number): boolean {
     return this.#owners.has(ownerKey(topicId, partition));
