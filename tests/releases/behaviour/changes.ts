@@ -31,7 +31,10 @@ export const optionSteps: OptionStep[] = [
   { entry: 'Consumers create no topics.', Consumer: { allowAutoCreateTopics: true } },
 ];
 
-export const clients: Changes<ClientProgram, ClientResult> = { steps: [], corrections: [] };
+export const clients: Changes<ClientProgram, ClientResult> = {
+  steps: [{ entry: 'Loops commit only what they have processed.', upgrade: (program) => ({ ...program, commitsAtEnd: true }) }],
+  corrections: [],
+};
 
 export const handlers: Changes<HandlerProgram, HandlerResult> = { steps: [], corrections: [] };
 

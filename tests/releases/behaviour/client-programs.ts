@@ -28,6 +28,8 @@ export interface ClientProgram {
   readonly reading: keyof typeof readings;
   /** The reading leaves its loop, fails or seeks back at the record with this index. */
   readonly at: number;
+  /** The reading commits before it reads on after a break, and before it closes after an array. */
+  readonly commitsAtEnd?: boolean;
 }
 
 export interface ClientResult {
@@ -47,6 +49,7 @@ interface Reading {
   readonly deadLetter: { topic: string; producer: InstanceType<Client['Producer']> };
   /** Notes a record, and returns whether it is the one at which the program does something. That is true only once. */
   see(record: ConsumerRecord): boolean;
+  readonly commitsAtEnd: boolean;
 }
 
 const LAST = 'last';
@@ -74,6 +77,25 @@ const readings = {
       await consumer.commit();
       break;
     }
+  },
+  async 'break out of a loop, and read on'({ consumer, see, commitsAtEnd }: Reading) {
+    for (;;) {
+      for await (const record of consumer.records()) {
+        const breaks = see(record);
+        if (isLast(record)) return;
+        if (!breaks) continue;
+        if (commitsAtEnd) await consumer.commit();
+        break;
+      }
+    }
+  },
+  async 'poll arrays'({ consumer, see, commitsAtEnd }: Reading) {
+    for (let isOver = false; !isOver;) {
+      const { records } = await consumer.poll({ timeoutMs: 100 });
+      for (const record of records) see(record);
+      isOver = records.some(isLast);
+    }
+    if (commitsAtEnd) await consumer.commit();
   },
   async 'poll, and seek back once'({ consumer, see }: Reading) {
     for (;;) {
@@ -189,7 +211,12 @@ export async function runClients({ client }: Libraries, bootstrapServers: string
     fetchMaxWaitMs: 20,
   });
   consumer.subscribe(topic);
-  await readings[program.reading]({ consumer, see, deadLetter: { topic: `${topic}-dead`, producer } });
+  await readings[program.reading]({
+    consumer,
+    see,
+    commitsAtEnd: program.commitsAtEnd === true,
+    deadLetter: { topic: `${topic}-dead`, producer },
+  });
   await consumer.close();
   result.committed = (await admin.listConsumerGroupOffsets(topic))[0]?.offset ?? null;
 
