@@ -47,7 +47,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Broker: the last batches in memory', 'packages/storage/test/log-tail.test.ts > the logs of a node share a limit in bytes, and use the memory again'],
   ['Broker: fetch sessions', `${BROKER} > limits the bytes of fetch sessions`],
   ['Broker: partitions of all share sessions', 'packages/broker/test/share-groups/share-sessions.test.ts > limits the partitions of all sessions together'],
-  ['Broker: producers of all partitions', 'packages/storage/test/producer-limit.test.ts > evicts transactional producers last, and never one with an open transaction'],
+  ['Broker: producers of all partitions', 'packages/storage/test/producer-limit.test.ts > evicts transactional producers by their age too, but never one with an open transaction'],
   ['Broker: committed offsets that are idle for over seven days', 'packages/broker/test/coordinators/idle-offsets.test.ts > keeps offsets for a year, and evicts the oldest idle ones at the limit (seed %i)'],
   ['Broker: producers of a partition whose first batch is awaited', 'packages/storage/test/producer-state.test.ts > has any sequence again after producer.id.expiration.ms, and behind 1,000 other producers'],
   ['Broker: a push of client metrics', `${BROKER} > limits the metrics that clients push, and forgets them`, 'packages/broker/test/telemetry/client-telemetry.test.ts > refuses what Kafka refuses'],

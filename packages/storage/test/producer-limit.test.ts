@@ -119,7 +119,7 @@ test('accepts any sequence of an evicted producer, and checks its next one again
   expect([send(log, 1, 7).errorCode, send(log, 1, 9).errorCode]).toEqual([0, ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER]);
 });
 
-test('evicts transactional producers last, and never one with an open transaction', async () => {
+test('evicts transactional producers by their age too, but never one with an open transaction', async () => {
   const log = (await open(3)).logOf('t');
   begin(log, 1);
   begin(log, 2);
