@@ -1,7 +1,7 @@
 /** Packs the published packages. A tarball has more than its directory: the licence, the repository, and a README whose links work on npm. */
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, join, relative } from 'node:path';
 import { buildPackages } from '../build-packages.mjs';
 import { lighten } from './light-packages.mjs';
 import { replaceLinks } from './markdown-links.mjs';
@@ -73,7 +73,11 @@ async function stage({ path, manifest }, directory, repository) {
   const bundled = ['chunks', 'pages', `${basename(path)}.js`, `${basename(path)}.js.map`];
   const isUnused = (file) => isBundle && dirname(file) === join(source, 'dist') && !bundled.includes(basename(file));
   const filter = (file) =>
-    file !== join(source, 'node_modules') && file !== join(source, 'test') && !file.endsWith('.tsbuildinfo') && !isUnused(file);
+    file !== join(source, 'node_modules') &&
+    file !== join(source, 'test') &&
+    !file.endsWith('.tsbuildinfo') &&
+    !isUnused(file) &&
+    !isOrphan(source, file);
   cpSync(source, directory, { recursive: true, filter });
   cpSync(join(root, 'LICENSE'), join(directory, 'LICENSE'));
   if (repository !== null) writeFileSync(join(directory, 'README.md'), publishedReadme(path, repository));
@@ -83,6 +87,13 @@ async function stage({ path, manifest }, directory, repository) {
   const commonJs = addCommonJs(manifest, directory);
   if (manifest.name === '@millrace/nestjs') await keepInSandbox(join(directory, 'dist'));
   return { isBundle, manifest: { ...published, ...commonJs } };
+}
+
+/** The compiler leaves its output behind when a source file is deleted, so a clone that built an earlier release has modules whose imports fail. */
+export function isOrphan(source, file) {
+  const [, stem] = /^dist[/\\](.*?)\.(?:js|d\.ts)(?:\.map)?$/.exec(relative(source, file)) ?? [];
+  if (stem === undefined || !existsSync(join(source, 'dist', `${stem}.d.ts`))) return false;
+  return !['ts', 'tsx'].some((extension) => existsSync(join(source, 'src', `${stem}.${extension}`)));
 }
 
 function publishedReadme(path, repository) {
