@@ -50,7 +50,6 @@ async function fill(log: Log, values: string[]): Promise<Log> {
 test.each<[string, (manager: LogManager) => Partial<NewLog>, string]>([
   ['the directory with the fewest logs', () => ({}), '/b'],
   ['the given directory', ({ directories }) => ({ directory: directories[0] }), '/a'],
-  ['the directory with the given ID', () => ({ directoryId: ids['/a'] }), '/a'],
   ['a directory that is not cordoned', () => ({ avoid: new Set(['/b']) }), '/a'],
   ['a cordoned directory if there is no other', () => ({ avoid: new Set(['/a', '/b']) }), '/b'],
 ])('a new partition goes to %s', (_, wish, path) =>
@@ -64,7 +63,6 @@ test.each<[string, (manager: LogManager) => Partial<NewLog>, string]>([
 test.each<[string, NewLog]>([
   ['the partition already exists', newLog('first')],
   ['cannot be the name of a partition directory', newLog('../t')],
-  ['no log directory with the ID unknown is online', newLog('t', { directoryId: 'unknown' })],
 ])('refuses a new partition with: %s', (message, log) =>
   withDisks(async ({ open }) => {
     const manager = await open();

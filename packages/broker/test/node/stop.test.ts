@@ -105,7 +105,7 @@ test('keeps acknowledged records and commits, and returns only errors that make 
   let acknowledged = 0;
   for (const seed of seeds({ short: 3, full: 30 })) {
     const simulation = new Simulation(seed);
-    const seen = await simulation.complete(stopUnderLoad(new Story(simulation, {}), 20 + seed));
+    const seen = await simulation.complete(stopUnderLoad(new Story(simulation, {}), 50 + seed));
     for (const code of seen.errorCodes) errorCodes.add(code);
     acknowledged += seen.acknowledged.size;
     expect(seen.committed).toBeGreaterThan(0);
