@@ -175,7 +175,8 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
   onLateRecord: {
     type: '(late: LateRecord) => unknown',
     kafka: '–',
-    about: 'Gets each record whose window is closed, once for each such window. It may return a promise. Default: a warning is logged.',
+    about:
+      'Gets each record whose window is closed, once for each such window, and the late records of stream joins and versioned tables. For those two, an error that it throws is only logged. It may return a promise. Default: a warning is logged.',
   },
   onStateChange: { type: '(state, previous) => void', kafka: 'StateListener', about: 'Called after each change of `state`.' },
   onRestore: {
