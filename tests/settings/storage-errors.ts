@@ -18,6 +18,9 @@ export const ofFailedDisks: readonly RegExp[] = [
 
 export const ofFullDisks: readonly RegExp[] = [/^the disk of .* is full/, /^no room for quorum-state/, followerCannotAppend];
 
+/** A crash right after a short write can leave half a sector of the journal. A real system writes whole pages. */
+export const ofShortWrites: readonly RegExp[] = [/^the sync journal is damaged.* is invalid or missing/];
+
 export const ofDamagedLogs: readonly RegExp[] = [
   /^found damaged records/,
   /^a segment is missing/,

@@ -1,7 +1,7 @@
 /** Injects random faults: crashes at any file operation and any time, failing and full disks, broken connections, killed members. */
 import type { Random } from '@millrace/platform';
 import { allowLoggedErrors } from '../settings/logged-errors.js';
-import { ofFailedDisks, ofFullDisks } from '../settings/storage-errors.js';
+import { ofFailedDisks, ofFullDisks, ofShortWrites } from '../settings/storage-errors.js';
 import type { RestartPlan } from './broker-host.js';
 import { BROKER_HOST } from './broker-host.js';
 import type { OneBrokerWorld as World } from './one-broker.js';
@@ -51,7 +51,7 @@ function disturb(world: World, members: readonly string[]): void {
     [6, () => broker.node.crashed || broker.crashAtFileCall(1 + random.below(random.below(2) === 0 ? 30 : 600), powerLost)],
     [2, () => stopOrderly(world)],
     [4, () => failOnce(world)],
-    [3, () => forAWhile(world, { shortWriteRate: 0.3 }, { shortWriteRate: 0 })],
+    [3, () => shortenWrites(world)],
     [2, () => forAWhile(world, { slowness: 2 + random.below(20) }, { slowness: 1 })],
     [3, () => slowDownAndCutPower(world)],
     [1, () => forAWhile(world, { capacityBytes: broker.node.disk.tree.usedBytes + random.below(20_000) }, { capacityBytes: Infinity })],
@@ -93,6 +93,11 @@ type DiskFaults = World['broker']['node']['disk']['faults'];
 function forAWhile(world: World, faults: Partial<DiskFaults>, healthy: Partial<DiskFaults>): void {
   Object.assign(world.broker.node.disk.faults, faults);
   world.simulation.after(200 + world.random.below(2_000), () => Object.assign(world.broker.node.disk.faults, healthy));
+}
+
+function shortenWrites(world: World): void {
+  allowLoggedErrors(...ofShortWrites);
+  forAWhile(world, { shortWriteRate: 0.3 }, { shortWriteRate: 0 });
 }
 
 /** On a slow disk the log writes through the thread pool, so that writes and syncs overlap: the moment when a loss of power hurts most. */

@@ -4,7 +4,7 @@
  * clean shutdown, because the controller must assume that it lost data too (KIP-966).
  */
 import { allowLoggedErrors } from '../settings/logged-errors.js';
-import { ofFailedDisks, ofFullDisks } from '../settings/storage-errors.js';
+import { ofFailedDisks, ofFullDisks, ofShortWrites } from '../settings/storage-errors.js';
 import type { BrokerHost, RestartPlan } from './broker-host.js';
 import type { ClusterWorld } from './cluster.js';
 import { SECOND_DIRECTORY } from './cluster-shape.js';
@@ -80,7 +80,7 @@ export class ClusterChaos {
       [1, () => this.#slowNetwork()],
       [2, () => this.#forAWhile(host, { callMs: [0.005, 60] }, { callMs: healthyCallMs })],
       [1, () => this.#forAWhile(host, { slowness: 2 + random.below(20) }, { slowness: 1 })],
-      [2, () => this.#forAWhile(host, { shortWriteRate: 0.3 }, { shortWriteRate: 0 })],
+      [2, () => this.#shortenWrites(host)],
       [1, () => (host.node.clockOffsetMs = random.below(MAX_CLOCK_STEP_MS * 2) - MAX_CLOCK_STEP_MS)],
       [1, () => simulation.node(this.#members[random.below(this.#members.length)]!).crash({ powerLost: false })],
     ])();
@@ -90,6 +90,11 @@ export class ClusterChaos {
   #breakSecondDirectory(host: BrokerHost): void {
     allowLoggedErrors(new RegExp(`^found damaged records .* segment=${SECOND_DIRECTORY}/.* reason="the disk cannot read`));
     this.#forAWhile(host, { brokenPath: SECOND_DIRECTORY }, { brokenPath: null });
+  }
+
+  #shortenWrites(host: BrokerHost): void {
+    allowLoggedErrors(...ofShortWrites);
+    this.#forAWhile(host, { shortWriteRate: 0.3 }, { shortWriteRate: 0 });
   }
 
   #failNextCall({ node }: BrokerHost): void {

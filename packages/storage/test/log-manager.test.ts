@@ -56,7 +56,11 @@ test('a long recovery logs its progress, and stops with it', async () => {
   const info = vi.fn();
   // Each step takes a little over a second, so that none ends near a report.
   const runStepped = async (steps) => {
-    while (!steps.next().done) await new Promise<void>((resolve) => simulation.after(1050, resolve));
+    for (;;) {
+      const { done, value } = steps.next();
+      if (done) return value;
+      await new Promise<void>((resolve) => simulation.after(1050, resolve));
+    }
   };
   const timers = { runStepped, schedule: (...args) => platform.timers.schedule(...args), soon: (run) => platform.timers.soon(run) };
   const options = { directories: ['/disk'], clusterId: 'cluster', nodeId: 1 };

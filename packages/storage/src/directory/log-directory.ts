@@ -1,5 +1,6 @@
 /** One of the directories in `log.dirs`: its lock, its owner, the logs in it and their checkpoints. */
 import type { FileLock } from '@millrace/platform';
+import { Journal } from '../journal/journal.js';
 import { ownOffsets } from '../log/log-offsets.js';
 import type { Log } from '../log/log.js';
 import type { LogConfig, LogEnvironment } from '../log/log-config.js';
@@ -29,6 +30,8 @@ export class LogDirectory {
   readonly previousBrokerEpoch: number;
   readonly wasClosed: boolean;
   readonly space: DiskSpace;
+  /** @internal */
+  readonly journal: Journal;
   /** Why the directory is offline; null while it is online. */
   error: StorageError | null = null;
   onFailed: ((directory: LogDirectory, error: StorageError) => void) | null = null;
@@ -63,6 +66,7 @@ export class LogDirectory {
     this.#lock = lock;
     this.directoryId = directoryId;
     this.space = new DiskSpace(environment, path, () => this.#allLogs().reduce((sum, log) => sum + log.segments.active.pendingBytes, 0));
+    this.journal = new Journal(environment, this.space, (error) => void this.fail(asStorageError(error, path)));
     this.#recoveryPoints = this.#checkpoint('recovery-point-offset-checkpoint', (log) => log.recoveryPoint);
     // Behind a barrier, the file may still have removed records at the offsets of the unwritten ones.
     this.#highWatermarks = this.#checkpoint('replication-offset-checkpoint', (log) =>
@@ -409,6 +413,7 @@ export class LogDirectory {
   #add(logs: Map<string, Log>, name: string, log: Log): Log {
     logs.set(name, log);
     log.space = this.space;
+    if (logs === this.logs) this.#useJournal(log);
     log.removals.checkpointStart = () => this.checkpointLogStartOffsets();
     log.damage.checkpointRecoveryPoint = () => this.checkpointRecoveryPoints();
     log.onFailed = (_log, error) => void this.fail(error);
@@ -424,6 +429,10 @@ export class LogDirectory {
     return log;
   }
 
+  #useJournal(log: Log): void {
+    if (this.#environment.files.isInMemory !== true) log.journal.journal = this.journal;
+  }
+
   /** Whether the log, current or future, is in this directory. */
   has(log: Log): boolean {
     const name = logDirectoryName(log.topic, log.partition);
@@ -437,6 +446,7 @@ export class LogDirectory {
     future.barrier.add(() => this.#syncNames());
     this.futureLogs.delete(name);
     this.logs.set(name, future);
+    this.#useJournal(future);
   }
 
   /** Closes a log and renames its directory, so that the name is free. Returns the new path. */
@@ -533,6 +543,7 @@ export class LogDirectory {
     this.error = error;
     this.#environment.logger.error('log directory is offline', { directory: this.path, error });
     for (const log of this.#allLogs()) log.fail(error);
+    this.journal.close();
     this.onFailed?.(this, error);
     return error;
   }
@@ -582,6 +593,7 @@ export class LogDirectory {
       asStorageError(error, this.path);
     } finally {
       for (const log of this.#allLogs()) log.abandon();
+      this.journal.close();
       this.#lock?.release();
     }
   }
@@ -593,6 +605,7 @@ export class LogDirectory {
       for (let index = 0; index < logs.length && this.error === null; index += LOGS_CLOSED_AT_ONCE) {
         await Promise.all(logs.slice(index, index + LOGS_CLOSED_AT_ONCE).map((log) => log.close()));
       }
+      await this.journal.remove();
       await this.checkpointRecoveryPoints();
       await this.checkpointHighWatermarks();
       await this.checkpointLogStartOffsets();
@@ -601,6 +614,7 @@ export class LogDirectory {
       this.fail(asStorageError(error, this.path));
     } finally {
       for (const log of [...logs, ...this.#replaced.values()]) log.abandon();
+      this.journal.close();
       this.#lock?.release();
     }
   }

@@ -1,6 +1,7 @@
 /** All logs of a node, in all its log directories: loads, creates and deletes them, and runs their periodic work. */
 import type { Timer } from '@millrace/platform';
 import { WarningLimit } from '@millrace/platform/warnings';
+import { replayJournal } from '../journal/replay-journal.js';
 import { ownOffsets } from '../log/log-offsets.js';
 import { SEGMENTS_PER_STEP } from '../log/log-removals.js';
 import type { Log } from '../log/log.js';
@@ -173,6 +174,7 @@ export class LogManager {
     };
     let progress = timers.schedule(PROGRESS_INTERVAL_MS, report, { keepAlive: false });
     try {
+      await replayJournal(this.#environment, directory.path, directory.wasClosed);
       await timers.runStepped(directory.load(configOf));
     } catch (error) {
       directory.fail(asStorageError(error, directory.path));
@@ -475,8 +477,12 @@ export class LogManager {
   }
 
   *#renewSummariesSteps(): Generator<void, void, void> {
+    for (const { journal } of this.directories) journal.renew();
     for (const log of [...this.#logs.values()]) {
-      if (!this.#isStopped && !log.isClosed && log.failure === null) this.#guarded(log, () => log.summary.renew(), undefined);
+      if (!this.#isStopped && !log.isClosed && log.failure === null) {
+        log.journal.renew();
+        this.#guarded(log, () => log.summary.renew(), undefined);
+      }
       yield;
     }
   }

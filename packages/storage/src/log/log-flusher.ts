@@ -5,7 +5,7 @@ import { isDiskFull, StorageError } from '../storage-error.js';
 import { summarize, summarizeEpochsAtStart } from './log-summaries.js';
 import type { Log } from './log.js';
 
-const FLUSH_METRIC = 'kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs';
+export const FLUSH_METRIC = 'kafka.log:type=LogFlushStats,name=LogFlushRateAndTimeMs';
 /** A smaller segment is synced so quickly that the next one can wait for it. */
 const MIN_MARKED_BYTES = 4_194_304;
 /** Up to this size a segment gets its mark when it is half full. So the mark is durable before the roll, and quiet partitions need none. */
@@ -220,7 +220,9 @@ export class LogFlusher {
     for (const segment of marked) segment.mark();
     const finished = segments.filter(hasSpentMark);
     for (const segment of finished) segment.unmark();
-    if (marked.length + finished.length > 0) log.hasNewNames = true;
+    const untagged = segments.filter((segment) => segment.journalTag !== null && segment.isSealed && segment.isSynced && !segment.isClosed);
+    for (const segment of untagged) segment.untag();
+    if (marked.length + finished.length + untagged.length > 0) log.hasNewNames = true;
     if (!log.hasNewNames && !ready.some((segment) => segment.hasNewName || segment.isSealed)) return;
     // Names that change from now on need another sync.
     log.hasNewNames = false;
@@ -282,7 +284,7 @@ async function syncIndex(index: LogSegment['offsetIndex' | 'timeIndex' | 'transa
   if (file !== null) await syncAndClose(file);
 }
 
-async function syncLogFile(segment: LogSegment): Promise<void> {
+export async function syncLogFile(segment: LogSegment): Promise<void> {
   segment.syncsInFlight++;
   segment.held.hold();
   try {

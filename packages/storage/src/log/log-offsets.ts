@@ -1,7 +1,7 @@
 /**
  * The offsets of a log, and every way in which they change. Each change first checks that it keeps this order:
  *
- *     flushed ≤ written ≤ end        recoveryPoint ≤ end        highWatermark ≤ end        cleaned ≤ end
+ *     flushed ≤ durable ≤ written ≤ end        recoveryPoint ≤ end        highWatermark ≤ end        cleaned ≤ end
  *
  * A failed check is a bug. It throws, because a log with wrong offsets would acknowledge or delete the wrong records.
  */
@@ -23,6 +23,7 @@ export class LogOffsets {
   #end: number;
   #written: number;
   #flushed: number;
+  #durable: number;
   #recoveryPoint: number;
   #highWatermark: number;
   #cleaned = 0;
@@ -33,7 +34,7 @@ export class LogOffsets {
     this.#name = name;
     this.#start = loaded.logStartOffset;
     this.#end = this.#written = loaded.logEndOffset;
-    this.#flushed = loaded.flushedOffset;
+    this.#flushed = this.#durable = loaded.flushedOffset;
     this.#recoveryPoint = loaded.recoveryPoint;
     this.#highWatermark = loaded.highWatermark;
     this.#assertWithin('the high watermark', this.#highWatermark, this.#start, this.#end);
@@ -54,6 +55,10 @@ export class LogOffsets {
 
   get flushed(): number {
     return this.#flushed;
+  }
+
+  get durable(): number {
+    return this.#durable;
   }
 
   get recoveryPoint(): number {
@@ -87,11 +92,19 @@ export class LogOffsets {
     this.#assertWithin('the flushed offset', offset, -Infinity, this.#written);
     this.#flushed = Math.max(this.#flushed, offset);
     this.#recoveryPoint = Math.max(this.#recoveryPoint, offset);
+    this.noteDurable(offset);
+  }
+
+  /** A flush can overtake the journal, so a lower offset changes nothing. */
+  noteDurable(offset: number): void {
+    this.#assertWithin('the durable offset', offset, -Infinity, this.#written);
+    this.#durable = Math.max(this.#durable, offset);
   }
 
   /** The records from this offset on need another sync. */
   lowerFlushed(offset: number): void {
     this.#flushed = Math.min(this.#flushed, offset);
+    this.#durable = Math.min(this.#durable, offset);
   }
 
   /** A truncation may come before the cleaner reports its result. */

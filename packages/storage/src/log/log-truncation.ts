@@ -106,6 +106,7 @@ function attempt(log: Log, step: () => void): void {
 /** Ends a segment at `position`, removes the later ones, and makes it the active one. */
 function cutSegments(log: Log, segment: LogSegment, position: number, endOffset: number): void {
   const hadFiles = removeAfter(log, segment);
+  log.journal.beforeCut(segment);
   // If a loss of power kept the cut and brought the summary back, the removed batches would count as lost.
   const hadSummary = segment.setSummary(null);
   if (hadFiles || hadSummary) log.barrier.add(() => log.files.syncDirectoryAsync(log.directory));

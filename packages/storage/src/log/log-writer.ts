@@ -11,6 +11,8 @@ export interface LogWriterEvents {
   mustWait?(): boolean;
   /** The memory that unwritten batches hold has changed by this many bytes. */
   onBacklog?(bytes: number): void;
+  /** The first `count` pending batches are in the file. Their bytes may change after this call, and `onWritten` follows. */
+  onBatchesWritten?(segment: LogSegment, count: number): void;
   /** Everything before this offset is in the files. */
   onWritten(endOffset: number): void;
   /** The batches stay in the queue. The next `drain` tries them again. */
@@ -112,6 +114,7 @@ export class LogWriter {
   }
 
   #noteWritten(segment: LogSegment, batches: number): void {
+    this.#events.onBatchesWritten?.(segment, batches);
     const endOffset = segment.takeWritten(batches);
     this.#countBacklog();
     this.#events.onWritten(endOffset);

@@ -1,10 +1,11 @@
 /**
- * The log of one partition. An append assigns offsets at once, and the bytes are written and synced later. So the log has three ends:
- * `logEndOffset` (appended) ≥ `writtenOffset` (in the file) ≥ `flushedOffset` (synced).
+ * The log of one partition. An append assigns offsets at once, and the bytes are written and synced later. So the log has four ends:
+ * `logEndOffset` (appended) ≥ `writtenOffset` (in the file) ≥ `durableOffset` (synced, perhaps only in the journal) ≥ `flushedOffset`.
  */
 import { ensureCodec, ErrorCode, ZSTD } from '@millrace/protocol/internal';
 import type { Files, Steps } from '@millrace/platform';
 import type { DiskSpace } from '../directory/disk-space.js';
+import { LogJournal } from '../journal/log-journal.js';
 import { activeProducersOf, type ActiveProducer } from '../producer-state/active-producers.js';
 import type { ProducerState } from '../producer-state/producer-state.js';
 import { LogSegment, type RollLimits } from '../segment/log-segment.js';
@@ -60,7 +61,7 @@ export class Log {
   onHighWatermarkLowered: (() => void) | null = null;
   /** Called before a truncation lowers `recoveryPoint`. If the old one is stored, it must be replaced before the next write. */
   onRecoveryPointLowered: (() => void) | null = null;
-  /** Called after `writtenOffset` or `flushedOffset` moved, but never during an append. */
+  /** Called after `writtenOffset`, `durableOffset` or `flushedOffset` moved, but never during an append. */
   onWritten: ((log: Log) => void) | null = null;
   /** Called once, when a file call failed and the log accepts no more appends. The log directory uses it to go offline as well. */
   onFailed: ((log: Log, error: StorageError) => void) | null = null;
@@ -87,6 +88,8 @@ export class Log {
   readonly recentBatches: RecentBatches = new RecentBatches();
   /** @internal */
   readonly tail: LogTail = new LogTail(this);
+  /** @internal */
+  readonly journal: LogJournal = new LogJournal(this);
   readonly writer: LogWriter;
   readonly barrier: WriteBarrier = new WriteBarrier(this);
   readonly readPace: ReadPace;
@@ -105,10 +108,13 @@ export class Log {
   readonly #flusher: LogFlusher;
   readonly #writtenWaiters = new OffsetWaiters<Error | null>(null);
   readonly #flushedWaiters = new OffsetWaiters<Error | null>(null);
+  readonly #durableWaiters = new OffsetWaiters<Error | null>(null);
   #isClosed = false;
   #failure: StorageError | null = null;
   #isWaitingForRoom = false;
   #syncsEveryWrite = false;
+  /** Whether the write that is being reported must be durable, and the journal has not taken it. */
+  #needsFlush = false;
   #truncations = 0;
   /** A failed log can still be read, but which transactions are open may be lost with its files. */
   #stableBeforeFailure = Infinity;
@@ -133,6 +139,7 @@ export class Log {
     this.readPace = ReadPace.of(loaded.environment);
     this.writer = new LogWriter(loaded.environment, {
       mustWait: () => this.barrier.isUp,
+      onBatchesWritten: (segment, count) => this.#syncBatches(segment, count),
       onWritten: (endOffset) => this.#noteWritten(endOffset),
       onBacklog: (bytes) => {
         if (this.space !== null) this.space.backlogBytes += bytes;
@@ -160,7 +167,7 @@ export class Log {
 
   /** The records before this offset survive a power failure. */
   get durableOffset(): number {
-    return this.flushedOffset;
+    return this[ownOffsets].durable;
   }
 
   /** Recovery after a crash starts here: everything before is durable. */
@@ -317,13 +324,26 @@ export class Log {
 
   /** Resolves when everything before `offset` survives a power failure. Starts a sync if necessary. */
   whenDurable(offset: number): Promise<void> {
-    return this.whenFlushed(offset);
+    if (this.durableOffset >= offset) return Promise.resolve();
+    if (this.failure !== null) return Promise.reject(this.failure);
+    const durable = reached(this.#durableWaiters, offset);
+    this.#syncWritten();
+    return durable;
   }
 
   /** While this is on, each write starts a sync, as with flush.messages=1. Turning it on also syncs the records that the log has. */
   syncEveryWrite(isOn: boolean): void {
     this.#syncsEveryWrite = isOn;
-    if (isOn && this.durableOffset < this.writtenOffset && this.failure === null) this.#flushInBackground();
+    if (isOn && this.failure === null) this.#syncWritten();
+  }
+
+  #syncWritten(): void {
+    if (Math.max(this.durableOffset, this.journal.requestedOffset) < this.writtenOffset) this.#flushInBackground();
+  }
+
+  #syncBatches(segment: LogSegment, count: number): void {
+    if (!this.#syncsEveryWrite && this.config.flushMessages !== 1 && this.#durableWaiters.isEmpty) return;
+    this.#needsFlush = !this.journal.add(segment, count);
   }
 
   /** Syncs everything that was appended so far. Waits while the disk is full. */
@@ -340,7 +360,8 @@ export class Log {
   #noteWritten(endOffset: number): void {
     this[ownOffsets].noteWritten(endOffset);
     this.#writtenWaiters.reached(endOffset);
-    const isDue = this.#syncsEveryWrite || endOffset - this.flushedOffset >= this.config.flushMessages;
+    const isDue = this.#needsFlush || endOffset - Math.max(this.flushedOffset, this.journal.requestedOffset) >= this.config.flushMessages;
+    this.#needsFlush = false;
     if (isDue || !this.#flusher.tryToMark(this.segments.active)) this.#flushInBackground();
     this.onWritten?.(this);
   }
@@ -370,6 +391,7 @@ export class Log {
     this.#isWaitingForRoom = true;
     this.#writtenWaiters.fail(this.writtenOffset, error);
     this.#flushedWaiters.fail(this.flushedOffset, error);
+    this.#durableWaiters.fail(this.durableOffset, error);
     this.onDiskFull?.();
     return true;
   }
@@ -387,6 +409,13 @@ export class Log {
     this[ownOffsets].noteFlushed(offset);
     this.lastFlushMs = this.environment.clock.now();
     this.#flushedWaiters.reached(offset);
+    this.onDurable();
+  }
+
+  /** @internal Called after a sync of the log or of the journal. */
+  onDurable(): void {
+    if (this.failure === null && !this.#isClosed) this[ownOffsets].noteDurable(this.journal.takeDurable());
+    this.#durableWaiters.reached(this.durableOffset);
     this.onWritten?.(this);
   }
 
@@ -411,7 +440,9 @@ export class Log {
     const error = new StorageError('io', this.#directory, `truncated to offset ${this.logEndOffset}`);
     this.#writtenWaiters.fail(keptOffset, error);
     this.#flushedWaiters.fail(keptOffset, error);
+    this.#durableWaiters.fail(keptOffset, error);
     this.#writtenWaiters.reached(this.writtenOffset);
+    if (this.journal.onTruncated() && this.failure === null) this.#flushInBackground();
   }
 
   /** Removes records that are not written yet, and refuses appends from now on. Returns the error to throw. */
@@ -427,6 +458,7 @@ export class Log {
     this.environment.logger.error('log failed', { topic: this.topic, partition: this.partition, error });
     this.#writtenWaiters.fail(this.writtenOffset, error);
     this.#flushedWaiters.fail(this.flushedOffset, error);
+    this.#durableWaiters.fail(this.durableOffset, error);
     removeUnwritten(this, this.writtenOffset);
     this.onTakenBack?.();
     this.onFailed?.(this, error);
@@ -639,6 +671,7 @@ export class Log {
     const closed = new StorageError('io', this.#directory, 'the log is closed');
     this.#writtenWaiters.fail(this.writtenOffset, closed);
     this.#flushedWaiters.fail(this.flushedOffset, closed);
+    this.#durableWaiters.fail(this.durableOffset, closed);
   }
 
   #mustBeOpen(): void {

@@ -15,6 +15,8 @@ export const PURGED_SUFFIX = '.purged.deleted';
 export const SUMMARY_SUFFIX = '.summary.deleted';
 /** See `LeaderEpochs.checksumName`. */
 export const EPOCHS_SUFFIX = '.epochs.deleted';
+/** See `LogJournal`. Apache Kafka and earlier releases remove this file too, so no replay follows their changes to the segment. */
+const TAG_SUFFIX = '.journal.deleted';
 /** See `LogDamage`. */
 export const DAMAGED_SUFFIX = '.damaged';
 /** Damaged bytes that a repair has replaced. */
@@ -35,4 +37,14 @@ export function offsetOfFileName(name: string, suffix: string): number {
   const digits = name.slice(0, 20);
   const offset = Number(digits);
   return /^\d{20}$/.test(digits) && Number.isSafeInteger(offset) ? offset : -1;
+}
+
+export function tagName(baseOffset: number, tag: number): string {
+  return offsetFileName(baseOffset, `.${tag.toString(16).padStart(12, '0')}${TAG_SUFFIX}`);
+}
+
+/** Returns null for other names. */
+export function parseTagName(name: string): { baseOffset: number; tag: number } | null {
+  const found = name.endsWith(TAG_SUFFIX) ? /^(\d{20})\.([0-9a-f]{12})$/.exec(name.slice(0, -TAG_SUFFIX.length)) : null;
+  return found === null ? null : { baseOffset: Number(found[1]), tag: Number.parseInt(found[2]!, 16) };
 }

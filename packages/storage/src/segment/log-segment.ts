@@ -17,6 +17,7 @@ import {
   MARK_SUFFIX,
   offsetFileName,
   segmentSuffixes,
+  tagName,
   TIME_INDEX_SUFFIX,
   TRANSACTION_INDEX_SUFFIX,
 } from './file-names.js';
@@ -109,6 +110,10 @@ export class LogSegment {
   hasMark = false;
   /** The number of truncations that were durable with the mark. After another one, a loss of power could bring back removed batches. */
   markedTruncations = -1;
+  /** The number by which entries of the journal name this segment; null while it has no tag file. See `LogJournal`. */
+  journalTag: number | null = null;
+  /** Whether a tag file exists, or a loss of power could bring one back. */
+  wasTagged = false;
   /** While a sync is under way, a synchronous write could block the event loop. */
   syncsInFlight = 0;
   /** Reads and writes compare this count to notice a truncation. */
@@ -319,6 +324,22 @@ export class LogSegment {
     return `${this.#directory}/${offsetFileName(this.baseOffset, MARK_SUFFIX)}`;
   }
 
+  /** The caller syncs the directory. */
+  tag(tag: number): void {
+    this.#files.open(`${this.#directory}/${tagName(this.baseOffset, tag)}`, 'create').close();
+    this.journalTag = tag;
+    this.wasTagged = true;
+  }
+
+  untag(): void {
+    if (this.tagPath !== null) this.#files.removeSync(this.tagPath);
+    this.journalTag = null;
+  }
+
+  get tagPath(): string | null {
+    return this.journalTag === null ? null : `${this.#directory}/${tagName(this.baseOffset, this.journalTag)}`;
+  }
+
   /** Whether recovery would find out what a loss of power has done to this segment. */
   get isCoveredByMark(): boolean {
     return this.markedTruncations === this.truncations;
@@ -472,6 +493,8 @@ export class LogSegment {
   }
 
   renameWithSuffix(suffix: string): void {
+    // Another segment may get this name, and a replay must not write to it.
+    this.untag();
     this.setSummary(null);
     const from = segmentSuffixes.map((name) => this.pathOf(name));
     this.#nameSuffix = suffix;
