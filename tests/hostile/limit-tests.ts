@@ -40,6 +40,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Broker: ACL denials logged per request', 'tests/end-to-end/log-of-a-node.long.test.ts > logs 1,000 denials of one request, and says that there are more'],
   ['Broker: a batch after decompression', `${BROKER} > limits a batch after decompression, and the refused records that it lists`],
   ['Broker: log messages tracked for rate limiting', 'packages/broker/test/events/repeated-lines.test.ts > keeps 1,000 lines of 24,000 characters, and prints longer ones'],
+  ['Broker: the sync journal of a log directory', 'packages/storage/test/journal.test.ts > stays within its size, and uses the space again'],
   ['Broker: unwritten records of a log directory', 'packages/broker/test/apis/write-backlog.test.ts > stops reading from a producer whose requests time out on a stalled disk, and loses none of them'],
   ['Broker: `.aside` files that repairs leave', 'packages/storage/test/log-damage.test.ts > takes no batch of another history, and keeps the bytes of the last 8 repairs'],
   ['Broker: clients with a quota', `${BROKER} > forgets the oldest of 10,001 clients with a quota`],
