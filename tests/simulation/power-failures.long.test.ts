@@ -205,10 +205,17 @@ class Story {
     const consumer = this.#kafka.consumer({ groupId, isolationLevel: 'read_committed' });
     return async () => {
       const expected = this.#offsets.get(groupId);
-      if (expected === undefined) return;
+      if (expected === undefined || this.#hasDeposedLeader()) return;
       const [committed] = await consumer.committed([{ topic: 'orders', partition: 0 }]);
       if ((committed?.offset ?? -1) < expected) this.#lost.push(`offset ${expected} of the group ${groupId}`);
     };
+  }
+
+  /** A coordinator that is cut off from the controller returns its last offsets until it learns of its successor, as in Kafka. */
+  #hasDeposedLeader(): boolean {
+    const { image } = this.#running.get(1)!.node;
+    const partitions = this.#shape.shrinks === true ? [...this.#running.get(2)!.node.partitions.all()] : [];
+    return partitions.some(({ isLeader, topicId, index }) => isLeader && image.partition(topicId, index)?.leader !== 2);
   }
 
   async #openRegistry(): Promise<RegistryNode> {

@@ -58,8 +58,10 @@ describe('a disk that producers fill', () => {
       await openGroup(story);
       expect(await commit(story, count)).toBe(NONE);
       await story.killAndStart();
+      // The restart has removed the journal, which took the room of one batch.
+      expect(await story.produceTo('t', 0, batch([large]))).toMatchObject({ errorCode: NONE });
       expect(await story.produceTo('t', 0, batch([large]))).toMatchObject({ errorCode: KAFKA_STORAGE_ERROR });
-      expect(await story.fetchFrom('t', 0, count - 1)).toMatchObject({ errorCode: NONE, highWatermark: count });
+      expect(await story.fetchFrom('t', 0, count - 1)).toMatchObject({ errorCode: NONE, highWatermark: count + 1 });
       expect(await committedOffset(story, 'g', 't', 0)).toMatchObject({ committedOffset: count });
       await story.createTopic('u');
       await story.request(deleteTopics, { topics: [{ name: 't', topicId: ZERO_UUID }], timeoutMs: 1000 });
