@@ -233,3 +233,12 @@ test('allowAutoCreateTopics lets a subscription create its topic', () =>
     await member(scene, 'late', { allowAutoCreateTopics: true }).poll({ timeoutMs: 5_000 });
     expect(await topicsOf(scene)).toContain('late');
   }));
+
+test('partitionsFor creates a missing topic only with allowAutoCreateTopics', () =>
+  inScene({}, async (scene) => {
+    await expect(scene.kafka.consumer().partitionsFor('late')).rejects.toThrow("topic 'late' does not exist");
+    expect(await scene.kafka.consumer({ allowAutoCreateTopics: true }).partitionsFor('late')).toContainEqual({
+      topic: 'late',
+      partition: 0,
+    });
+  }));

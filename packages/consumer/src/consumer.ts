@@ -31,7 +31,7 @@ import { ConsumerRecords, type ConsumerRecord, type PollProgress } from './consu
 import { listenerProblems } from './group/assigned-partitions.js';
 import { ClassicMembership } from './group/classic-membership.js';
 import { Lookups } from './lookups.js';
-import { doubtError, refuse } from './loop-errors.js';
+import { doubtError, refuse, warnOfRepeat } from './loop-errors.js';
 import { PartitionState } from './partition-state.js';
 import { LONGEST_SLEEP_MS } from './poller.js';
 import { feeds, recordLoop, type RecordFeed } from './record-feed.js';
@@ -484,14 +484,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     if (!this.#settings.enableAutoCommit || this.#settings.groupId === null) return;
     const { handed } = this.#core;
     const doubt = handed.current ?? handed.inDoubt(true);
-    const record = doubt ?? handed.firstListed();
-    if (record === undefined) return;
-    const problem =
-      doubt === undefined
-        ? `the array of the last poll is not committed, and will be redelivered from offset ${record.offset}`
-        : `a loop ended at offset ${record.offset}, so that record is not committed and will be redelivered`;
-    const advice = 'If it was processed, call commit() before break or close';
-    warn(this.#client.platform.logger, 'MLR_LOOP_UNCOMMITTED', `${partitionText(record)}: ${problem}. ${advice}`);
+    warnOfRepeat(this.#client.platform.logger, doubt, handed.firstListed());
   }
 
   async #close(timeoutMs: number, operation: GroupMembershipOperation): Promise<void> {

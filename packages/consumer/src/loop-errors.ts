@@ -1,7 +1,8 @@
 /** The errors with which both consumers refuse a way of reading that would lose records. */
 import { partitionText } from '@millrace/network-client';
-import type { Timers } from '@millrace/platform';
+import type { Logger, Timers } from '@millrace/platform';
 import { sleep } from '@millrace/platform/waiting';
+import { warn } from '@millrace/platform/warnings';
 import type { ConsumerRecord } from './consumer-record.js';
 
 const REFUSAL_DELAY_MS = 100;
@@ -15,6 +16,17 @@ export function doubtError(caller: string, record: ConsumerRecord): TypeError {
   return new TypeError(
     `${caller}: a loop has not finished offset ${record.offset} of ${partitionText(record)}. Before you read on, call commit() if that record is processed or may be skipped, or rewind([record]) to receive it again`,
   );
+}
+
+/** Call this at `close`, with the record at which a loop has ended, and the first record of an array that is not committed. */
+export function warnOfRepeat(logger: Logger, doubt: ConsumerRecord | undefined, listed: ConsumerRecord | undefined): void {
+  const record = doubt ?? listed;
+  if (record === undefined) return;
+  const problem =
+    doubt === undefined
+      ? `the array of the last poll is not committed, and will be redelivered from offset ${record.offset}`
+      : `a loop ended at offset ${record.offset}, so that record is not committed and will be redelivered`;
+  warn(logger, 'MLR_LOOP_UNCOMMITTED', `${partitionText(record)}: ${problem}. If it was processed, call commit() before break or close`);
 }
 
 /** A loop that catches all errors reads again at once. Without a delay, it would block the event loop and flood the log. */

@@ -1,5 +1,6 @@
 /** Only processed records are committed, in every way of reading. */
 import { memoryLogger } from '@millrace/platform/memory';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { describe, expect, test } from 'vitest';
 import type { Consumer, ConsumerRecord } from '../src/index.js';
 import { GroupWorld } from './group-world.js';
@@ -258,6 +259,32 @@ test.each<[string, number, { resolves: boolean; pauses: boolean; resumes?: boole
       },
     });
   expect(await committedAfter(read)).toBe(offset);
+});
+
+/** Reads batches of five, resolves each record, and pauses before the one at `busyAt`. */
+const pausingAt = (busyAt) => (consumer) =>
+  consumer.run({
+    eachBatch({ messages, resolveOffset, pause }) {
+      for (const { offset } of messages) {
+        if (offset === busyAt) {
+          pause();
+          void consumer.stop();
+          return;
+        }
+        resolveOffset(offset);
+      }
+    },
+  });
+
+test.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
+  'a batch handler that resolves each record and pauses at offset %i has that offset committed',
+  async (offset) => {
+    expect(await committedAfter(pausingAt(offset), { maxPollRecords: 5 })).toBe(offset);
+  },
+);
+
+knownBug('a batch handler that pauses at the first record of its run keeps that batch', 'expected 5 to be +0', async () => {
+  expect(await committedAfter(pausingAt(0), { maxPollRecords: 5 })).toBe(0);
 });
 
 test('origin is a plain object with four members', async () => {

@@ -602,3 +602,15 @@ test('accepts no record that a stream has only read ahead', async () => {
   });
   expect(world.count('accepted')).toBe(0);
 });
+
+test.each([true, false])('close warns of the array of the last poll unless it is committed: %s', async (commits) => {
+  const world = new ShareWorld(1, 1, 5);
+  const consumer = world.consumer();
+  await world.run(async () => {
+    expect((await consumer.poll({ timeoutMs: 10_000 })).records).toHaveLength(5);
+    if (commits) await consumer.commit();
+    await consumer.close();
+  });
+  const hasWarned = world.simulation.node('client').logger.lines.join('\n').includes('the array of the last poll is not committed');
+  expect([world.count('accepted'), hasWarned]).toEqual(commits ? [5, false] : [0, true]);
+});

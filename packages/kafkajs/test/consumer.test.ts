@@ -174,6 +174,29 @@ test.each([
   expect(await world.committed('orders')).toEqual([expected]);
 });
 
+test('repeats a batch at whose first message a handler pauses, if that handler has resolved an earlier one', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 2);
+  const consumer = await world.consumer('orders');
+  const seen = [];
+  let isBusy = true;
+  await consumer.run({
+    async eachBatch({ batch, resolveOffset, pause }) {
+      for (const { offset } of batch.messages) {
+        if (offset === '2' && isBusy) {
+          isBusy = false;
+          return pause()();
+        }
+        seen.push(offset);
+        resolveOffset(offset);
+      }
+    },
+  });
+  await expect.poll(() => seen).toEqual(['0', '1']);
+  await (await world.producer()).send({ topic: 'orders', messages: [{ value: 'a' }, { value: 'b' }] });
+  await expect.poll(() => seen).toEqual(['0', '1', '2', '3']);
+});
+
 test.each([
   [true, ['4', '4']],
   [false, ['-1', '-1']],

@@ -103,19 +103,18 @@ export class OrderedLane extends RecordLane implements SharingLane {
   async #eachBatch(call: LaneCall): Promise<void> {
     const end = Math.min(this.#records.length, this.#next + (this.run.transactions?.batchLimit.maxRecords ?? Infinity));
     const { pauses } = this.state;
-    let hasResolved = false;
-    await this.#callForBatch(this.#records.slice(this.#next, end), call, () => (hasResolved = true));
-    // A handler that reports its progress and pauses may have returned in the middle of its batch.
-    if (!hasResolved || this.state.pauses === pauses) this.#next = end;
+    await this.#callForBatch(this.#records.slice(this.#next, end), call);
+    // A handler that reports its progress and pauses may have returned at any record, also at the first of this batch.
+    if (!this.run.hasResolved || this.state.pauses === pauses) this.#next = end;
   }
 
-  #callForBatch(messages: ConsumerRecord[], call: LaneCall, onResolve?: () => void): unknown {
+  #callForBatch(messages: ConsumerRecord[], call: LaneCall): unknown {
     const { topic, partition } = this.state;
     const { eachBatch } = this.run.settings;
     const resolveOffset = (offset: number): void => {
       if (this.run.transactions !== null)
         throw new TypeError('resolveOffset: cannot be used with transaction, which commits the whole batch or nothing');
-      onResolve?.();
+      this.run.hasResolved = true;
       while (this.firstUnprocessed !== undefined && this.firstUnprocessed.offset <= offset) this.#next++;
     };
     const processing = { topic, partition, signal: call.signal, pause: this.pause, messages, resolveOffset };

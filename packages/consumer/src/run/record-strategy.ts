@@ -50,7 +50,19 @@ export function recordStrategy(
     limitMs: parts.consumerSettings.maxPollIntervalMs,
     calls: () => offsets.calls.running.filter((call) => call instanceof LaneCall).filter((call) => !call.isAbandoned),
   });
-  const run: RunParts = { ...parts, runner, slice, spans, commits, departure, offsets, transactions, shared, slowCalls };
+  const run: RunParts = {
+    ...parts,
+    runner,
+    slice,
+    spans,
+    commits,
+    departure,
+    offsets,
+    transactions,
+    shared,
+    slowCalls,
+    hasResolved: false,
+  };
   return {
     runner,
     onRecords(records) {

@@ -55,6 +55,12 @@ export class LastPoll {
     else this.#fetcher.acceptAll();
   }
 
+  /** The first record that is not acknowledged, if the application has taken the records as a list. */
+  firstListed(): ConsumerRecord | undefined {
+    const { isIterated, isListed } = this.progress;
+    return isIterated !== true && isListed === true ? this.#fetcher.open(this.records)[0]?.record : undefined;
+  }
+
   /** Gives back the records that are not known to be processed. */
   releaseUnfinished(): void {
     this.#acknowledge([...this.records.slice(this.progress.finished), ...this.#fetcher.takeRenewed(this.#unreached.splice(0))], 'release');

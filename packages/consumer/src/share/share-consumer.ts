@@ -24,7 +24,7 @@ import { PollMetrics, ShareMetrics } from '../consumer-metrics.js';
 import { ConsumerRecords, type ConsumerRecord } from '../consumer-record.js';
 import { HeartbeatMember, type PartitionAssignment, type TopicIdPartitions } from '../group/heartbeat-member.js';
 import { TopicNames } from '../group/topic-names.js';
-import { ensureNoReadAhead, refuse } from '../loop-errors.js';
+import { ensureNoReadAhead, refuse, warnOfRepeat } from '../loop-errors.js';
 import { ProcessSpans } from '../process-spans.js';
 import { warnOfMissingTopic } from '../run/dead-letter.js';
 import { IDLE_AFTER_RUN_MS, LEAVE_DELAY_MS, RUN_HAS_ENDED } from '../run/departure.js';
@@ -586,6 +586,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
 
   async #farewell(): Promise<void> {
     await this.#running;
+    if (!this.#settings.isExplicit) warnOfRepeat(this.#client.platform.logger, undefined, this.#last.firstListed());
     this.#releaseUnfinished();
     if (!this.#settings.isExplicit) this.#fetcher.acceptAll();
     await Promise.all([this.#fetcher.close(), this.#member.leave()]);

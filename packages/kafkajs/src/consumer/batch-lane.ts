@@ -32,6 +32,8 @@ export interface LaneParts {
   readonly slowCalls: SlowCalls;
   /** They outlive a lane, because a failed message is fetched again. */
   readonly retries: WeakMap<PartitionState, HandlerRetries>;
+  /** Whether any call of `eachBatch` has used `resolveOffset`. */
+  hasResolved: boolean;
   isRunning(): boolean;
   /** Returns the function that resumes the partition. */
   pause(state: PartitionState): () => void;
@@ -165,7 +167,6 @@ export class BatchLane extends Lane {
     const { commits, run, slowCalls } = this.#parts;
     const lastMessage = Number(batch.messages.at(-1)!.offset);
     const { pauses } = this.state;
-    let hasResolved = false;
     slowCalls.begin(this, Number(batch.firstOffset()));
     try {
       await handler({
@@ -174,7 +175,7 @@ export class BatchLane extends Lane {
         pause: this.#pause,
         resolveOffset: (given) => {
           const offset = offsetNumber('resolveOffset: offset', given, -1);
-          hasResolved = true;
+          this.#parts.hasResolved = true;
           this.#resolve(offset === lastMessage ? this.#end : offset + 1);
         },
         commitOffsetsIfNecessary: async (given) => {
@@ -192,8 +193,8 @@ export class BatchLane extends Lane {
     } finally {
       slowCalls.end(this);
     }
-    // A handler that reports its progress and pauses may have returned in the middle of its batch.
-    this.#interruptsIf(hasResolved && this.state.pauses > pauses);
+    // A handler that reports its progress and pauses may have returned at any message, also at the first of this batch.
+    this.#interruptsIf(this.#parts.hasResolved && this.state.pauses > pauses);
     if (run.resolvesAll && !this.#wasInterrupted) this.#resolve(this.#end);
   }
 

@@ -110,6 +110,7 @@ export class Member implements RunStrategy {
       runner: this.runner,
       commits: this.commits,
       retries: new WeakMap(),
+      hasResolved: false,
       slowCalls: new SlowCalls({
         timers: platform.timers,
         logger,
