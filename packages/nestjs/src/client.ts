@@ -28,7 +28,7 @@ export class MillraceClient extends ClientProxy {
     super();
     checkClientOptions(options);
     this.#options = options;
-    this.#lost = new LostEvents(platformOf(options));
+    this.#lost = new LostEvents(platformOf(options), 'events without a subscriber');
     this.#writer = new EventWriter(options, this.#lost);
   }
 

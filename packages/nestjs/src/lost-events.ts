@@ -10,13 +10,16 @@ interface Tally {
 
 export class LostEvents {
   readonly #platform: Platform;
+  readonly #subject: string;
   readonly #pending: Tally = { count: 0 };
   /** Since the last report. */
   #failed: Tally = { count: 0 };
   #endExitCheck: (() => void) | undefined;
 
-  constructor(platform: Platform) {
+  /** @param subject names the events in the log */
+  constructor(platform: Platform, subject: string) {
     this.#platform = platform;
+    this.#subject = subject;
   }
 
   /** Returns the function to call when the event gets a subscriber. */
@@ -52,7 +55,7 @@ export class LostEvents {
     tally.count += count;
     if (this.#pending.count + this.#failed.count > 0) {
       this.#endExitCheck ??= this.#platform.exit?.check(() => {
-        nestLogger.error('the process exits, and events without a subscriber were not written', {
+        nestLogger.error(`the process exits, and ${this.#subject} were not written`, {
           events: this.#pending.count + this.#failed.count,
         });
         return true;

@@ -2,8 +2,9 @@
 import { Inject, type DynamicModule, type FactoryProvider, type ModuleMetadata } from '@nestjs/common';
 import { DiscoveryModule, DiscoveryService, ModulesContainer } from '@nestjs/core';
 import { prepareHandlers } from './handlers.js';
-import { Producer } from './millrace.js';
-import { checkModuleOptions, kafkaOf, type MillraceModuleOptions } from './options.js';
+import { LostEvents } from './lost-events.js';
+import { Producer, UnwrittenRecordsError } from './millrace.js';
+import { checkModuleOptions, kafkaOf, platformOf, type MillraceModuleOptions } from './options.js';
 import { MillraceServer } from './server.js';
 
 export interface MillraceModuleAsyncOptions extends Pick<ModuleMetadata, 'imports'>, Pick<FactoryProvider, 'inject'> {
@@ -60,14 +61,22 @@ Inject(MillraceServer)(RunModule, undefined, 0);
 class ProducerCloser {
   readonly #producer: Producer;
   readonly #timeoutMs: number | undefined;
+  readonly #lost: LostEvents;
 
   constructor(producer: Producer, options: MillraceModuleOptions) {
     this.#producer = producer;
     this.#timeoutMs = options.closeTimeoutMs;
+    this.#lost = new LostEvents(platformOf(options), 'records of the injected Producer');
   }
 
-  onApplicationShutdown(): Promise<void> {
-    return this.#producer.close(this.#timeoutMs === undefined ? {} : { timeoutMs: this.#timeoutMs });
+  /** Lost records are left to the exit code. After a rejection, NestJS 11 would skip the remaining hooks, and NestJS 12 would only log it. */
+  async onApplicationShutdown(): Promise<void> {
+    try {
+      await this.#producer.close(this.#timeoutMs === undefined ? {} : { timeoutMs: this.#timeoutMs });
+    } catch (error) {
+      if (!(error instanceof UnwrittenRecordsError)) throw error;
+      this.#lost.add(error.count, error.cause);
+    }
   }
 }
 Inject(Producer)(ProducerCloser, undefined, 0);

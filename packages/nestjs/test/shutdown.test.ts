@@ -20,7 +20,9 @@ async function shutDown({ kind = microservice, handlerMs = 0, outage = null, clo
   const broker = await simulation.complete(
     startBroker({ platform: simulation.node('broker').platform, host: 'broker', port: 9092, properties }),
   );
-  const client = { bootstrapServers: broker.bootstrapServers, platform: simulation.node('shop').platform };
+  const exitChecks = new Set();
+  const exit = { check: (hasFailed) => (exitChecks.add(hasFailed), () => exitChecks.delete(hasFailed)) };
+  const client = { bootstrapServers: broker.bootstrapServers, platform: { ...simulation.node('shop').platform, exit } };
   let finish;
   const closing = new Promise((resolve) => (finish = resolve));
   let calls = 0;
@@ -52,7 +54,8 @@ async function shutDown({ kind = microservice, handlerMs = 0, outage = null, clo
     logged.length = 0;
     const beganMs = simulation.timeMs;
     finish();
-    await app.close().catch((error) => logged.push(`app.close() rejects: ${error.message}`));
+    await app.close();
+    for (const hasFailed of exitChecks) hasFailed();
     return Math.round((simulation.timeMs - beganMs) / 1_000);
   }
   const seconds = await simulation.complete(story(), { maxTimeMs: 600_000 });
@@ -74,11 +77,12 @@ test.each([
 ])('closeTimeoutMs limits the consumer and each producer, which log what they abandon: %s', async (outage, kind, expected) => {
   const { seconds, log } = await shutDown({ kind, outage, closeTimeoutMs: 2_000, before: sendEvents });
   expect(seconds).toBe(expected);
-  expect(log.filter((line) => /event|records? w|run has failed/.test(line))).toEqual([
+  expect(log.filter((line) => /event|records were|run has failed/.test(line))).toEqual([
     'events were not acknowledged within closeTimeoutMs=2000, and may be lost topic="orders" events=2',
     'events were not acknowledged within closeTimeoutMs=2000, and may be lost topic="bills" events=1',
     expect.stringMatching(/^records were not written.* topic="audit" .*records=1/),
-    expect.stringMatching(/^app.close\(\) rejects: 1 record was not written/),
+    'the process exits, and events without a subscriber were not written events=3',
+    'the process exits, and records of the injected Producer were not written events=1',
   ]);
 });
 
@@ -106,5 +110,11 @@ test('a handler that hangs adds stopTimeoutMs', async () => {
 test('closeTimeoutMs abandons an event that waits for its serializer', async () => {
   const topics = [{ name: 'bills', encode: () => new Promise(() => {}), decode() {} }];
   const { seconds, log } = await shutDown({ closeTimeoutMs: 2_000, topics, before: sendEvents });
-  expect([seconds, log]).toEqual([2, [expect.stringMatching(/^events were not acknowledged .* topic="bills" events=1$/)]]);
+  expect([seconds, log]).toEqual([
+    2,
+    [
+      expect.stringMatching(/^events were not acknowledged .* topic="bills" events=1$/),
+      expect.stringMatching(/^the process exits.* events=1/),
+    ],
+  ]);
 });

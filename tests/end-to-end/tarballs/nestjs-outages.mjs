@@ -2,7 +2,6 @@
  * Runs the compiled service of examples/nestjs-events through an outage of its database, and then shuts it down without a broker.
  * Only the platform of its clients is replaced, so that time is virtual. Run it in the example's directory. It prints JSON.
  */
-import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
 import { resolve } from 'node:path';
 import { startBroker } from '@millrace/broker';
@@ -59,7 +58,7 @@ async function story() {
   emit(order(6));
   void app.get(Producer).send({ topic: 'audit', value: 'closing' });
   const beganMs = simulation.timeMs;
-  await assert.rejects(app.close(), { name: 'UnwrittenRecordsError', count: 1 });
+  await app.close();
   const closeSeconds = Math.round((simulation.timeMs - beganMs) / 1_000);
   const abandoned = errors.filter((line) => line.includes('closeTimeoutMs'));
   return { duringOutage, charges: [...ledger.charges.values()], letters, closeSeconds, abandoned };
