@@ -49,6 +49,7 @@ export class SinkTask implements Task {
   readonly #taken = new Map<string, OffsetToCommit>();
   /** The records as they were read, for the dead-letter topic. */
   readonly #originals = new WeakMap<SinkRecord, ConsumerRecord>();
+  #hasLeftGroup = false;
   /** The number of records that were read and not committed, by partition. */
   readonly #active = new Map<string, number>();
   readonly #skipped = new WeakMap<ConsumerRecord, Error>();
@@ -289,6 +290,7 @@ export class SinkTask implements Task {
         await this.#watch('flush', this.#sink?.flush?.());
         await this.#deadLetters?.flush();
         await this.#services.damage.flush();
+        if (this.#hasLeftGroup) throw new Error('the task has left its group, because its last flush took too long');
         await this.#services.stopDeadline.limit(this.#consumer.commit(offsets));
       });
       for (const { topic, partition, offset } of offsets) {
@@ -325,6 +327,7 @@ export class SinkTask implements Task {
     // Leaving the group revokes the partitions, which commits.
     const { stopDeadline, stopTimeoutMs } = this.#services;
     await stopDeadline.close((signal) => this.#consumer.close({ timeoutMs: stopTimeoutMs, signal }));
+    this.#hasLeftGroup = true;
     await this.#watch('stop', this.#sink?.stop?.());
     await this.#deadLetters?.close();
   }
