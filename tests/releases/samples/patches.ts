@@ -14,4 +14,5 @@ export const patches: readonly Patch[] = [
   // The kafkajs package and NestJS.
   // Schema registry and serializers.
   // Other packages.
+  { step: 'Removed warning codes', file: 'docs/reference/warnings.md', edits: { ", 'MLR_IGNORED_MEMBER')": ')' } },
 ];
