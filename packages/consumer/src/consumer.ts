@@ -391,7 +391,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   resume(partitions: readonly TopicPartition[]): void {
     checkPartitions('resume', partitions);
     for (const partition of partitions) {
-      const state = this.#state(partition, 'resume');
+      const state = this.#state(partition, 'resume', this.#core.departure.kept);
       state.isPaused = false;
       this.#core.runs.runner?.offer(state);
     }
@@ -399,7 +399,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   }
 
   paused(): TopicPartition[] {
-    return this.assignment().filter((partition) => this.#state(partition, 'paused').isPaused);
+    return [...this.#core.departure.kept.values()].filter(({ isPaused }) => isPaused).map(({ topic, partition }) => ({ topic, partition }));
   }
 
   /** Commits if `enableAutoCommit` is on, leaves the group unless the member is static, and disconnects. */
@@ -514,9 +514,9 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     return this.#core.consumed();
   }
 
-  #state(partition: TopicPartition, what: string): PartitionState {
+  #state(partition: TopicPartition, what: string, among: ReadonlyMap<string, PartitionState> = this.#partitions): PartitionState {
     checkPartition(what, partition);
-    const state = this.#partitions.get(partitionKey(partition.topic, partition.partition));
+    const state = among.get(partitionKey(partition.topic, partition.partition));
     if (state === undefined) throw new TypeError(`${what}: ${partitionText(partition)} is not assigned to this consumer`);
     return state;
   }

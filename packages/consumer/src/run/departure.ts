@@ -79,10 +79,15 @@ export class Departure {
     return this.#parts.consumed(this.#former.values());
   }
 
+  /** The partitions whose pauses count: the assigned ones, or else those that the next assignment inherits from, even after an empty one. */
+  get kept(): ReadonlyMap<string, PartitionState> {
+    return this.#parts.assigned.size > 0 ? this.#parts.assigned : this.#former;
+  }
+
   /** Whether the partition is still the application's to resume, although the member may have left and joined meanwhile. */
   isKept(state: PartitionState): boolean {
     const successor = this.#successors.get(state);
-    return successor === undefined ? state.isAssigned || this.former.get(state.key) === state : this.isKept(successor);
+    return successor === undefined ? this.kept.get(state.key) === state : this.isKept(successor);
   }
 
   /** Commits, if that is automatic. Never rejects. */
@@ -215,6 +220,8 @@ export class Departure {
     const { client, assigned, commits, rebalanceTrace } = this.#parts;
     // Lost partitions count too, or a late commit would have no offsets, and succeed.
     const states = [...assigned.values()];
+    // The application may resume them while the rebalance listener runs.
+    for (const state of states) this.#former.set(state.key, state);
     if (this.lookup !== null) await this.lookup;
     try {
       await membership.release();
@@ -223,7 +230,6 @@ export class Departure {
     }
     for (const state of states) {
       state.fetched = null;
-      this.#former.set(state.key, state);
       this.#hasRejoined = false;
     }
     await commits.flush();

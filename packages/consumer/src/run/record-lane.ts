@@ -86,7 +86,9 @@ export abstract class RecordLane extends Lane {
     // The application keeps the result while the partition is paused, so it must not refer to this lane and its records.
     this.pause = () => {
       run.consumer.pause([state]);
-      return () => run.consumer.resume(run.departure.isKept(state) ? [state] : []);
+      // After a rebalance, a late call pauses a newer state of its partition.
+      const paused = run.departure.kept.get(state.key)!;
+      return () => run.consumer.resume(run.departure.isKept(paused) ? [paused] : []);
     };
   }
 
