@@ -4,6 +4,8 @@ import { formatDirectory, type Log, LogManager } from '@millrace/storage';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 import { expect, test } from 'vitest';
+import { JournalFile } from '../src/journal/journal-file.js';
+import { BLOCK_HEADER_BYTES, SECTOR_BYTES } from '../src/journal/journal-format.js';
 import { contentOf, lasting, type Logs, overwrite, parseBatch, segmentPath, TOPIC_ID, withLogs, wordsOf } from './simulated-logs.js';
 import { environmentOver } from './world.js';
 
@@ -265,3 +267,23 @@ test('a replay that finds no room takes the directory offline, and the next star
     await manager.shutdown(1);
     expect(await contentIn(await logs.open())).toBe(words(0, WARM + 3));
   }));
+
+test('grows if it was busy during a round, also if it is empty when a block reaches its end', async () => {
+  const environment = environmentOver(memoryFiles());
+  const file = new JournalFile(environment, { hasRoomFor: () => true }, '/sync-journal', 1_048_576);
+  const commit = () => file.commit(Buffer.alloc(SECTOR_BYTES), BLOCK_HEADER_BYTES);
+  const sectors = () => environment.files.stat('/sync-journal').size / SECTOR_BYTES;
+  // The first round is quiet, and the second one has 64 sectors in use at once.
+  for (const [firstRelease, expected] of [
+    [8, 128],
+    [64, 256],
+  ]) {
+    for (let count = 1; count <= 128; count++) {
+      await commit();
+      if (count >= firstRelease) file.release(file.prefix());
+    }
+    await commit();
+    file.release(file.prefix());
+    expect(sectors()).toBe(expected);
+  }
+});

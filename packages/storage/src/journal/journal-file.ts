@@ -28,6 +28,8 @@ export class JournalFile {
   /** Where the next block goes. The blocks in use are right before it. */
   #head = 0;
   #usedSectors = 0;
+  /** The most sectors that were in use since the head last passed the end of the file. */
+  #peakSectors = 0;
   #lastBlockSectors = 0;
   #oldestSequence = 1;
   #nextSequence = 1;
@@ -78,17 +80,23 @@ export class JournalFile {
     } else writeFully(this.#file, block, block.length, this.#head * SECTOR_BYTES);
     this.#isSlow = clock.monotonic() - begunMs > SLOW_WRITE_MS;
     await this.#file.sync();
-    this.#head = this.#head + sectors > size ? this.#head + sectors - size : this.#head + sectors;
+    const wraps = this.#head + sectors > size;
+    this.#head += wraps ? sectors - size : sectors;
     this.#fileSectors = size;
     this.#usedSectors += sectors;
+    this.#peakSectors = Math.max(wraps ? 0 : this.#peakSectors, this.#usedSectors);
     this.#lastBlockSectors = sectors;
     return true;
   }
 
-  /** The file grows when a block reaches its end while a quarter of it is in use. So a quiet broker keeps a small one. */
+  /**
+   * The file grows when a block reaches its end, if a quarter of it was in use during that round. So a quiet broker keeps a small one.
+   * The use at that moment would not do: a busy ring is released so often that it can be almost empty each time.
+   */
   #sizeFor(sectors: number): number {
     const size = this.#fileSectors;
-    if (this.#head + sectors <= size || this.#isWrapped || (this.#usedSectors + sectors) * 4 <= size) return size;
+    const peak = Math.max(this.#peakSectors, this.#usedSectors + sectors);
+    if (this.#head + sectors <= size || this.#isWrapped || peak * 4 <= size) return size;
     const step = Math.min(Math.max(size, FIRST_SECTORS), MAX_GROWTH_SECTORS);
     const wanted = Math.min(Math.max(size + step, this.#head + sectors), this.#maxSectors);
     return wanted > size && this.#space.hasRoomFor((wanted - size) * SECTOR_BYTES, false) ? wanted : size;
