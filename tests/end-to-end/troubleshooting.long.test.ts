@@ -93,6 +93,12 @@ test('every text of the page is what the code prints', async () => {
   await hasty.close();
 
   await producer.send({ topic: 'orders', value: 'I want a lamp' });
+  const looping = kafka.consumer({ groupId: 'e' });
+  looping.subscribe('orders');
+  for await (const record of looping) if (record.offset === 0) break;
+  seen.push(await failure(() => looping.poll()));
+  await looping.close();
+
   const slow = kafka.consumer({ groupId: 'b', autoOffsetReset: 'earliest', maxPollIntervalMs: 500 });
   slow.subscribe('orders');
   while ((await slow.poll()).isEmpty);
