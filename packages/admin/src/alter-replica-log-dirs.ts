@@ -1,5 +1,5 @@
 import { byTopic, type TopicPartition } from '@millrace/network-client';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { alterReplicaLogDirsApi } from '@millrace/protocol/messages/alter-replica-log-dirs';
 import { itemError, sendToBroker, type AdminContext, type ItemResult } from './admin-context.js';
 import { kafkaError } from './partition-leaders.js';

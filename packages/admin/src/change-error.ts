@@ -1,5 +1,5 @@
 /** How a call that changes several items fails, if the cluster refuses some of them. */
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { ItemResult } from './admin-context.js';
 
 /** The cluster is in the requested state after these errors. */
@@ -28,10 +28,4 @@ export function ensureChanged<Result extends ItemResult>(results: Result[]): Res
   const failures = results.flatMap(({ error }) => (error === null || harmless.has(error.code) ? [] : [error]));
   if (failures.length > 0) throw new ChangeError(failures, results);
   return results;
-}
-
-/** For a caller that handles the error of each item itself. It rejects only if the call fails as a whole. */
-export function resultsOf<Result extends ItemResult>(call: Promise<Result[]>): Promise<Result[]> {
-  // A plugin of Connect can have its own copy of the class.
-  return call.catch((error: Partial<ChangeError<Result>> | undefined) => error?.results ?? Promise.reject(error));
 }

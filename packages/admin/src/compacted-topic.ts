@@ -1,7 +1,7 @@
 /** Finds and creates the compacted topics in which the registry and Connect keep their state. */
-import { resultsOf } from './change-error.js';
+import { resultsOf } from './results-of.js';
 import type { Logger } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { Admin, ItemResult, NewTopic, TopicDescription } from './index.js';
 import { possibleReplicas } from './replication-factors.js';
 

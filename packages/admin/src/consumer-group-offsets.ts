@@ -7,7 +7,7 @@ import {
   type OffsetToCommit,
   type TopicPartition,
 } from '@millrace/network-client';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { offsetDeleteApi } from '@millrace/protocol/messages/offset-delete';
 import { retry, sendToCoordinator, itemError, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
 

@@ -1,4 +1,4 @@
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { deleteGroupsApi } from '@millrace/protocol/messages/delete-groups';
 import { sendToCoordinator, itemError, type AdminContext, type ItemResult } from './admin-context.js';
 

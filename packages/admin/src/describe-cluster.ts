@@ -1,5 +1,5 @@
 import type { BrokerNode } from '@millrace/network-client';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { describeClusterApi } from '@millrace/protocol/messages/describe-cluster';
 import { retry, sendToAny, sendToAnyEvenFenced, throwIfError, type AdminContext } from './admin-context.js';
 

@@ -1,5 +1,5 @@
 import type { BrokerNode, ChannelOptions, TopicPartition } from '@millrace/network-client';
-import { ErrorCode, KafkaError, ProtocolError, Reader, type Decoded } from '@millrace/protocol';
+import { ErrorCode, KafkaError, ProtocolError, Reader, type Decoded } from '@millrace/protocol/internal';
 import {
   consumerGroupDescribeApi,
   type ConsumerGroupDescribeResponse,

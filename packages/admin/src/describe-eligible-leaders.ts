@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { describeTopicPartitionsApi, type DescribeTopicPartitionsRequest } from '@millrace/protocol/messages/describe-topic-partitions';
 import { sendToAnyEvenFenced, type AdminContext } from './admin-context.js';
 

@@ -1,4 +1,4 @@
-import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
+import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { describeQuorumApi, type DescribeQuorumRequest, type DescribeQuorumResponse } from '@millrace/protocol/messages/describe-quorum';
 import { refresh, retry, throwIfError, type AdminContext } from './admin-context.js';
 

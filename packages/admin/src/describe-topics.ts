@@ -1,5 +1,5 @@
 import type { BrokerNode } from '@millrace/network-client';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { describeEligibleLeaders } from './describe-eligible-leaders.js';
 import { itemError, retry, type AdminContext, type ItemResult } from './admin-context.js';
 

@@ -1,5 +1,5 @@
 import { byTopic, type TopicPartition } from '@millrace/network-client';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { electLeadersApi, type ElectLeadersRequest } from '@millrace/protocol/messages/elect-leaders';
 import { itemError, sendToController, throwIfError, type AdminContext, type ItemResult } from './admin-context.js';
 

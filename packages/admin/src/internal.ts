@@ -3,7 +3,7 @@ export { createCompactedTopic, existingTopic } from './compacted-topic.js';
 export { defaultReplicas, possibleReplicas, registeredBrokers } from './replication-factors.js';
 export { aclCreation, aclOf, createAcls, deleteAcls, describeAcls } from './acls.js';
 export { sendForGroup, type AdminContext } from './admin-context.js';
-export { resultsOf } from './change-error.js';
+export { resultsOf } from './results-of.js';
 export { resourceTypeCode, resourceTypeName, sendForResources, type ConfigResource } from './config-resource.js';
 export { createPartitions } from './create-partitions.js';
 export { createTopics } from './create-topics.js';

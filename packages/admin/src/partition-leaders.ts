@@ -1,7 +1,7 @@
 /** Sends requests to the leaders of partitions, and again for the partitions that have no result yet. */
 import { byLeader, byTopic, partitionKey, partitionText, type TopicPartition } from '@millrace/network-client';
 import { NetworkError } from '@millrace/platform';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { retry, type AdminContext, type ItemResult } from './admin-context.js';
 
 interface LeaderRequest<Item, Result> {

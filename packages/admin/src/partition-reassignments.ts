@@ -1,6 +1,6 @@
 /** Moves the replicas of partitions to other brokers (KIP-455). */
 import { byTopic, type TopicPartition } from '@millrace/network-client';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import {
   alterPartitionReassignmentsApi,
   type AlterPartitionReassignmentsRequest,

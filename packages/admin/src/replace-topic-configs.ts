@@ -1,5 +1,5 @@
 /** Changes the configs of a topic on a service without IncrementalAlterConfigs. AlterConfigs replaces all, so the others are read first. */
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { alterConfigsApi } from '@millrace/protocol/messages/alter-configs';
 import { itemError, sendToAny, type AdminContext } from './admin-context.js';
 import type { ConfigChange, ConfigChanges } from './alter-configs.js';

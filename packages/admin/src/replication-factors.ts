@@ -1,7 +1,7 @@
 /** Chooses the replication factor of the topics that the registry, Connect and the tools create. It also works on Apache Kafka. */
 import type { Logger } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
-import { resultsOf } from './change-error.js';
+import { ErrorCode } from '@millrace/protocol/internal';
+import { resultsOf } from './results-of.js';
 import type { Admin, CreatedTopic } from './index.js';
 
 const DEFAULT_REPLICAS = 3;

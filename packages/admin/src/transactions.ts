@@ -1,6 +1,6 @@
 /** Transactions as their coordinators see them, and the end of those that hang (KIP-664, KIP-994, KIP-1152). */
 import { byTopic, type Api, type TopicPartition } from '@millrace/network-client';
-import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
+import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { describeTransactionsApi, type DescribeTransactionsResponse } from '@millrace/protocol/messages/describe-transactions';
 import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
 import { listTransactionsApi } from '@millrace/protocol/messages/list-transactions';

@@ -1,6 +1,6 @@
 /** A cluster through Kafka's admin API, so it may be one of Apache Kafka too. */
 import type { Timers } from '@millrace/platform';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { ClusterPort, Reassignment, Refusal, SettingChanges } from './cluster-port.js';
 import {
   type BrokerReport,

@@ -1,6 +1,6 @@
 import type { ClusterPort } from './cluster-port.js';
 import { type ClusterState, isReassigning, type PartitionReport, type PartitionState } from './cluster-state.js';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 
 /** Takes back the moves of these partitions. */
 export async function revert(port: ClusterPort, partitions: readonly PartitionState[]): Promise<void> {

@@ -2,7 +2,7 @@
  * Carries out the moves of one plan, a few for each broker at a time. The caller reads the cluster and calls `advance` until it is done.
  * A move that no longer fits the cluster is skipped, and the next plan makes up for it.
  */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { ClusterPort, Refusal } from './cluster-port.js';
 import { type BrokerState, type ClusterState, formerReplicas, isMoving, type PartitionState } from './cluster-state.js';
 import { DiskRoom, receivers } from './disk-room.js';

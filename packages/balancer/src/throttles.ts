@@ -10,7 +10,7 @@
  *
  * The rates are defaults of all brokers, because the settings of a single broker cannot be removed while it is down.
  */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { ClusterPort, SettingChanges } from './cluster-port.js';
 import type { ClusterState } from './cluster-state.js';
 import { listed, nameOf } from './planner/cluster.js';

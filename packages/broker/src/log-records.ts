@@ -1,6 +1,6 @@
 /** Reads a log batch by batch, to rebuild the state of a coordinator. The event loop is free between two reads. A failed read takes the log offline. */
 import { FileError, type Timers } from '@millrace/platform';
-import { ErrorCode, RecordReader } from '@millrace/protocol';
+import { ErrorCode, RecordReader } from '@millrace/protocol/internal';
 import type { Log, LogCopy } from '@millrace/storage';
 
 /** Some hundred records, which are replayed in about a millisecond. */

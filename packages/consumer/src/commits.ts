@@ -13,7 +13,7 @@ import {
 } from '@millrace/network-client';
 import { TraceChannel, type IdentifiedOffset } from '@millrace/network-client';
 import { logFailure } from '@millrace/platform/log-failure';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { ConsumerSettings } from './consumer-options.js';
 import type { GroupMembership } from './group/group-membership.js';
 import { withoutFinished } from './run/finished-records.js';

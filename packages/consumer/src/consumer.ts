@@ -22,7 +22,7 @@ import {
 } from '@millrace/network-client';
 import { abortable, checkHealth, checkSignal, onAbort, signalOf, waitForFarewell } from '@millrace/network-client';
 import { warn } from '@millrace/platform/warnings';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { closeSettings, pollSettings, type ConsumerCloseOptions, type GroupMembershipOperation, type PollOptions } from './call-options.js';
 import { ConsumerCore } from './consumer-core.js';
 import { ConsumerHealth } from './consumer-health.js';

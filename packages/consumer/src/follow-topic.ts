@@ -3,7 +3,7 @@ import type { TopicPartition } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { sleep } from '@millrace/platform/waiting';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { Consumer, ConsumerRecord } from './index.js';
 
 export interface TopicFollower {

@@ -11,7 +11,7 @@ import {
   type NetworkClient,
   type OffsetResponse,
 } from '@millrace/network-client';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { offsetForLeaderEpochApi } from '@millrace/protocol/messages/offset-for-leader-epoch';
 import type { AutoOffsetReset } from './consumer-options.js';
 import type { PartitionState } from './partition-state.js';

@@ -12,7 +12,7 @@ import {
 } from '@millrace/network-client';
 import { withTimeout, type ChangeSignal } from '@millrace/network-client';
 import { warn } from '@millrace/platform/warnings';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { Assignment } from './assignment.js';
 import type { AutoOffsetReset, ConsumerSettings } from './consumer-options.js';
 import type { GroupMembership } from './group/group-membership.js';

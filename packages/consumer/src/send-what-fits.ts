@@ -2,7 +2,7 @@
  * Writes the copy of a failed record. Its headers can make it too large for the producer or the topic, and a record whose dead letter
  * cannot be written would stop its partition for ever. Only the broker knows the limit, so each attempt leaves out more.
  */
-import { ErrorCode, type RecordHeader } from '@millrace/protocol';
+import { ErrorCode, type RecordHeader } from '@millrace/protocol/internal';
 
 export interface LetterParts {
   readonly key: Uint8Array | null;

@@ -1,7 +1,7 @@
 /** A position belongs to a topic ID. In a topic that was created again under the same name, it would skip records. */
 import { ZERO_TOPIC_ID, type ClusterView } from '@millrace/network-client';
 import type { IdentifiedOffset } from '@millrace/network-client';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 
 /** Null if the topic is unknown, or the broker is too old for IDs. */
 export function topicIdIn(view: ClusterView, topic: string): string | null {

@@ -1,6 +1,6 @@
 /** AllocateProducerIds: gives a broker the next block of producer ids. */
 import { metadataRecord } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { AllocateProducerIdsRequest, AllocateProducerIdsResponse } from '@millrace/protocol/messages/allocate-producer-ids';
 import type { ControllerState } from './controller-state.js';
 import { type Decision, refusal } from './decision.js';

@@ -1,7 +1,7 @@
 /** AlterClientQuotas (KIP-546): sets and removes quotas of users, client IDs and IP addresses. */
 import { ipQuotas, type Setting, userAndClientQuotas } from '@millrace/config';
 import { type ClientQuota, metadataRecord, type MetadataRecord, quotaKey, type QuotaEntityPart } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type {
   AlterClientQuotasRequest,
   AlterClientQuotasRequestEntryData,

@@ -1,6 +1,6 @@
 /** AlterConfigs: replaces all settings of a resource. Settings that the request does not name are removed. */
 import type { MetadataRecord } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type {
   AlterConfigsRequest,
   AlterConfigsRequestAlterConfigsResource,

@@ -10,7 +10,7 @@ import {
   RECOVERED,
   RECOVERING,
 } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type {
   AlterPartitionRequest,
   AlterPartitionRequestPartitionData,

@@ -1,6 +1,6 @@
 /** AlterUserScramCredentials (KIP-554): sets and deletes the credentials of users. The log gets keys, never a password. */
 import { metadataRecord, type MetadataRecord, scramKey, supportsScram } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type {
   AlterUserScramCredentialsRequest,
   AlterUserScramCredentialsRequestScramCredentialDeletion,

@@ -1,7 +1,7 @@
 /** AssignReplicasToDirs (KIP-858): a broker with several log directories reports where its replicas are. */
 import type { MetadataRecord } from '@millrace/metadata';
 import { supportsDirectoryAssignment } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { AssignReplicasToDirsRequest, AssignReplicasToDirsResponse } from '@millrace/protocol/messages/assign-replicas-to-dirs';
 import { type ControllerState, hasOnlineDirectory, isActive, uncleanElectionEnabled } from './controller-state.js';
 import { type Decision, refusal } from './decision.js';

@@ -6,7 +6,7 @@ import {
   supportsCordonedLogDirs,
   supportsDirectoryAssignment,
 } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { BrokerHeartbeatRequest, BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import type { ControllerState } from './controller-state.js';
 import { type ControllerEvent, type Decision, type DecisionContext, refusal } from './decision.js';

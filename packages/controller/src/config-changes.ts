@@ -1,6 +1,6 @@
 /** Changes the settings of one resource, and checks the result. */
 import { ConfigResourceType, metadataRecord, type MetadataRecord } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { isCleanupPolicy, policiesToStore } from './cleanup-policy.js';
 import { type ControllerState, elrEnabled } from './controller-state.js';
 import { clearOverrides } from './process-settings.js';

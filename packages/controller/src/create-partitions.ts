@@ -1,6 +1,6 @@
 /** CreatePartitions: adds partitions to topics. */
 import { type MetadataRecord, partitionRecord, targetReplicationFactor, type TopicImage } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type {
   CreatePartitionsRequest,
   CreatePartitionsRequestCreatePartitionsTopic,

@@ -3,7 +3,7 @@
  * token follows from its ID and `delegation.token.secret.key`.
  */
 import { type DelegationToken, metadataRecord, type MetadataRecord, supportsDelegationTokens } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { CreateDelegationTokenRequest, CreateDelegationTokenResponse } from '@millrace/protocol/messages/create-delegation-token';
 import type { ExpireDelegationTokenRequest, ExpireDelegationTokenResponse } from '@millrace/protocol/messages/expire-delegation-token';
 import type { RenewDelegationTokenRequest, RenewDelegationTokenResponse } from '@millrace/protocol/messages/renew-delegation-token';

@@ -1,6 +1,6 @@
 /** IncrementalAlterConfigs: set, delete, append to or subtract from single settings (KIP-339). */
 import type { MetadataRecord } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type {
   IncrementalAlterConfigsRequest,
   IncrementalAlterConfigsRequestAlterableConfig,

@@ -1,6 +1,6 @@
 /** ListPartitionReassignments (KIP-455): the partitions that are being moved. */
 import type { TopicImage } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type {
   ListPartitionReassignmentsRequest,
   ListPartitionReassignmentsResponse,

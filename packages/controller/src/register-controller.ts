@@ -1,6 +1,6 @@
 /** ControllerRegistration: stores the listeners and supported features of a controller. */
 import { controllerRecord, supportsControllerRegistration } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { ControllerRegistrationRequest, ControllerRegistrationResponse } from '@millrace/protocol/messages/controller-registration';
 import type { ControllerState } from './controller-state.js';
 import { type Decision, refusal } from './decision.js';

@@ -1,6 +1,6 @@
 /** UnregisterBroker: removes a broker that will not return. */
 import { machineIdOf } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { UnregisterBrokerRequest, UnregisterBrokerResponse } from '@millrace/protocol/messages/unregister-broker';
 import type { ControllerState } from './controller-state.js';
 import { type Decision, refusal } from './decision.js';

@@ -1,6 +1,6 @@
 /** UnregisterController (KIP-1312): removes the registration of a controller that will not return, so that it holds up no upgrade. */
 import { metadataRecord, supportsUnregisterController } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { UnregisterControllerRequest, UnregisterControllerResponse } from '@millrace/protocol/messages/unregister-controller';
 import type { ControllerState } from './controller-state.js';
 import { type Decision, refusal } from './decision.js';

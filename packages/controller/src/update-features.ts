@@ -12,7 +12,7 @@ import {
   partitionChangeRecordVersion,
   supportsControllerRegistration,
 } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type {
   UpdateFeaturesRequest,
   UpdateFeaturesRequestFeatureUpdateKey,

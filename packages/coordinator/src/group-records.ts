@@ -2,7 +2,7 @@
  * The records of consumer, share and streams groups in `__consumer_offsets`. Each key begins with the group ID, and each value has one version.
  * To support another type of record, add it to {@link GroupRecordTypes} and to the codecs.
  */
-import { type Decoded, type MessageCodec, type Reader, Writer } from '@millrace/protocol';
+import { type Decoded, type MessageCodec, type Reader, Writer } from '@millrace/protocol/internal';
 import * as generated from './generated/index.js';
 
 /** The key and the value of each type. */

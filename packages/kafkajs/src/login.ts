@@ -2,7 +2,7 @@
 import type { BrokerAddress, TokenLogin } from '@millrace/network-client';
 import { type Authenticator, authenticatorOf, callProvider, type SaslExchange, withTimeout } from '@millrace/network-client';
 import { NetworkError, type Platform } from '@millrace/platform';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { SaslError } from '@millrace/protocol/internal/sasl-clients';
 import { amount } from './arguments.js';
 import { KafkaJSSASLAuthenticationError } from './errors.js';

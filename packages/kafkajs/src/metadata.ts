@@ -1,6 +1,6 @@
 /** The metadata of topics in the form of kafkajs. */
 import { ClusterView, type NetworkClient, type TopicView } from '@millrace/network-client';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { protocolError, throwIfRefused } from './translate-error.js';
 import type { BrokerMetadata, PartitionMetadata } from './types/cluster.js';
 

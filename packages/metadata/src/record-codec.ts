@@ -2,7 +2,7 @@
  * The encoding of a metadata record in the value of a log record: frame version 1, record type and version as unsigned varints, then the
  * message. The key of the log record is null.
  */
-import { ProtocolError, Reader, Writer, type MessageCodec } from '@millrace/protocol';
+import { ProtocolError, Reader, Writer, type MessageCodec } from '@millrace/protocol/internal';
 import { metadataRecordCodecs, type MetadataMessages, type MetadataRecord, type MetadataRecordType } from './record-types.js';
 
 const FRAME_VERSION = 1;

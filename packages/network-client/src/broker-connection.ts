@@ -3,7 +3,7 @@
  * A response that does not come in time ends the connection, because later responses could not be matched to their requests.
  */
 import { NetworkError, type Connection, type Platform, type Timer } from '@millrace/platform';
-import { decodeResponseHeader, ErrorCode, KafkaError, Reader, type Decoded } from '@millrace/protocol';
+import { decodeResponseHeader, ErrorCode, KafkaError, Reader, type Decoded } from '@millrace/protocol/internal';
 import { addressText, type BrokerAddress, type BrokerNode } from './address.js';
 import type { Api } from './api.js';
 import type { EventEmitter } from './client-events.js';

@@ -3,7 +3,7 @@
  * known brokers one after the other, then the bootstrap addresses (KIP-899).
  */
 import { NetworkError } from '@millrace/platform';
-import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
+import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { describeClusterApi } from '@millrace/protocol/messages/describe-cluster';
 import { metadataApi, type MetadataRequest, type MetadataResponse } from '@millrace/protocol/messages/metadata';
 import { addressText, type BrokerNode } from './address.js';

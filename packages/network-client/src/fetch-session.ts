@@ -2,7 +2,7 @@
  * A fetch session with one broker (KIP-227): after a first full request only changes are sent, and the response has only
  * partitions with news.
  */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 
 /** The fetch of one partition. */
 export interface FetchTarget {

@@ -70,7 +70,7 @@ export { SupportedVersions, type VersionRange } from './supported-versions.js';
 export { byTopic, checkPartition, checkPartitions, partitionKey, partitionText, type TopicPartition } from './topic-partition.js';
 export { NetworkError, type LogLevel } from '@millrace/platform';
 export { Backoff } from '@millrace/platform/waiting';
-export { ErrorCode, KafkaError } from '@millrace/protocol';
+export { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 export { metadataApi } from '@millrace/protocol/messages/metadata';
 export { optionsList } from '@millrace/config/options';
 export { withAddressMap } from './address.js';

@@ -1,6 +1,6 @@
 /** A group waits a whole session for a member that is gone without a word, so the word must also reach a coordinator that has just moved. */
 import { NetworkError } from '@millrace/platform';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { forgetIfMoved } from './committed-offsets.js';
 import type { NetworkClient } from './network-client.js';
 

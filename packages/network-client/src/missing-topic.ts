@@ -1,5 +1,5 @@
 /** Finds out whether a topic is missing for good, without a trace in the client that needs it. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { describeConfigsApi } from '@millrace/protocol/messages/describe-configs';
 import { leveledLogger } from './client-logger.js';
 import type { ClientSettings } from './client-options.js';

@@ -2,7 +2,7 @@
 import { NetworkError, type Platform } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { Backoff } from '@millrace/platform/waiting';
-import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
+import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { addressText, type BrokerNode } from './address.js';
 import type { Api } from './api.js';
 import type { BrokerConnection, SendOptions, Versioned } from './broker-connection.js';

@@ -1,7 +1,7 @@
 /** Connects to a broker, agrees on versions with it (KIP-35, KIP-511), and logs in. */
 import { MILLRACE_VERSION } from '@millrace/config/version';
 import { NetworkError, type Connection } from '@millrace/platform';
-import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
+import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { apiVersionsApi, type ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
 import { addressText, type BrokerAddress } from './address.js';
 import { BrokerConnection, type ConnectionSettings } from './broker-connection.js';

@@ -5,7 +5,7 @@
  *     Metric { 1: name, 5: Gauge { 1: point }, 7: Sum { 1: point, 2: temporality, 3: isMonotonic } }
  *     point { 2: startTime, 3: time, 4: double, 6: int64, 7: KeyValue { 1: key, 2: AnyValue { 1: string, 3: int64 } } }
  */
-import { ProtocolError } from '@millrace/protocol';
+import { ProtocolError } from '@millrace/protocol/internal';
 
 export interface MetricPoint {
   readonly name: string;

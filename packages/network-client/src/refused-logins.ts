@@ -1,6 +1,6 @@
 /** Decides which refused logins are retried. Kafka has one error code for wrong credentials and for conditions that pass. */
 import { NetworkError } from '@millrace/platform';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 
 /**
  * Amazon MSK's texts for its limit on new connections, and for credentials that are about to expire:

@@ -1,5 +1,5 @@
 /** Encodes a request with its size and header. */
-import { encodeRequestFrame, Writer, type MessageCodec } from '@millrace/protocol';
+import { encodeRequestFrame, Writer, type MessageCodec } from '@millrace/protocol/internal';
 
 // Shared by all connections: the writer never changes a piece that it has returned.
 const writer = new Writer(65_536);

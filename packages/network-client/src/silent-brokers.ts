@@ -4,7 +4,7 @@
  */
 import { NetworkError, type Timer } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { metadataApi } from '@millrace/protocol/messages/metadata';
 import { addressText, type BrokerNode } from './address.js';
 import type { ClientSettings } from './client-options.js';

@@ -1,5 +1,5 @@
 /** The API versions that a broker supports, and the features of its cluster (ApiVersions). */
-import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
+import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import type { ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
 import type { Api } from './api.js';
 

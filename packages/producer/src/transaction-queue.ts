@@ -2,7 +2,7 @@
 import { abortable, withTimeout } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { warn } from '@millrace/platform/warnings';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 
 /** A nested call waits for itself. Only an asynchronous context could tell, and that slows down all promises, so a long wait is logged. */
 const WARN_AFTER_MS = 5_000;

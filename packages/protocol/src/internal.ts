@@ -1,4 +1,7 @@
-/** The whole package, for Millrace's own packages. Any release may change what index.ts does not list. */
+/**
+ * The whole package, for Millrace's own packages. Any release may change what index.ts does not list.
+ * They import public values from here too: esbuild puts everything that a list of named exports leads to into the importer's first chunks.
+ */
 export * from './acl.js';
 export * from './apis.js';
 export * from './base64.js';

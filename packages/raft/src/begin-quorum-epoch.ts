@@ -1,5 +1,5 @@
 /** BeginQuorumEpoch: a leader announces itself. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { RaftCore } from './raft-core.js';
 import type { BeginQuorumEpochMessage } from './raft-messages.js';
 import type { Leader } from './roles.js';

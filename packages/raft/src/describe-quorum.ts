@@ -1,5 +1,5 @@
 /** DescribeQuorum: the voters, the observers and their progress. Only the leader knows it. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type {
   DescribeQuorumRequest,
   DescribeQuorumResponse,

@@ -1,5 +1,5 @@
 /** EndQuorumEpoch: a leader resigns, and names the voters that should succeed it. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { contradictsLeader, followResponse } from './begin-quorum-epoch.js';
 import type { RaftCore } from './raft-core.js';
 import type { EndQuorumEpochMessage, EndQuorumEpochResponse } from './raft-messages.js';

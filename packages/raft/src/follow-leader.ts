@@ -1,5 +1,5 @@
 /** How a follower follows: it fetches, appends, truncates what diverges, and loads a snapshot if the leader no longer has the records. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { followResponse } from './begin-quorum-epoch.js';
 import { bootstrapServerId } from './raft-api.js';
 import type { RaftCore } from './raft-core.js';

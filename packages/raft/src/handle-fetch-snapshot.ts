@@ -1,5 +1,5 @@
 /** FetchSnapshot on the leader. The driver reads the bytes, and responds POSITION_OUT_OF_RANGE after the end of the snapshot. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { isOtherVoter, leaderOnlyError } from './handle-fetch.js';
 import type { RaftCore } from './raft-core.js';
 import type { FetchSnapshotMessage } from './raft-messages.js';

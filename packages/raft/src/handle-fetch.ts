@@ -1,5 +1,5 @@
 /** Fetch on the leader. The request has the follower's progress. The response has records, a diverging epoch or a snapshot ID. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { announcementPeriodMs } from './begin-quorum-epoch.js';
 import { quorumRules } from './quorum-rules.js';
 import { newProgress, type RaftCore } from './raft-core.js';

@@ -1,5 +1,5 @@
 /** Votes and pre-votes: requests and responses (KIP-595, KIP-996). */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { followResponse, isForThisNode } from './begin-quorum-epoch.js';
 import { quorumRules } from './quorum-rules.js';
 import type { RaftCore } from './raft-core.js';

@@ -2,7 +2,7 @@
  * The state of a node and the transitions between its roles. A transition first adds `persistQuorumState`, so that responses and
  * requests that depend on the new state come after it in the effects.
  */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { EpochHistory } from './epoch-history.js';
 import type { QuorumState } from './quorum-state.js';
 import type { ControlRecord, RaftEffect, RaftOptions } from './raft-api.js';

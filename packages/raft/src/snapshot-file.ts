@@ -8,7 +8,7 @@
  *
  * A file without header and footer is incomplete and is rejected.
  */
-import { RecordBatchBuilder, RecordReader } from '@millrace/protocol';
+import { RecordBatchBuilder, RecordReader } from '@millrace/protocol/internal';
 import { controlBatch, controlRecordFrom, type ReadControlRecord } from './control-records.js';
 import type { SnapshotId } from './raft-messages.js';
 import { type VoterSet, votersFromRecord, votersToRecord } from './voter-set.js';

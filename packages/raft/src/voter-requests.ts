@@ -1,5 +1,5 @@
 /** A follower asks its leader to change the voters: a voter reports its listeners, and a new controller joins by itself (KIP-853). */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { followResponse } from './begin-quorum-epoch.js';
 import { quorumRules } from './quorum-rules.js';
 import type { RaftCore } from './raft-core.js';

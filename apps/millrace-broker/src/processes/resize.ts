@@ -4,7 +4,7 @@ import type { BrokerConfig } from '@millrace/config';
 import type { Platform } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { backoffMs, sleep } from '@millrace/platform/waiting';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { BrokerAdmin } from './broker-admin.js';
 import type { ClusterView } from './messages.js';
 import type { ProcessDirectories } from './process-directories.js';

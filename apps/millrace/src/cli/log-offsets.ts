@@ -1,6 +1,6 @@
 /** Looks up offsets so that one partition that fails does not hide the others. */
 import type { Admin, OffsetSpec, TopicPartition } from '@millrace/admin';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 
 export interface OffsetOrError extends TopicPartition {
   /** -1 if there is none. */

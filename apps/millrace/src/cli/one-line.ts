@@ -1,4 +1,4 @@
-import { KafkaError } from '@millrace/protocol';
+import { KafkaError } from '@millrace/protocol/internal';
 
 /** The message of an error on one line. If a broker sent the message, only that is returned, as Kafka's tools print it. */
 export function oneLine(error: unknown): string {

@@ -1,6 +1,6 @@
 /** `kafka-delete-records`: moves the start of partitions forward (KIP-107). */
 import type { RecordsToDelete } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
+import { resultsOf } from '@millrace/admin/internal/results-of';
 import type { Command } from 'commander';
 import { withAdmin } from '../cli/cluster.js';
 import { parseFlags, toolCommand, withBootstrap, type CommonOptions } from '../cli/command.js';

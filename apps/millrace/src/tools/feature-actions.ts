@@ -1,7 +1,7 @@
 /** What `kafka-features` does. The tool loads it only to run an action, so that its help needs no records of the metadata. */
 import type { Admin } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
-import { KafkaError } from '@millrace/protocol';
+import { resultsOf } from '@millrace/admin/internal/results-of';
+import { KafkaError } from '@millrace/protocol/internal';
 import { bootstrapLevel, METADATA_VERSION_FEATURE, metadataVersionName } from '@millrace/metadata';
 import type { CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';

@@ -1,6 +1,6 @@
 /** `kafka-leader-election`: makes preferred replicas the leaders again, or elects any replica. */
 import type { Admin, TopicPartition, ItemResult } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
+import { resultsOf } from '@millrace/admin/internal/results-of';
 import { InvalidArgumentError, type Command } from 'commander';
 import { withAdmin } from '../cli/cluster.js';
 import { newerOf, olderName, parseFlags, toolCommand, wholeNumber, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';

@@ -1,7 +1,7 @@
 /** `millrace log-damage`: the damaged offsets that brokers know of, and the way to give up those that no replica has. */
 import { setTimeout } from 'node:timers/promises';
 import type { Admin } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
+import { resultsOf } from '@millrace/admin/internal/results-of';
 import {
   formatOffsetRange,
   type PartitionOffsets,

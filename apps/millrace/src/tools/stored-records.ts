@@ -2,7 +2,7 @@
  * The records of Kafka's internal logs as the JSON that Kafka's tools print. It has only the fields of the record's version, and tagged
  * fields only if they are set. The codecs of the other packages fill in defaults and round an int64, so this file reads the bytes itself.
  */
-import { Reader, type MessageKind } from '@millrace/protocol';
+import { Reader, type MessageKind } from '@millrace/protocol/internal';
 import { doubleText } from '@millrace/text/java-numbers';
 import { layouts } from '../generated/record-layouts.js';
 

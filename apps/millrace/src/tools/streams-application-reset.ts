@@ -1,6 +1,6 @@
 /** `kafka-streams-application-reset`: lets a Kafka Streams application begin again. Its input offsets are reset, and its own topics deleted. */
 import type { Admin } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
+import { resultsOf } from '@millrace/admin/internal/results-of';
 import { shellWord } from '@millrace/text';
 import { Option, type Command } from 'commander';
 import { describedConsumerGroups, describedTopics, topicNames, withoutQuotaRetry } from '../cli/admin-results.js';

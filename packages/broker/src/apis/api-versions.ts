@@ -1,5 +1,5 @@
 /** ApiVersions (KIP-35, KIP-511, KIP-584, KIP-1242): the APIs of this listener, and the features of the cluster. */
-import { ErrorCode, type Decoded } from '@millrace/protocol';
+import { ErrorCode, type Decoded } from '@millrace/protocol/internal';
 import { KRAFT_VERSION_FEATURE, supportedFeatures } from '@millrace/metadata';
 import { apiVersionsApi, type ApiVersionsRequest, type ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
 import { everybody } from '../access/guard.js';

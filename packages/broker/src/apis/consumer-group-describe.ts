@@ -1,5 +1,5 @@
 /** ConsumerGroupDescribe (KIP-848, KIP-1099): consumer groups with their members and assignments. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { consumerGroupDescribeApi, type ConsumerGroupDescribeResponse } from '@millrace/protocol/messages/consumer-group-describe';
 import { mayDescribeGroups, refusedGroup, supportsConsumerGroups } from './shared/consumer-groups.js';
 import { ALL_GROUP_OPERATIONS, groupContext, OPERATIONS_NOT_REQUESTED } from './shared/groups.js';

@@ -1,5 +1,5 @@
 /** ConsumerGroupHeartbeat (KIP-848): joins, keeps and leaves a consumer group, and returns the assignment of the member. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { consumerGroupHeartbeatApi, type ConsumerGroupHeartbeatResponse } from '@millrace/protocol/messages/consumer-group-heartbeat';
 import { maySubscribe, refusedGroupHeartbeat, supportsConsumerGroups } from './shared/consumer-groups.js';
 import { groupContext } from './shared/groups.js';

@@ -1,5 +1,5 @@
 /** ExpireDelegationToken (KIP-48): ends or shortens the life of a token. The controller checks that the client owns it or may renew it. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { expireDelegationTokenApi } from '@millrace/protocol/messages/expire-delegation-token';
 import { everybody } from '../access/guard.js';
 import { change } from '../events/requested-changes.js';

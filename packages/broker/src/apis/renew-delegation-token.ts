@@ -1,5 +1,5 @@
 /** RenewDelegationToken (KIP-48): extends the life of a token. The controller checks that the client owns it or may renew it. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { renewDelegationTokenApi } from '@millrace/protocol/messages/renew-delegation-token';
 import { everybody } from '../access/guard.js';
 import { change } from '../events/requested-changes.js';

@@ -9,7 +9,7 @@ import {
   type TransactionRecord,
 } from '@millrace/coordinator';
 import type { Platform } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { WriteTxnMarkersRequestWritableTxnMarker } from '@millrace/protocol/messages/write-txn-markers';
 import { CoordinatorMetrics } from '../metrics/coordinator-metrics.js';
 import type { CoordinatorType } from './coordinator-runtime.js';

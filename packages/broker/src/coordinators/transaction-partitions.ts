@@ -6,7 +6,7 @@ import type { MetadataImage } from '@millrace/metadata';
 import type { Histogram, Meter, Metrics, Platform } from '@millrace/platform';
 import { sleep } from '@millrace/platform/waiting';
 import { addPartitionsToTxnApi, type AddPartitionsToTxnRequest } from '@millrace/protocol/messages/add-partitions-to-txn';
-import { type Decoded, ErrorCode, KafkaError } from '@millrace/protocol';
+import { type Decoded, ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { NodeSettings } from '../dynamic-config/node-settings.js';
 import { TRANSACTION_STATE_TOPIC } from '../internal-topics.js';
 import type { BrokerPeers } from '../metadata/broker-peers.js';

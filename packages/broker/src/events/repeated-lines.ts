@@ -1,6 +1,6 @@
 /** Counts lines that repeat instead of printing them, so that a client in a loop can neither fill the disk nor bury other lines. */
 import type { LogFields, Logger, Timer, Timers } from '@millrace/platform';
-import { crc32c } from '@millrace/protocol';
+import { crc32c } from '@millrace/protocol/internal';
 
 const PERIOD_MS = 60_000;
 const PRINTED_PER_PERIOD = 3;

@@ -6,7 +6,7 @@ import { Controller, type ControllerEvent, type ControllerOptions, type Decision
 import { type MetadataRecord, metadataRecord } from '@millrace/metadata';
 import type { Histogram, Platform, Timer } from '@millrace/platform';
 import { sleep } from '@millrace/platform/waiting';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { logEvents } from '../events/log-event.js';
 import { BrokerProcesses } from './broker-processes.js';
 import { CommitWaiters, type WaitUntil } from './commit-waiters.js';

@@ -1,6 +1,6 @@
 /** Creates topics on demand: for Metadata requests, and those of the coordinators for their first client. */
 import { isRetriableFailure } from '@millrace/network-client';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { createTopicsApi, type CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
 import { checkTopicName } from '@millrace/controller';
 import type { NodeSettings } from '../dynamic-config/node-settings.js';

@@ -3,7 +3,7 @@ import type { BrokerRegistration, MetadataImage, MetadataUpdate } from '@millrac
 import { addressText, type Api, ConnectionPool, type ConnectTimeouts, type SaslOptions, Traffic } from '@millrace/network-client';
 import { type Logger, NetworkError, type Platform } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
-import { type Decoded, ErrorCode, KafkaError } from '@millrace/protocol';
+import { type Decoded, ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { endpointOf } from './endpoints.js';
 
 export interface BrokerPeersOptions {

@@ -9,7 +9,7 @@ import { isActive } from '@millrace/controller';
 import { NetworkError, type Platform } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { sleep, withTimeout } from '@millrace/platform/waiting';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { BrokerHeartbeatResponse } from '@millrace/protocol/messages/broker-heartbeat';
 import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
 import { metadataApi } from '@millrace/protocol/messages/metadata';

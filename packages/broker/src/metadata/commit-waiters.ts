@@ -1,5 +1,5 @@
 /** Controller requests that wait until their records are committed, and those of clients until their changes are carried out on this node. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 
 /**
  * A client waits until the topics that it has created accept records. A broker does not: its heartbeats would come too late while this

@@ -15,7 +15,7 @@ import {
 } from '@millrace/network-client';
 import { NetworkError, type Platform, TLS_FAILED } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
-import { decodeResponseHeader, ErrorCode, KafkaError, Reader } from '@millrace/protocol';
+import { decodeResponseHeader, ErrorCode, KafkaError, Reader } from '@millrace/protocol/internal';
 import { brokerHeartbeatApi } from '@millrace/protocol/messages/broker-heartbeat';
 import { describeQuorumApi } from '@millrace/protocol/messages/describe-quorum';
 import { envelopeApi } from '@millrace/protocol/messages/envelope';

@@ -1,5 +1,5 @@
 /** The principal of a forwarded request (KIP-590): a version, then DefaultPrincipalData. */
-import { ProtocolError, Reader, Writer } from '@millrace/protocol';
+import { ProtocolError, Reader, Writer } from '@millrace/protocol/internal';
 import { defaultPrincipalData } from '@millrace/protocol/messages/default-principal-data';
 
 const VERSION = 0;

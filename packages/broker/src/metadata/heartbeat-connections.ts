@@ -7,7 +7,7 @@ import { type BrokerConnection, ConnectionPool, type ConnectTimeouts, type SaslO
 import type { Logger, Platform } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { sleep } from '@millrace/platform/waiting';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { brokerHeartbeatApi } from '@millrace/protocol/messages/broker-heartbeat';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.js';
 import type { EarlyFence } from './early-fence.js';

@@ -4,7 +4,7 @@
  */
 import { type MetadataImage, type PartitionRegistration, targetReplicationFactor } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { CreatePartitionsRequest, CreatePartitionsResponse } from '@millrace/protocol/messages/create-partitions';
 import type { CreateTopicsRequest, CreateTopicsResponse } from '@millrace/protocol/messages/create-topics';
 import type { DynamicConfig } from '../dynamic-config/dynamic-config.js';

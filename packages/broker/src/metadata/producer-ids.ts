@@ -1,6 +1,6 @@
 /** Hands out producer IDs. The controller assigns them to the broker in blocks (KIP-730). */
 import type { Timers } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { allocateProducerIdsApi } from '@millrace/protocol/messages/allocate-producer-ids';
 import type { ControllerChannel } from './controller-channel.js';
 

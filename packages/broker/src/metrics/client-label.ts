@@ -1,6 +1,6 @@
 /** Texts that a client chooses, as values in the name of an MBean. */
 import { mbeanValue } from '@millrace/network-client';
-import { crc32c } from '@millrace/protocol';
+import { crc32c } from '@millrace/protocol/internal';
 
 export const MAX_LABEL_LENGTH = 256;
 

@@ -1,6 +1,6 @@
 /** Kafka's BrokerTopicMetrics: for the whole node, and for each topic with traffic. */
 import type { Meter, Metrics } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 
 const NAME = 'kafka.server:type=BrokerTopicMetrics,name=';
 const ofTopics = [

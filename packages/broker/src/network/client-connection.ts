@@ -4,7 +4,7 @@
  */
 import type { ConnectionTraffic } from '@millrace/network-client';
 import type { Clock, Connection, ConnectionHandler, Logger, Timer, Timers } from '@millrace/platform';
-import { ProtocolError } from '@millrace/protocol';
+import { ProtocolError } from '@millrace/protocol/internal';
 import { addressText } from '@millrace/text/address';
 import type { ObservedConnection } from '../metrics/network-metrics.js';
 import { FrameAssembler, isProduce } from './frame-assembler.js';

@@ -8,7 +8,7 @@ import type { MetadataUpdate } from '@millrace/metadata';
 import { addressText, openConnection } from '@millrace/network-client';
 import { NetworkError, type Platform, type Timer, type Tls, TLS_FAILED } from '@millrace/platform';
 import { sleep, withTimeout } from '@millrace/platform/waiting';
-import { ErrorCode, KafkaError, type UnknownTag } from '@millrace/protocol';
+import { ErrorCode, KafkaError, type UnknownTag } from '@millrace/protocol/internal';
 import { brokerUsersTags, ReportedUsers } from '../metadata/broker-users.js';
 import { Deadline } from '../metadata/deadline.js';
 import { aliveBrokers } from '../metadata/endpoints.js';

@@ -1,6 +1,6 @@
 /** The pages `/ready`, `/caught-up` and `/can-stop`. */
 import { sleep } from '@millrace/platform/waiting';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { Deadline } from '../metadata/deadline.js';
 import type { NodeServices } from '../apis/services.js';
 import { checkedQuorum } from '../apis/shared/checked-quorum.js';

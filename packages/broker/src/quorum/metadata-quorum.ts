@@ -8,7 +8,7 @@ import type { MetadataImage, MetadataRecord, MetadataUpdate } from '@millrace/me
 import { NetworkError, type Platform, type Timer } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { sleep } from '@millrace/platform/waiting';
-import { type Decoded, ErrorCode, type Records } from '@millrace/protocol';
+import { type Decoded, ErrorCode, type Records } from '@millrace/protocol/internal';
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@millrace/protocol/messages/describe-quorum';
 import {
   describeQuorum,

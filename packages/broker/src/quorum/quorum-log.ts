@@ -1,7 +1,7 @@
 /** A node's copy of the metadata: the log, its snapshots, and the records in memory. It keeps them in step, and decides nothing. */
 import { decodeMetadataRecord, encodeMetadataRecord, type MetadataRecord, type MetadataUpdate } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { ErrorCode, RecordBatchBuilder, RecordReader, type Records } from '@millrace/protocol';
+import { ErrorCode, RecordBatchBuilder, RecordReader, type Records } from '@millrace/protocol/internal';
 import {
   controlRecordBytes,
   type FetchResponse,

@@ -2,7 +2,7 @@
 import { type BrokerConnection, ConnectionPool, type ConnectTimeouts, type SaslOptions, Traffic } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { KRAFT_VERSION_FEATURE } from '@millrace/metadata';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { apiVersionsApi } from '@millrace/protocol/messages/api-versions';
 import { bootstrapServerId, type KraftVersionRange, type RaftRequest, type VoterEndpoint, type VoterSet } from '@millrace/raft';
 import { type QuorumEndpoint, raftCall, type ReadResponse, type WireLimits } from './raft-wire.js';

@@ -1,6 +1,6 @@
 /** Tells the operator why nodes of the metadata quorum do not find each other, or cannot vote. Each node is reported once. */
 import type { Logger } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { type RaftResponse, type ReplicaKey, sameReplica, type VoterSet } from '@millrace/raft';
 import { addressText } from '@millrace/text/address';
 import type { QuorumEndpoint } from './raft-wire.js';

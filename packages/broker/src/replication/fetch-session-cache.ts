@@ -4,7 +4,7 @@
  * smaller one that is older than that. Kafka also prefers followers.
  */
 import type { Random } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { PartitionMap } from './partition-map.js';
 import { type PartitionWatch, QuietPartitions } from './quiet-partitions.js';
 import type { ReplicaHealth } from './replica-health.js';

@@ -1,6 +1,6 @@
 /** Finds the partition that a request names, among the replicas on this node. */
 import type { MetadataImage, TopicImage } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { LogManager } from '@millrace/storage';
 import type { Partition } from './partition.js';
 import type { Partitions } from './partitions.js';

@@ -6,7 +6,7 @@
  * leadership moves, and the retry of a producer without idempotence would be a duplicate.
  */
 import type { Clock } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { OffsetWaiters } from '@millrace/storage';
 
 /** The gate opens by itself if the handover is given up. It covers the time until the leader learns of its successor. */

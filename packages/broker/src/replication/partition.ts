@@ -5,7 +5,7 @@
 import assert from 'node:assert';
 import type { PartitionRegistration } from '@millrace/metadata';
 import type { Clock } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { type AppendOptions, type AppendResult, type CheckedBatch, type Log, type LogCopy, OffsetWaiters } from '@millrace/storage';
 import type { OffsetRange } from '@millrace/storage';
 import { isInternalTopic } from '../internal-topics.js';

@@ -1,6 +1,6 @@
 /** Reads several partitions for one Fetch within its byte limits. */
 import type { Platform } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { RecordsSlice } from '@millrace/storage';
 import type { ReplicationThrottles } from '../quotas/replication-throttles.js';
 import type { FetchPartition } from './fetch-session-cache.js';

@@ -5,7 +5,7 @@
 import type { Platform } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { sleep } from '@millrace/platform/waiting';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { type Log, type LogCopy, type LogManager, restartLike } from '@millrace/storage';
 import type { Partition } from './partition.js';
 import type { ReplicationQuota } from '../quotas/replication-throttles.js';

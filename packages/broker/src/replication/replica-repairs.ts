@@ -11,7 +11,7 @@ import type { MetadataImage } from '@millrace/metadata';
 import { FileError, type Meter, type Platform, type Timer } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { backoffMs } from '@millrace/platform/waiting';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { fetchApi, type FetchRequest } from '@millrace/protocol/messages/fetch';
 import { listOffsetsApi, type ListOffsetsRequest } from '@millrace/protocol/messages/list-offsets';
 import {

@@ -1,6 +1,6 @@
 /** Fetches records for a member of a share group, and waits for more if there are too few. */
 import type { AcquiredRecords } from '@millrace/coordinator';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { type RecordsSlice, StorageError } from '@millrace/storage';
 import type { BrokerStanding } from '../metadata/broker-standing.js';
 import type { DelayedOperations } from '../metrics/delayed-operations.js';

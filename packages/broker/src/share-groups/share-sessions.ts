@@ -2,7 +2,7 @@
  * Share sessions (KIP-932): the partitions that a member of a share group fetches from this broker. A session ends with its connection, and
  * the records that its member has acquired are then available to others.
  */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 
 export const INITIAL_EPOCH = 0;
 export const FINAL_EPOCH = -1;

@@ -2,7 +2,7 @@
 import { PatternCache, translateJavaPattern } from '@millrace/config/patterns';
 import { clientMetricsTable } from '@millrace/config';
 import { ConfigResourceType, type MetadataImage } from '@millrace/metadata';
-import { crc32c } from '@millrace/protocol';
+import { crc32c } from '@millrace/protocol/internal';
 import { RE2JS } from 're2js';
 
 /** A client by the names that the setting `match` has for its properties. */

@@ -2,7 +2,7 @@
 import { checkedNumber, checkOptionNames } from '@millrace/config/options';
 import { isActive } from '@millrace/controller';
 import { type MetadataImage, metadataRecord, partitionChangeRecordVersion } from '@millrace/metadata';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { findPartition } from '../replication/find-partition.js';
 import type { EmbeddedNodes, WaitOptions } from './embedded-nodes.js';
 import { checkString } from './fault-rule.js';

@@ -1,6 +1,6 @@
 /** What a test can inject, and the checks that reject a rule that could never fire. */
 import { checkedNumber, checkOptionNames, similarOption, valueText } from '@millrace/config/options';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 
 /**
  * The APIs that applications use, and what their requests can be selected by. Those marked `whole` have no permission check that always

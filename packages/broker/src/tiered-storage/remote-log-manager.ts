@@ -7,7 +7,7 @@ import { ConfigResourceType } from '@millrace/metadata';
 import type { Files, Platform, Timer } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { Backoff, sleep } from '@millrace/platform/waiting';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { alterPartitionApi } from '@millrace/protocol/messages/alter-partition';
 import {
   deleteSegment,

@@ -1,7 +1,7 @@
 /** The lookups of ListOffsets that need remote storage (KIP-405, KIP-1005, KIP-1023, KIP-1075). */
 import { runSteps } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
-import { type Decoded, ErrorCode, ProtocolError } from '@millrace/protocol';
+import { type Decoded, ErrorCode, ProtocolError } from '@millrace/protocol/internal';
 import type { ListOffsetsRequest } from '@millrace/protocol/messages/list-offsets';
 import type { Limiter, SegmentReader } from '@millrace/remote-storage';
 import type { Log, TimestampOffset } from '@millrace/storage';

@@ -3,7 +3,7 @@
  * the producer state from the remote segment before the leader's first local record, and continues after that segment. With
  * follower.fetch.last.tiered.offset.enable, an empty follower also skips the local records that are in remote storage (KIP-1023).
  */
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { offsetForLeaderEpochApi } from '@millrace/protocol/messages/offset-for-leader-epoch';
 import type { RemoteSegment, SegmentReader } from '@millrace/remote-storage';

@@ -2,7 +2,7 @@
 import { Admin } from '@millrace/admin';
 import { resultsOf } from '@millrace/admin/internal';
 import type { ConsumerOptions } from '@millrace/consumer';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { Connector, SourcePosition } from '../connector.js';
 import { RequestError } from '../errors.js';
 import type { ConnectorEntry } from '../herder/config-state.js';

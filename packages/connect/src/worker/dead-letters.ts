@@ -3,7 +3,7 @@ import { Admin, type AdminOptions } from '@millrace/admin';
 import { adminOptionTable, possibleReplicas, resultsOf } from '@millrace/admin/internal';
 import type { ConsumerRecord } from '@millrace/consumer';
 import { sendWhatFits, type Letter } from '@millrace/consumer/internal';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { Producer, type ProducerOptions } from '@millrace/producer';
 import { producerOptionTable } from '@millrace/producer/internal';
 import type { sinkOptions } from '../options/connector-options.js';

@@ -1,5 +1,5 @@
 /** Chooses the partitions of the source records that have a `routing`. */
-import { murmur2 } from '@millrace/protocol';
+import { murmur2 } from '@millrace/protocol/internal';
 import type { SourceRecord } from '../connector.js';
 import { cutoffHeader } from '../cutoff.js';
 import { isDataObject, type Data } from '../data/schema.js';

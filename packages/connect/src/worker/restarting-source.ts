@@ -5,7 +5,7 @@
 import type { Timer } from '@millrace/platform';
 import { sleep } from '@millrace/platform/waiting';
 import { TransactionError } from '@millrace/producer';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { SourceConnector } from '../connector.js';
 import type { Config } from '../options/option.js';
 import { SourceTask } from './source-task.js';

@@ -1,7 +1,7 @@
 /** Creates the topics of a source with the settings of `topic.creation.*`. Without them the broker creates topics, if it is allowed to. */
 import { Admin, type AdminOptions } from '@millrace/admin';
 import { adminOptionTable } from '@millrace/admin/internal';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { RE2JS } from 're2js';
 import { linearPattern } from '../transforms/topics.js';
 import { configWithPrefix, type Config } from '../options/option.js';

@@ -1,7 +1,7 @@
 /** Sticky and eager (KIP-54): members give up all partitions in a rebalance and get most of them back. The leader learns the previous owners from the user data. */
 import type { TopicPartition } from '@millrace/network-client';
 import { byTopic } from '@millrace/network-client';
-import { Reader, Writer } from '@millrace/protocol';
+import { Reader, Writer } from '@millrace/protocol/internal';
 import type { Assignor } from './assignor.js';
 import { stickyShares } from './sticky-shares.js';
 

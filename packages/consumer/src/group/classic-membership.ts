@@ -13,7 +13,7 @@ import {
 } from '@millrace/network-client';
 import type { ChangeSignal } from '@millrace/network-client';
 import { sleep } from '@millrace/platform/waiting';
-import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
+import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import { withoutMoves } from '../assignors/cooperative-sticky-assignor.js';
 import type { ConsumerSettings } from '../consumer-options.js';

@@ -2,7 +2,7 @@
  * Membership in a consumer group of KIP-848: the coordinator computes the assignment. This member gives up the partitions that it no
  * longer has, takes the new ones, and confirms both with its next heartbeat. Only then do others get what it gave up.
  */
-import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
+import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { consumerGroupHeartbeatApi, type ConsumerGroupHeartbeatResponse } from '@millrace/protocol/messages/consumer-group-heartbeat';
 import type { MembershipParts } from './group-membership.js';
 import type { PartitionAssignment, TopicIdPartitions } from './heartbeat-member.js';

@@ -1,6 +1,6 @@
 /** The bytes that members of a consumer group exchange through the coordinator: subscriptions and assignments. */
 import { byTopic, type TopicPartition } from '@millrace/network-client';
-import { Reader, Writer, type Decoded } from '@millrace/protocol';
+import { Reader, Writer, type Decoded } from '@millrace/protocol/internal';
 import { consumerProtocolAssignment, type ConsumerProtocolAssignment } from '@millrace/protocol/messages/consumer-protocol-assignment';
 import { consumerProtocolSubscription } from '@millrace/protocol/messages/consumer-protocol-subscription';
 import type { Assignor, GroupMember } from '../assignors/assignor.js';

@@ -7,7 +7,7 @@ import { leaveGroup } from '@millrace/network-client';
 import { NetworkError, type Timer } from '@millrace/platform';
 import { Backoff } from '@millrace/platform/waiting';
 import type { Logger } from '@millrace/platform';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 
 const JOINING = 0;
 const LEAVING = -1;

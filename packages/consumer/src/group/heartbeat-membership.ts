@@ -1,6 +1,6 @@
 /** What consumer groups (KIP-848) and streams groups (KIP-1071) share: the coordinator assigns, and the member epoch fences commits. */
 import type { Committer, NetworkClient } from '@millrace/network-client';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { ConsumerSettings } from '../consumer-options.js';
 import type { PartitionState } from '../partition-state.js';
 import { AssignedPartitions } from './assigned-partitions.js';

@@ -3,7 +3,7 @@
  * without those that others have yet to give up, and nothing in that assignment says so.
  */
 import { forgetIfMoved, isRetriableFailure, partitionKey, type NetworkClient } from '@millrace/network-client';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { consumerGroupDescribeApi } from '@millrace/protocol/messages/consumer-group-describe';
 import { describeGroupsApi } from '@millrace/protocol/messages/describe-groups';
 import { decodeAssignment, decodeMember } from './consumer-protocol.js';

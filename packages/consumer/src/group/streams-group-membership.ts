@@ -3,7 +3,7 @@
  * coordinator gives an active task to another member only after the heartbeats of this one no longer report it.
  */
 import type { TopicPartition } from '@millrace/network-client';
-import { ErrorCode, type Decoded } from '@millrace/protocol';
+import { ErrorCode, type Decoded } from '@millrace/protocol/internal';
 import {
   streamsGroupHeartbeatApi,
   type StreamsGroupHeartbeatRequest,

@@ -4,7 +4,7 @@
  */
 import { fetchCommitted, partitionKey, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
 import { waitForFarewell } from '@millrace/network-client';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { Assignment } from '../assignment.js';
 import type { Commits } from '../commits.js';
 import type { ConsumerSettings } from '../consumer-options.js';

@@ -1,6 +1,6 @@
 /** What the error of a handler says about its record, for `run` of consumers and of share consumers. */
 import { isRetriableFailure } from '@millrace/network-client';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { isUnknownTopic } from '../topic-ids.js';
 
 /**

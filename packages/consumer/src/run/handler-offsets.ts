@@ -7,7 +7,7 @@ import { partitionKey, partitionText, type Committer, type NetworkClient, type O
 import type { ChangeSignal } from '@millrace/network-client';
 import { sleep } from '@millrace/platform/waiting';
 import { warn } from '@millrace/platform/warnings';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { Assignment } from '../assignment.js';
 import type { Commits } from '../commits.js';
 import type { ConsumerSettings } from '../consumer-options.js';

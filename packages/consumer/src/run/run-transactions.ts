@@ -5,7 +5,7 @@
 import type { Committer, NetworkClient, OffsetToCommit, SignalOptions } from '@millrace/network-client';
 import { waitForFarewell } from '@millrace/network-client';
 import { sleep } from '@millrace/platform/waiting';
-import { KafkaError } from '@millrace/protocol';
+import { KafkaError } from '@millrace/protocol/internal';
 import type { ConsumerCore } from '../consumer-core.js';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';

@@ -1,6 +1,6 @@
 /** A partition whose window of records is full looks like an empty one in a fetch response. The group's lag tells them apart. */
 import { listOffsets, offsetTimestamps, type NetworkClient, type TopicPartition } from '@millrace/network-client';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { describeShareGroupOffsetsApi } from '@millrace/protocol/messages/describe-share-group-offsets';
 
 /** The default of `share.partition.max.record.locks`. A partition delivers nothing beyond that limit from its oldest open record. */

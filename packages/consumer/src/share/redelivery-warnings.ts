@@ -1,7 +1,7 @@
 /** Warns of records that may be processed again although the application has acknowledged them. Nothing else shows that, unless it has a callback. */
 import type { Platform } from '@millrace/platform';
 import { warn, WarningLimit } from '@millrace/platform/warnings';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { AcknowledgementResult } from './share-source.js';
 
 const LOCK_EXPIRED =

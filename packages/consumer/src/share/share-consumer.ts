@@ -17,7 +17,7 @@ import {
 } from '@millrace/network-client';
 import { abortable, ChangeSignal, checkHealth, checkSignal, onAbort, signalOf, TimeSlice, waitForFarewell } from '@millrace/network-client';
 import type { Timer } from '@millrace/platform';
-import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol';
+import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import { closeTimeoutMs, pollSettings, type CloseOptions, type PollOptions } from '../call-options.js';
 import { PollMetrics, ShareMetrics } from '../consumer-metrics.js';

@@ -2,7 +2,7 @@
  * The share session with one broker (KIP-932). The first request opens it with all partitions, later ones name only those that come or
  * go. Every request has the next epoch, so that the broker notices a lost one. When a session ends, the broker releases its records.
  */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 
 export interface SharePartition {
   readonly topicId: string;

@@ -1,4 +1,4 @@
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { CoordinatorDecision, CoordinatorResponse, Deadline, RequestMeans } from '../coordinator-core.js';
 import type { CoordinatorRecord } from '../records.js';
 import type { GroupTopics } from './group-environment.js';

@@ -2,7 +2,7 @@
  * A partition as one share group consumes it (KIP-932), on the leader of the partition. It knows which records are delivered to which
  * member. Acknowledgements are written to the share coordinator first; deliveries are not, so after a restart they are made again.
  */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { combineStateBatches, type StateBatch } from '../share-state/state-batches.js';
 import { type InFlightRange, InFlightRanges, isTerminal, RecordState, type StateChange } from './in-flight-ranges.js';
 

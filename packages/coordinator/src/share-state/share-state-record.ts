@@ -1,5 +1,5 @@
 /** The records of `__share_group_state`. A key is an int16 type and a struct, a value is an int16 version and a struct. */
-import { type Decoded, Reader, Writer } from '@millrace/protocol';
+import { type Decoded, Reader, Writer } from '@millrace/protocol/internal';
 import { type ShareSnapshotKey, shareSnapshotKey, type ShareSnapshotValue, shareSnapshotValue } from '../generated/share-snapshot.js';
 import { shareUpdateKey, type ShareUpdateValue, shareUpdateValue } from '../generated/share-update.js';
 import type { EncodedRecord } from '../records.js';

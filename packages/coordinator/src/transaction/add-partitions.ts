@@ -1,5 +1,5 @@
 /** AddPartitionsToTxn and AddOffsetsToTxn: partitions join a transaction before data is written to them. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { AddOffsetsToTxnRequest, AddOffsetsToTxnResponse } from '@millrace/protocol/messages/add-offsets-to-txn';
 import type { AddPartitionsToTxnRequest, AddPartitionsToTxnResponse } from '@millrace/protocol/messages/add-partitions-to-txn';
 import {

@@ -1,5 +1,5 @@
 /** DescribeTransactions and ListTransactions. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { DescribeTransactionsRequest, DescribeTransactionsResponse } from '@millrace/protocol/messages/describe-transactions';
 import type { ListTransactionsRequest, ListTransactionsResponse } from '@millrace/protocol/messages/list-transactions';
 import { respondOnly, type TransactionContext, type TransactionDecision } from './decision.js';

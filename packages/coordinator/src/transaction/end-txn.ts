@@ -1,5 +1,5 @@
 /** EndTxn: commits or aborts a transaction. From version 5 on the producer continues with a new epoch (KIP-890). */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { EndTxnRequest, EndTxnResponse } from '@millrace/protocol/messages/end-txn';
 import {
   end,

@@ -1,5 +1,5 @@
 /** InitProducerId (KIP-98, KIP-360): gives a transactional ID to a producer, and fences the one that had it before. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { InitProducerIdRequest, InitProducerIdResponse } from '@millrace/protocol/messages/init-producer-id';
 import {
   end,

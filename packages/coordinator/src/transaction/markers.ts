@@ -1,5 +1,5 @@
 /** The markers of prepared transactions: requested until every leader has confirmed its own, and then the transaction is complete. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { WriteTxnMarkersResponse } from '@millrace/protocol/messages/write-txn-markers';
 import { markersOf, noDecision, type TransactionDecision, type TransactionEnvironment, write } from './decision.js';
 import { difference, topicPartitions, union } from './topic-partitions.js';

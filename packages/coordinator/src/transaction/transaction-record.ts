@@ -1,5 +1,5 @@
 /** The records of `__transaction_state`. A key is an int16 type and a struct, a value is an int16 version and a struct. */
-import { ProtocolError, Reader, Writer } from '@millrace/protocol';
+import { ProtocolError, Reader, Writer } from '@millrace/protocol/internal';
 import { transactionLogKey, transactionLogValue } from '../generated/transaction-log.js';
 import type { EncodedRecord } from '../records.js';
 import { topicPartitions } from './topic-partitions.js';

@@ -1,6 +1,6 @@
 /** The admin calls that list, describe and delete groups. */
 import * as core from '@millrace/admin/internal';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { describeGroupsApi } from '@millrace/protocol/messages/describe-groups';
 import { checkList, checkText } from '../arguments.js';
 import type { ClusterLink } from '../cluster-link.js';

@@ -1,6 +1,6 @@
 /** The admin calls that create, grow and delete topics, and delete their records. */
 import * as core from '@millrace/admin/internal';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { checkFilledList, checkList, checkName, checkText, checkTopicList, offsetNumber, refuse, wholeNumber } from '../arguments.js';
 import type { ClusterLink } from '../cluster-link.js';
 import {

@@ -1,5 +1,5 @@
 /** `AssignerProtocol` and `PartitionAssigners`. Their bytes and names are those of kafkajs, so that one group can have members of both. */
-import { type MessageCodec, Reader, Writer } from '@millrace/protocol';
+import { type MessageCodec, Reader, Writer } from '@millrace/protocol/internal';
 import { consumerProtocolAssignment } from '@millrace/protocol/messages/consumer-protocol-assignment';
 import { consumerProtocolSubscription } from '@millrace/protocol/messages/consumer-protocol-subscription';
 import { asBuffer } from '../codecs.js';

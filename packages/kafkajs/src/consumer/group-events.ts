@@ -3,7 +3,7 @@ import type { BrokerConnection, BrokerNode } from '@millrace/network-client';
 import type { ObservedRequest } from '@millrace/network-client';
 import type { Clock } from '@millrace/platform';
 import { warn } from '@millrace/platform/warnings';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { Events } from '../events.js';
 import type { RequestWatcher } from '../request-events.js';
 import type { Logger } from '../types/client.js';

@@ -2,7 +2,7 @@
 import type { ConsumerCore, PartitionState } from '@millrace/consumer/internal';
 import { byTopic, type Committer, partitionKey } from '@millrace/network-client';
 import type { Clock } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { checkList, checkName, checkText, offsetNumber, wholeNumber } from '../arguments.js';
 import type { Events } from '../events.js';
 import { causesOf, protocolError, translateError } from '../translate-error.js';

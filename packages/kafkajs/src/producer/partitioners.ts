@@ -1,7 +1,7 @@
 /** `Partitioners`: a message goes to its `partition`, else by the hash of its key, else to each partition with a leader in turn. */
 import { nodeRandom } from '@millrace/platform';
 import { encoderWith } from '@millrace/producer/internal';
-import { murmur2 } from '@millrace/protocol';
+import { murmur2 } from '@millrace/protocol/internal';
 import type { ICustomPartitioner } from '../types/producer.js';
 
 const SEED = 0x9747b28c;

@@ -5,7 +5,7 @@ import { followTopic } from '@millrace/consumer/internal';
 import type { ClientOptions } from '@millrace/network-client';
 import { NetworkError, type Platform } from '@millrace/platform';
 import { Producer, type RecordMetadata } from '@millrace/producer';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { EncodedRecord, LogEntry } from '../records/log-entry.js';
 import { LogTimeoutError, RecordTooLargeError, type LogReader, type SchemaLog, type WrittenRecord } from './schema-log.js';
 

@@ -2,7 +2,7 @@
 import type { Admin } from '@millrace/admin';
 import { createCompactedTopic, existingTopic } from '@millrace/admin/internal';
 import type { Logger } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { storeFailed } from '../core/registry-error.js';
 import { COMPACTION_LAG, COMPACTION_LAG_MS, ensureCompactionLag } from './compaction-lag.js';
 

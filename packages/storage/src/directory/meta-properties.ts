@@ -1,6 +1,6 @@
 /** `meta.properties`: the cluster and node that a log directory belongs to, in Java's properties format. */
 import type { Files } from '@millrace/platform';
-import { crc32c } from '@millrace/protocol';
+import { crc32c } from '@millrace/protocol/internal';
 import { StorageError } from '../storage-error.js';
 import { makeDurableDirectory } from './durable-directory.js';
 

@@ -8,7 +8,7 @@
  * not exist. Apache Kafka ignores such an entry, and drops it when it writes the file.
  */
 import { FileError, type Files, type Logger } from '@millrace/platform';
-import { crc32c } from '@millrace/protocol';
+import { crc32c } from '@millrace/protocol/internal';
 import { readDerived } from '../segment/unreadable.js';
 import { StorageError } from '../storage-error.js';
 import { checkpointNumber, formatCheckpoint, parseCheckpoint } from './checkpoint-text.js';

@@ -2,7 +2,7 @@
  * The bytes of the journal, which docs/log-format.md describes. The file is a ring of sectors, and each sector has its own checksum. A power
  * failure leaves a sector either old or new, so a torn block has only valid sectors, and an invalid sector is damage.
  */
-import { crc32c } from '@millrace/protocol';
+import { crc32c } from '@millrace/protocol/internal';
 
 export const JOURNAL_FILE = 'sync-journal';
 export const SECTOR_BYTES = 512;

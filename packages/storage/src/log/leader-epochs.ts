@@ -4,7 +4,7 @@
  * A write must use the current path for each file call, because the directory can be renamed while a write is under way.
  */
 import type { Files } from '@millrace/platform';
-import { crc32c } from '@millrace/protocol';
+import { crc32c } from '@millrace/protocol/internal';
 import { EPOCHS_SUFFIX, offsetFileName } from '../segment/file-names.js';
 import { writeFully } from '../segment/held-file.js';
 import { readDerived } from '../segment/unreadable.js';

@@ -4,7 +4,7 @@
  *     logStartOffset     localLogStartOffset     copiedOffset            logEndOffset
  *     ├── remote only ───┼── remote and local ───┼── local only ─────────┤
  */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { ProducerEntry } from '../producer-state/producer-entry.js';
 import { transactionsOnly } from '../producer-state/producer-state.js';
 import { replayFromSnapshot } from '../recovery/replay-producers.js';

@@ -1,6 +1,6 @@
 /** Removes the end of a log: records, indexes, leader epochs and producer state from an offset on. */
 import { FileError } from '@millrace/platform';
-import { RecordReader } from '@millrace/protocol';
+import { RecordReader } from '@millrace/protocol/internal';
 import { encodeProducerSnapshot } from '../producer-state/producer-snapshot.js';
 import { replayProducers } from '../recovery/replay-producers.js';
 import { firstOffsetOf, isLegacy, lastOffsetOf } from '../segment/batch-fields.js';

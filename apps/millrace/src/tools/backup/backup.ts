@@ -1,7 +1,7 @@
 /** Saves what topics contain at a consistent cut. A later run continues where the last one has come, also after a crash. */
 import { join } from 'node:path';
 import type { Platform } from '@millrace/platform';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { bestEffortFactors } from '@millrace/console/replication-factors';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';

@@ -1,7 +1,7 @@
 /** Reads ranges of offsets from several partitions at once, so that the time depends on the bytes and not on the number of partitions. */
 import type { ConsumerRecord } from '@millrace/consumer';
 import { partitionKey, type TopicPartition } from '@millrace/network-client';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { ToolError } from '../../cli/tool.js';
 import { offsetsAt, type Transfer } from './transfer.js';
 

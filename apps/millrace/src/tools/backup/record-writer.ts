@@ -2,7 +2,7 @@
 import { producerTable } from '@millrace/config';
 import type { TopicPartition } from '@millrace/network-client';
 import { Producer } from '@millrace/producer';
-import { ErrorCode, type RecordView } from '@millrace/protocol';
+import { ErrorCode, type RecordView } from '@millrace/protocol/internal';
 import { clientSettings } from '../../cli/client-settings.js';
 import { ToolError } from '../../cli/tool.js';
 import { producerOptions } from '../console/connect-producer.js';

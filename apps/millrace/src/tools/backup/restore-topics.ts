@@ -2,7 +2,7 @@
 import type { Admin, ConfigDescription } from '@millrace/admin';
 import { defaultReplicas, registeredBrokers, resultsOf } from '@millrace/admin/internal';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { ToolError } from '../../cli/tool.js';
 import { describeEachConfig } from '../batches.js';
 import type { SavedTopic } from './manifest.js';

@@ -1,6 +1,6 @@
 /** Writes a backup to a cluster. It checks the files and the existing records before it writes the first record. */
 import { join } from 'node:path';
-import { resultsOf } from '@millrace/admin/internal';
+import { resultsOf } from '@millrace/admin/internal/results-of';
 import { partitionKey } from '@millrace/network-client';
 import { nodeFiles, type Platform } from '@millrace/platform';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';

@@ -3,7 +3,7 @@ import { adminTable } from '@millrace/config';
 import { clientSettings as networkSettings, NetworkClient } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { withTimeout } from '@millrace/platform/waiting';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { clientOptions, clientSettings } from '../../cli/client-settings.js';
 import { nearest } from '../../cli/mistakes.js';
 

@@ -1,6 +1,6 @@
 /** `kafka-consumer-groups --delete` and `--delete-offsets`. */
 import type { Admin, TopicPartition } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
+import { resultsOf } from '@millrace/admin/internal/results-of';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading } from '../../cli/output.js';

@@ -1,5 +1,5 @@
 /** How `dump-log` prints keys and values. */
-import { Reader, type RecordView } from '@millrace/protocol';
+import { Reader, type RecordView } from '@millrace/protocol/internal';
 import { oneLine } from '../../cli/one-line.js';
 import {
   readCoordinatorKey,

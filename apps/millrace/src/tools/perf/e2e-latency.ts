@@ -1,5 +1,5 @@
 /** `kafka-e2e-latency`: sends a record, waits until it is read, and then sends the next. */
-import { resultsOf } from '@millrace/admin/internal';
+import { resultsOf } from '@millrace/admin/internal/results-of';
 import type { ConsumerRecord } from '@millrace/consumer';
 import type { Random } from '@millrace/platform';
 import type { RecordHeader } from '@millrace/protocol';

@@ -1,6 +1,6 @@
 /** `kafka-reassign-partitions --cancel`. */
 import type { Admin } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
+import { resultsOf } from '@millrace/admin/internal/results-of';
 import type { ToolIo } from '../../cli/io.js';
 import { byTopicAndPartition } from '../../cli/topic-filter.js';
 import { moveDirectories, throwFailures, type MoveOptions } from './execute.js';

@@ -1,6 +1,6 @@
 /** `kafka-reassign-partitions --execute`. */
 import type { ReplicaMove, Admin, ItemResult, TopicPartition } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
+import { resultsOf } from '@millrace/admin/internal/results-of';
 import type { ToolIo } from '../../cli/io.js';
 import { progressPace } from '../../cli/progress.js';
 import { oneLine } from '../../cli/one-line.js';

@@ -1,6 +1,6 @@
 /** `kafka-share-groups --delete-offsets`. */
 import type { Admin } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
+import { resultsOf } from '@millrace/admin/internal/results-of';
 import { problemOf } from '../groups-of-kind.js';
 import type { ToolIo } from '../../cli/io.js';
 import { cell, columnWidth, printHeading } from '../../cli/output.js';

@@ -1,10 +1,10 @@
 /** `topics --fork`: copies a topic as it was at a time. It needs only the calls of ordinary clients, so it works with any cluster. */
 import type { ConfigEntry } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
+import { resultsOf } from '@millrace/admin/internal/results-of';
 import type { ConsumerRecord } from '@millrace/consumer';
 import type { TopicPartition } from '@millrace/network-client';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { replicationFactors } from '@millrace/console/replication-factors';
 import { CHECKS_AT_ONCE, type CopiedRange, hasGrown, MAX_ROUNDS, mayBeCleaned, tombstoneLifeMs } from '../backup/compaction.js';
 import { consistentCut } from '../backup/consistent-cut.js';

@@ -1,5 +1,5 @@
 /** The quorum as its leader sees it, for the checks of a node. */
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { describeQuorumApi, type DescribeQuorumResponseReplicaState } from '@millrace/protocol/messages/describe-quorum';
 import type { CheckedQuorum, CheckedVoter } from '@millrace/rules';
 import { CLUSTER_METADATA_TOPIC } from '../../internal-topics.js';

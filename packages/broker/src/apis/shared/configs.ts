@@ -4,7 +4,7 @@
  */
 import { type BrokerConfig, dynamicChangeProblem, listenerSettings, parseList } from '@millrace/config';
 import { ConfigResourceType } from '@millrace/metadata';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { AlterConfigsResponse } from '@millrace/protocol/messages/alter-configs';
 import { kafkaLogLevels, loggerNames, ROOT_LOGGER } from '../../dynamic-config/log-levels.js';
 import type { NodeServices } from '../services.js';

@@ -5,7 +5,7 @@
 import { type BrokerUsers, checkKeys, LOGIN_REPORT_ENTRY, type LoginReport, reportedLogins } from '@millrace/config';
 import { ConfigResourceType } from '@millrace/metadata';
 import { NetworkError } from '@millrace/platform';
-import { ErrorCode, KafkaError } from '@millrace/protocol';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { describeConfigsApi } from '@millrace/protocol/messages/describe-configs';
 import { withCredentialsOf } from '../../metadata/broker-users.js';
 import type { Deadline } from '../../metadata/deadline.js';

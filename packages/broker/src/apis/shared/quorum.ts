@@ -1,5 +1,5 @@
 /** What the requests between nodes of the metadata quorum (KIP-595) share. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { RaftRequest, RaftResponse } from '@millrace/raft';
 import type { RaftReply } from '../../quorum/metadata-quorum.js';
 import { NotMetadataPartition, type QuorumEndpoint } from '../../quorum/raft-wire.js';

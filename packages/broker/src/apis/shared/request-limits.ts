@@ -2,7 +2,7 @@
  * Limits on the names and lists in a request. Handlers use names as keys and repeat them in keys and responses, and V8
  * hashes a text above 16,383 characters by its length alone. So without these limits one request can cost gigabytes or minutes.
  */
-import { ErrorCode, type MessageCodec, ProtocolError, Reader, Writer } from '@millrace/protocol';
+import { ErrorCode, type MessageCodec, ProtocolError, Reader, Writer } from '@millrace/protocol/internal';
 
 const MAX_NAME_LENGTH = 4096;
 /** Flink puts the names of all chained operators into its transactional IDs. */

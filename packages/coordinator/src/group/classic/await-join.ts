@@ -1,4 +1,4 @@
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { JoinGroupRequest } from '@millrace/protocol/messages/join-group';
 import type { GroupContext } from '../decision.js';
 import type { ClassicMember } from './classic-group.js';

@@ -1,5 +1,5 @@
 /** DeleteGroups: deletes empty groups and all their offsets. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { DeleteGroupsRequest, DeleteGroupsResponse } from '@millrace/protocol/messages/delete-groups';
 import type { CoordinatorRecord } from '../../records.js';
 import type { Decision, GroupContext, GroupEvent } from '../decision.js';

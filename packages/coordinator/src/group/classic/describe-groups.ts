@@ -1,5 +1,5 @@
 /** DescribeGroups: classic groups with their members. An unknown group is described as Dead. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { DescribeGroupsRequest, DescribeGroupsResponse } from '@millrace/protocol/messages/describe-groups';
 import { respondOnly, type Decision, type GroupContext } from '../decision.js';
 import type { Groups } from '../groups.js';

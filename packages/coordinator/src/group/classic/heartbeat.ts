@@ -1,5 +1,5 @@
 /** Heartbeat: keeps the session of a member alive, and tells it when it has to rejoin. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { HeartbeatRequest, HeartbeatResponse } from '@millrace/protocol/messages/heartbeat';
 import { sessionDeadline } from '../deadline-id.js';
 import { respondOnly, type Decision, type GroupContext } from '../decision.js';

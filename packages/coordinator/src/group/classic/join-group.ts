@@ -1,5 +1,5 @@
 /** JoinGroup: adds a member to the group, or lets a member join the next generation. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { respondOnly, type Decision, type GroupContext } from '../decision.js';
 import { joinConsumerGroup } from '../consumer/classic-members.js';
 import { NEW_MEMBER_JOIN_TIMEOUT_MS } from '../group-config.js';

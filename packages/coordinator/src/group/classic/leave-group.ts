@@ -1,5 +1,5 @@
 /** LeaveGroup: removes members. An administrator can remove static ones by their instance ID. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { LeaveGroupRequest, LeaveGroupResponse } from '@millrace/protocol/messages/leave-group';
 import { respondOnly, type Decision, type GroupContext } from '../decision.js';
 import { leaveConsumerGroup } from '../consumer/classic-members.js';

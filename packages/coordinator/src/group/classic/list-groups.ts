@@ -1,5 +1,5 @@
 /** ListGroups: all groups, or those in some states and of some types. The filters ignore case. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { ListGroupsRequest, ListGroupsResponse } from '@millrace/protocol/messages/list-groups';
 import { respondOnly, type Decision, type GroupContext } from '../decision.js';
 import type { LoggedGroup } from '../logged-group.js';

@@ -1,6 +1,6 @@
 /** The start and the end of coordinating a partition. */
 import type { CoordinatorLogEvent } from '../../coordinator-core.js';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { type Decision, nothing } from '../decision.js';
 import { sessionDeadline } from '../deadline-id.js';
 import { consumerGroupLoaded } from '../consumer/deadlines.js';

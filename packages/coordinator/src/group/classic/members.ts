@@ -1,5 +1,5 @@
 /** The members of a classic group. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import type { ClassicGroup, ClassicMember } from './classic-group.js';
 import { countProtocols, metadataOf } from './protocol-selection.js';

@@ -2,7 +2,7 @@
  * The steps from one generation to the next: PreparingRebalance while members join, then CompletingRebalance until the leader has
  * sent the assignments.
  */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { joinDeadline, syncDeadline } from '../deadline-id.js';
 import { type ClassicGroup } from './classic-group.js';
 import { groupRecord } from './group-metadata.js';

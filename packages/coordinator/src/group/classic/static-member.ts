@@ -2,7 +2,7 @@
  * A static member that restarted and joins without its member ID (KIP-345). It gets a new ID, the old one is fenced, and a stable
  * group needs no rebalance.
  */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { GroupContext } from '../decision.js';
 import type { ClassicMember } from './classic-group.js';
 import { groupRecord } from './group-metadata.js';

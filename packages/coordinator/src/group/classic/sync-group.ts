@@ -1,5 +1,5 @@
 /** SyncGroup: the leader sends the assignments, and every member gets its own. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { SyncGroupRequest } from '@millrace/protocol/messages/sync-group';
 import { syncDeadline } from '../deadline-id.js';
 import { respondOnly, type Decision, type GroupContext } from '../decision.js';

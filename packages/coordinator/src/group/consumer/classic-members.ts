@@ -2,7 +2,7 @@
  * Members of a consumer group that use the classic protocol, while the group moves from one protocol to the other. The coordinator
  * assigns their partitions, too. Heartbeat tells them to join again whenever they have to give up or can get partitions.
  */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { HeartbeatRequest, HeartbeatResponse } from '@millrace/protocol/messages/heartbeat';
 import type { SyncGroupRequest } from '@millrace/protocol/messages/sync-group';
 import { FIRST_VERSION_WITH_MEMBER_ID_REQUIRED, type JoinRequest } from '../classic/await-join.js';

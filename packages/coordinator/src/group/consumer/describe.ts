@@ -1,5 +1,5 @@
 /** ConsumerGroupDescribe: consumer groups with their members, what these have, and what they will have. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse } from '@millrace/protocol/messages/consumer-group-describe';
 import { respondOnly, type Decision, type GroupContext } from '../decision.js';
 import type { GroupEnvironment, GroupTopics } from '../group-environment.js';

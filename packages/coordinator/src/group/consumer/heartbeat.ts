@@ -2,7 +2,7 @@
  * ConsumerGroupHeartbeat (KIP-848): the only request that members need. A member joins with epoch 0, reports what has changed, and
  * gets its assignment bit by bit. It leaves with a negative epoch.
  */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse } from '@millrace/protocol/messages/consumer-group-heartbeat';
 import { tombstone } from '../../group-records.js';
 import { memberDeadline } from '../deadline-id.js';

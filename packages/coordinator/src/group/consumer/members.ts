@@ -1,5 +1,5 @@
 /** Finds or adds the member that a request comes from, and removes members. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { tombstone } from '../../group-records.js';
 import type { Keyed } from '../draft.js';
 import { GroupError } from '../group-error.js';

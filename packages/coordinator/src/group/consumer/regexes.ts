@@ -3,7 +3,7 @@
  * after the heartbeat, because that can take long, and again when topics were created.
  */
 import { MAX_PATTERN_WORK, PatternCache, patternSize, patternSizeProblem } from '@millrace/config/patterns';
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { RE2JS, RE2JSSyntaxException } from 're2js';
 import { tombstone } from '../../group-records.js';
 import { regexesDeadline } from '../deadline-id.js';

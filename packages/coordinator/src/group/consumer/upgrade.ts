@@ -2,7 +2,7 @@
  * Makes a classic group a consumer group when the first member joins it with the new protocol. The other members stay in it with the
  * classic protocol.
  */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { type ClassicGroup, type ClassicMember, type SettledGroup } from '../classic/classic-group.js';
 import { groupTombstone } from '../classic/group-metadata.js';
 import { GroupTurn } from '../classic/group-turn.js';

@@ -1,5 +1,5 @@
 /** Which requests may commit and fetch the offsets of a consumer or streams group. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { Committer, LoggedGroup } from '../logged-group.js';
 
 interface Request {

@@ -1,5 +1,5 @@
 /** OffsetCommit: stores the offsets of a member of the current generation, or of a client without a group. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { OffsetCommitRequest, OffsetCommitResponse } from '@millrace/protocol/messages/offset-commit';
 import type { OffsetCommitRecord } from '../../records.js';
 import { type ClassicGroup } from '../classic/classic-group.js';

@@ -1,5 +1,5 @@
 /** OffsetDelete: deletes the offsets of topics that no member of the group subscribes to. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { OffsetDeleteRequest, OffsetDeleteResponse } from '@millrace/protocol/messages/offset-delete';
 import type { OffsetCommitRecord } from '../../records.js';
 import { isSubscribed, usesConsumerProtocol } from '../classic/subscription.js';

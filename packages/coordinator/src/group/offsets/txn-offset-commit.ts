@@ -1,5 +1,5 @@
 /** TxnOffsetCommit (KIP-98, KIP-447): offsets that count when their transaction commits. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { TxnOffsetCommitRequest, TxnOffsetCommitResponse } from '@millrace/protocol/messages/txn-offset-commit';
 import type { OffsetCommitRecord } from '../../records.js';
 import type { ClassicGroup } from '../classic/classic-group.js';

@@ -1,5 +1,5 @@
 /** ShareGroupDescribe (KIP-932). */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { ShareGroupDescribeRequest, ShareGroupDescribeResponse } from '@millrace/protocol/messages/share-group-describe';
 import { type Decision, type GroupContext, respondOnly } from '../decision.js';
 import type { GroupEnvironment } from '../group-environment.js';

@@ -1,5 +1,5 @@
 /** StreamsGroupDescribe: streams groups with their topology, and the tasks that their members have and will have. */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { StreamsGroupDescribeRequest, StreamsGroupDescribeResponse } from '@millrace/protocol/messages/streams-group-describe';
 import { type Decision, type GroupContext, respondOnly } from '../decision.js';
 import type { Groups } from '../groups.js';

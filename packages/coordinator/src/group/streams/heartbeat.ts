@@ -2,7 +2,7 @@
  * StreamsGroupHeartbeat (KIP-1071): the only request that the members of a streams group need. A member joins with epoch 0 and its topology,
  * reports its tasks, and gets others bit by bit. It leaves with a negative epoch.
  */
-import { type Decoded, ErrorCode } from '@millrace/protocol';
+import { type Decoded, ErrorCode } from '@millrace/protocol/internal';
 import type { CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
 import type { StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse } from '@millrace/protocol/messages/streams-group-heartbeat';
 import { encodeGroupRecord } from '../../group-records.js';

@@ -1,5 +1,5 @@
 /** Adds, checks and removes the members of streams groups. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { LEAVE_GROUP_STATIC_EPOCH } from '../consumer/consumer-member.js';
 import { GroupError } from '../group-error.js';
 import type { ReportedTasks } from './reconciliation.js';

@@ -3,7 +3,7 @@
  * confirmed that. Then it moves to the epoch of the target, and gets each new task when the former owner has released it. A member that has a
  * copy of a task keeps it until it may run the task, so that no state is lost in between.
  */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { GroupError } from '../group-error.js';
 import type { StreamsGroup } from './streams-group.js';
 import { MemberState, type StreamsMember } from './streams-member.js';

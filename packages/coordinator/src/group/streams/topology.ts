@@ -1,5 +1,5 @@
 /** Checks whether the topics of the cluster fit a topology, and decides how many partitions its internal topics get. */
-import { ErrorCode } from '@millrace/protocol';
+import { ErrorCode } from '@millrace/protocol/internal';
 import type { CreateTopicsRequestCreatableTopic } from '@millrace/protocol/messages/create-topics';
 import type { GroupTopics } from '../group-environment.js';
 import { GroupError } from '../group-error.js';
