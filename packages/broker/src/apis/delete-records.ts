@@ -1,4 +1,4 @@
-/** DeleteRecords (KIP-107): increases the log start offset. Whole segments below it are deleted later. */
+/** DeleteRecords (KIP-107): increases the log start offset, and responds when that is durable. Whole segments below it are deleted later. */
 import { AclOperation, ErrorCode, type Decoded } from '@millrace/protocol/internal';
 import {
   deleteRecordsApi,
@@ -20,17 +20,35 @@ const NO_LOW_WATERMARK = -1;
 export const deleteRecords: AnyHandler = handler(deleteRecordsApi, {
   permission: onTopics(AclOperation.DELETE, requestedName, ({ name, partitions }, errorCode) => ({
     name,
-    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: -1, errorCode })),
+    partitions: partitions.map(({ partitionIndex }) => ({
+      partitionIndex,
+      lowWatermark: -1,
+      errorCode,
+    })),
   })),
   handle(node, request): DeleteRecordsResponse | Promise<DeleteRecordsResponse> {
-    const pending: Pending[] = [];
+    const accepted: Deletion[] = [];
     const topics = [...offsetsByTopic(request)].flatMap(([name, offsets]) =>
       offsets.size === 0
         ? []
-        : [{ name, partitions: [...offsets].map(([partition, offset]) => deleteUpTo(node, name, partition, offset, pending)) }],
+        : [
+            {
+              name,
+              partitions: [...offsets].map(([partition, offset]) => deleteUpTo(node, name, partition, offset, accepted)),
+            },
+          ],
     );
     const response: DeleteRecordsResponse = { throttleTimeMs: 0, topics };
-    return pending.length === 0 ? response : whenDeleted(node, pending, request.timeoutMs, response);
+    if (accepted.length === 0) return response;
+    const pending = accepted.filter(({ result, before }) => result.lowWatermark < before);
+    const replicated = pending.length === 0 ? null : whenDeleted(node, pending, request.timeoutMs);
+    return Promise.all([unsavedOf(node, accepted), replicated]).then(([unsaved]) => {
+      for (const { result } of unsaved) {
+        result.errorCode = ErrorCode.KAFKA_STORAGE_ERROR;
+        result.lowWatermark = NO_LOW_WATERMARK;
+      }
+      return response;
+    });
   },
   changes(request, { topics }) {
     const requested = byKey(request.topics, ({ name }) => name);
@@ -42,28 +60,35 @@ export const deleteRecords: AnyHandler = handler(deleteRecordsApi, {
   },
 });
 
-/** Records that followers still have. They delete them when they learn the new start of the leader's log. */
-interface Pending {
+interface Deletion {
   readonly partition: Partition;
+  readonly before: number;
   readonly result: DeleteRecordsResponseDeleteRecordsPartitionResult;
 }
 
-function whenDeleted(
-  node: BrokerServices,
-  pending: readonly Pending[],
-  timeoutMs: number,
-  response: DeleteRecordsResponse,
-): Promise<DeleteRecordsResponse> {
+/**
+ * Writes the checkpoint of each log directory once, and returns the deletions whose directory is full or offline.
+ * A start that has not moved is written too, because the request that moved it may still be waiting, or may have failed.
+ */
+async function unsavedOf({ logs }: BrokerServices, deletions: readonly Deletion[]): Promise<Deletion[]> {
+  const directories = deletions.map(({ partition }) => logs.directoryOf(partition.log));
+  const writes = new Map(Array.from(new Set(directories), (directory) => [directory, directory?.checkpointLogStartOffsets()]));
+  const saved = await Promise.all(directories.map(async (directory) => writes.get(directory)));
+  return deletions.filter((_, index) => saved[index] !== true);
+}
+
+/** Waits for the followers that still have the records. They delete them when they learn the new start of the leader's log. */
+function whenDeleted(node: BrokerServices, pending: readonly Deletion[], timeoutMs: number): Promise<void> {
   return new Promise((resolve) => {
     const open = new Set(pending);
-    const finish = (one: Pending, errorCode: number): void => {
+    const finish = (one: Deletion, errorCode: number): void => {
       if (!open.delete(one)) return;
       one.result.errorCode = errorCode;
       one.result.lowWatermark = errorCode === ErrorCode.NONE ? one.partition.lowWatermark : NO_LOW_WATERMARK;
       if (open.size > 0) return;
       timer.cancel();
       node.delayed.end('DeleteRecords');
-      resolve(response);
+      resolve();
     };
     const expire = (): void => pending.forEach((one) => finish(one, ErrorCode.REQUEST_TIMED_OUT));
     const timer = node.platform.timers.schedule(Math.max(0, timeoutMs), expire, { keepAlive: false });
@@ -88,9 +113,13 @@ function deleteUpTo(
   topic: string,
   partitionIndex: number,
   offset: number,
-  pending: Pending[],
+  accepted: Deletion[],
 ): DeleteRecordsResponseDeleteRecordsPartitionResult {
-  const refused = (errorCode: number) => ({ partitionIndex, lowWatermark: NO_LOW_WATERMARK, errorCode });
+  const refused = (errorCode: number) => ({
+    partitionIndex,
+    lowWatermark: NO_LOW_WATERMARK,
+    errorCode,
+  });
   const partition = findPartition(node, topic, partitionIndex);
   if (typeof partition === 'number') return refused(partition);
   if (isInternalTopic(topic)) return refused(ErrorCode.INVALID_TOPIC_EXCEPTION);
@@ -99,7 +128,11 @@ function deleteUpTo(
   const before = offset === UP_TO_HIGH_WATERMARK ? log.highWatermark : offset;
   if (before < 0 || before > log.highWatermark) return refused(ErrorCode.OFFSET_OUT_OF_RANGE);
   if (log.deleteRecordsBefore(before)) partition.notifyData();
-  const result = { partitionIndex, lowWatermark: partition.lowWatermark, errorCode: ErrorCode.NONE };
-  if (result.lowWatermark < before) pending.push({ partition, result });
+  const result = {
+    partitionIndex,
+    lowWatermark: partition.lowWatermark,
+    errorCode: ErrorCode.NONE,
+  };
+  accepted.push({ partition, before, result });
   return result;
 }

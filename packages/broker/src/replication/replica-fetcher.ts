@@ -110,7 +110,10 @@ export class ReplicaFetchers {
   /** Starts to fetch the partition from this leader, and stops to fetch it from any other. */
   follow(partition: Partition, leaderId: number): void {
     this.unfollow(partition);
-    const source = { leaderId, fetcherId: spreadOf(partition) % this.#perLeader };
+    const source = {
+      leaderId,
+      fetcherId: spreadOf(partition) % this.#perLeader,
+    };
     const key = `${leaderId} ${source.fetcherId}`;
     let fetchers = this.#fetchers.get(key);
     if (fetchers === undefined) {
@@ -201,8 +204,8 @@ class ReplicaFetcher {
   #listedMs = -Infinity;
   /** The partitions of the last response. */
   readonly #answered: Followed[] = [];
-  /** Added partitions may have records of an earlier leader that are not stored yet. The offsets of the next request would include them. */
-  readonly #storing: Promise<void>[] = [];
+  /** What the next request would report and is not stored yet: the records that added partitions have of an earlier leader, and new log starts. */
+  readonly #storing: Promise<unknown>[] = [];
   /** Both are null before the first connection. */
   #connection: BrokerConnection | null = null;
   #meters: FetcherMeters | null = null;
@@ -261,7 +264,13 @@ class ReplicaFetcher {
   add(partition: Partition): void {
     // A leader of Apache Kafka ignores the health of this replica. It must not let it join before it has the records that were refused here.
     const notBeforeMs = partition.log.space?.isFull === true ? this.#platform.clock.monotonic() + this.#settings.backoffMs : 0;
-    const followed: Followed = { key: keyOf(partition.topicId, partition.index), partition, notBeforeMs, failures: 0, lag: -1 };
+    const followed: Followed = {
+      key: keyOf(partition.topicId, partition.index),
+      partition,
+      notBeforeMs,
+      failures: 0,
+      lag: -1,
+    };
     this.#followed.set(partition.topicId, partition.index, followed);
     this.#listedMs = -Infinity;
     this.#cluster.metrics.follow(partition, this.#leaderId, () => Math.max(0, followed.lag));
@@ -329,7 +338,10 @@ class ReplicaFetcher {
     const next = Math.min(...this.#followed.values().map(({ notBeforeMs }) => notBeforeMs));
     await new Promise<void>((resolve) => {
       this.#wake = resolve;
-      if (Number.isFinite(next)) timers.schedule(Math.max(1, next - clock.monotonic()), resolve, { keepAlive: false });
+      if (Number.isFinite(next))
+        timers.schedule(Math.max(1, next - clock.monotonic()), resolve, {
+          keepAlive: false,
+        });
     });
     this.#wake = null;
   }
@@ -488,7 +500,12 @@ class ReplicaFetcher {
   #append(followed: Followed, records: Uint8Array, { highWatermark, logStartOffset }: Decoded<FetchResponsePartitionData>): void {
     const { partition } = followed;
     const onStored = records.length > 0 ? this.#memory.hold() : undefined;
+    const { log } = partition;
+    const oldStart = log.logStartOffset;
     const errorCode = partition.appendAsFollower(records, highWatermark, logStartOffset, onStored);
+    // The next request can complete a DeleteRecords. A replica that syncs its records must keep their deletion as safely.
+    if (log.logStartOffset > oldStart && log.syncsWrites && log.removals.checkpointStart !== null)
+      this.#storing.push(log.removals.checkpointStart());
     if (errorCode !== ErrorCode.NONE) {
       const level = followed.failures === 0 ? 'error' : 'debug';
       this.#platform.logger[level](`${partition.name}: records of broker ${this.#leaderId} cannot be appended: ${errorName(errorCode)}`);
@@ -526,7 +543,13 @@ class ReplicaFetcher {
   }
 
   async #leaderOffset(partition: Partition, timestamp: number, connection: BrokerConnection): Promise<number | null> {
-    const partitions = [{ partitionIndex: partition.index, currentLeaderEpoch: partition.leaderEpoch, timestamp }];
+    const partitions = [
+      {
+        partitionIndex: partition.index,
+        currentLeaderEpoch: partition.leaderEpoch,
+        timestamp,
+      },
+    ];
     const response = await connection.send(listOffsetsApi, {
       replicaId: this.#settings.nodeId,
       isolationLevel: 0,
@@ -566,7 +589,11 @@ class ReplicaFetcher {
       forgottenTopicsData: request.forgotten.map((target) => topicOf(target, [target.partition])),
       unknownTags: this.#unfit.size === 0 ? undefined : [healthTag(this.#healthReports(request.targets))],
     };
-    if (version >= 15) message.replicaState = { replicaId: nodeId, replicaEpoch: this.#cluster.brokerEpoch };
+    if (version >= 15)
+      message.replicaState = {
+        replicaId: nodeId,
+        replicaEpoch: this.#cluster.brokerEpoch,
+      };
     else message.replicaId = nodeId;
     return message;
   }

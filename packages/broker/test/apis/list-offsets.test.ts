@@ -12,10 +12,20 @@ const { UNSUPPORTED_VERSION, UNKNOWN_TOPIC_OR_PARTITION, OFFSET_OUT_OF_RANGE } =
 async function offsetAt(
   story: Story,
   timestamp: number,
-  options: { version?: number; isolationLevel?: number; partition?: number; epoch?: number } = {},
+  options: {
+    version?: number;
+    isolationLevel?: number;
+    partition?: number;
+    epoch?: number;
+  } = {},
 ) {
   const { version = 11, isolationLevel = 0, partition = 0, epoch = -1 } = options;
-  const topics = [{ name: 't', partitions: [{ partitionIndex: partition, currentLeaderEpoch: epoch, timestamp }] }];
+  const topics = [
+    {
+      name: 't',
+      partitions: [{ partitionIndex: partition, currentLeaderEpoch: epoch, timestamp }],
+    },
+  ];
   const response = await story.request(listOffsets, { replicaId: -1, isolationLevel, topics, timeoutMs: 1000 }, version);
   const { errorCode, timestamp: found, offset, leaderEpoch } = response.topics[0]!.partitions[0]!;
   return [errorCode, found, offset, leaderEpoch];
@@ -74,7 +84,10 @@ describe('ListOffsets', () => {
       file.close();
       expect(await offsetAt(story, 100)).toEqual([ErrorCode.CORRUPT_MESSAGE, -1, -1, -1]);
       expect(await offsetAt(story, 150)).toEqual([0, 200, 1, 0]);
-      expect(await story.produceTo('t', 0, batch(['c']))).toMatchObject({ errorCode: 0, baseOffset: 2 });
+      expect(await story.produceTo('t', 0, batch(['c']))).toMatchObject({
+        errorCode: 0,
+        baseOffset: 2,
+      });
     }));
 
   test('supports each special timestamp from its version on', () =>
@@ -108,8 +121,17 @@ describe('ListOffsets', () => {
       await story.createTopic('t');
       await story.produceTo('t', 0, batch([{ value: 'a', timestamp: 100 }]));
       const { log } = story.partition('t', 0)!;
-      const open = batch([{ value: 'open', timestamp: 500 }], { producerId: 8, producerEpoch: 0, baseSequence: 0, transactional: true });
-      log.append(open, { leaderEpoch: 0, origin: 'coordinator', now: story.nowMs });
+      const open = batch([{ value: 'open', timestamp: 500 }], {
+        producerId: 8,
+        producerEpoch: 0,
+        baseSequence: 0,
+        transactional: true,
+      });
+      log.append(open, {
+        leaderEpoch: 0,
+        origin: 'coordinator',
+        now: story.nowMs,
+      });
       await story.wait(5);
       expect(await offsetAt(story, -1)).toEqual([0, -1, 2, 0]);
       expect(await offsetAt(story, -1, { isolationLevel: 1 })).toEqual([0, -1, 1, 0]);
@@ -123,8 +145,19 @@ describe('ListOffsets', () => {
       await story.createTopic('t');
       expect(await offsetAt(story, -1, { partition: 4 })).toEqual([UNKNOWN_TOPIC_OR_PARTITION, -1, -1, -1]);
       expect(await offsetAt(story, -1, { epoch: 3 })).toEqual([ErrorCode.UNKNOWN_LEADER_EPOCH, -1, -1, -1]);
-      const partitions = [0, 0].map((partitionIndex) => ({ partitionIndex, timestamp: -1 }));
-      const { topics } = await story.request(listOffsets, { replicaId: -1, isolationLevel: 0, topics: [{ name: 't', partitions }] }, 7);
+      const partitions = [0, 0].map((partitionIndex) => ({
+        partitionIndex,
+        timestamp: -1,
+      }));
+      const { topics } = await story.request(
+        listOffsets,
+        {
+          replicaId: -1,
+          isolationLevel: 0,
+          topics: [{ name: 't', partitions }],
+        },
+        7,
+      );
       expect(topics[0]!.partitions.map(({ partitionIndex, errorCode }) => [partitionIndex, errorCode])).toEqual([
         [0, ErrorCode.INVALID_REQUEST],
       ]);
@@ -152,8 +185,16 @@ describe('OffsetForLeaderEpoch', () => {
       const epochNow = story.partition('t', 0)!.leaderEpoch;
       expect(epochNow).toBeGreaterThan(0);
       const ask = async (leaderEpoch: number, partition = 0, currentLeaderEpoch = -1) => {
-        const topics = [{ topic: 't', partitions: [{ partition, currentLeaderEpoch, leaderEpoch }] }];
-        const response = await story.request(offsetForLeaderEpoch, { replicaId: -2, topics });
+        const topics = [
+          {
+            topic: 't',
+            partitions: [{ partition, currentLeaderEpoch, leaderEpoch }],
+          },
+        ];
+        const response = await story.request(offsetForLeaderEpoch, {
+          replicaId: -2,
+          topics,
+        });
         const found = response.topics[0]!.partitions[0]!;
         return [found.errorCode, found.leaderEpoch, found.endOffset];
       };
@@ -193,15 +234,48 @@ describe('DeleteRecords', () => {
       expect(valuesIn((await story.fetchFrom('t', 0, 3)).records)).toEqual(['3:d']);
     }));
 
-  test('is kept over a restart, and over a crash after the next checkpoint', () =>
-    withBroker({ 'log.flush.start.offset.checkpoint.interval.ms': '1000' }, async (story) => {
+  test('is kept over a restart, and over a power failure right after the response', () =>
+    withBroker({}, async (story) => {
       await story.createTopic('t');
       await story.produceTo('t', 0, batch(['a', 'b', 'c']));
       await ask(story, 1);
       await story.restart();
       expect(await offsetAt(story, -2)).toEqual([0, -1, 1, 0]);
       await ask(story, 2);
-      await story.wait(1500);
+      await story.cutPowerAndStart();
+      expect(await offsetAt(story, -2)).toEqual([0, -1, 2, 0]);
+    }));
+
+  test('is kept by followers that sync their writes, if all machines lose power', () =>
+    tellCluster(3, { 'log.flush.interval.messages': '1' }, async (story) => {
+      await story.createTopic('t', 1, 3);
+      const leader = await story.leaderOf('t');
+      await story.produceTo(leader, 't', batch(['a', 'b', 'c']));
+      const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 2 }] }];
+      const response = await story.ask(leader, deleteRecords, {
+        topics,
+        timeoutMs: 10_000,
+      });
+      expect(response.topics[0].partitions[0]).toMatchObject({
+        errorCode: 0,
+        lowWatermark: 2,
+      });
+      for (const { id, host } of story.members) {
+        host.disk.faults.lossRate = 1;
+        story.crash(id, { powerLost: true });
+        const checkpoint = host.restart().files.readAll('/data/log-start-offset-checkpoint');
+        expect(Buffer.from(checkpoint).toString()).toContain('\nt 0 2\n');
+      }
+    }));
+
+  test('fails if the new start finds no room on the disk, and a retry saves it', () =>
+    withBroker({}, async (story) => {
+      await story.createTopic('t');
+      await story.produceTo('t', 0, batch(['a', 'b', 'c']));
+      expectLoggedErrors('the disk of /data is full');
+      story.host.disk.failNext('write', 'ENOSPC', 'log-start-offset-checkpoint');
+      expect(await ask(story, 2)).toEqual([ErrorCode.KAFKA_STORAGE_ERROR, -1]);
+      expect(await ask(story, 2)).toEqual([0, 2]);
       await story.killAndStart();
       expect(await offsetAt(story, -2)).toEqual([0, -1, 2, 0]);
     }));
@@ -212,7 +286,10 @@ describe('DeleteRecords', () => {
       await story.createTopic('compacted', { 'cleanup.policy': 'compact' });
       expect(await ask(story, 0, 'compacted')).toEqual([ErrorCode.POLICY_VIOLATION, -1]);
       expect(await ask(story, 0, '__consumer_offsets')).toEqual([UNKNOWN_TOPIC_OR_PARTITION, -1]);
-      await story.request(findCoordinator, { keyType: 0, coordinatorKeys: ['g'] });
+      await story.request(findCoordinator, {
+        keyType: 0,
+        coordinatorKeys: ['g'],
+      });
       expect(await ask(story, 0, '__consumer_offsets')).toEqual([ErrorCode.INVALID_TOPIC_EXCEPTION, -1]);
       expect(await ask(story, 0, 't', 5)).toEqual([UNKNOWN_TOPIC_OR_PARTITION, -1]);
       expect(await ask(story, 0, 'none')).toEqual([UNKNOWN_TOPIC_OR_PARTITION, -1]);
@@ -225,10 +302,19 @@ test('a follower responds only to the replica ID of debugging tools', () =>
     const leader = await story.leaderOf('t');
     await story.produceTo(leader, 't', batch(['a', 'b']));
     const ask = async (replicaId: number, currentLeaderEpoch = -1) => {
-      const topics = [{ name: 't', partitions: [{ partitionIndex: 0, timestamp: -1, currentLeaderEpoch }] }];
+      const topics = [
+        {
+          name: 't',
+          partitions: [{ partitionIndex: 0, timestamp: -1, currentLeaderEpoch }],
+        },
+      ];
       return (await story.ask((leader % 3) + 1, listOffsets, { replicaId, topics })).topics[0]!.partitions[0];
     };
     expect(await ask(-2)).toMatchObject({ errorCode: 0, offset: 2 });
-    expect(await ask(-2, 9)).toMatchObject({ errorCode: ErrorCode.UNKNOWN_LEADER_EPOCH });
-    expect(await ask(-1)).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER });
+    expect(await ask(-2, 9)).toMatchObject({
+      errorCode: ErrorCode.UNKNOWN_LEADER_EPOCH,
+    });
+    expect(await ask(-1)).toMatchObject({
+      errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
+    });
   }));

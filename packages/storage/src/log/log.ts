@@ -260,7 +260,11 @@ export class Log {
     if (wasAssumed && this.#failure === null) this.#orFail(() => this.damage.checkFirstSnapshot(), undefined);
     // The cleaner never cleans the active segment, so records must leave it in time.
     const segmentMs = config.cleanupCompact ? Math.min(config.segmentMs, config.maxCompactionLagMs) : config.segmentMs;
-    this.rollLimits = { segmentBytes: config.segmentBytes, segmentMs, segmentIndexBytes: config.segmentIndexBytes };
+    this.rollLimits = {
+      segmentBytes: config.segmentBytes,
+      segmentMs,
+      segmentIndexBytes: config.segmentIndexBytes,
+    };
     this.leaderEpochs.needsChecksum = config.tiering !== null;
     this.producerState.expirationMs = config.producerIdExpirationMs;
     if (config.compressionType === 'zstd') void ensureCodec(ZSTD);
@@ -337,12 +341,16 @@ export class Log {
     if (isOn && this.failure === null) this.#syncWritten();
   }
 
+  get syncsWrites(): boolean {
+    return this.#syncsEveryWrite || this.config.flushMessages === 1;
+  }
+
   #syncWritten(): void {
     if (Math.max(this.durableOffset, this.journal.requestedOffset) < this.writtenOffset) this.#flushInBackground();
   }
 
   #syncBatches(segment: LogSegment, count: number): void {
-    if (!this.#syncsEveryWrite && this.config.flushMessages !== 1 && this.#durableWaiters.isEmpty) return;
+    if (!this.syncsWrites && this.#durableWaiters.isEmpty) return;
     this.#needsFlush = !this.journal.add(segment, count);
   }
 
@@ -455,7 +463,11 @@ export class Log {
     this.#failure = error;
     this[ownOffsets].endChecks();
     this.tail.clear();
-    this.environment.logger.error('log failed', { topic: this.topic, partition: this.partition, error });
+    this.environment.logger.error('log failed', {
+      topic: this.topic,
+      partition: this.partition,
+      error,
+    });
     this.#writtenWaiters.fail(this.writtenOffset, error);
     this.#flushedWaiters.fail(this.flushedOffset, error);
     this.#durableWaiters.fail(this.durableOffset, error);
