@@ -23,6 +23,7 @@ import type { ReplicaManager } from '../replication/replica-manager.js';
 import type { ReplicaMoves } from '../replication/replica-moves.js';
 import { namesReplica } from '../quotas/replication-throttles.js';
 import { GROUP_METADATA_TOPIC, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from '../internal-topics.js';
+import { isUnwritten } from './unwritten-logs.js';
 
 type Steps = Generator<void, void, void>;
 
@@ -67,7 +68,10 @@ export class MetadataPublisher {
     this.#setStraysAside(image);
     // Updates that come from now on wait for this one.
     this.#image = image;
-    this.#waiting.push({ steps: this.#openAll(image), needsZstd: [...image.parts.configs.values()].some(hasZstd) });
+    this.#waiting.push({
+      steps: this.#openAll(image),
+      needsZstd: [...image.parts.configs.values()].some(hasZstd),
+    });
     await (this.#working ??= this.#work());
     // After a crash, readers would miss the acknowledged records of unreplicated partitions until these are synced.
     await Promise.allSettled(Array.from(this.#options.replicas.partitions.all(), (partition) => partition.whenStored()));
@@ -110,7 +114,10 @@ export class MetadataPublisher {
     const { logs, nodeId } = this.#options;
     const isSurplus = ({ failure, partition, topicId }: Log): boolean =>
       failure === null && image.partition(topicId, partition)?.replicas.includes(nodeId) !== true;
-    for (const log of logs.logs()) if (isSurplus(log)) this.#setAside(log);
+    for (const log of logs.logs()) {
+      if (isUnwritten(log)) this.#deleteLog(log);
+      else if (isSurplus(log)) this.#setAside(log);
+    }
     for (const log of logs.futureLogs()) if (isSurplus(log)) logs.deleteFuture(log);
     logs.resolveCopies(({ topicId, partition }) => this.#assignedDirectory(image.partition(topicId, partition)));
   }
@@ -206,7 +213,14 @@ export class MetadataPublisher {
           const { logs } = this.#options;
           // A stray must not stand in for a newer log in a directory that has failed.
           const mayTakeBack = logs.find(topic.name, index, topic.id).state !== 'offline';
-          const stray = mayTakeBack ? yield* logs.takeBackStray({ topic: topic.name, partition: index, topicId: topic.id, config }) : null;
+          const stray = mayTakeBack
+            ? yield* logs.takeBackStray({
+                topic: topic.name,
+                partition: index,
+                topicId: topic.id,
+                config,
+              })
+            : null;
           const log = stray ?? this.#openLog(topic, index, registration, config, index >= knownCount);
           if (log !== null) this.#addReplica(image, log, registration);
         }
@@ -254,13 +268,24 @@ export class MetadataPublisher {
   }
 
   #deleteReplica(partition: Partition): void {
-    const { logs, platform, replicas } = this.#options;
+    const { platform, replicas } = this.#options;
     this.#coordinatorsOf(partition.topic)?.closePartition(partition.index);
     replicas.remove(partition);
     const { logStartOffset, logEndOffset, sizeInBytes: bytes } = partition.log;
-    platform.logger.info('replica deleted', { topic: partition.topic, partition: partition.index, logStartOffset, logEndOffset, bytes });
-    logs.delete(partition.log).catch((error: unknown) => {
-      platform.logger.error(`cannot delete the log of ${partition.name}`, { error: String(error) });
+    platform.logger.info('replica deleted', {
+      topic: partition.topic,
+      partition: partition.index,
+      logStartOffset,
+      logEndOffset,
+      bytes,
+    });
+    this.#deleteLog(partition.log);
+  }
+
+  #deleteLog(log: Log): void {
+    const { logs, platform } = this.#options;
+    logs.delete(log).catch((error: unknown) => {
+      platform.logger.error(`cannot delete the log of ${log.topic}-${log.partition}`, { error: String(error) });
     });
   }
 
@@ -281,7 +306,14 @@ export class MetadataPublisher {
       const directory =
         logs.directories.find(({ directoryId }) => directoryId === assigned) ?? logs.directories.find(({ path }) => path === preferred);
       const avoid = dynamicConfig.cordonedDirectories(logs.directories.map(({ path }) => path));
-      return logs.create({ topic: topic.name, partition: index, topicId: topic.id, config, avoid, ...(directory && { directory }) });
+      return logs.create({
+        topic: topic.name,
+        partition: index,
+        topicId: topic.id,
+        config,
+        avoid,
+        ...(directory && { directory }),
+      });
     }
     found.log.updateConfig(config);
     return found.log;

@@ -2,9 +2,10 @@
 import type { BrokerConfig } from '@millrace/config';
 import type { MetadataImage } from '@millrace/metadata';
 import type { Files, Platform } from '@millrace/platform';
-import type { LogDirectory, LogManager } from '@millrace/storage';
+import type { Log, LogDirectory, LogManager } from '@millrace/storage';
 import { CLUSTER_METADATA_TOPIC } from '../internal-topics.js';
 import { StartError } from '../start-error.js';
+import { isUnwritten } from './unwritten-logs.js';
 
 /** In a directory that a start has added to a node by itself, until the metadata shows that it does not hide the only copy of a partition. */
 export const UNCONFIRMED_FILE = 'formatted-automatically';
@@ -73,7 +74,7 @@ export function confirmDirectories(
   const added = logs.directories.filter((directory) => isUnconfirmed(files, directory));
   for (const { path } of added) refuseLoss(`${path} was empty`, 'Mount or restore its volume', `${path}/${UNCONFIRMED_FILE}`);
   const unconfirmed = added.filter(({ error }) => error === null);
-  const lost = online.length === logs.directories.length ? lostPartition(nodeId, logs, image) : null;
+  const lost = online.length === logs.directories.length ? lostPartition(nodeId, logs, image, isUnwritten) : null;
   if (lost !== null)
     logger.warn(
       `the only replica of ${lost} is in no log directory. Such partitions start without records: restore their disk to get them back`,
@@ -99,9 +100,12 @@ function isUnconfirmed(files: Files, { path, error }: LogDirectory): boolean {
 }
 
 /** The directory in the metadata would prove nothing, because the controller learns late of new and moved logs. */
-function lostPartition(nodeId: number, logs: LogManager, image: MetadataImage): string | null {
+function lostPartition(nodeId: number, logs: LogManager, image: MetadataImage, standsIn?: (namesake: Log) => boolean): string | null {
   for (const { id, name, partitions } of image.topics.byId.values())
-    for (const [index, { replicas }] of partitions.entries())
-      if (replicas.length === 1 && replicas[0] === nodeId && logs.find(name, index, id).state !== 'online') return `${name}-${index}`;
+    for (const [index, { replicas }] of partitions.entries()) {
+      if (replicas.length !== 1 || replicas[0] !== nodeId || logs.find(name, index, id).state === 'online') continue;
+      const namesake = logs.get(name, index);
+      if (namesake === undefined || standsIn?.(namesake) !== true) return `${name}-${index}`;
+    }
   return null;
 }

@@ -6,7 +6,12 @@ import { batch, type Story, valuesIn, withBroker } from '../story.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 
 const TOPIC_FILE = '/data/orders-0/partition.metadata';
-const properties = { version: 1, clusterId: 'MkU3OEVBNTcwNTJENDM2Qk', nodeId: 1, directoryId: 'J8aAPcfLQt2bqs1JT_rMgQ' };
+const properties = {
+  version: 1,
+  clusterId: 'MkU3OEVBNTcwNTJENDM2Qk',
+  nodeId: 1,
+  directoryId: 'J8aAPcfLQt2bqs1JT_rMgQ',
+};
 
 async function withRecord(story: Story) {
   await story.createTopic('orders');
@@ -47,6 +52,38 @@ test('a partition without any topic ID is set aside with a remedy, which brings 
     files.replace(`/data/${files.list('/data').find((name) => name.endsWith('-stray'))}/partition.metadata`, intact);
     await story.start();
     expect(await valuesOf(story)).toEqual(['0:a']);
+  }));
+
+/** Only partition 0 has been written, so the names of the others are on the disk and their topic IDs are not. */
+async function withUnwrittenPartitions(story: Story) {
+  await story.createTopic('orders', {}, 3);
+  await story.produceTo('orders', 0, batch(['a']));
+  for (const partition of [1, 2]) story.host.platform.files.syncDirectory(`/data/orders-${partition}`);
+}
+
+const straysOf = (story: Story) => story.host.platform.files.list('/data').filter((name) => name.endsWith('-stray'));
+
+test('partitions whose topic ID a power failure has taken before their first record are created again without a warning', () =>
+  withBroker({}, async (story) => {
+    await withUnwrittenPartitions(story);
+    await story.cutPowerAndStart();
+    expect(straysOf(story)).toEqual([]);
+    expect(story.host.logger.lines.filter((line) => /WARN.*orders/.test(line))).toEqual([]);
+    expect(await valuesOf(story)).toEqual(['0:a']);
+    await story.produceTo('orders', 1, batch(['b']));
+    await story.cutPowerAndStart();
+    expect(valuesIn((await story.fetchFrom('orders', 1, 0)).records)).toEqual(['0:b']);
+    expect(straysOf(story)).toEqual([]);
+  }));
+
+test('a directory without a topic ID is kept if a renamed segment in it has records', () =>
+  withBroker({}, async (story) => {
+    await withUnwrittenPartitions(story);
+    const segment = story.host.platform.files.readAll('/data/orders-0/00000000000000000000.log');
+    story.host.platform.files.replace('/data/orders-2/00000000000000000000.log.saved', segment);
+    await story.cutPowerAndStart();
+    expect(straysOf(story)).toEqual([expect.stringMatching(/^orders-2/)]);
+    expect(story.host.platform.files.readAll(`/data/${straysOf(story)[0]}/00000000000000000000.log.saved`)).toEqual(segment);
   }));
 
 test('formatting a controller that has lost its meta.properties keeps its vote and its records', () =>
