@@ -82,8 +82,20 @@ test('logs in memory create no journal', async () => {
   const files = memoryFiles();
   const owner = { clusterId: 'cluster', nodeId: 1 };
   formatDirectory(files, '/a', { version: 1, ...owner, directoryId: TOPIC_ID });
-  const manager = await LogManager.open({ platform: environmentOver(files), directories: ['/a'], ...owner });
-  await write(manager.create({ topic: 't', partition: 0, topicId: TOPIC_ID, config: { ...lasting, flushMessages: 1 } }), words(0, 30));
+  const manager = await LogManager.open({
+    platform: environmentOver(files),
+    directories: ['/a'],
+    ...owner,
+  });
+  await write(
+    manager.create({
+      topic: 't',
+      partition: 0,
+      topicId: TOPIC_ID,
+      config: { ...lasting, flushMessages: 1 },
+    }),
+    words(0, 30),
+  );
   expect([files.exists(JOURNAL), tagsIn(files)]).toEqual([false, []]);
   await manager.shutdown(1);
 });
@@ -217,7 +229,11 @@ test.for<[string, (files: Logs['files']) => void, number]>([
       change(files);
     });
     expect(await contentIn(manager)).toBe(words(0, end));
-    expect(logs.node.logger.lines.filter((line) => /journal is damaged.*\/a\/t-0/.test(line))).toHaveLength(1);
+    expect(
+      logs.node.logger.lines.filter((line) =>
+        /journal is damaged.*transactions can be incomplete and committed offsets older.*\/a\/t-0/.test(line),
+      ),
+    ).toHaveLength(1);
     expect(logs.node.platform.files.exists(`${JOURNAL}.damaged`)).toBe(what !== 'no file');
   }),
 );
@@ -263,7 +279,7 @@ test('a replay that finds no room takes the directory offline, and the next star
       cut(files, segmentPath(log, 0), size(WARM));
       logs.node.disk.failNext('write', 'ENOSPC', SEGMENT);
     });
-    expect(manager.directories[0].error?.message).toContain('ENOSPC');
+    expect(manager.directories[0].error?.message).toMatch(/^\/a\/sync-journal: .*Free other space.*Do not delete the journal.*ENOSPC/);
     await manager.shutdown(1);
     expect(await contentIn(await logs.open())).toBe(words(0, WARM + 3));
   }));

@@ -10,7 +10,7 @@ import type { LogEnvironment } from '../log/log-config.js';
 import { DAMAGE_FOUND_METRIC } from '../log/log-damage.js';
 import { DAMAGED_SUFFIX, LOG_SUFFIX, offsetFileName, parseTagName } from '../segment/file-names.js';
 import { HeldFile, writeFully } from '../segment/held-file.js';
-import { StorageError } from '../storage-error.js';
+import { isDiskFull, StorageError } from '../storage-error.js';
 import { entriesOf, JOURNAL_FILE, JOURNAL_VERSION, type JournalEntry, readBlocks, SECTOR_BYTES } from './journal-format.js';
 import { MAX_JOURNAL_BYTES } from './journal.js';
 
@@ -38,8 +38,13 @@ export async function replayJournal(environment: LogEnvironment, directory: stri
     if (damage !== null) {
       const directories = segments.slice(0, MAX_NAMED_LOGS).map((segment) => segment.directory);
       logger.error(
-        'the sync journal is damaged. After a power failure, these partitions may lack their last acknowledged records; after any other crash they are complete',
-        { path, reason: damage, count: segments.length, directories: directories.join(', ') },
+        'the sync journal is damaged. After a power failure, these partitions may lack their last acknowledged records, so transactions can be incomplete and committed offsets older. After any other crash they are complete',
+        {
+          path,
+          reason: damage,
+          count: segments.length,
+          directories: directories.join(', '),
+        },
       );
       metrics?.meter(DAMAGE_FOUND_METRIC, 'ranges').mark();
     }
@@ -50,6 +55,11 @@ export async function replayJournal(environment: LogEnvironment, directory: stri
     else await files.renameAsync(path, path + DAMAGED_SUFFIX);
     // A tag whose removal the last process did not sync can come back. It must not find its entries then.
     await files.syncDirectoryAsync(directory);
+  } catch (error) {
+    if (!isDiskFull(error)) throw error;
+    const remedy =
+      'Free other space on this disk, and restart. Do not delete the journal: it may have the only copy of acknowledged records';
+    throw new StorageError('io', path, `no room to replay the sync journal. ${remedy}. Cause: ${(error as Error).message}`, error);
   } finally {
     for (const { held } of segments) held?.release();
   }
@@ -70,7 +80,13 @@ function* findTags(environment: LogEnvironment, parent: string): Generator<void,
       if (found === null) continue;
       const segmentName = offsetFileName(found.baseOffset, LOG_SUFFIX);
       const held = names.includes(segmentName) ? new HeldFile(() => files.open(`${directory}/${segmentName}`, 'readWrite')) : null;
-      segments.push({ tag: found.tag, tagPath: `${directory}/${name}`, directory, topicId: loadTopicId(environment, directory), held });
+      segments.push({
+        tag: found.tag,
+        tagPath: `${directory}/${name}`,
+        directory,
+        topicId: loadTopicId(environment, directory),
+        held,
+      });
     }
   }
   return segments;
@@ -97,7 +113,11 @@ function* restore(environment: LogEnvironment, path: string, segments: readonly 
       yield;
     }
   }
-  if (counts.restored > 0) logger.info('restored writes from the sync journal', { path, writes: counts.restored });
+  if (counts.restored > 0)
+    logger.info('restored writes from the sync journal', {
+      path,
+      writes: counts.restored,
+    });
   // This is normal behind a large write that was not synced yet. Nothing after such a write was acknowledged.
   if (counts.unfit > 0) logger.warn('ignoring writes in the sync journal that do not continue their logs', { path, writes: counts.unfit });
   return damage;
