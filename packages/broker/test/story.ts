@@ -17,12 +17,7 @@ import { createTopics, fetch, metadata, offsetFetch, produce } from './apis.js';
 export type Properties = Readonly<Record<string, string>>;
 
 const PORT = 9092;
-const limits = {
-  requestTimeoutMs: 600_000,
-  connectTimeoutMs: 10_000,
-  maxInFlightRequests: 100,
-  maxResponseBytes: 2 ** 30,
-};
+const limits = { requestTimeoutMs: 600_000, connectTimeoutMs: 10_000, maxInFlightRequests: 100, maxResponseBytes: 2 ** 30 };
 
 // Load modules first. Loading them takes real time, during which the simulation would continue.
 await ensureCodec(4);
@@ -57,21 +52,13 @@ export class Story {
 
   async start(overrides: Properties = {}): Promise<void> {
     const { platform } = this.host;
-    const defaults = {
-      ...embeddedDefaults({ directory: '/data', host: 'broker', port: PORT }),
-      'offsets.topic.num.partitions': '2',
-    };
-    const { config, errors } = loadBrokerConfig({
-      properties: { ...defaults, ...this.#properties, ...overrides },
-      overrides: [],
-    });
+    const defaults = { ...embeddedDefaults({ directory: '/data', host: 'broker', port: PORT }), 'offsets.topic.num.partitions': '2' };
+    const { config, errors } = loadBrokerConfig({ properties: { ...defaults, ...this.#properties, ...overrides }, overrides: [] });
     if (errors.length > 0) throw new Error(problemsText(errors));
     formatIfNew(platform, config);
     this.#node = await startNode(platform, config, {
       preloadHandlers: true,
-      ...(this.recordValidator !== null && {
-        recordValidator: this.recordValidator,
-      }),
+      ...(this.recordValidator !== null && { recordValidator: this.recordValidator }),
     });
   }
 
@@ -111,10 +98,7 @@ export class Story {
 
   /** A connection without a client. */
   rawConnection(): Promise<Connection> {
-    return this.#client.platform.network.connect({
-      host: 'broker',
-      port: PORT,
-    });
+    return this.#client.platform.network.connect({ host: 'broker', port: PORT });
   }
 
   /** The broker's partition, to check its state. */
@@ -154,19 +138,8 @@ export class Story {
   }
 
   async createTopic(name: string, configs: Properties = {}, numPartitions: number = 1): Promise<string> {
-    const settings = Object.entries(configs).map(([key, value]) => ({
-      name: key,
-      value,
-    }));
-    const topics = [
-      {
-        name,
-        numPartitions,
-        replicationFactor: 1,
-        assignments: [],
-        configs: settings,
-      },
-    ];
+    const settings = Object.entries(configs).map(([key, value]) => ({ name: key, value }));
+    const topics = [{ name, numPartitions, replicationFactor: 1, assignments: [], configs: settings }];
     const {
       topics: [created],
     } = await this.request(createTopics, { topics, timeoutMs: 1000 });
@@ -175,10 +148,7 @@ export class Story {
   }
 
   async topicId(name: string): Promise<string> {
-    const { topics } = await this.request(metadata, {
-      topics: [{ name }],
-      allowAutoTopicCreation: false,
-    });
+    const { topics } = await this.request(metadata, { topics: [{ name }], allowAutoTopicCreation: false });
     return topics[0]!.topicId;
   }
 
@@ -198,12 +168,7 @@ export class Story {
   /** Fetches one partition without waiting, and returns its response. */
   async fetchFrom(topic: string, partition: number, fetchOffset: number, options: { maxBytes?: number; isolationLevel?: number } = {}) {
     const { maxBytes = 2 ** 20, isolationLevel = 0 } = options;
-    const topics = [
-      {
-        topic,
-        partitions: [{ partition, fetchOffset, partitionMaxBytes: maxBytes }],
-      },
-    ];
+    const topics = [{ topic, partitions: [{ partition, fetchOffset, partitionMaxBytes: maxBytes }] }];
     const { responses } = await this.request(fetch, { maxWaitMs: 0, minBytes: 0, maxBytes: 2 ** 26, isolationLevel, topics }, 12);
     return responses[0]!.partitions[0]!;
   }
@@ -216,12 +181,7 @@ export async function committedOffset(
   topic: string,
   partition: number,
 ): Promise<{ errorCode: number; committedOffset: number }> {
-  const group = {
-    groupId,
-    memberId: null,
-    memberEpoch: -1,
-    topics: [{ name: topic, partitionIndexes: [partition] }],
-  };
+  const group = { groupId, memberId: null, memberEpoch: -1, topics: [{ name: topic, partitionIndexes: [partition] }] };
   const { groups } = await story.request(offsetFetch, { groups: [group], requireStable: true }, 9);
   const found = groups[0]!;
   if (found.errorCode !== 0) return { errorCode: found.errorCode, committedOffset: -1 };

@@ -82,20 +82,8 @@ test('logs in memory create no journal', async () => {
   const files = memoryFiles();
   const owner = { clusterId: 'cluster', nodeId: 1 };
   formatDirectory(files, '/a', { version: 1, ...owner, directoryId: TOPIC_ID });
-  const manager = await LogManager.open({
-    platform: environmentOver(files),
-    directories: ['/a'],
-    ...owner,
-  });
-  await write(
-    manager.create({
-      topic: 't',
-      partition: 0,
-      topicId: TOPIC_ID,
-      config: { ...lasting, flushMessages: 1 },
-    }),
-    words(0, 30),
-  );
+  const manager = await LogManager.open({ platform: environmentOver(files), directories: ['/a'], ...owner });
+  await write(manager.create({ topic: 't', partition: 0, topicId: TOPIC_ID, config: { ...lasting, flushMessages: 1 } }), words(0, 30));
   expect([files.exists(JOURNAL), tagsIn(files)]).toEqual([false, []]);
   await manager.shutdown(1);
 });

@@ -20,23 +20,14 @@ const NO_LOW_WATERMARK = -1;
 export const deleteRecords: AnyHandler = handler(deleteRecordsApi, {
   permission: onTopics(AclOperation.DELETE, requestedName, ({ name, partitions }, errorCode) => ({
     name,
-    partitions: partitions.map(({ partitionIndex }) => ({
-      partitionIndex,
-      lowWatermark: -1,
-      errorCode,
-    })),
+    partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, lowWatermark: -1, errorCode })),
   })),
   handle(node, request): DeleteRecordsResponse | Promise<DeleteRecordsResponse> {
     const accepted: Deletion[] = [];
     const topics = [...offsetsByTopic(request)].flatMap(([name, offsets]) =>
       offsets.size === 0
         ? []
-        : [
-            {
-              name,
-              partitions: [...offsets].map(([partition, offset]) => deleteUpTo(node, name, partition, offset, accepted)),
-            },
-          ],
+        : [{ name, partitions: [...offsets].map(([partition, offset]) => deleteUpTo(node, name, partition, offset, accepted)) }],
     );
     const response: DeleteRecordsResponse = { throttleTimeMs: 0, topics };
     if (accepted.length === 0) return response;
@@ -115,11 +106,7 @@ function deleteUpTo(
   offset: number,
   accepted: Deletion[],
 ): DeleteRecordsResponseDeleteRecordsPartitionResult {
-  const refused = (errorCode: number) => ({
-    partitionIndex,
-    lowWatermark: NO_LOW_WATERMARK,
-    errorCode,
-  });
+  const refused = (errorCode: number) => ({ partitionIndex, lowWatermark: NO_LOW_WATERMARK, errorCode });
   const partition = findPartition(node, topic, partitionIndex);
   if (typeof partition === 'number') return refused(partition);
   if (isInternalTopic(topic)) return refused(ErrorCode.INVALID_TOPIC_EXCEPTION);
@@ -128,11 +115,7 @@ function deleteUpTo(
   const before = offset === UP_TO_HIGH_WATERMARK ? log.highWatermark : offset;
   if (before < 0 || before > log.highWatermark) return refused(ErrorCode.OFFSET_OUT_OF_RANGE);
   if (log.deleteRecordsBefore(before)) partition.notifyData();
-  const result = {
-    partitionIndex,
-    lowWatermark: partition.lowWatermark,
-    errorCode: ErrorCode.NONE,
-  };
+  const result = { partitionIndex, lowWatermark: partition.lowWatermark, errorCode: ErrorCode.NONE };
   accepted.push({ partition, before, result });
   return result;
 }

@@ -68,10 +68,7 @@ export class MetadataPublisher {
     this.#setStraysAside(image);
     // Updates that come from now on wait for this one.
     this.#image = image;
-    this.#waiting.push({
-      steps: this.#openAll(image),
-      needsZstd: [...image.parts.configs.values()].some(hasZstd),
-    });
+    this.#waiting.push({ steps: this.#openAll(image), needsZstd: [...image.parts.configs.values()].some(hasZstd) });
     await (this.#working ??= this.#work());
     // After a crash, readers would miss the acknowledged records of unreplicated partitions until these are synced.
     await Promise.allSettled(Array.from(this.#options.replicas.partitions.all(), (partition) => partition.whenStored()));
@@ -213,14 +210,7 @@ export class MetadataPublisher {
           const { logs } = this.#options;
           // A stray must not stand in for a newer log in a directory that has failed.
           const mayTakeBack = logs.find(topic.name, index, topic.id).state !== 'offline';
-          const stray = mayTakeBack
-            ? yield* logs.takeBackStray({
-                topic: topic.name,
-                partition: index,
-                topicId: topic.id,
-                config,
-              })
-            : null;
+          const stray = mayTakeBack ? yield* logs.takeBackStray({ topic: topic.name, partition: index, topicId: topic.id, config }) : null;
           const log = stray ?? this.#openLog(topic, index, registration, config, index >= knownCount);
           if (log !== null) this.#addReplica(image, log, registration);
         }
@@ -272,13 +262,7 @@ export class MetadataPublisher {
     this.#coordinatorsOf(partition.topic)?.closePartition(partition.index);
     replicas.remove(partition);
     const { logStartOffset, logEndOffset, sizeInBytes: bytes } = partition.log;
-    platform.logger.info('replica deleted', {
-      topic: partition.topic,
-      partition: partition.index,
-      logStartOffset,
-      logEndOffset,
-      bytes,
-    });
+    platform.logger.info('replica deleted', { topic: partition.topic, partition: partition.index, logStartOffset, logEndOffset, bytes });
     this.#deleteLog(partition.log);
   }
 
@@ -306,14 +290,7 @@ export class MetadataPublisher {
       const directory =
         logs.directories.find(({ directoryId }) => directoryId === assigned) ?? logs.directories.find(({ path }) => path === preferred);
       const avoid = dynamicConfig.cordonedDirectories(logs.directories.map(({ path }) => path));
-      return logs.create({
-        topic: topic.name,
-        partition: index,
-        topicId: topic.id,
-        config,
-        avoid,
-        ...(directory && { directory }),
-      });
+      return logs.create({ topic: topic.name, partition: index, topicId: topic.id, config, avoid, ...(directory && { directory }) });
     }
     found.log.updateConfig(config);
     return found.log;

@@ -110,10 +110,7 @@ export class ReplicaFetchers {
   /** Starts to fetch the partition from this leader, and stops to fetch it from any other. */
   follow(partition: Partition, leaderId: number): void {
     this.unfollow(partition);
-    const source = {
-      leaderId,
-      fetcherId: spreadOf(partition) % this.#perLeader,
-    };
+    const source = { leaderId, fetcherId: spreadOf(partition) % this.#perLeader };
     const key = `${leaderId} ${source.fetcherId}`;
     let fetchers = this.#fetchers.get(key);
     if (fetchers === undefined) {
@@ -264,13 +261,7 @@ class ReplicaFetcher {
   add(partition: Partition): void {
     // A leader of Apache Kafka ignores the health of this replica. It must not let it join before it has the records that were refused here.
     const notBeforeMs = partition.log.space?.isFull === true ? this.#platform.clock.monotonic() + this.#settings.backoffMs : 0;
-    const followed: Followed = {
-      key: keyOf(partition.topicId, partition.index),
-      partition,
-      notBeforeMs,
-      failures: 0,
-      lag: -1,
-    };
+    const followed: Followed = { key: keyOf(partition.topicId, partition.index), partition, notBeforeMs, failures: 0, lag: -1 };
     this.#followed.set(partition.topicId, partition.index, followed);
     this.#listedMs = -Infinity;
     this.#cluster.metrics.follow(partition, this.#leaderId, () => Math.max(0, followed.lag));
@@ -338,10 +329,7 @@ class ReplicaFetcher {
     const next = Math.min(...this.#followed.values().map(({ notBeforeMs }) => notBeforeMs));
     await new Promise<void>((resolve) => {
       this.#wake = resolve;
-      if (Number.isFinite(next))
-        timers.schedule(Math.max(1, next - clock.monotonic()), resolve, {
-          keepAlive: false,
-        });
+      if (Number.isFinite(next)) timers.schedule(Math.max(1, next - clock.monotonic()), resolve, { keepAlive: false });
     });
     this.#wake = null;
   }
@@ -543,13 +531,7 @@ class ReplicaFetcher {
   }
 
   async #leaderOffset(partition: Partition, timestamp: number, connection: BrokerConnection): Promise<number | null> {
-    const partitions = [
-      {
-        partitionIndex: partition.index,
-        currentLeaderEpoch: partition.leaderEpoch,
-        timestamp,
-      },
-    ];
+    const partitions = [{ partitionIndex: partition.index, currentLeaderEpoch: partition.leaderEpoch, timestamp }];
     const response = await connection.send(listOffsetsApi, {
       replicaId: this.#settings.nodeId,
       isolationLevel: 0,
@@ -589,11 +571,7 @@ class ReplicaFetcher {
       forgottenTopicsData: request.forgotten.map((target) => topicOf(target, [target.partition])),
       unknownTags: this.#unfit.size === 0 ? undefined : [healthTag(this.#healthReports(request.targets))],
     };
-    if (version >= 15)
-      message.replicaState = {
-        replicaId: nodeId,
-        replicaEpoch: this.#cluster.brokerEpoch,
-      };
+    if (version >= 15) message.replicaState = { replicaId: nodeId, replicaEpoch: this.#cluster.brokerEpoch };
     else message.replicaId = nodeId;
     return message;
   }

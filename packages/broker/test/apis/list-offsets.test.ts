@@ -12,20 +12,10 @@ const { UNSUPPORTED_VERSION, UNKNOWN_TOPIC_OR_PARTITION, OFFSET_OUT_OF_RANGE } =
 async function offsetAt(
   story: Story,
   timestamp: number,
-  options: {
-    version?: number;
-    isolationLevel?: number;
-    partition?: number;
-    epoch?: number;
-  } = {},
+  options: { version?: number; isolationLevel?: number; partition?: number; epoch?: number } = {},
 ) {
   const { version = 11, isolationLevel = 0, partition = 0, epoch = -1 } = options;
-  const topics = [
-    {
-      name: 't',
-      partitions: [{ partitionIndex: partition, currentLeaderEpoch: epoch, timestamp }],
-    },
-  ];
+  const topics = [{ name: 't', partitions: [{ partitionIndex: partition, currentLeaderEpoch: epoch, timestamp }] }];
   const response = await story.request(listOffsets, { replicaId: -1, isolationLevel, topics, timeoutMs: 1000 }, version);
   const { errorCode, timestamp: found, offset, leaderEpoch } = response.topics[0]!.partitions[0]!;
   return [errorCode, found, offset, leaderEpoch];
@@ -84,10 +74,7 @@ describe('ListOffsets', () => {
       file.close();
       expect(await offsetAt(story, 100)).toEqual([ErrorCode.CORRUPT_MESSAGE, -1, -1, -1]);
       expect(await offsetAt(story, 150)).toEqual([0, 200, 1, 0]);
-      expect(await story.produceTo('t', 0, batch(['c']))).toMatchObject({
-        errorCode: 0,
-        baseOffset: 2,
-      });
+      expect(await story.produceTo('t', 0, batch(['c']))).toMatchObject({ errorCode: 0, baseOffset: 2 });
     }));
 
   test('supports each special timestamp from its version on', () =>
@@ -121,17 +108,8 @@ describe('ListOffsets', () => {
       await story.createTopic('t');
       await story.produceTo('t', 0, batch([{ value: 'a', timestamp: 100 }]));
       const { log } = story.partition('t', 0)!;
-      const open = batch([{ value: 'open', timestamp: 500 }], {
-        producerId: 8,
-        producerEpoch: 0,
-        baseSequence: 0,
-        transactional: true,
-      });
-      log.append(open, {
-        leaderEpoch: 0,
-        origin: 'coordinator',
-        now: story.nowMs,
-      });
+      const open = batch([{ value: 'open', timestamp: 500 }], { producerId: 8, producerEpoch: 0, baseSequence: 0, transactional: true });
+      log.append(open, { leaderEpoch: 0, origin: 'coordinator', now: story.nowMs });
       await story.wait(5);
       expect(await offsetAt(story, -1)).toEqual([0, -1, 2, 0]);
       expect(await offsetAt(story, -1, { isolationLevel: 1 })).toEqual([0, -1, 1, 0]);
@@ -145,19 +123,8 @@ describe('ListOffsets', () => {
       await story.createTopic('t');
       expect(await offsetAt(story, -1, { partition: 4 })).toEqual([UNKNOWN_TOPIC_OR_PARTITION, -1, -1, -1]);
       expect(await offsetAt(story, -1, { epoch: 3 })).toEqual([ErrorCode.UNKNOWN_LEADER_EPOCH, -1, -1, -1]);
-      const partitions = [0, 0].map((partitionIndex) => ({
-        partitionIndex,
-        timestamp: -1,
-      }));
-      const { topics } = await story.request(
-        listOffsets,
-        {
-          replicaId: -1,
-          isolationLevel: 0,
-          topics: [{ name: 't', partitions }],
-        },
-        7,
-      );
+      const partitions = [0, 0].map((partitionIndex) => ({ partitionIndex, timestamp: -1 }));
+      const { topics } = await story.request(listOffsets, { replicaId: -1, isolationLevel: 0, topics: [{ name: 't', partitions }] }, 7);
       expect(topics[0]!.partitions.map(({ partitionIndex, errorCode }) => [partitionIndex, errorCode])).toEqual([
         [0, ErrorCode.INVALID_REQUEST],
       ]);
@@ -185,16 +152,8 @@ describe('OffsetForLeaderEpoch', () => {
       const epochNow = story.partition('t', 0)!.leaderEpoch;
       expect(epochNow).toBeGreaterThan(0);
       const ask = async (leaderEpoch: number, partition = 0, currentLeaderEpoch = -1) => {
-        const topics = [
-          {
-            topic: 't',
-            partitions: [{ partition, currentLeaderEpoch, leaderEpoch }],
-          },
-        ];
-        const response = await story.request(offsetForLeaderEpoch, {
-          replicaId: -2,
-          topics,
-        });
+        const topics = [{ topic: 't', partitions: [{ partition, currentLeaderEpoch, leaderEpoch }] }];
+        const response = await story.request(offsetForLeaderEpoch, { replicaId: -2, topics });
         const found = response.topics[0]!.partitions[0]!;
         return [found.errorCode, found.leaderEpoch, found.endOffset];
       };
@@ -252,14 +211,8 @@ describe('DeleteRecords', () => {
       const leader = await story.leaderOf('t');
       await story.produceTo(leader, 't', batch(['a', 'b', 'c']));
       const topics = [{ name: 't', partitions: [{ partitionIndex: 0, offset: 2 }] }];
-      const response = await story.ask(leader, deleteRecords, {
-        topics,
-        timeoutMs: 10_000,
-      });
-      expect(response.topics[0].partitions[0]).toMatchObject({
-        errorCode: 0,
-        lowWatermark: 2,
-      });
+      const response = await story.ask(leader, deleteRecords, { topics, timeoutMs: 10_000 });
+      expect(response.topics[0].partitions[0]).toMatchObject({ errorCode: 0, lowWatermark: 2 });
       for (const { id, host } of story.members) {
         host.disk.faults.lossRate = 1;
         story.crash(id, { powerLost: true });
@@ -286,10 +239,7 @@ describe('DeleteRecords', () => {
       await story.createTopic('compacted', { 'cleanup.policy': 'compact' });
       expect(await ask(story, 0, 'compacted')).toEqual([ErrorCode.POLICY_VIOLATION, -1]);
       expect(await ask(story, 0, '__consumer_offsets')).toEqual([UNKNOWN_TOPIC_OR_PARTITION, -1]);
-      await story.request(findCoordinator, {
-        keyType: 0,
-        coordinatorKeys: ['g'],
-      });
+      await story.request(findCoordinator, { keyType: 0, coordinatorKeys: ['g'] });
       expect(await ask(story, 0, '__consumer_offsets')).toEqual([ErrorCode.INVALID_TOPIC_EXCEPTION, -1]);
       expect(await ask(story, 0, 't', 5)).toEqual([UNKNOWN_TOPIC_OR_PARTITION, -1]);
       expect(await ask(story, 0, 'none')).toEqual([UNKNOWN_TOPIC_OR_PARTITION, -1]);
@@ -302,19 +252,10 @@ test('a follower responds only to the replica ID of debugging tools', () =>
     const leader = await story.leaderOf('t');
     await story.produceTo(leader, 't', batch(['a', 'b']));
     const ask = async (replicaId: number, currentLeaderEpoch = -1) => {
-      const topics = [
-        {
-          name: 't',
-          partitions: [{ partitionIndex: 0, timestamp: -1, currentLeaderEpoch }],
-        },
-      ];
+      const topics = [{ name: 't', partitions: [{ partitionIndex: 0, timestamp: -1, currentLeaderEpoch }] }];
       return (await story.ask((leader % 3) + 1, listOffsets, { replicaId, topics })).topics[0]!.partitions[0];
     };
     expect(await ask(-2)).toMatchObject({ errorCode: 0, offset: 2 });
-    expect(await ask(-2, 9)).toMatchObject({
-      errorCode: ErrorCode.UNKNOWN_LEADER_EPOCH,
-    });
-    expect(await ask(-1)).toMatchObject({
-      errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER,
-    });
+    expect(await ask(-2, 9)).toMatchObject({ errorCode: ErrorCode.UNKNOWN_LEADER_EPOCH });
+    expect(await ask(-1)).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER });
   }));

@@ -6,12 +6,7 @@ import { batch, type Story, valuesIn, withBroker } from '../story.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 
 const TOPIC_FILE = '/data/orders-0/partition.metadata';
-const properties = {
-  version: 1,
-  clusterId: 'MkU3OEVBNTcwNTJENDM2Qk',
-  nodeId: 1,
-  directoryId: 'J8aAPcfLQt2bqs1JT_rMgQ',
-};
+const properties = { version: 1, clusterId: 'MkU3OEVBNTcwNTJENDM2Qk', nodeId: 1, directoryId: 'J8aAPcfLQt2bqs1JT_rMgQ' };
 
 async function withRecord(story: Story) {
   await story.createTopic('orders');

@@ -39,12 +39,7 @@ export async function replayJournal(environment: LogEnvironment, directory: stri
       const directories = segments.slice(0, MAX_NAMED_LOGS).map((segment) => segment.directory);
       logger.error(
         'the sync journal is damaged. After a power failure, these partitions may lack their last acknowledged records, so transactions can be incomplete and committed offsets older. After any other crash they are complete',
-        {
-          path,
-          reason: damage,
-          count: segments.length,
-          directories: directories.join(', '),
-        },
+        { path, reason: damage, count: segments.length, directories: directories.join(', ') },
       );
       metrics?.meter(DAMAGE_FOUND_METRIC, 'ranges').mark();
     }
@@ -80,13 +75,7 @@ function* findTags(environment: LogEnvironment, parent: string): Generator<void,
       if (found === null) continue;
       const segmentName = offsetFileName(found.baseOffset, LOG_SUFFIX);
       const held = names.includes(segmentName) ? new HeldFile(() => files.open(`${directory}/${segmentName}`, 'readWrite')) : null;
-      segments.push({
-        tag: found.tag,
-        tagPath: `${directory}/${name}`,
-        directory,
-        topicId: loadTopicId(environment, directory),
-        held,
-      });
+      segments.push({ tag: found.tag, tagPath: `${directory}/${name}`, directory, topicId: loadTopicId(environment, directory), held });
     }
   }
   return segments;
@@ -113,11 +102,7 @@ function* restore(environment: LogEnvironment, path: string, segments: readonly 
       yield;
     }
   }
-  if (counts.restored > 0)
-    logger.info('restored writes from the sync journal', {
-      path,
-      writes: counts.restored,
-    });
+  if (counts.restored > 0) logger.info('restored writes from the sync journal', { path, writes: counts.restored });
   // This is normal behind a large write that was not synced yet. Nothing after such a write was acknowledged.
   if (counts.unfit > 0) logger.warn('ignoring writes in the sync journal that do not continue their logs', { path, writes: counts.unfit });
   return damage;

@@ -260,11 +260,7 @@ export class Log {
     if (wasAssumed && this.#failure === null) this.#orFail(() => this.damage.checkFirstSnapshot(), undefined);
     // The cleaner never cleans the active segment, so records must leave it in time.
     const segmentMs = config.cleanupCompact ? Math.min(config.segmentMs, config.maxCompactionLagMs) : config.segmentMs;
-    this.rollLimits = {
-      segmentBytes: config.segmentBytes,
-      segmentMs,
-      segmentIndexBytes: config.segmentIndexBytes,
-    };
+    this.rollLimits = { segmentBytes: config.segmentBytes, segmentMs, segmentIndexBytes: config.segmentIndexBytes };
     this.leaderEpochs.needsChecksum = config.tiering !== null;
     this.producerState.expirationMs = config.producerIdExpirationMs;
     if (config.compressionType === 'zstd') void ensureCodec(ZSTD);
@@ -463,11 +459,7 @@ export class Log {
     this.#failure = error;
     this[ownOffsets].endChecks();
     this.tail.clear();
-    this.environment.logger.error('log failed', {
-      topic: this.topic,
-      partition: this.partition,
-      error,
-    });
+    this.environment.logger.error('log failed', { topic: this.topic, partition: this.partition, error });
     this.#writtenWaiters.fail(this.writtenOffset, error);
     this.#flushedWaiters.fail(this.flushedOffset, error);
     this.#durableWaiters.fail(this.durableOffset, error);
