@@ -72,7 +72,10 @@ describe.skipIf(missing !== null)(titled('a power failure of a single node', mis
     const program = bundleProgram('millrace-broker');
     onTestFinished(() => program.remove());
     const ours = await outcomesOn((directory) =>
-      BrokerProcess.start(program, { directory: join(directory, 'data'), properties: settings }),
+      BrokerProcess.start(program, {
+        directory: join(directory, 'data'),
+        properties: { ...settings, 'millrace.sync.unreplicated.enable': 'false' },
+      }),
     );
     const apache = await outcomesOn((directory, keepsData) =>
       startApacheKafka({ port: PORT, directory, standalone: true, keepsData, settings }),

@@ -29,6 +29,12 @@ export const accepted: readonly Accepted[] = [
     path: /configs(\.length|\["((millrace|confluent)\.|metrics\.(host|port)"))/,
     reason: 'settings that Kafka does not have',
   },
+  // Defaults that docs/differences.md lists.
+  {
+    api: 'DescribeConfigs',
+    path: /synonyms\["offsets\.retention\.minutes" #2\]\.value$/,
+    reason: 'committed offsets are kept for a year by default',
+  },
   // What docs/reference/limits.md limits.
   {
     api: 'ApiVersions',
