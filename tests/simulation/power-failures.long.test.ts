@@ -7,11 +7,17 @@ import { Kafka } from '@millrace/client';
 import { loadBrokerConfig } from '@millrace/config';
 import { type SimulatedNode, Simulation } from '@millrace/platform/simulated';
 import { describe, expect, test } from 'vitest';
+// @boundaries-ignore The registry runs without its HTTP server, which cannot be simulated.
 import { registerSchema } from '../../packages/schema-registry/src/core/register-schema.js';
+// @boundaries-ignore The registry runs without its HTTP server, which cannot be simulated.
 import { RegistryNode } from '../../packages/schema-registry/src/registry-node.js';
+// @boundaries-ignore The registry runs without its HTTP server, which cannot be simulated.
 import { KafkaSchemaLog } from '../../packages/schema-registry/src/store/kafka-schema-log.js';
+// @boundaries-ignore The registry runs without its HTTP server, which cannot be simulated.
 import { operations } from '../../packages/schema-registry/src/store/operation.js';
+// @boundaries-ignore The registry runs without its HTTP server, which cannot be simulated.
 import { RegistryStore } from '../../packages/schema-registry/src/store/registry-store.js';
+// @boundaries-ignore The registry runs without its HTTP server, which cannot be simulated.
 import { someRules } from '../../packages/schema-registry/test/registry-story.js';
 import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { seeds } from '../settings/seeds.js';

@@ -266,7 +266,8 @@ describe('the types of a topic', () => {
 });
 
 test('encodes a result of decode with the received headers, except for schema IDs', async () => {
-  const [source, target] = ['a', 'b'].map((name) => defineTopic(name, { value: text() }));
+  const source = defineTopic('a', { value: text() });
+  const target = defineTopic('b', { value: text() });
   const tenant = new TextEncoder().encode('north');
   const headers = { tenant, __value_schema_id: new Uint8Array(17) };
   const decoded = await source.decode({ key: null, value: new TextEncoder().encode('lamp'), headers });
