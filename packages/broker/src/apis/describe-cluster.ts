@@ -46,7 +46,7 @@ function refuse(errorCode: number, errorMessage: string | null): DescribeCluster
 
 /** Every broker forwards requests to the controller. */
 function anyBroker({ platform }: NodeServices, brokers: readonly DescribeClusterResponseDescribeClusterBroker[]): number {
-  return brokers[platform.random.below(brokers.length)]?.brokerId ?? -1;
+  return brokers.length === 0 ? -1 : brokers[platform.random.below(brokers.length)]!.brokerId;
 }
 
 function requestedBrokers(
