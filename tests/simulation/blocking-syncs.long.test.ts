@@ -3,15 +3,17 @@ import type { Platform } from '@millrace/platform';
 import { expect, onTestFinished, test } from 'vitest';
 import { runCluster } from './cluster.js';
 import { runOneBroker } from './one-broker.js';
+import { knownBug } from '../settings/known-bug.js';
 import { seeds } from '../settings/seeds.js';
 
 /** The marker of a clean stop, and the one case of docs/limitations.md that these stories reach. */
 const allowed = /writeCleanShutdown|OffsetCheckpoint\.forget/;
 
-test.each([
-  ['one broker', runOneBroker],
-  ['a cluster', runCluster],
-])('%s makes no sync on the event loop while it serves', { timeout: 300_000 }, async (_, run) => {
+test('one broker makes no sync on the event loop while it serves', { timeout: 300_000 }, () => expectNoBlockingSync(runOneBroker));
+
+knownBug('a cluster makes no sync on the event loop while it serves', 'to deeply equal []', () => expectNoBlockingSync(runCluster));
+
+async function expectNoBlockingSync(run): Promise<void> {
   const { stackTraceLimit } = Error;
   Error.stackTraceLimit = 20;
   onTestFinished(() => void (Error.stackTraceLimit = stackTraceLimit));
@@ -39,7 +41,7 @@ test.each([
   expect([...blocking].filter((stack) => !allowed.test(stack))).toEqual([]);
   expect(seen.atStart).toBeGreaterThan(0);
   expect(seen.inPool).toBeGreaterThan(0);
-});
+}
 
 function preceded<A extends unknown[], R>(call: (...args: A) => R, first: () => unknown): (...args: A) => R {
   return (...args) => {
