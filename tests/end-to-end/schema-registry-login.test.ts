@@ -21,7 +21,7 @@ beforeAll(async () => {
       'sasl.mechanism.inter.broker.protocol': 'PLAIN',
       'listener.name.plaintext.plain.sasl.jaas.config':
         'PlainLoginModule required username="admin" password="a" user_admin="a" user_registry="registry-secret";',
-      'listener.name.plaintext.oauthbearer.sasl.jaas.config': 'OAuthBearerLoginModule required;',
+      'listener.name.plaintext.oauthbearer.sasl.jaas.config': 'OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="node";',
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'super.users': 'User:admin;User:ANONYMOUS',
     },

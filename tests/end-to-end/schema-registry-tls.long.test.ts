@@ -172,6 +172,11 @@ describe.skipIf(!hasOpenssl)('a registry over TLS', () => {
     await expect(ask(registry, 'GET', '/subjects', expired)).rejects.toThrow(/certificate expired|socket hang up|ECONNRESET/);
   });
 
+  test('fails at startup if it requires certificates and has no truststore', async () => {
+    const starting = start({ 'ssl.keystore.location': server.pem, 'ssl.client.authentication': 'REQUIRED' });
+    await expect(starting).rejects.toThrow('REQUIRED needs ssl.truststore.location');
+  });
+
   test('takes a certificate that it only asks for, but none that is not trusted', async () => {
     const registry = await start({
       'ssl.keystore.location': server.pem,

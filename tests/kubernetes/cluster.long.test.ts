@@ -70,6 +70,7 @@ describe.skipIf(missing)(titled('the chart in Kubernetes', missing), { timeout: 
         .toSorted();
     expect(named('StatefulSet')).toEqual(['broker', 'controller']);
     expect(named('PodDisruptionBudget')).toEqual(['broker', 'controller']);
+    expect(named('NetworkPolicy')).toEqual(['connect']);
     expect(named('Deployment')).toEqual(['connect', 'console', 'registry']);
     const external = objects.filter(({ spec }) => spec?.type === 'LoadBalancer');
     expect(external.map(({ metadata }) => metadata.annotations.name)).toEqual(['bootstrap', 0, 1, 2, 3].map((id) => `kafka-${id}: "a"\n`));
@@ -165,7 +166,7 @@ describe.skipIf(missing)(titled('the chart in Kubernetes', missing), { timeout: 
       tls: { secret: 'safe-tls' },
       sasl: { nodeSecret: 'node', usersSecret: 'users' },
       acls: { enabled: true, superUsers: ['admin', 'parts'] },
-      registry: { enabled: true, user: 'parts', config: { 'schema.compatibility.level': 'full' } },
+      registry: { enabled: true, user: 'parts', config: { 'schema.compatibility.level': 'full', 'authentication.method': 'NONE' } },
       connect: { enabled: true, user: 'parts' },
       console: { enabled: true, user: 'parts', usersSecret: 'people' },
     };
@@ -232,7 +233,7 @@ describe.skipIf(missing)(titled('the chart in Kubernetes', missing), { timeout: 
         minInSyncReplicas: 1,
         sasl: { nodeSecret: 'team-node', usersSecret: 'team-users' },
         acls: { enabled: true, superUsers: ['admin'] },
-        registry: { enabled: true, replicas: 1, user: 'registry' },
+        registry: { enabled: true, replicas: 1, user: 'registry', config: { 'authentication.method': 'NONE' } },
         connect: { enabled: true, replicas: 1, user: 'connect' },
         apply: { file: 'topics: [{ name: 007 }]\nschemas: [{ subject: a, file: in/a.avsc }]', files: { 'in/a.avsc': '"string"' } },
       };

@@ -38,7 +38,7 @@ export const everything: Readonly<Record<string, unknown>> = {
     annotations: { name: 'kafka-{id}: "a"\n' },
     sourceRanges: ['192.0.2.0/24'],
   },
-  registry: { ...podOptions, enabled: true, user: 'registry' },
+  registry: { ...podOptions, enabled: true, user: 'registry', config: { 'authentication.method': 'NONE' } },
   connect: { ...podOptions, enabled: true, user: 'connect', image: 'registry.example/connect:2' },
   console: {
     ...podOptions,

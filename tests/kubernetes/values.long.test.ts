@@ -3,12 +3,13 @@ import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { parseAllDocuments } from 'yaml';
 import { titled } from '../compatibility/foreign-programs.js';
 import { freePort } from '../processes/free-port.js';
 import { chart, Clients, missingKubernetes } from './helm.js';
 import { everything } from './everything.js';
 
-const missing = missingKubernetes();
+const missing = process.env['MILLRACE_HELM'] ? null : missingKubernetes();
 const SASL = 'sasl: { nodeSecret: node, usersSecret: users }';
 
 describe.skipIf(missing)(titled('the values of the chart', missing), () => {
@@ -58,6 +59,7 @@ describe.skipIf(missing)(titled('the values of the chart', missing), () => {
     ],
     ['external: { type: NodePort, nodePort: 31090 }', 'opens the cluster to everybody'],
     [`${SASL}\nregistry: { enabled: true }`, 'registry.user is missing'],
+    [`${SASL}\nacls: { enabled: true }\nregistry: { enabled: true, user: a }`, 'registry.config needs authentication.method'],
     ['connect: { enabled: true, user: connect }', 'connect.user needs sasl.nodeSecret'],
     ['console: { enabled: true }', 'console.enabled needs console.usersSecret'],
     ['config: { log.dirs: /data }', 'config has log.dirs, which the chart sets from storage'],
@@ -84,6 +86,19 @@ describe.skipIf(missing)(titled('the values of the chart', missing), () => {
     );
     expect(new Set(labels)).toEqual(new Set(['a millrace', 'b logs']));
     expect(new Set(objects.map((text) => text.match(/^kind: .*|^ {2}name: .*/gm).join())).size).toBe(objects.length);
+  });
+
+  test('with SASL, admits only pods of the release to the REST API of Connect', async () => {
+    const objects = parseAllDocuments(await render(everything)).map((document) => document.toJS());
+    const { podSelector, ingress } = objects.find(({ kind }) => kind === 'NetworkPolicy').spec;
+    const pods = objects.flatMap(({ spec }) => spec?.template?.metadata.labels ?? []);
+    const selected = ({ matchLabels }) =>
+      pods.filter((labels) => Object.entries(matchLabels).every(([name, text]) => labels[name] === text));
+    expect(selected(podSelector)).toMatchObject([{ 'app.kubernetes.io/component': 'connect' }]);
+    const ofRelease = { matchLabels: { 'app.kubernetes.io/name': 'millrace', 'app.kubernetes.io/instance': 'millrace' } };
+    expect(ingress).toEqual([{ from: [{ podSelector: ofRelease }], ports: [{ port: 8083 }] }, { ports: [{ port: 9404 }] }]);
+    expect(selected(ofRelease)).toEqual(pods);
+    expect(await render('connect: { enabled: true }')).not.toContain('NetworkPolicy');
   });
 
   test('needs an image, and a name that fits Services and pods', async () => {

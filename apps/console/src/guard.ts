@@ -2,8 +2,7 @@
  * Checks the role of the user, and refuses requests that other sites send from the same browser. Without this, such a site could send
  * changes. With a host name of its own that resolves to 127.0.0.1 it could also read the responses (DNS rebinding).
  */
-import { isIP } from 'node:net';
-import { withoutBrackets } from '@millrace/text/address';
+import { refusedHost } from '@millrace/platform/node';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import type { Role } from './api.js';
 import { ConsoleError } from './errors.js';
@@ -54,8 +53,8 @@ export function addGuard(
 }
 
 function checkHost(request: FastifyRequest, allowedHosts: readonly string[]): void {
-  const name = withoutBrackets((request.headers.host ?? '').replace(/:\d+$/, '')).toLowerCase();
-  if (name !== 'localhost' && isIP(name) === 0 && !allowedHosts.some((host) => host.toLowerCase() === name))
+  const name = refusedHost(request.raw, { allowedHosts });
+  if (name !== null)
     throw new ConsoleError(403, 'HOST_NOT_ALLOWED', `The console does not serve the name '${name}'. Allow it with --allowed-host ${name}.`);
 }
 

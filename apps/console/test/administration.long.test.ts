@@ -90,6 +90,7 @@ describe('access', () => {
     await expect.poll(() => call('GET', 'acls')).toEqual(expect.arrayContaining([acl, other]));
     await call('DELETE', 'acls', acl);
     await expect.poll(() => call('GET', 'acls')).toEqual([other]);
+    expect(JSON.stringify(await call('POST', 'acls', [{ ...acl, host: 'app.example' }]))).toContain('matches only as an IP address');
     expect(await call('POST', 'acls', [{ ...acl, operation: 'fly' }])).toMatchObject({
       code: 'WRONG_REQUEST',
       message: expect.stringContaining('fly'),

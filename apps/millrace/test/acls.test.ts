@@ -77,10 +77,13 @@ describe('kafka-acls', () => {
     expect((await acls('--add --topic t --allow-principal user:alice')).complaints.join()).toContain('Write User:alice');
   });
 
-  test('warns of a host that matches no client', async () => {
-    expect((await acls('--add --topic t --deny-principal User:a --deny-host ::1 --deny-host ::1/128')).complaints).toEqual([
-      'Warning: ACLs for the host ::1 have no effect: this address matches only if it is written as 0:0:0:0:0:0:0:1',
-    ]);
+  test.each([
+    ['::1', 'this address matches only if it is written as 0:0:0:0:0:0:0:1'],
+    ['app.example', 'a host matches only as an IP address'],
+  ])('refuses to add the host %s, which matches no client, but removes it', async (host, reason) => {
+    const flags = `--topic t --deny-principal User:a --deny-host ::1/128 --deny-host ${host}`;
+    await expect(acls(`--add ${flags}`)).rejects.toThrow(`Nothing was changed: ACLs for the host ${host} would have no effect: ${reason}`);
+    expect((await acls(`--remove --force ${flags}`)).changes.join()).toContain(`User:a ${host} all deny`);
   });
 
   test('knows what producers and consumers need', async () => {

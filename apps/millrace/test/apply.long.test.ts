@@ -90,6 +90,7 @@ test.each([
   ],
   ['topics:\r- name: a\r- name: a', 'line 3: topic a is in line 2 already'],
   ['topics:\n- name: a\n  config:\n    retention.ms:', 'line 4: retention.ms: expected a value'],
+  ['acls:\n- { principal: "User:a", topic: a, operations: read, host: app.example }', /line 2: .*a host matches only as an IP address/],
   ['acls:\n- topic: *\n', /line 2: .*Quote a value that starts with \*/],
   ['acls:\n- { principal: "User:a", topic: a, group: a, operations: read }', 'line 2: an entry of acls: expected exactly one of topic,'],
   ['quotas:\n- user:\n  config: {}', 'line 2: user: expected a value'],

@@ -225,6 +225,8 @@ test.skipIf(!hasOpenssl)(expiryTitle, async () => {
     'ssl.keystore.type': 'PEM',
     'ssl.keystore.key': readFileSync(own.key, 'utf8'),
     'ssl.keystore.certificate.chain': readFileSync(own.certificate, 'utf8'),
+    'ssl.truststore.type': 'PEM',
+    'ssl.truststore.certificates': readFileSync(own.certificate, 'utf8'),
     'ssl.client.auth': 'required',
   };
   await using broker = await startBroker({ logLevel: 'silent', properties });

@@ -105,6 +105,7 @@ registry:
   replicas: 2
   # With SASL: its key in sasl.usersSecret.
   user: ''
+  # With ACLs it must have authentication.method, which can be NONE.
   config: {}
   resources:
     requests: { cpu: 100m, memory: 256Mi }

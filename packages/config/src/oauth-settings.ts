@@ -5,12 +5,13 @@ import { httpSettingNames } from './tables/http.js';
 const PACKAGE = 'org.apache.kafka.common.security.oauthbearer.';
 const JWKS_URL = 'sasl.oauthbearer.jwks.endpoint.url';
 const TOKEN_URL = 'sasl.oauthbearer.token.endpoint.url';
+const UNSECURED_HANDLER = `${PACKAGE}internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`;
 const LOGIN_TIMEOUT_MS = 10_000;
 
 /** The classes of Apache Kafka whose work is done here, by setting. Other classes stop the start. */
 export const supportedClasses: Readonly<Record<string, readonly string[]>> = {
   'authorizer.class.name': ['org.apache.kafka.metadata.authorizer.StandardAuthorizer'],
-  'sasl.server.callback.handler.class': [`${PACKAGE}OAuthBearerValidatorCallbackHandler`],
+  'sasl.server.callback.handler.class': [`${PACKAGE}OAuthBearerValidatorCallbackHandler`, UNSECURED_HANDLER],
   'sasl.login.callback.handler.class': [`${PACKAGE}OAuthBearerLoginCallbackHandler`],
   'sasl.oauthbearer.jwt.validator.class': [`${PACKAGE}DefaultJwtValidator`, `${PACKAGE}BrokerJwtValidator`],
   'sasl.oauthbearer.jwt.retriever.class': [
@@ -104,8 +105,12 @@ type Options = ReadonlyMap<string, string>;
 /** @param options of the login module @throws Error */
 export function tokenRules(text: SettingText, options: Options): TokenRules {
   if (given(text, JWKS_URL) !== undefined) return { ...signedTokenRules(text, 'sasl.oauthbearer'), ...httpOf(options) };
-  if (given(text, 'sasl.server.callback.handler.class') !== undefined)
-    throw new Error(`expected ${JWKS_URL}, to verify the signatures of tokens`);
+  const handler = given(text, 'sasl.server.callback.handler.class');
+  const expected = `expected ${JWKS_URL}, to verify the signatures of tokens`;
+  if (handler !== undefined && handler !== UNSECURED_HANDLER) throw new Error(expected);
+  // Apache Kafka accepts unsigned tokens here, so a forgotten URL would let everybody in.
+  if (handler === undefined && ![...options.keys()].some((name) => name.startsWith('unsecured')))
+    throw new Error(`${expected}. To accept unsigned tokens in a test, add the option unsecuredLoginStringClaim_sub="…"`);
   const option = (name: string, standard: string): string => options.get(`unsecuredValidator${name}`)?.trim() || standard;
   return {
     kind: 'unsecured',

@@ -138,14 +138,25 @@ describe('a listener with OAUTHBEARER', () => {
     expect(listenerSasl(load({ ...signed, ...unlimited }).config, 'CLIENTS')!.tokens).toMatchObject({ audience: [], issuer: null });
   });
 
-  test('accepts tokens without a signature only if no provider is configured, as in Kafka', () => {
+  test('accepts tokens without a signature if an option of the login module is for them', () => {
     const { config, errors } = load(bearer);
     expect(errors).toEqual([]);
     const claims = { principalClaimName: 'sub', scopeClaimName: 'scope', requiredScope: ['read', 'write'], clockSkewMs: 0 };
     expect(listenerSasl(config, 'CLIENTS')!.tokens).toEqual({ kind: 'unsecured', ...claims });
   });
 
+  const withoutOptions = { ...bearer, 'listener.name.clients.oauthbearer.sasl.jaas.config': `${OAUTH}OAuthBearerLoginModule required;` };
+
+  test('accepts tokens without a signature if the handler for them is named', () => {
+    const handler = `${OAUTH}internals.unsecured.OAuthBearerUnsecuredValidatorCallbackHandler`;
+    const { config, errors } = load({ ...withoutOptions, 'listener.name.clients.oauthbearer.sasl.server.callback.handler.class': handler });
+    expect(errors).toEqual([]);
+    expect(listenerSasl(config, 'CLIENTS')!.tokens).toMatchObject({ kind: 'unsecured' });
+  });
+
   test.each([
+    [withoutOptions, 'To accept unsigned tokens in a test, add the option unsecuredLoginStringClaim_sub'],
+    [{ ...withoutOptions, ...audience, ...issuer }, 'expected sasl.oauthbearer.jwks.endpoint.url, to verify'],
     [
       { ...signed, ...audience },
       'expected sasl.oauthbearer.expected.issuer. To accept tokens of every issuer, set sasl.oauthbearer.allow.unv',

@@ -3,6 +3,7 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { type HttpServer, serveHttp } from '@millrace/platform';
+import { refusedHost } from '@millrace/platform/node';
 import { PROMETHEUS_CONTENT_TYPE } from './prometheus-text.js';
 
 export interface MetricsServerOptions {
@@ -39,7 +40,7 @@ export function startMetricsServer(options: MetricsServerOptions): Promise<Metri
 }
 
 async function respond(pages: Pages, request: IncomingMessage, response: ServerResponse): Promise<void> {
-  const { status, type, text, reasons } = await pages.get(request.method ?? '', (request.url ?? '').replace(/\?.*$/s, ''));
+  const { status, type, text, reasons } = await pages.get(request);
   const isCompressed = text.length >= MIN_COMPRESSED_LENGTH && /\bgzip\b/.test(request.headers['accept-encoding'] ?? '');
   const body = isCompressed ? await compress(text) : Buffer.from(text);
   response.writeHead(status, {
@@ -60,7 +61,11 @@ class Pages {
     this.#options = options;
   }
 
-  async get(method: string, path: string): Promise<Page> {
+  async get(request: IncomingMessage): Promise<Page> {
+    const refused = refusedHost(request, { allowedHosts: [], listenerHost: this.#options.host });
+    if (refused !== null) return page(403, `The metrics are not served to browsers under the name '${refused}'. Use localhost`);
+    const { method, url = '' } = request;
+    const path = url.replace(/\?.*$/s, '');
     if (method !== 'GET' && method !== 'HEAD') return page(405, 'Method not allowed');
     if (path === '/' || path === '/metrics') return (this.#scrape ??= this.#metrics().finally(() => (this.#scrape = null)));
     // The second one is the path of the Java agent.

@@ -117,3 +117,16 @@ test('responds to health checks, compresses, and reports a failed scrape', async
   text = '';
   expect(await scrape(server)).toBe('the label a occurs twice\n');
 });
+
+test('a loopback listener refuses a browser with a foreign host name', async () => {
+  const server = await startMetricsServer({ host: '127.0.0.1', port: 0, metrics: () => Promise.resolve('a 1\n') });
+  servers.push(server);
+  const statusOf = (host: string, agent: string): Promise<number | undefined> =>
+    new Promise((resolve) => {
+      const headers = { host, 'user-agent': agent };
+      http.get({ host: '127.0.0.1', port: server.port, path: '/metrics', headers }, (response) => resolve(response.resume().statusCode));
+    });
+  expect(await statusOf('page.example', 'Mozilla/5.0')).toBe(403);
+  expect(await statusOf('localhost', 'Mozilla/5.0')).toBe(200);
+  expect(await statusOf('host.docker.internal', 'Prometheus/3.0')).toBe(200);
+});

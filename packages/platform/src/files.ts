@@ -56,6 +56,11 @@ export interface Files {
   /** Size in bytes of the volume that holds `path`, and how much of it this process may still use. */
   freeBytes(path: string): { total: number; usable: number };
   setModified(path: string, ms: number): void;
+  /**
+   * Removes all access of users outside the owner and the group. Does nothing if the directory is missing, belongs to another user, or is
+   * shared like /tmp.
+   */
+  denyOthers?(directory: string): void;
   /** Takes the exclusive lock on a file and creates the file if needed. Compatible with Java's FileLock. Returns null if another holder has the lock. */
   lock(path: string): FileLock | null;
 }

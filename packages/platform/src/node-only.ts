@@ -3,3 +3,4 @@ export { fetchAfterLookup, sharedLookup, shareNameLookups } from './node/name-lo
 export { addShutdown, HttpShutdown } from './node/http-shutdown.js';
 export { NodeConnection } from './node/node-connection.js';
 export { publishingErrors } from './node/published-errors.js';
+export { type HostRules, refusedHost } from './node/refused-host.js';

@@ -25,12 +25,12 @@ import { interInstance, type InterInstance } from './settings/inter-instance.js'
 import {
   asksForMetadataEncryption,
   parseBootstrapServers,
-  parseListener,
   type HttpListener,
   type LoadedSettings,
   loadSettings,
   type SettingsSources,
 } from './settings/load-settings.js';
+import { listenersOf } from './settings/listeners.js';
 import { registryTls, type RegistryTls } from './settings/tls-files.js';
 import { KafkaSchemaLog } from './store/kafka-schema-log.js';
 import { RegistryStore } from './store/registry-store.js';
@@ -100,7 +100,7 @@ export async function startRegistry(options: StartRegistryOptions): Promise<Runn
   const machine = options.platform ?? nodePlatform({ log: { level: settings.string('millrace.log.level') as LogLevel } });
   const platform = { ...machine, logger: publishingErrors(machine.logger) };
   for (const warning of warnings) platform.logger.warn(warning);
-  const prepared = await prepare(loaded, platform);
+  const prepared = await prepare(loaded, platform, options.environment);
   const exporterSecrets = new ExporterSecrets(settings.stringOrNull('password.encoder.secret'));
   const client: ClientOptions & { platform: Platform } = {
     bootstrapServers: parseBootstrapServers(settings.list('kafkastore.bootstrap.servers')),
@@ -180,14 +180,17 @@ interface Prepared extends Authentication {
 }
 
 /** Checks settings and files before anything is opened. */
-async function prepare(loaded: LoadedSettings, platform: Platform): Promise<Prepared> {
+async function prepare(loaded: LoadedSettings, platform: Platform, environment: SettingsSources['environment']): Promise<Prepared> {
   const { settings } = loaded;
   try {
-    const listeners = settings.list('listeners').map(parseListener);
-    if (listeners.length === 0) throw new TypeError('listeners is empty: set it to http://host:port');
+    const listeners = listenersOf(settings, environment);
     const tls = await registryTls(settings, platform.clock.now());
     if (tls.server === null && listeners.some(({ scheme }) => scheme === 'https'))
       throw new TypeError('an https listener needs ssl.keystore.location');
+    if (tls.server?.rejectUnauthorized === true && tls.server.ca === undefined && listeners.some(({ scheme }) => scheme === 'https'))
+      throw new TypeError(
+        'ssl.client.authentication=REQUIRED needs ssl.truststore.location. Without it, client certificates of all public CAs would be accepted',
+      );
     const authentication = await authenticationOf(loaded, listeners, platform);
     const reached = interInstance(settings, listeners);
     if (reached.warning !== null) platform.logger.warn(reached.warning);
@@ -275,8 +278,14 @@ interface Started {
   readonly timers: Platform['timers'];
 }
 
-function serverSettings(settings: SchemaRegistrySettings, prepared: Prepared, { scheme }: HttpListener, started: Started): ServerSettings {
+function serverSettings(
+  settings: SchemaRegistrySettings,
+  prepared: Prepared,
+  { scheme, host }: HttpListener,
+  started: Started,
+): ServerSettings {
   const origin = settings.string('access.control.allow.origin');
+  const hostName = settings.stringOrNull('host.name');
   return {
     service: serviceSettings(settings, prepared, started),
     // Quoting a schema in JSON makes it longer, often by half.
@@ -286,6 +295,7 @@ function serverSettings(settings: SchemaRegistrySettings, prepared: Prepared, { 
     requestTimeoutMs: settings.int('request.timeout.ms'),
     cors: origin === '' ? null : { origin, methods: settings.string('access.control.allow.methods') },
     tls: scheme === 'https' ? prepared.tls.server : null,
+    hosts: { listenerHost: host, allowedHosts: hostName === null ? [] : [hostName] },
     hasAssociations: settings.boolean('associations.enable'),
     compresses: settings.boolean('compression.enable'),
   };

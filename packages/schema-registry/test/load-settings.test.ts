@@ -63,6 +63,7 @@ describe('settings', () => {
     [{ ...bootstrap, 'kafkastore.ssl.provider': 'x' }, 'does not start without the protection it stands for'],
     [{ ...bootstrap, 'kafkastore.ssl.engine.factory.class': 'x' }, 'does not start without the protection it stands for'],
     [{ ...bootstrap, 'authentication.method': 'BASIC' }, 'millrace.authentication.users.file'],
+    [{ ...bootstrap, 'millrace.authentication.users.file': 'users' }, 'expected authentication.method=BASIC'],
     [{ ...bootstrap, listeners: 'ftp://here' }, 'must have the form http://host:port'],
     [{ ...bootstrap, listeners: 'https://127.0.0.1:0' }, 'an https listener needs ssl.keystore.location'],
     [{ ...bootstrap, 'ssl.keystore.location': '/does/not/exist' }, 'ssl.keystore.location'],

@@ -5,6 +5,7 @@ import { parseGrant } from '../src/auth/permissions.js';
 import { listItems, parseRoles } from '../src/auth/role-lists.js';
 import { Users } from '../src/auth/users.js';
 import { authenticationOf } from '../src/settings/authentication.js';
+import { listenersOf } from '../src/settings/listeners.js';
 import { interInstance } from '../src/settings/inter-instance.js';
 import { loadSettings, parseListener } from '../src/settings/load-settings.js';
 import { clientAuthentication } from '../src/settings/tls-files.js';
@@ -128,10 +129,12 @@ test('warns if the registry may not set the compaction lag', async () => {
   ]);
 });
 
-test('warns about a users file without a method, and about quotes in it', async () => {
+test('warns about a users file with the method NONE, and about quotes in it', async () => {
   const platform = nodePlatform({ log: { level: 'silent' } });
   const warn = vi.spyOn(platform.logger, 'warn');
-  await authenticationOf(load({ 'millrace.authentication.users.file': 'users', 'authentication.roles': '**' }), [], platform);
+  const loaded = load({ 'millrace.authentication.users.file': 'users', 'authentication.method': 'NONE', 'authentication.roles': '**' });
+  expect(loaded.errors).toEqual([]);
+  await authenticationOf(loaded, [], platform);
   Users.parse('ci: "secret, admins"\nops: secret, "a,b"', (message) => platform.logger.warn(message));
   expect(warn.mock.calls).toEqual([
     [expect.stringContaining('Set authentication.method=BASIC')],
@@ -145,4 +148,16 @@ test('the role ** accepts every valid password', async () => {
     (await registry.request('GET', '/subjects', undefined, { authorization: `Basic ${btoa(login)}` })).status;
   expect([await statusOf('ci:secret'), await statusOf('ci:wrong')]).toEqual([200, 401]);
   await registry.stop();
+});
+
+test.each([
+  [{}, {}, '127.0.0.1'],
+  [{ 'authentication.method': 'NONE', 'ssl.client.authentication': 'REQUIRED' }, {}, '127.0.0.1'],
+  [{ listeners: 'http://0.0.0.0:8081' }, {}, '0.0.0.0'],
+  [{ 'host.name': 'registry' }, {}, '0.0.0.0'],
+  [{ 'authentication.method': 'BASIC' }, {}, '0.0.0.0'],
+  [{ 'oauthbearer.jwks.endpoint.url': 'file:///keys' }, {}, '0.0.0.0'],
+  [{}, { MILLRACE_IN_IMAGE: 'true' }, '0.0.0.0'],
+])('with %j and the environment %j, listens on %s', (properties, environment, host) => {
+  expect(listenersOf(load(properties).settings, environment)).toEqual([{ scheme: 'http', host, port: 8081 }]);
 });

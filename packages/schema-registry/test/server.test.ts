@@ -1,6 +1,8 @@
 import { once } from 'node:events';
+import { request as httpRequest } from 'node:http';
 import { connect, type AddressInfo } from 'node:net';
-import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest';
+import { Users } from '../src/auth/users.js';
 import { RegistryError } from '../src/core/registry-error.js';
 import { LogTimeoutError, RecordTooLargeError } from '../src/store/schema-log.js';
 import { MemoryLog } from './memory-log.js';
@@ -405,3 +407,21 @@ test('the HTTP status is part of the error code', () =>
   expect([new RegistryError(40901, '').httpStatus, new RegistryError(409, '').httpStatus, new RegistryError(50002, '').httpStatus]).toEqual(
     [409, 409, 500],
   ));
+
+const page = { host: 'page.example:8081', 'user-agent': 'Mozilla/5.0' };
+
+test.each([
+  ['a browser with a foreign host name', {}, page, 403],
+  ['a browser with localhost', {}, { ...page, host: 'localhost:8081' }, 200],
+  ['a program with any host name', {}, { host: 'host.docker.internal:8081' }, 200],
+  ['a browser with host.name', { server: { hosts: { listenerHost: '127.0.0.1', allowedHosts: ['page.example'] } } }, page, 200],
+  ['a browser with an allowed origin', { server: { cors: { origin: 'null, https://page.example', methods: 'GET' } } }, page, 200],
+  ['a browser if all origins are allowed', { server: { cors: { origin: '*', methods: 'GET' } } }, page, 200],
+  ['a browser if a password is needed', { authenticator: { users: Users.parse('ci: secret') } }, page, 401],
+])('a loopback listener checks the host of %s', async (_, options, headers, status) => {
+  const registry = await TestServer.start(options);
+  onTestFinished(() => registry.stop());
+  const url = await registry.server.listen({ host: '127.0.0.1', port: 0 });
+  const [response] = await once(httpRequest(`${url}/subjects`, { headers, agent: false }).end(), 'response');
+  expect(response.resume().statusCode).toBe(status);
+});

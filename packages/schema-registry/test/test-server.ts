@@ -78,6 +78,7 @@ export class TestServer {
         requestTimeoutMs: 0,
         cors: null,
         tls: null,
+        hosts: { listenerHost: '127.0.0.1', allowedHosts: [] },
         hasAssociations: true,
         compresses: true,
         ...options.server,

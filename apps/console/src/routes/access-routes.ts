@@ -2,6 +2,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import { type Acl, Admin, type ScramMechanism } from '@millrace/client';
 import { Lockouts } from '@millrace/doctor/lockouts';
+import { whyHostNeverMatches } from '@millrace/metadata/authorizer';
 import type { FastifyInstance } from 'fastify';
 import type { QuotaRequest, QuotaRow, UserRow } from '../api.js';
 import { ConsoleError } from '../errors.js';
@@ -20,6 +21,12 @@ export function addAccessRoutes(server: FastifyInstance, services: Services): vo
   server.get('/api/acls', (): Promise<Acl[]> => admin.describeAcls());
 
   server.post<Forced & { Body: readonly Acl[] }>('/api/acls', async ({ body, query }) => {
+    // The client reports a body that is not a list of ACLs.
+    for (const acl of [body].flat() as (Partial<Acl> | null | undefined)[]) {
+      const reason = typeof acl?.host === 'string' ? whyHostNeverMatches(acl.host) : undefined;
+      if (reason !== undefined)
+        throw new ConsoleError(400, 'WRONG_REQUEST', `An ACL for the host ${acl?.host} would have no effect: ${reason}.`);
+    }
     if (query.allowLockout !== 'true') await checkAcls(changes, (before) => before.concat(body));
     await changes.createAcls(body);
     return {};

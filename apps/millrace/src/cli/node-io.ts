@@ -10,7 +10,8 @@ const REPEATED_SIGNAL_MS = 500;
 const signalNumbers = { SIGHUP: 1, SIGINT: 2, SIGTERM: 15 } as const;
 
 export function nodeIo(): ToolIo {
-  const files = nodeFiles();
+  // Cluster files, schemas and CA certificates are not secret, and a container reads them as another user.
+  const files = nodeFiles({ isPublic: true });
   const clock = nodeClock();
   return {
     command: 'millrace',

@@ -202,7 +202,7 @@ async function addAcls(wanted: readonly Wanted[], admin: Admin, io: ToolIo): Pro
       io.err(`Warning: ${principal} matches nobody, because capitals count. Write User:${principal.slice('User:'.length)}.`);
   for (const host of new Set(wanted.flatMap(({ entries }) => entries.map((entry) => entry.host)))) {
     const reason = whyHostNeverMatches(host);
-    if (reason !== undefined) io.err(`Warning: ACLs for the host ${host} have no effect: ${reason}`);
+    if (reason !== undefined) throw new ToolError(`Nothing was changed: ACLs for the host ${host} would have no effect: ${reason}`);
   }
   // The lookups run ahead of the changes, so they may lack what this command has added.
   const added = new Set<string>();

@@ -79,6 +79,9 @@
 {{- fail (printf "%s.user needs sasl.nodeSecret and sasl.usersSecret" $component) }}
 {{- end }}
 {{- end }}
+{{- if and .registry.enabled .acls.enabled (not (get .registry.config "authentication.method")) }}
+{{- fail "registry.config needs authentication.method with acls.enabled, because every pod can reach the registry and delete schemas: set BASIC or BEARER, or NONE to allow that" }}
+{{- end }}
 {{- if and .console.enabled (not (or .console.usersSecret .console.openidSecret)) }}
 {{- fail "console.enabled needs console.usersSecret or console.openidSecret, because every pod can reach the console" }}
 {{- end }}

@@ -54,6 +54,7 @@ export function format(platform: Platform, config: BrokerConfig, options: Format
   const existing = formattedClusterId(platform, config);
   const clusterId = existing ?? options.clusterId;
   if (paths.length > 0 && clusterId.trim() === '') throw new StartError('Cannot format with an empty cluster ID');
+  refuseDefaultDirectory(config, paths);
   const mayBeUnmounted = options.isAutomatic === true && existing !== null;
   if (options.isAutomatic === true && paths.includes(config.metadataLogDir) && isOnlyVoter(config, options)) refuseNewQuorum(config, paths);
   // The metadata come first, so that an interrupted format does not look like the loss of their volume.
@@ -76,6 +77,17 @@ export function format(platform: Platform, config: BrokerConfig, options: Format
     }
   }
   return paths;
+}
+
+/** Kafka's default is in /tmp. A controller with a metadata.log.dir keeps no data there. */
+function refuseDefaultDirectory(config: BrokerConfig, unformatted: readonly string[]): void {
+  if (config.listOrNull('log.dirs') !== null || config.isGiven('log.dir')) return;
+  const path = config.logDirs.find((one) => unformatted.includes(one) && (config.isBroker || one === config.metadataLogDir));
+  if (path === undefined) return;
+  throw new StartError(
+    `log.dirs is not set, and the system may empty the default directory ${path} at any time. ` +
+      `Set log.dirs to a directory that lasts, such as /var/lib/millrace/data, or for a test to ${path}`,
+  );
 }
 
 function isOnlyVoter(config: BrokerConfig, { initialVoters }: FormatOptions): boolean {

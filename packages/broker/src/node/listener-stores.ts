@@ -57,7 +57,8 @@ export class ListenerStores {
     this.servesNodes = isBound && (name === config.controllerListenerNames[0] || name === config.interBrokerListenerName);
     if (isBound && tls.key === undefined)
       throw new TypeError(`Listener ${name} needs a private key and its certificate: set ssl.keystore.location`);
-    if (isBound && tls.clientCertificates !== 'none' && tls.ca === undefined)
+    if (isBound) this.#checkTrust(tls);
+    if (isBound && tls.clientCertificates === 'requested' && tls.ca === undefined)
       platform.logger.warn(`listener ${name} accepts client certificates of all public CAs. Set ssl.truststore.location`);
     this.#expiry = tls.cert === undefined ? null : new CertificateExpiry(platform, name, () => this.#inUse.chain);
   }
@@ -183,7 +184,16 @@ export class ListenerStores {
     const known = [this.#inUse, this.#latest, this.#atStart].find((stores) => isDeepStrictEqual(stores.sources, sources));
     if (known !== undefined && clock.now() <= (known.chain[0]?.untilMs ?? Infinity)) return known;
     const tls = await compute.run(readTlsTask, { ...sources, nowMs: clock.now() });
+    // If the stores in use require no certificate, keeping them would let in even more clients.
+    if (this.tls.clientCertificates === 'required' && this.tls.ca !== undefined) this.#checkTrust(tls);
     return { sources, tls, chain: chainValidity(tls) };
+  }
+
+  #checkTrust({ clientCertificates, ca }: Tls): void {
+    if (clientCertificates !== 'required' || ca !== undefined) return;
+    throw new TypeError(
+      `Listener ${this.#name} has ssl.client.auth=required and no trust store, so it would accept client certificates of all public CAs: set ssl.truststore.location`,
+    );
   }
 
   #sourcesOf(config: BrokerConfig): TlsSources {

@@ -19,7 +19,7 @@ import { heapContents, registerNodeGauges } from './node-gauges.js';
 import type { RecordValidator } from '../record-validation/record-validator.js';
 import type { AdvertisedListener } from './broker-lifecycle.js';
 import type { NodeServices } from '../apis/services.js';
-import { formattedClusterId } from './format.js';
+import { directoriesOf, formattedClusterId } from './format.js';
 import { LoginCheck } from './login-check.js';
 import { nodeChecks } from './node-checks.js';
 import { NodeListeners } from './node-listeners.js';
@@ -92,6 +92,7 @@ async function assemble(base: NodeBase, options: StartNodeOptions): Promise<Runn
   const { platform, config, stops } = base;
   // Wrong stores stop the start before it touches the data.
   const security = await openSecurity(base);
+  denyOthers(base);
   const remoteLogs = await openTieredStorage(base, options.remoteFiles ?? platform.files);
   const shared = await sharedParts(base, security, remoteLogs);
   const ofController = { ...platform, logger: base.loggerOf(CONTROLLER_LOGGER) };
@@ -159,6 +160,18 @@ async function assemble(base: NodeBase, options: StartNodeOptions): Promise<Runn
     activeController,
     ...waysToStop(base),
   };
+}
+
+/** An operator or another program may have created the directories. They hold the records, and the metadata log holds passwords. */
+function denyOthers({ platform: { files, logger }, config }: NodeBase): void {
+  for (const directory of directoriesOf(config)) {
+    try {
+      files.denyOthers?.(directory);
+    } catch (error) {
+      // Some file systems have no modes, and a failed disk must not stop a node that has others.
+      logger.warn(`cannot remove the access of other users to ${directory}: ${(error as Error).message}`);
+    }
+  }
 }
 
 function loginCheck(shared: SharedParts, security: NodeSecurity | null): LoginCheck {

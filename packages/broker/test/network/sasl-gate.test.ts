@@ -235,7 +235,7 @@ test.each(['SCRAM-SHA-256', 'OAUTHBEARER'] as const)('a session of %s can be ren
   const properties = {
     ...withLogins,
     'sasl.enabled.mechanisms': `PLAIN,${mechanism}`,
-    'listener.name.plaintext.oauthbearer.sasl.jaas.config': 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;',
+    'listener.name.plaintext.oauthbearer.sasl.jaas.config': 'OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="node";',
     'connections.max.reauth.ms': '60000',
   };
   const broker = await startBroker({ platform, properties, logLevel: 'silent' });

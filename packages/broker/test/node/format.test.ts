@@ -40,3 +40,28 @@ test.each<[string, Properties, string, string]>([
     ),
   );
 });
+
+const withoutDirectory = (properties: Properties = {}) => {
+  const { 'log.dirs': _, ...others } = embeddedDefaults({ directory: '/data', host: 'broker', port: 9092 });
+  return loadBrokerConfig({ properties: { ...others, ...properties } }).config;
+};
+const standalone = { clusterId: CLUSTER_ID, initialVoters: 'standalone' } as const;
+
+test.each<Properties>([{}, { 'metadata.log.dir': '/metadata' }, { 'process.roles': 'controller' }])(
+  'refuses to format the default directory with %j',
+  (properties) => {
+    const platform = newPlatform();
+    expect(() => format(platform, withoutDirectory(properties), standalone)).toThrow('log.dirs is not set');
+    expect(formattedClusterId(platform, withoutDirectory(properties))).toBeNull();
+  },
+);
+
+test.each<Properties>([
+  { 'log.dirs': '/tmp/kafka-logs' },
+  { 'log.dir': '/tmp/kafka-logs' },
+  { 'process.roles': 'controller', 'metadata.log.dir': '/metadata' },
+])('formats the default directory with %j, and then accepts it without a setting', (properties) => {
+  const platform = newPlatform();
+  expect(format(platform, withoutDirectory(properties), standalone)).toContain('/tmp/kafka-logs');
+  expect(format(platform, withoutDirectory(), standalone)).toEqual([]);
+});

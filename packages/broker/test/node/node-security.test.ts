@@ -206,6 +206,7 @@ test.each(['', 'listener.name.ssl.'])('names clients by %sssl.principal.mapping.
 test.each([
   [{ 'ssl.keystore.location': '/none.jks' }, 'ssl.keystore.location=/none.jks: '],
   [{ 'ssl.keystore.location': '' }, 'Listener SSL needs a private key and its certificate: set ssl.keystore.location'],
+  [{ 'ssl.truststore.location': '' }, 'Listener SSL has ssl.client.auth=required and no trust store'],
   [{ 'ssl.principal.mapping.rules': 'RULE:' }, 'ssl.principal.mapping.rules: '],
 ])('does not start with %j', (more, message) => {
   const { platform, config } = world(more);
@@ -214,8 +215,19 @@ test.each([
   );
 });
 
-test('warns if client certificates need not be of an authority in a trust store', () => {
-  const { platform, config } = world({ 'ssl.truststore.location': '' });
+test('keeps the trust store of a listener that requires certificates if a dynamic setting removes it', async () => {
+  const { simulation, platform, config } = world();
+  let current = config;
+  const security = new NodeSecurity(platform, () => current);
+  current = { ...config, layers: { ...config.layers, dynamicBroker: new Map([['listener.name.ssl.ssl.truststore.location', '']]) } };
+  await simulation.complete(security.refresh());
+  expect(security.listener('SSL')!.current().ca).toHaveLength(1);
+  expect(security.problems).toMatchObject([{ reason: expect.stringContaining('and no trust store') }]);
+  security.close();
+});
+
+test('warns if optional client certificates need not be of an authority in a trust store', () => {
+  const { platform, config } = world({ 'ssl.truststore.location': '', 'ssl.client.auth': 'requested' });
   const warnings: string[] = [];
   new NodeSecurity({ ...platform, logger: { ...platform.logger, warn: (text) => void warnings.push(text) } }, () => config).close();
   expect(warnings).toEqual(['listener SSL accepts client certificates of all public CAs. Set ssl.truststore.location']);

@@ -70,7 +70,7 @@ export const schemaRegistrySettingGroups: readonly (readonly [title: string, set
     { name: 'millrace.legacy.responses', type: 'BOOLEAN', default: 'false', importance: 'LOW', doc: 'Responses as in Confluent 7.x: without `guid`, `ts` and `deleted`, without `schemaType` for Avro, and with only the ID after a registration.' },
   ]],
   ['HTTP', [
-    { name: 'listeners', type: 'LIST', default: 'http://0.0.0.0:8081', importance: 'HIGH', doc: 'The addresses to listen on, as `http://host:port` or `https://host:port`.' },
+    { name: 'listeners', type: 'LIST', default: 'http://0.0.0.0:8081', importance: 'HIGH', doc: 'The addresses to listen on, as `http://host:port` or `https://host:port`. The default host is 127.0.0.1 unless the registry has a `host.name`, requires passwords or tokens, or runs in the container image.' },
     { name: 'size.limit.filter.enabled', type: 'BOOLEAN', default: 'false', importance: 'LOW', doc: 'Whether `max.request.body.size` limits request bodies. Otherwise the limit is 16 MiB, or twice `kafkastore.max.request.size` if that is more.' },
     { name: 'max.request.body.size', type: 'INT', default: '1048576', check: '[1,...]', importance: 'LOW', doc: 'The maximum size of a request body.' },
     { name: 'request.timeout.ms', type: 'INT', default: '600000', check: '[0,...]', importance: 'LOW', doc: 'How long a request may take to arrive.' },

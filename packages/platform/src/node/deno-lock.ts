@@ -23,7 +23,7 @@ let libC: LibC | undefined;
 /** Returns a function that releases the lock, or null if another process has it. */
 export function lockInDeno(file: string): (() => void) | null {
   const deno = Reflect.get(globalThis, 'Deno') as DenoRuntime;
-  const opened = deno.openSync(file, { read: true, write: true, create: true, mode: 0o644 });
+  const opened = deno.openSync(file, { read: true, write: true, create: true, mode: 0o640 });
   let unlock: (() => void) | null = null;
   try {
     if (!opened.tryLockSync(true)) return null;

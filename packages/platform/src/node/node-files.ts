@@ -13,6 +13,7 @@ import { callInTurn, queueOf, separateQueue } from './thread-pool.js';
 import { volumeSize } from './volume-size.js';
 
 const { O_RDONLY, O_RDWR, O_CREAT, O_EXCL, O_TRUNC } = fs.constants;
+const STICKY_BIT = 0o1000;
 
 const openFlags: Record<OpenMode, number> = {
   read: O_RDONLY,
@@ -66,6 +67,12 @@ function isDirectory(file: string): boolean {
   } catch {
     return false;
   }
+}
+
+function denyOthers(directory: string): void {
+  const stat = fs.statSync(directory, { throwIfNoEntry: false });
+  if (stat === undefined || stat.uid !== process.geteuid?.() || (stat.mode & STICKY_BIT) !== 0) return;
+  if ((stat.mode & 0o007) !== 0) fs.chmodSync(directory, stat.mode & 0o7770);
 }
 
 function syncDirectory(directory: string): void {
@@ -137,8 +144,12 @@ async function writeWholeAsync(file: string, content: Uint8Array, mode: number):
   }
 }
 
-export function nodeFiles({ isPrivate = false }: { readonly isPrivate?: boolean } = {}): Files {
-  const files = systemFiles(isPrivate);
+/** By default the owner and the group can read new files. The group is for backup agents and the fsGroup of Kubernetes. */
+export function nodeFiles({
+  isPrivate = false,
+  isPublic = false,
+}: { readonly isPrivate?: boolean; readonly isPublic?: boolean } = {}): Files {
+  const files = systemFiles(isPrivate ? 0o700 : isPublic ? 0o777 : 0o750);
   if (process.platform !== 'win32') return files;
   return windowsFiles({
     files,
@@ -148,15 +159,15 @@ export function nodeFiles({ isPrivate = false }: { readonly isPrivate?: boolean 
   });
 }
 
-function systemFiles(isPrivate: boolean): WindowsSystem['files'] {
-  const fileMode = isPrivate ? 0o600 : 0o644;
+function systemFiles(directoryMode: number): WindowsSystem['files'] {
+  const fileMode = directoryMode & 0o644;
   return {
     open: (file, mode) => call('open', file, () => new NodeFile(file, openFlags[mode], fileMode)),
     maxOpenFiles: () => descriptors.budget,
     exists: (file) => fs.existsSync(file),
     stat: (file) => call('stat', file, () => statOf(file)),
     list: (directory) => call('list', directory, () => fs.readdirSync(directory).toSorted()),
-    makeDirectory: (directory) => call('makeDirectory', directory, () => makeDirectory(directory, isPrivate ? 0o700 : 0o777)),
+    makeDirectory: (directory) => call('makeDirectory', directory, () => makeDirectory(directory, directoryMode)),
     rename: (from, to) => call('rename', from, () => rename(from, to)),
     renameAsync: (from, to) => callAsync('rename', from, () => renameAsync(from, to)),
     remove: (file) => callAsync('remove', file, () => removeFile(file)),
@@ -182,6 +193,7 @@ function systemFiles(isPrivate: boolean): WindowsSystem['files'] {
     syncDirectoryAsync: (directory) => callAsync('syncDirectory', directory, () => syncDirectoryAsync(directory)),
     freeBytes: (directory) => call('freeBytes', directory, () => volumeSize(directory, fs.statfsSync(directory))),
     setModified: (file, ms) => call('setModified', file, () => fs.utimesSync(file, ms / 1000, ms / 1000)),
+    denyOthers: (directory) => call('denyOthers', directory, () => denyOthers(directory)),
     lock: lockFile,
     separateQueue,
   };

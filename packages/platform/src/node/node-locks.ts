@@ -32,7 +32,7 @@ export function lockFile(file: string): FileLock | null {
 
 /** Returns a function that releases the lock, or null if another process has it. */
 function lockNatively(file: string): (() => void) | null {
-  const descriptor = fs.openSync(file, fs.constants.O_RDWR | fs.constants.O_CREAT, 0o644);
+  const descriptor = fs.openSync(file, fs.constants.O_RDWR | fs.constants.O_CREAT, 0o640);
   let locked = false;
   try {
     tryLock ??= chooseLockMethod();

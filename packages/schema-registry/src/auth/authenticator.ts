@@ -41,6 +41,11 @@ export class Authenticator {
     return users === null && tokens === undefined && grants.length === 0;
   }
 
+  /** Whether a request without a client certificate needs a password or token. */
+  get requiresCredentials(): boolean {
+    return this.#options.users !== null || this.#options.tokens !== undefined;
+  }
+
   get challenge(): string {
     const { users, tokens, realm } = this.#options;
     const schemes = tokens === undefined ? ['basic'] : users === null ? ['Bearer'] : ['basic', 'Bearer'];

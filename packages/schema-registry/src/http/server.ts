@@ -3,7 +3,7 @@ import type { ServerOptions as TlsOptions } from 'node:https';
 import type { TLSSocket } from 'node:tls';
 import { fastify, type FastifyInstance, type FastifyReply, type FastifyRequest, type HTTPMethods } from 'fastify';
 import type { Logger, Platform } from '@millrace/platform';
-import { addShutdown } from '@millrace/platform/node';
+import { addShutdown, type HostRules, refusedHost } from '@millrace/platform/node';
 import { RegistryError } from '../core/registry-error.js';
 import type { Authenticator } from '../auth/authenticator.js';
 import type { RegistryNode } from '../registry-node.js';
@@ -31,6 +31,8 @@ export interface ServerSettings {
   /** `access.control.allow.origin` and `.methods`; null if other sites must not call. */
   readonly cors: { readonly origin: string; readonly methods: string } | null;
   readonly tls: TlsOptions | null;
+  /** The listener's host and `host.name`. */
+  readonly hosts: HostRules;
   /** `associations.enable` */
   readonly hasAssociations: boolean;
   /** `compression.enable` */
@@ -65,6 +67,8 @@ export async function createServer(
   // Handlers build valid responses and check bodies themselves, with Confluent's messages.
   server.setValidatorCompiler(() => () => true);
   server.setSerializerCompiler(() => JSON.stringify);
+  // A page under a foreign name has no credentials, and its TLS handshake fails.
+  if (!authenticator.requiresCredentials && settings.tls === null) refuseOtherHosts(server, settings.hosts, settings.cors?.origin ?? '');
   refuseOtherSites(server, settings.cors?.origin ?? '');
   addParsers(server, settings.maxBodyBytes);
   refuseWhileClosing(server);
@@ -98,6 +102,19 @@ function addErrors(server: FastifyInstance, logger: Logger): void {
   server.addHook('onRequest', (request, _reply, done) => {
     if (!request.is404) return done();
     done(request.url.startsWith(BAD_CONTEXT) ? new RegistryError(400, 'Context name cannot contain a colon') : httpError(404));
+  });
+}
+
+function refuseOtherHosts(server: FastifyInstance, hosts: HostRules, allowedOrigins: string): void {
+  const origins = originsOf(allowedOrigins);
+  if (origins.includes('*')) return;
+  const ofOrigins = origins.filter((origin) => URL.canParse(origin)).map((origin) => new URL(origin).hostname);
+  const rules = { ...hosts, allowedHosts: [...hosts.allowedHosts, ...ofOrigins] };
+  server.addHook('onRequest', (request, _reply, done) => {
+    const name = refusedHost(request.raw, rules);
+    if (name === null) return done();
+    const advice = `Use localhost, or add http://${name} to access.control.allow.origin`;
+    done(new RegistryError(403, `The registry does not serve browsers under the name '${name}'. ${advice}`));
   });
 }
 

@@ -151,6 +151,10 @@ function unprotected(settings: SchemaRegistrySettings, given: ReadonlyMap<string
   if (settings.stringOrNull('authentication.method') === 'BASIC' && !settings.isGiven('millrace.authentication.users.file')) {
     problems.push(problem('authentication.method', 'BASIC needs millrace.authentication.users.file'));
   }
+  if (settings.text('millrace.authentication.users.file') && !given.has('authentication.method'))
+    problems.push(
+      problem('millrace.authentication.users.file', 'expected authentication.method=BASIC too, or no request needs a password'),
+    );
   const handlers = settings.text('rest.servlet.initializor.classes') ?? '';
   const hasOtherMethod =
     settings.stringOrNull('authentication.method') === 'BASIC' ||

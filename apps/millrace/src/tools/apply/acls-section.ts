@@ -38,6 +38,8 @@ export const aclsSection: Section<WantedAcls> = {
     const [principal, host] = [fields.principal.text(), fields.host?.text() ?? '*'];
     if (!principal.includes(':')) throw fields.principal.expected(`a type and a name, such as User:${principal}`);
     if (host.includes('/') && !isHostRange(host)) throw fields.host!.expected(`a range such as 10.0.0.0/8, got ${host}`);
+    const hostProblem = whyHostNeverMatches(host);
+    if (hostProblem !== undefined) throw fields.host!.expected(`a host that a client can have, got ${host}: ${hostProblem}`);
     const patternType = fields.patternType?.choice(['literal', 'prefixed']) ?? 'literal';
     const permission = fields.permission?.choice(['allow', 'deny']) ?? 'allow';
     const acls = fields.operations
@@ -110,11 +112,11 @@ async function existingAcls(admin: Admin): Promise<Acl[] | null> {
 }
 
 /** Kafka accepts these ACLs, so an exported file can have them. */
-function whyUseless({ resourceName, patternType, host, principal }: Acl): string | undefined {
+function whyUseless({ resourceName, patternType, principal }: Acl): string | undefined {
   if (resourceName.includes('*') && (resourceName !== '*' || patternType === 'prefixed'))
     return '* is not a wildcard here. For a prefix, leave it out and set patternType: prefixed';
   if (/^user:/i.test(principal) && !/^User:\S/.test(principal)) return 'the principal of a user is written exactly as User:name';
-  return whyHostNeverMatches(host);
+  return undefined;
 }
 
 function keyOf({ principal, resourceType, resourceName, patternType, permission, host, operation }: Acl): string {

@@ -2,7 +2,7 @@
 import type { Setting } from '../../setting.js';
 
 export const logSettings: readonly Setting[] = [
-  { name: 'log.dir', type: 'LIST', default: '/tmp/kafka-logs', importance: 'HIGH', update: 'read-only', doc: 'The log directories, if `log.dirs` is not set.' },
+  { name: 'log.dir', type: 'LIST', default: '/tmp/kafka-logs', importance: 'HIGH', update: 'read-only', doc: 'The log directories, if `log.dirs` is not set. The default is used only if it is already formatted.' },
   { name: 'log.dirs', type: 'LIST', default: null, importance: 'HIGH', update: 'read-only', doc: 'The log directories, separated by commas.' },
   { name: 'cordoned.log.dirs', type: 'LIST', default: '', importance: 'MEDIUM', update: 'per-broker', doc: 'Log directories that receive no new replicas; `*` means all.' },
   { name: 'log.segment.bytes', type: 'INT', default: '1073741824', check: '[1048576,...]', importance: 'HIGH', update: 'cluster-wide', doc: 'The size at which a new segment starts.' },

@@ -43,7 +43,7 @@ export const brokerSaslSettings: readonly Setting[] = [
   { name: 'sasl.mechanism.controller.protocol', type: 'STRING', default: 'GSSAPI', importance: 'HIGH', update: 'read-only', doc: 'The SASL mechanism for connections to controllers. GSSAPI is not supported.' },
   { name: 'sasl.jaas.config', type: 'PASSWORD', default: null, importance: 'MEDIUM', update: 'per-broker', doc: 'The login module and its options, in the form of a JAAS file.' },
   { name: 'sasl.server.max.receive.size', type: 'INT', default: '524288', importance: 'MEDIUM', update: 'read-only', doc: 'The maximum size of a SASL message accepted before authentication is done.' },
-  { name: 'sasl.server.callback.handler.class', type: 'CLASS', default: null, importance: 'MEDIUM', update: 'read-only', doc: 'The class that checks credentials on the server. Only Kafka\'s `OAuthBearerValidatorCallbackHandler` is supported.' },
+  { name: 'sasl.server.callback.handler.class', type: 'CLASS', default: null, importance: 'MEDIUM', update: 'read-only', doc: 'The class that checks credentials on the server. Only Kafka\'s `OAuthBearerValidatorCallbackHandler` and, for tests, `OAuthBearerUnsecuredValidatorCallbackHandler` are supported.' },
   { name: 'sasl.client.callback.handler.class', type: 'CLASS', default: null, importance: 'MEDIUM', update: 'read-only', doc: 'The class that supplies credentials on the client.' },
   { name: 'sasl.login.callback.handler.class', type: 'CLASS', default: null, importance: 'MEDIUM', update: 'read-only', doc: 'The class that supplies credentials at login. Only Kafka\'s `OAuthBearerLoginCallbackHandler` is supported.' },
   { name: 'sasl.login.class', type: 'CLASS', default: null, importance: 'MEDIUM', update: 'read-only', doc: 'The class that performs the login.' },
