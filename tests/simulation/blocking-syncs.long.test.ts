@@ -3,7 +3,6 @@ import type { Platform } from '@millrace/platform';
 import { expect, onTestFinished, test } from 'vitest';
 import { runCluster } from './cluster.js';
 import { runOneBroker } from './one-broker.js';
-import { knownBug } from '../settings/known-bug.js';
 import { seeds } from '../settings/seeds.js';
 
 /** The marker of a clean stop, and the one case of docs/limitations.md that these stories reach. */
@@ -11,7 +10,7 @@ const allowed = /writeCleanShutdown|OffsetCheckpoint\.forget/;
 
 test('one broker makes no sync on the event loop while it serves', { timeout: 300_000 }, () => expectNoBlockingSync(runOneBroker));
 
-knownBug('a cluster makes no sync on the event loop while it serves', 'to deeply equal []', () => expectNoBlockingSync(runCluster));
+test('a cluster makes no sync on the event loop while it serves', () => expectNoBlockingSync(runCluster));
 
 async function expectNoBlockingSync(run): Promise<void> {
   const { stackTraceLimit } = Error;

@@ -7,7 +7,6 @@ import { loadBrokerConfig } from '@millrace/config';
 import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
 import { describe, expect, test } from 'vitest';
-import { knownBug } from '../settings/known-bug.js';
 import { warmUp } from './warm-up.js';
 
 const members = [1, 2, 3].map((id) => ({ id, host: `n${id}`, brokerPort: 9092, controllerPort: 9093 }));
@@ -93,7 +92,7 @@ await warmUp();
 const seeds = [3, 4];
 
 describe.each([false, true])('if the leader also leads the quorum: %s', (isController) => {
-  knownBug('its clean shutdown blocks a producer for less than 100 ms', 'to be less than 100', async () => {
+  test('its clean shutdown blocks a producer for less than 100 ms', async () => {
     const blocked: number[] = [];
     for (const seed of seeds) {
       blocked.push(

@@ -41,9 +41,11 @@ export class RaisedMinIsr {
   /** Call this when the node has caught up with the metadata log. */
   start(): void {
     const { platform } = this.#node;
-    this.#withFile(() => {
+    try {
       if (readText(platform, this.#path) !== String(this.#value ?? '')) this.#check();
-    });
+    } catch (error) {
+      this.#onFileError(error);
+    }
   }
 
   stop(): void {
@@ -105,17 +107,13 @@ export class RaisedMinIsr {
 
   #remember(): void {
     const bytes = new TextEncoder().encode(String(this.#value ?? ''));
-    if (!this.#isStopped) this.#withFile(() => this.#node.platform.files.replace(this.#path, bytes));
+    if (!this.#isStopped) this.#node.platform.files.replaceAsync(this.#path, bytes).catch((error: unknown) => this.#onFileError(error));
   }
 
   /** A failure must not stop the node. The next start tries again. */
-  #withFile(run: () => void): void {
-    try {
-      run();
-    } catch (error) {
-      if (!(error instanceof FileError)) throw error;
-      this.#node.platform.logger.warn(`cannot use ${this.#path}`, { error: error.message });
-    }
+  #onFileError(error: unknown): void {
+    if (!(error instanceof FileError)) throw error;
+    this.#node.platform.logger.warn(`cannot use ${this.#path}`, { error: error.message });
   }
 }
 

@@ -71,7 +71,8 @@ test('a leader accepts writes again if its handover does not end', () =>
     await story.createTopic('t');
     const { leader } = partitionOf(story);
     const codes: number[] = [];
-    for (const waitMs of [0, 1900, 200, 1000]) {
+    // Each refusal takes 100 ms, because it waits for the next leader.
+    for (const waitMs of [0, 1800, 100, 1000]) {
       await story.wait(waitMs);
       story.replica(leader, 't').sealHandover(2000);
       codes.push((await story.produceTo(leader, 't', batch(['a']))).errorCode);

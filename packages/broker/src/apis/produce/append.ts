@@ -187,6 +187,7 @@ function appendOne(
   // With acks=0 nobody would retry.
   if (acks !== 0 && partition.isSealed()) {
     expectAgain(node, partition, records);
+    delayed.waitForSuccessor(partition);
     return failedPartition(data.index, ErrorCode.NOT_LEADER_OR_FOLLOWER, `${partition.name} is moving to another leader.`);
   }
   const { memory } = context;

@@ -2,11 +2,13 @@
 import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import type { ProduceResponse, ProduceResponsePartitionProduceResponse } from '@millrace/protocol/messages/produce';
 import { currentLeader, nodeEndpoints } from '../../metadata/endpoints.js';
-import type { Partition } from '../../replication/partition.js';
+import type { DataWaiter, Partition } from '../../replication/partition.js';
 import type { RequestContext } from '../handler.js';
 import type { BrokerServices } from '../services.js';
 
 const FIRST_VERSION_WITH_LEADERS = 10;
+/** The default of `retry.backoff.ms`. A longer wait would save the client nothing, and delay the other partitions of the connection. */
+const SUCCESSOR_WAIT_MS = 100;
 
 export type ProduceResult = ProduceResponse | null | Promise<ProduceResponse | null>;
 
@@ -38,6 +40,27 @@ export class DelayedProduce {
     };
     if (acksAll) partition.whenCommitted(offset, done);
     else partition.whenWritten(offset, done);
+  }
+
+  /** Delays a refusal until it can name the next leader, because a client then retries without its backoff. */
+  waitForSuccessor(partition: Partition): void {
+    if (this.#context.apiVersion < FIRST_VERSION_WITH_LEADERS) return;
+    this.#outstanding++;
+    const { timers } = this.#node.platform;
+    const done = (): void => {
+      partition.unwatchData(waiter);
+      if (!this.#hasExpired && --this.#outstanding === 0) this.#finish?.();
+    };
+    const timer = timers.schedule(SUCCESSOR_WAIT_MS, done, { keepAlive: false });
+    const waiter: DataWaiter = {
+      moreData: () => {
+        if (partition.isLeader) return;
+        timer.cancel();
+        partition.unwatchData(waiter);
+        timers.soon(done);
+      },
+    };
+    partition.watchData(waiter);
   }
 
   /** Call it after the last `waitFor`. */
