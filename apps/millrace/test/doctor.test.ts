@@ -140,7 +140,7 @@ test('the plan of apply has the risks of the planned state, and the bytes to cop
       'topic single: replicationFactor=1: with one replica, a partition goes offline if its broker fails',
       `topic pair: replicationFactor=2: ${unwritable}`,
       'topic safe: replicationFactor=3: ',
-      expect.stringMatching(/^topic raised: replicationFactor 1 -> 3, copies 20.0 KiB: .*refuses writes with acks=all while it is copied/),
+      expect.stringMatching(/^topic raised: replicationFactor 1 -> 3, copies 20.0 KiB: (?!.*refuses writes)/),
       `topic stricter: min.insync.replicas 2 (default) -> 3: ${unwritable}`,
       'topic lowered: min.insync.replicas 2 (default) -> 1: ',
       expect.stringMatching(/^topic lowered: replicationFactor 3 -> 2: (?!.*one broker fails)/),

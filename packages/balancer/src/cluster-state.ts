@@ -92,7 +92,7 @@ export function* clusterState({
     }
   const placed = brokers.map((broker) => {
     const { id: machineId, host } = machineOf(machines, broker.id) ?? broker;
-    return { ...broker, machineId, host, hasStrictCordon: machines.length === 0 };
+    return { ...broker, machineId, host, hasStrictCordon: machines.length === 0, countsAddedReplicas: machines.length === 0 };
   });
   const states = withDisks(placed).map((broker) => ({ ...broker, unlistedTopics: [...unlisted.get(broker.id)!] }));
   return { brokers: states, machines, partitions: [...byName.values()], byName, topicSettings, brokerSettings };

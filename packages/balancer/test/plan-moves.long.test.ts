@@ -274,7 +274,9 @@ test('a lower factor drops the replica that is not in sync', () => {
 });
 
 test('a balance leaves a topic whose writes a move would stop', () => {
-  const plan = planMoves({ brokers: three, partitions: times(6, (index) => partition(index, [0], { minInSyncReplicas: 2 })) }, balance);
+  const partitions = times(6, (index) => partition(index, [0], { minInSyncReplicas: 2 }));
+  expect(planMoves({ brokers: three, partitions }, balance).moves).toHaveLength(4);
+  const plan = planMoves({ brokers: three.map((one) => ({ ...one, countsAddedReplicas: true })), partitions }, balance);
   expect(plan).toMatchObject({ moves: [], warnings: [expect.stringContaining('Topic orders stays in place')] });
 });
 

@@ -87,7 +87,9 @@ function adviceToRaise(facts: ClusterFacts, partitions: readonly PartitionAtRisk
     );
   const lastResort = lowerMinimum(lacksBroker);
   if (reachable.length > 0) {
-    const pause = partitions.some(stopsWritesWhileCopied) ? ' (a partition refuses writes with acks=all while it is copied)' : '';
+    const pause = partitions.some(stopsWritesWhileCopied)
+      ? ' (on Apache Kafka, a partition refuses writes with acks=all while it is copied)'
+      : '';
     // The flag takes regular expressions.
     const commands = reachable.map(({ topics, replicationFactor }) => [
       'topics',

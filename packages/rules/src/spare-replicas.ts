@@ -25,7 +25,7 @@ export function riskSentence(outage: Outage): string {
     : 'the replication factor is not above min.insync.replicas, so writes with acks=all stop if one broker fails';
 }
 
-/** A replica that is still being copied raises the number of replicas, and with it the number that must be in sync. */
+/** In Apache Kafka, a replica that is still being copied raises the number of replicas, and with it the number that must be in sync. */
 export function stopsWritesWhileCopied({ replicationFactor, minInSyncReplicas }: Replication): boolean {
   return outageWith(replicationFactor, { replicationFactor: replicationFactor + 1, minInSyncReplicas }) !== null;
 }

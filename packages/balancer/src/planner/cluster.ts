@@ -15,6 +15,8 @@ export interface Broker {
   readonly machineId?: number;
   /** Whether its cordon also blocks every move of the partitions that it has, as with a controller of Apache Kafka. Default: false. */
   readonly hasStrictCordon?: boolean;
+  /** Whether a replica that is being copied raises the number that must be in sync, as in Apache Kafka. Default: false. */
+  readonly countsAddedReplicas?: boolean;
   readonly isUp: boolean;
   /** The log directories that work. Without any, the planner assumes that there is room. */
   readonly directories: readonly Directory[];

@@ -80,6 +80,7 @@ export class Layout {
   /** The nodes that may get replicas. */
   readonly targets: readonly Node[];
   readonly assignments: Assignment[] = [];
+  readonly countsAddedReplicas: boolean;
   /** Rises with each change. */
   changes = 0;
   readonly #disks = new Map<string, Disk>();
@@ -89,6 +90,7 @@ export class Layout {
   constructor(brokers: readonly Broker[], mayReceive: (id: number) => boolean, joining: readonly number[]) {
     const racks = [...new Set(brokers.map(({ rack }) => rack))];
     const hosts = [...new Set(brokers.map(({ host }) => host))];
+    this.countsAddedReplicas = brokers.some(({ countsAddedReplicas }) => countsAddedReplicas === true);
     this.#rackCrowding = racks.length > 1 ? RACK_CROWDING : 0;
     this.#hostCrowding = hosts.length > 1 ? 1 : 0;
     for (const broker of brokers.toSorted((a, b) => a.id - b.id))

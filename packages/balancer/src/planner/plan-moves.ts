@@ -104,7 +104,7 @@ function* balance(layout: Layout, evener: ReplicaEvener, within: readonly number
     warnings: [
       ...sentence(cordoned, (ids) => `Broker ${ids} is cordoned and is left out. \`cluster balance --id\` takes it back.`),
       ...sentence(
-        topicsOf(layout.assignments.filter(stopsWrites)),
+        topicsOf(layout.assignments.filter((assignment) => stopsWrites(layout, assignment))),
         (topics) =>
           `Topic ${topics} stays in place: it has fewer replicas than min.insync.replicas, so a move would stop writes with acks=all.`,
       ),
@@ -152,7 +152,7 @@ function* resize(layout: Layout, leaving: readonly number[], factorOf: (assignme
     else if (refused.get(reason)?.push(nameOf(assignment.source)) === undefined) refused.set(reason, [nameOf(assignment.source)]);
     yield;
   }
-  const stopped = topicsOf(due.filter((assignment) => !assignment.isPinned && stopsWrites(assignment)));
+  const stopped = topicsOf(due.filter((assignment) => !assignment.isPinned && stopsWrites(layout, assignment)));
   return {
     problems: Array.from(refused, ([reason, names]) => `Cannot place ${listed(names)}: ${reason}.`),
     leaderless: due.filter(({ source }) => source.leader === null).map(({ source }) => nameOf(source)),
@@ -214,16 +214,19 @@ function* redundancyWarnings({ assignments, nodes }: Layout): Steps<string[]> {
   );
 }
 
-function* pinUnsafe({ assignments }: Layout): Steps<void> {
-  for (const assignment of assignments) {
+function* pinUnsafe(layout: Layout): Steps<void> {
+  for (const assignment of layout.assignments) {
     const isWhole = assignment.replicas.every(({ place: { node } }) => node.isUp && node.mayKeep);
-    assignment.isPinned = !isWhole || assignment.source.leader === null || stopsWrites(assignment);
+    assignment.isPinned = !isWhole || assignment.source.leader === null || stopsWrites(layout, assignment);
     yield;
   }
 }
 
-function stopsWrites({ source }: Assignment): boolean {
-  return stopsWritesWhileCopied({ replicationFactor: source.replicas.length, minInSyncReplicas: source.minInSyncReplicas });
+function stopsWrites({ countsAddedReplicas }: Layout, { source }: Assignment): boolean {
+  return (
+    countsAddedReplicas &&
+    stopsWritesWhileCopied({ replicationFactor: source.replicas.length, minInSyncReplicas: source.minInSyncReplicas })
+  );
 }
 
 /** Names the topics whose new replication factor has no replica to spare. */

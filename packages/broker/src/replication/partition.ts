@@ -87,6 +87,8 @@ export class Partition {
   /** The first offset of this leader's epoch. A follower must have reached it to join the in-sync set. */
   #epochStartOffset = 0;
   #addingReplicas: readonly number[] = [];
+  /** The last partition epoch that is known to have no eligible leader replicas, whose records the high watermark must not pass. */
+  #epochWithoutEligible = -1;
   /** Whether a reassignment removes this replica. */
   #isLeaving = false;
   #isClosed = false;
@@ -182,6 +184,8 @@ export class Partition {
     if (leaderEpoch < this.#leaderEpoch) return false;
     assert(leaderEpoch > this.#leaderEpoch || leader === this.#leaderId, `${this.name} has two leaders in epoch ${leaderEpoch}`);
     this.#addingReplicas = registration.addingReplicas;
+    if (registration.eligibleLeaderReplicas.length + registration.lastKnownElr.length === 0)
+      this.#epochWithoutEligible = registration.partitionEpoch;
     this.#isLeaving = registration.removingReplicas.includes(this.#node.nodeId);
     if (leader === this.#node.nodeId) this.#lead(registration);
     else if (hasChanged) this.#follow(leader, leaderEpoch);
@@ -641,8 +645,13 @@ export class Partition {
     );
   }
 
+  /**
+   * The replicas that a reassignment adds do not raise the limit, or a partition with one replica would take no writes while it is copied.
+   * The controller does count them, and so expects a replica that it has made eligible to have every committed record (KIP-966).
+   */
   #minIsr(replicas: InSyncReplicas): number {
-    return Math.min(this.log.config.minInSyncReplicas, replicas.all.length);
+    const added = this.#epochWithoutEligible === replicas.partitionEpoch ? this.#addingReplicas.length : 0;
+    return Math.min(this.log.config.minInSyncReplicas, replicas.all.length - added);
   }
 
   /**

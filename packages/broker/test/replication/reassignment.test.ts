@@ -74,3 +74,32 @@ test('refuses an election while the successor lacks a record with acks=1, and st
     await story.until(() => story.replica(successor, 't').isLeader);
     expect(story.replica(successor, 't').log.logEndOffset).toBe(2);
   }));
+
+test('a partition with one replica takes writes while it is copied, until an added replica becomes an eligible leader', () =>
+  tellCluster(3, { 'min.insync.replicas': '2', 'replica.lag.time.max.ms': '5000' }, async (story) => {
+    await story.createTopic('t', 1, 1);
+    const controller = story.node(1).node.quorum.leaderId;
+    const [leader, late] = [1, 2, 3].filter((id) => id !== controller);
+    const assign = async (replicas: number[]) => {
+      const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas }] }];
+      await story.ask(controller, alterPartitionReassignments, { timeoutMs: 10_000, topics });
+      await story.wait(3000);
+    };
+    await assign([leader]);
+    await story.stop(late);
+    await assign([leader, late]);
+    expect(partitionOf(story, leader)).toMatchObject({ isr: [leader], addingReplicas: [late] });
+    expect(await story.produceTo(leader, 't', batch(['a']))).toMatchObject({ errorCode: 0, baseOffset: 0 });
+
+    await assign([leader, late, controller]);
+    expect(partitionOf(story, leader).isr).toEqual([leader, controller]);
+    const partition = story.replica(leader, 't');
+    const { partitionEpoch } = partitionOf(story, leader);
+    partition.update({
+      ...partitionOf(story, leader),
+      isr: [leader],
+      eligibleLeaderReplicas: [controller],
+      partitionEpoch: partitionEpoch + 1,
+    });
+    expect(partition.isUnderMinIsr).toBe(true);
+  }));
