@@ -154,18 +154,22 @@ test('says so if the cluster deletes records before they are read', async () => 
     return this.poll(options);
   });
   onTestFinished(() => polled.mockRestore());
-  expect(await run('backup', 'expiring')).toMatch(/^0 Topic expiring has gaps: the cluster deleted 2 of its offsets.* records: 1,/);
-  expect(await run('backup', 'expiring', ['--fail-if-incomplete'])).toMatch(
-    /^1 .*may be incomplete.*It lacks records that the cluster deleted/s,
-  );
+  expect(await run('backup', 'expiring')).toMatch(/^1 Topic expiring has gaps: the cluster deleted 2 of its offsets.* records: 1,/s);
+  expect(await run('backup', 'expiring', ['--fail-if-incomplete'])).toMatch(/^1 .*may be incomplete.*has gaps/s);
 });
 
-test('a backup that lacks records warns, and exits with 1 only with --fail-if-incomplete', async () => {
+test('the run that finds a gap saves the rest and fails, and so does every check', async () => {
   await send('overtaken', 'a');
   await run('backup', 'overtaken');
   await send('overtaken', 'b', 'c');
   await admin.deleteRecords([{ topic: 'overtaken', partition: 0, beforeOffset: 2 }]);
-  expect(await run('backup', 'overtaken')).toMatch(/^0 Offsets 1 to 1 of overtaken-0 were /);
+  expect(await run('backup', 'overtaken')).toMatch(/^1 Offsets 1 to 1 of overtaken-0 were .* has gaps. Topics: 1, records: 2,/s);
+  expect(await run('backup', 'overtaken')).toMatch(/^0 .* has gaps. Topics/s);
+  expect(await run('backup', 'overtaken', ['--check'])).toMatch(/^1 .*deleted records or tombstones of overtaken/s);
+  expect(await run('restore', 'overtaken')).toMatch(/^0 .*records: 2,/s);
+  await send('overtaken', 'd');
+  await admin.deleteRecords([{ topic: 'overtaken', partition: 0, beforeOffset: 4 }]);
+  expect(await run('backup', 'overtaken')).toMatch(/^1 Offsets 3 to 3 /);
   expect(await run('backup', 'overtaken', ['--fail-if-incomplete'])).toMatch(/^1 .*may be incomplete/s);
 });
 
@@ -323,6 +327,7 @@ test('names a damaged file, and restores nothing from it', async () => {
   // The CRC of the batch does not cover its offset.
   writeFileSync(fileOf('damaged'), readFileSync(fileOf('damaged')).fill(1, 7, 8));
   expect(await run('restore', 'damaged')).toContain(`1 ${fileOf('damaged')} is damaged: its checksum`);
+  expect(await run('restore', 'damaged')).toContain('name them with --include');
   expect((await admin.listTopics()).map(({ topic }) => topic)).not.toContain('copy.damaged');
   truncateSync(fileOf('damaged'), 5);
   expect(await run('backup', 'damaged', ['--check'])).toMatch(/^1 .*expected \d+ bytes, found 5/);

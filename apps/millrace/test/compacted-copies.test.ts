@@ -38,6 +38,7 @@ async function compactedTopic() {
     bootstrapServers,
     run,
     backUp: () => run('backup', '--directory', directory, '--include', 'users', '--require-consistent'),
+    backUpAnyway: (...flags: string[]) => run('backup', '--directory', directory, '--include', 'users', ...flags),
     restore: () => run('restore', '--directory', directory, '--prefix', 'copy.'),
     writeAndClean: async (table: Record<string, string | null>) => {
       for (const [key, value] of Object.entries(table)) await producer.send({ topic: 'users', key, value });
@@ -93,6 +94,14 @@ test('a later run accepts replaced values, and reports keys whose tombstones it 
   for (let run = 0; run < 2; run++) expect(await backUp()).toMatch(/^1 .*may bring back 1 deleted keys of topic users/);
   await writeAndClean({ b: '2' });
   expect(await backUp()).toBe('0 ');
+});
+
+test('the run that has missed a tombstone fails, and so does a check', async () => {
+  const { backUpAnyway, writeAndClean } = await compactedTopic();
+  await writeAndClean({ a: '1', b: '1' });
+  expect(await backUpAnyway()).toBe('0 ');
+  for (const table of [{ b: null }, { c: '1' }, { c: '2' }]) await writeAndClean(table);
+  expect([await backUpAnyway(), await backUpAnyway(), await backUpAnyway('--check')].map((output) => output[0])).toEqual(['1', '0', '1']);
 });
 
 test('a backup does not take the gaps of transactions for compaction', async () => {

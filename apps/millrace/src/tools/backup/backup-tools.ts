@@ -32,8 +32,7 @@ export interface RestoreFlags extends SharedFlags {
 export const backupTool: Tool = {
   async run(args, io) {
     const flags = parseFlags<BackupFlags>(backupCommand(io), args);
-    await (await import('./backup.js')).backup(flags, io);
-    return 0;
+    return (await import('./backup.js')).backup(flags, io);
   },
   commands: (io) => ({ '': backupCommand(io) }),
 };
@@ -52,8 +51,8 @@ function backupCommand(io: ToolIo): Command {
     .addOption(new Option('--compression <codec>', 'the compression codec of the backup files').choices(codecs).default('zstd'))
     .option('--max-wait-ms <number>', 'how long to wait for a consistent cut across transactions and offset commits', wholeNumber, 10_000)
     .option('--require-consistent', 'fail and keep the last backup, instead of saving one that may not be a consistent cut')
-    .option('--fail-if-incomplete', 'save the backup, but exit with 1 if it lacks records or may not be a consistent cut')
-    .option('--check', 'only check the files of the backup; this needs no cluster');
+    .option('--fail-if-incomplete', 'also exit with 1 if the backup has an earlier gap or may not be a consistent cut')
+    .option('--check', 'only check the files of the backup, and that it has no gaps; this needs no cluster');
 }
 
 function restoreCommand(io: ToolIo): Command {

@@ -20,9 +20,11 @@ import {
   warningsOf,
   writeManifest,
   writeProgress,
+  type Manifest,
   type SavedTopic,
 } from './manifest.js';
 import { checkFiles, partitionFiles, separateByCase } from './partition-file.js';
+import { retentionOf } from './retention.js';
 import { saveRecords } from './save-records.js';
 import { newAdmin, ownSettings, PATTERN_ADVICE, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
 
@@ -30,11 +32,16 @@ const LOCK_FILE = 'backup.lock';
 /** How often a run starts again because topics or partitions were added while it looked for its cut. */
 const MAX_RESTARTS = 3;
 
-/** @param platform for the clients; by default that of this machine */
-export async function backup(flags: BackupFlags, io: ToolIo, disk: Disk = nodeDisk(), platform?: Platform): Promise<void> {
+/**
+ * Returns the exit code. A gap stays in its directory, so only the run that finds it and `--check` fail.
+ * @param platform for the clients; by default that of this machine
+ */
+export async function backup(flags: BackupFlags, io: ToolIo, disk: Disk = nodeDisk(), platform?: Platform): Promise<number> {
   const { directory } = flags;
   const { files } = disk;
-  if (flags.check !== true) await withTransfer(flags, io, (transfer) => saveLocked(transfer, disk, flags), platform);
+  let reported: readonly SavedTopic[] = [];
+  if (flags.check !== true)
+    await withTransfer(flags, io, async (transfer) => void (reported = await saveLocked(transfer, disk, flags)), platform);
   const manifest = readCompleteManifest(files, directory);
   const { topics, positions, completeAsOf, doubts = [] } = manifest;
   const partitions = partitionFiles(files, directory, topics);
@@ -44,29 +51,47 @@ export async function backup(flags: BackupFlags, io: ToolIo, disk: Disk = nodeDi
     throw new ToolError(`The backup of ${completeAsOf} may not be a consistent cut.`);
   const [records, bytes] = [sum(partitions.map(({ saved }) => saved.records)), sum(partitions.map(({ saved }) => saved.bytes))];
   const groups = new Set(positions.map(({ group }) => group)).size;
-  io.out(`The backup of ${completeAsOf} is intact. Topics: ${topics.length}, records: ${records}, groups: ${groups}, bytes: ${bytes}.`);
-  if (doubts.length === 0) return;
-  io.out('It may not be a consistent cut.');
-  if (topics.flatMap(lossDoubts).length > 0) io.out('It lacks records that the cluster deleted before they were saved.');
-  if (flags.failIfIncomplete === true) throw new ToolError(`--fail-if-incomplete: the backup of ${completeAsOf} may be incomplete.`);
+  const state = topicsWithGaps(topics, []).length === 0 ? 'is intact' : 'has gaps';
+  io.out(`The backup of ${completeAsOf} ${state}. Topics: ${topics.length}, records: ${records}, groups: ${groups}, bytes: ${bytes}.`);
+  if (doubts.length > 0) io.out('It may not be a consistent cut.');
+  if (doubts.length > 0 && flags.failIfIncomplete === true)
+    throw new ToolError(`--fail-if-incomplete: the backup of ${completeAsOf} may be incomplete.`);
+  const incomplete = topicsWithGaps(topics, reported);
+  if (incomplete.length === 0) return 0;
+  const advice = 'The rest can be restored. Run the backup more often, in a new directory.';
+  io.err(`The cluster deleted records or tombstones of ${incomplete.join(', ')} before they were saved. ${advice}`);
+  return 1;
 }
 
-async function saveLocked(transfer: Transfer, disk: Disk, flags: BackupFlags): Promise<void> {
+/** The names of the topics that lack more records or tombstones than they did in `earlier`. */
+function topicsWithGaps(topics: readonly SavedTopic[], earlier: readonly SavedTopic[]): string[] {
+  const before = new Map(earlier.map(({ topic, partitions }) => [topic, partitions]));
+  const hasGaps = ({ topic, partitions }: SavedTopic): boolean =>
+    partitions.some(({ lostOffsets = 0, staleKeys = 0 }, index) => {
+      const known = before.get(topic)?.[index];
+      return lostOffsets > (known?.lostOffsets ?? 0) || staleKeys > (known?.staleKeys ?? 0);
+    });
+  return topics.filter(hasGaps).map(({ topic }) => topic);
+}
+
+/** Returns the topics of the previous complete run. */
+async function saveLocked(transfer: Transfer, disk: Disk, flags: BackupFlags): Promise<readonly SavedTopic[]> {
   const { directory } = flags;
   makeDurableDirectory(disk.files, directory);
   const lock = disk.files.lock(join(directory, LOCK_FILE));
   if (lock === null) throw new ToolError(`Another backup is writing to ${directory}.`);
   try {
-    await save(transfer, disk, flags);
+    const last = readManifest(disk.files, directory);
+    await save(transfer, disk, flags, last);
+    return last?.topics ?? [];
   } finally {
     lock.release();
   }
 }
 
-async function save(transfer: Transfer, disk: Disk, flags: BackupFlags): Promise<void> {
+async function save(transfer: Transfer, disk: Disk, flags: BackupFlags, last: Manifest | null): Promise<void> {
   const { files } = disk;
   const { directory } = flags;
-  const last = readManifest(files, directory);
   const unfinished = readProgress(files, directory, last);
   if (last === null && unfinished === null) requireEmpty(files, directory);
   restrictBackup(disk, directory, last?.topics ?? [], transfer.io);
@@ -210,6 +235,7 @@ async function topicsToSave(
         `The backup has another topic with the name ${topic}: its ID is ${saved.topicId}, not ${topicId}. Use a new directory.`,
       );
     saved.configs = ownSettings(configs.get(topic)!);
+    saved.retention = retentionOf(configs.get(topic)!);
     saved.replicationFactor = partitions[0] === undefined ? 1 : factorsOf(topic, partitions[0]).current;
     while (saved.partitions.length < partitions.length) saved.partitions.push({ ...emptyPartition });
     return saved;

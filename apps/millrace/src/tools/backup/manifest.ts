@@ -23,6 +23,8 @@ export interface SavedTopic {
   readonly topicId: string;
   replicationFactor: number;
   configs: Record<string, string>;
+  /** The effective retention and cleanup policy, also if they came from the brokers. @compat 0.9 Missing in its backups. */
+  retention?: Readonly<Record<string, string>>;
   readonly partitions: SavedPartition[];
   /** Tells its directories from those of a topic that differs only by case, on a disk that ignores case. */
   variant?: number;
@@ -108,6 +110,7 @@ function readChecked(files: Files, path: string): Manifest | null {
     const wrong = manifest.topics.find(({ topic }) => !/^[\w.-]+$/.test(topic));
     if (wrong !== undefined) throw new Error(`${wrong.topic} is not the name of a topic`);
     for (const { variant = 0 } of manifest.topics) requireShape(variant, 0, '$.topics[].variant');
+    for (const { retention = {} } of manifest.topics) requireShape(Object.values(retention), [''], '$.topics[].retention');
     return manifest;
   } catch (error) {
     throw new ToolError(error instanceof TextFileError ? error.message : `${path}: ${(error as Error).message}`);

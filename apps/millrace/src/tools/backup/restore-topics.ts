@@ -1,13 +1,13 @@
 /** Creates the topics of a backup, so that they accept its records unchanged. */
-import type { Admin, ConfigDescription } from '@millrace/admin';
+import type { Admin } from '@millrace/admin';
 import { defaultReplicas, registeredBrokers, resultsOf } from '@millrace/admin/internal';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
-import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
+import { KafkaError } from '@millrace/protocol/internal';
 import { ToolError } from '../../cli/tool.js';
 import { describeEachConfig } from '../batches.js';
 import type { SavedTopic } from './manifest.js';
-import { savedBatches } from './partition-file.js';
 import type { Target } from './restore-partition.js';
+import type { PlannedTopic } from './restore-plan.js';
 import { requireAll, type Transfer } from './transfer.js';
 
 /** These settings would refuse old records or replace their timestamps, so topics get them after their records. */
@@ -22,14 +22,12 @@ const whileRestoring = Object.entries({
 });
 
 /** Creates missing topics and partitions. Existing topics keep their settings. */
-export async function createTopics({ admin, io }: Transfer, topics: readonly SavedTopic[], replicas: number | undefined): Promise<void> {
+export async function createTopics({ admin, io }: Transfer, topics: readonly PlannedTopic[], replicas: number | undefined): Promise<void> {
   let target: TargetReplicas | undefined;
-  const described = await admin.describeTopics(topics.map(({ topic }) => topic));
   // The topics are created in turn, so that a setting that the cluster refuses leaves the later ones to the next run.
-  for (const { topic, partitions, configs, replicationFactor: before } of topics) {
-    const found = described.filter((one) => one.topic === topic);
-    if (found[0]?.error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) {
-      if (requireAll(found, () => `describe ${topic}`)[0]!.partitions.length < partitions.length)
+  for (const { topic, partitions, configs, replicationFactor: before, existing } of topics) {
+    if (existing !== null) {
+      if (existing.partitions.length < partitions.length)
         requireAll(await resultsOf(admin.createPartitions([{ topic, totalCount: partitions.length }])), () => `add partitions to ${topic}`);
       continue;
     }
@@ -40,10 +38,11 @@ export async function createTopics({ admin, io }: Transfer, topics: readonly Sav
       ...Object.entries(configs).filter(([name]) => !lateSetting.test(name)),
       ...whileRestoring.filter(([name]) => name in configs),
     ]);
-    requireAll(
-      await resultsOf(admin.createTopics([{ topic, partitions: partitions.length, replicationFactor, configs: early }])),
-      () => `create ${topic}`,
-    );
+    const [created] = await resultsOf(admin.createTopics([{ topic, partitions: partitions.length, replicationFactor, configs: early }]));
+    if (created?.error)
+      throw new ToolError(
+        `Cannot create ${topic}: ${created.error.message} Change it with --config or --replication-factor, or leave it out with --include.`,
+      );
   }
 }
 
@@ -65,26 +64,14 @@ function restoredReplicas(saved: number, { byDefault, brokers }: TargetReplicas)
   return Math.max(byDefault, Math.min(saved, brokers));
 }
 
-/** Warns if the cluster will delete records at once. @throws ToolError if it would replace their timestamps */
-export async function checkSettings(transfer: Transfer, targets: readonly Target[]): Promise<void> {
-  const firstFiles = new Map(targets.toReversed().map(({ topic, file }) => [topic, file]));
-  await describeEachConfig(transfer.admin, 'topic', [...new Set(targets.map(({ topic }) => topic))], (found) => {
-    const [first] = savedBatches(firstFiles.get(found.name)!);
-    checkTopic(transfer, found, first?.[0]?.timestamp ?? Infinity);
+/** @throws ToolError if a topic would replace the timestamps of its records */
+export async function checkTimestampTypes({ admin }: Transfer, targets: readonly Target[]): Promise<void> {
+  await describeEachConfig(admin, 'topic', [...new Set(targets.map(({ topic }) => topic))], ({ name: topic, configs }) => {
+    if (configs.some(({ name, value }) => name === 'message.timestamp.type' && value === 'LogAppendTime'))
+      throw new ToolError(
+        `${topic} would replace the timestamps of the backup. First run \`millrace topics alter ${topic} --config message.timestamp.type=CreateTime\`.`,
+      );
   });
-}
-
-function checkTopic({ io, platform }: Transfer, { name: topic, configs }: ConfigDescription, firstTimestamp: number): void {
-  const setting = (name: string): string => configs.find((one) => one.name === name)?.value ?? '';
-  if (setting('message.timestamp.type') === 'LogAppendTime')
-    throw new ToolError(
-      `${topic} would replace the timestamps of the backup. Set its message.timestamp.type to CreateTime with \`millrace configs\`.`,
-    );
-  const retentionMs = Number(setting('retention.ms'));
-  if (setting('cleanup.policy').includes('delete') && retentionMs >= 0 && firstTimestamp < platform.clock.now() - retentionMs)
-    io.err(
-      `${topic} gets records that are older than its retention.ms=${retentionMs}. To keep them, restore it with --config retention.ms=-1.`,
-    );
 }
 
 export async function applyLateSettings({ admin }: Transfer, topics: readonly SavedTopic[]): Promise<void> {

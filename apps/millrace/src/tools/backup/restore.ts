@@ -14,7 +14,8 @@ import { checkFiles, partitionFiles, type PartitionFile } from './partition-file
 import { PARTITIONS_AT_ONCE, readRanges } from './read-ranges.js';
 import { RecordWriter } from './record-writer.js';
 import { Contents, foreignRecord, translateOffsets, type Target } from './restore-partition.js';
-import { applyLateSettings, checkSettings, createTopics } from './restore-topics.js';
+import { planTopics } from './restore-plan.js';
+import { applyLateSettings, checkTimestampTypes, createTopics } from './restore-topics.js';
 import { offsetsAt, PATTERN_ADVICE, progressOf, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
 
 const REMOTE_METADATA_TOPIC = '__remote_log_metadata';
@@ -28,30 +29,32 @@ export async function restore(flags: RestoreFlags, io: ToolIo, platform?: Platfo
   const matching = manifest.topics.filter(({ topic }) => isTopic(topic));
   const chosen = withoutRemoteMetadata(matching, prefix, io);
   if (chosen.length === 0) throw new ToolError(`No topic of the backup matches ${include}: ${PATTERN_ADVICE}`);
+  const given = keyValues(flags.config);
+  const positions = manifest.positions.filter(({ group }) => isGroup(group));
   const topics = chosen.map((saved) => ({
     ...saved,
     topic: prefix + saved.topic,
-    configs: { ...saved.configs, ...keyValues(flags.config) },
+    configs: { ...saved.configs, ...given },
   }));
   const targets = chosen.flatMap((saved, index) =>
     partitionFiles(files, directory, [saved]).map((file) => targetOf(file, topics[index]!, flags)),
   );
-  checkFiles(
-    targets.map(({ file }) => file),
-    io,
-  );
+  try {
+    checkFiles(
+      targets.map(({ file }) => file),
+      io,
+    );
+  } catch (error) {
+    throw error instanceof ToolError ? new ToolError(`${error.message} To restore the other topics, name them with --include.`) : error;
+  }
   for (const warning of warningsOf(files, directory, manifest)) io.err(warning);
   const write = async (transfer: Transfer): Promise<void> => {
-    await createTopics(transfer, topics, flags.replicationFactor);
+    await createTopics(transfer, await planTopics(transfer, topics, targets, positions, given), flags.replicationFactor);
     await writeRecords(transfer, targets, (await compare(transfer, targets)).map(resumeOffset));
     await deleteFillers(transfer, targets);
     const equal = sum((await compare(transfer, targets)).map((found) => found.equal));
     await applyLateSettings(transfer, topics);
-    const groups = await commitPositions(
-      transfer,
-      targets,
-      manifest.positions.filter(({ group }) => isGroup(group)),
-    );
+    const groups = await commitPositions(transfer, targets, positions);
     const records = sum(targets.map(({ file }) => file.saved.records));
     const moved = targets.filter(({ file: { saved }, end }) => saved.records > 0 && saved.lastOffset !== end - 1);
     if (equal < records) io.err(`Retention or compaction has already removed ${records - equal} of the records.`);
@@ -81,14 +84,15 @@ function withoutRemoteMetadata(topics: readonly SavedTopic[], prefix: string, io
   return others;
 }
 
-function targetOf(file: PartitionFile, { topic, configs }: SavedTopic, { keepOffsets, offsetHeader }: RestoreFlags): Target {
+function targetOf(file: PartitionFile, { topic, configs, retention }: SavedTopic, { keepOffsets, offsetHeader }: RestoreFlags): Target {
   const { records, firstOffset, lastOffset, nextOffset } = file.saved;
   const base = keepOffsets !== true ? 0 : records === 0 ? nextOffset : firstOffset;
   const hasGaps =
-    (records > 0 && lastOffset - firstOffset >= records) || (base > 0 && configs['cleanup.policy']?.includes('compact') === true);
+    (records > 0 && lastOffset - firstOffset >= records) ||
+    (base > 0 && { ...retention, ...configs }['cleanup.policy']?.includes('compact') === true);
   if (keepOffsets === true && hasGaps)
     throw new ToolError(
-      `--keep-offsets: ${file.topic}-${file.partition} has gaps in its offsets, which a producer cannot write. Use --offset-header.`,
+      `--keep-offsets: ${file.topic}-${file.partition} has gaps in its offsets, which a producer cannot write. Use --offset-header instead.`,
     );
   return { file, topic, partition: file.partition, base, end: base + records, offsetHeader: offsetHeader ?? null };
 }
@@ -132,7 +136,7 @@ async function writeRecords(transfer: Transfer, targets: readonly Target[], star
   await using writer = new RecordWriter(transfer);
   const progress = progressOf(transfer, 'Restoring', sum(targets.map(({ end }) => end)) - sum(starts));
   const unfinished = targets.flatMap((target, index) => (starts[index] === target.end ? [] : { target, start: starts[index]! }));
-  await checkSettings(
+  await checkTimestampTypes(
     transfer,
     unfinished.map(({ target }) => target),
   );
