@@ -1,7 +1,10 @@
+import { Admin } from '@millrace/admin';
 import { startBroker, type RunningBroker } from '@millrace/broker';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { runTool } from '../src/run-tool.js';
+import { ownSettings } from '../src/tools/backup/transfer.js';
 import { mirrorMakerTool, mirrorOptions } from '../src/tools/mirror-maker/mirror-maker.js';
 import { fakeIo, type FakeIo } from './fake-io.js';
 
@@ -9,15 +12,15 @@ let source: RunningBroker;
 let target: RunningBroker;
 
 beforeAll(async () => {
-  [source, target] = await Promise.all([startBroker(), startBroker()]);
+  [source, target] = await Promise.all([startBroker({ properties: { 'log.retention.ms': -1 } }), startBroker()]);
 });
 afterAll(() => Promise.all([source.stop(), target.stop()]));
 
-const terminal = (): FakeIo =>
+const terminal = (targetServers = target.bootstrapServers): FakeIo =>
   fakeIo({
     files: {
-      'source.properties': `bootstrap.servers=${source.bootstrapServers}\ngroup.id=mirror\nauto.offset.reset=earliest\n`,
-      'target.properties': `bootstrap.servers=${target.bootstrapServers}\n`,
+      'source.properties': `bootstrap.servers=${source.bootstrapServers}\ngroup.id=mirror\n`,
+      'target.properties': `bootstrap.servers=${targetServers}\n`,
     },
   });
 const files = ['--consumer.config', 'source.properties', '--producer.config', 'target.properties'];
@@ -63,6 +66,88 @@ test('copies the matching topics, and goes on where it stopped', async () => {
   second.interrupt();
   expect(await again).toBe(0);
   await producer.close();
+});
+
+test('creates a missing topic like its original, leaves an existing one alone, and skips aborted records', async () => {
+  await using from = new Admin({ bootstrapServers: source.bootstrapServers });
+  await using to = new Admin({ bootstrapServers: target.bootstrapServers });
+  const configs = { 'cleanup.policy': 'compact', 'message.timestamp.type': 'LogAppendTime' };
+  await from.createTopics(['table-new', 'table-old'].map((topic) => ({ topic, partitions: 3, configs })));
+  await to.createTopics([{ topic: 'table-old', partitions: 2 }]);
+  await using writer = new Producer({ bootstrapServers: source.bootstrapServers, transactionalId: 'writer' });
+  for (const end of ['abort', 'commit'] as const) {
+    const transaction = await writer.beginTransaction();
+    await transaction.send({ topic: 'table-new', key: 'k', value: end });
+    await transaction[end]();
+  }
+  const io = terminal();
+  const running = mirrorMakerTool.run([...files, '--include', 'table-.*'], io);
+  expect(await read('table-new', 1)).toEqual([expect.stringMatching(/^k commit /)]);
+  io.interrupt();
+  expect(await running).toBe(0);
+  const names = ['table-new', 'table-old'];
+  expect((await to.describeTopics(names)).map(({ partitions }) => partitions.length)).toEqual([3, 2]);
+  const settings = await to.describeConfigs(names.map((name) => ({ type: 'topic', name })));
+  expect(settings.map((one) => ownSettings(one.configs))).toEqual([{ 'cleanup.policy': 'compact', 'retention.ms': '-1' }, {}]);
+});
+
+test('fails if it may not create a topic, and copies all records once the topic exists', async () => {
+  const properties = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  };
+  await using secured = await startBroker({ logLevel: 'silent', properties });
+  await using to = new Admin({ bootstrapServers: secured.bootstrapServers });
+  await using producer = new Producer({ bootstrapServers: source.bootstrapServers });
+  await producer.send({ topic: 'guarded', value: 'a' });
+  const acls = (...flags: string[]) => runTool(['acls', '--bootstrap-server', secured.bootstrapServers, ...flags], fakeIo());
+  for (const resource of [['--cluster'], ['--topic', 'guarded']]) {
+    await acls('--add', ...resource, '--allow-principal', 'User:*', '--operation', 'all');
+    await acls('--add', ...resource, '--deny-principal', 'User:*', '--operation', 'create');
+  }
+  await expect.poll(() => to.describeAcls({})).toHaveLength(4);
+  const args = [...files, '--include', 'guarded'];
+  await expect(mirrorMakerTool.run(args, terminal(secured.bootstrapServers))).rejects.toThrow(
+    /^Cannot create guarded in the target.*Create guarded in the target cluster/,
+  );
+
+  await acls('--remove', '--topic', 'guarded', '--force');
+  await expect.poll(() => to.describeAcls({})).toHaveLength(2);
+  await to.createTopics([{ topic: 'guarded' }]);
+  const io = terminal(secured.bootstrapServers);
+  const running = mirrorMakerTool.run(args, io);
+  await expect.poll(() => to.listOffsets([{ topic: 'guarded', partition: 0, at: 'latest' }])).toMatchObject([{ offset: 1 }]);
+  io.interrupt();
+  expect(await running).toBe(0);
+});
+
+test('stops at Ctrl-C while it waits for the target, and skips no record', async () => {
+  await using producer = new Producer({ bootstrapServers: source.bootstrapServers });
+  await producer.send({ topic: 'waiting', value: 'a' });
+  const stopped = await startBroker({ logLevel: 'silent' });
+  await stopped.stop();
+  const args = [...files, '--include', 'waiting'];
+  const reports: string[] = [];
+  const first = { ...terminal(stopped.bootstrapServers), progress: (line: string) => void reports.push(line) };
+  const waiting = mirrorMakerTool.run(args, first);
+  await expect.poll(() => reports).toContain('Copying 1 more partition.');
+  first.interrupt();
+  expect(await waiting).toBe(0);
+
+  const second = terminal();
+  const running = mirrorMakerTool.run(args, second);
+  expect(await read('waiting', 1)).toHaveLength(1);
+  second.interrupt();
+  expect(await running).toBe(0);
+});
+
+test('the properties win over its defaults', () => {
+  const given = 'group.id=g\nauto.offset.reset=latest\nisolation.level=read_uncommitted';
+  const io = fakeIo({ files: { 'source.properties': given, 'target.properties': '' } });
+  expect(mirrorOptions([...files, '--include', 'a'], io).consumer).toMatchObject({
+    'auto.offset.reset': 'latest',
+    'isolation.level': 'read_uncommitted',
+  });
 });
 
 test('names what is missing', () => {

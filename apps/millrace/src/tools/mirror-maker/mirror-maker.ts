@@ -59,7 +59,12 @@ export function mirrorOptions(args: readonly string[], io: ToolIo): MirrorOption
     if (flags[name] === undefined) throw new ToolError(`Missing required argument "[${name}]"`);
     return propertiesFile(io, flags[name]);
   };
-  const consumer: Record<string, string> = { ...file('consumer.config'), 'enable.auto.commit': 'false' };
+  const consumer: Record<string, string> = {
+    'auto.offset.reset': 'earliest',
+    'isolation.level': 'read_committed',
+    ...file('consumer.config'),
+    'enable.auto.commit': 'false',
+  };
   // A target that is away for an hour must not cost a record.
   const producer: Record<string, string> = {
     acks: 'all',

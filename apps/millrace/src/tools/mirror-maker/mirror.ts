@@ -11,6 +11,7 @@ import type { ToolIo } from '../../cli/io.js';
 import { FLOW_INTERVAL_MS } from '../../cli/progress.js';
 import { oneLine } from '../../cli/one-line.js';
 import type { MirrorOptions } from './mirror-maker.js';
+import { TargetTopics } from './target-topics.js';
 
 /** Polls whose records may wait for the target at a time. */
 const MAX_POLLS_IN_FLIGHT = 20;
@@ -57,12 +58,15 @@ class Stream {
   readonly #platform: Platform;
   readonly #io: ToolIo;
   readonly #consumer: Consumer;
+  readonly #targetTopics: TargetTopics;
   /** Shared by all streams. */
   readonly #copied: { records: number };
   /** One promise for the records of each poll, oldest first. They never reject. */
   readonly #inFlight: Promise<void>[] = [];
   #failure: Error | null = null;
   #isStopped = false;
+  /** Set if an assigned topic may be missing in the target, where a send would create it with the wrong settings. */
+  #lacksTopics = false;
 
   constructor(options: MirrorOptions, producer: Producer, platform: Platform, io: ToolIo, copied: { records: number }) {
     this.#copied = copied;
@@ -70,16 +74,18 @@ class Stream {
     this.#producer = producer;
     this.#platform = platform;
     this.#io = io;
+    this.#targetTopics = new TargetTopics(options, platform, io);
     this.#consumer = new Consumer({
       ...consumerOptions(clientSettings(consumerTable, options.consumer)),
       platform,
-      rebalanceListener: { onAssigned: (added) => this.#reportAssigned(added.length), onRevoked: () => this.#commit(), onLost: () => {} },
+      rebalanceListener: { onAssigned: (added) => this.#prepare(added), onRevoked: () => this.#commit(), onLost: () => {} },
     });
   }
 
   stop(): void {
     this.#isStopped = true;
     this.#consumer.wakeup();
+    void this.#targetTopics.close();
   }
 
   async run(): Promise<void> {
@@ -88,6 +94,7 @@ class Stream {
     try {
       for (let nextCommitMs = clock.monotonic() + this.#options.commitIntervalMs; !this.#isStopped && this.#failure === null;) {
         const records = await this.#consumer.poll();
+        if (this.#lacksTopics) break;
         // Iterating puts the records into `consumedOffsets` also while the consumer closes.
         if (!records.isEmpty) this.#inFlight.push(this.#send([...records]));
         if (this.#inFlight.length > MAX_POLLS_IN_FLIGHT) await this.#inFlight.shift();
@@ -103,8 +110,16 @@ class Stream {
     if (this.#failure !== null) throw this.#failure;
   }
 
-  #reportAssigned(added: number): void {
-    if (added > 0) this.#io.progress(`Copying ${added} more partition${added === 1 ? '' : 's'}.`);
+  async #prepare(added: readonly { readonly topic: string }[]): Promise<void> {
+    if (added.length === 0) return;
+    this.#io.progress(`Copying ${added.length} more partition${added.length === 1 ? '' : 's'}.`);
+    const exist = await this.#targetTopics.create([...new Set(added.map(({ topic }) => topic))]).catch((error: Error) => {
+      this.#failure ??= error;
+      return false;
+    });
+    if (exist) return;
+    this.#lacksTopics = true;
+    this.stop();
   }
 
   async #send(records: readonly ConsumerRecord[]): Promise<void> {
@@ -125,6 +140,6 @@ class Stream {
   async #commit(): Promise<void> {
     const positions = this.#consumer.consumedOffsets();
     await Promise.all(this.#inFlight.splice(0));
-    if (this.#failure === null) await this.#consumer.commit(positions);
+    if (this.#failure === null && !this.#lacksTopics) await this.#consumer.commit(positions);
   }
 }
