@@ -167,6 +167,7 @@ test.each([
   ['declared', `--schema-registry URL --key 7 --key-format string --tombstone`, {}, null],
 ])('produce checks the subjects of its text in the case %s: %s', async (name, flags, variables, warning) => {
   const topic = `named-by-${name}`;
+  await tool(['topics', 'create', topic]);
   for (const part of ['key', 'value']) await client.register(`${topic}-${part}`, { schema: '"long"' });
   const io = fakeIo({ environment: 'SCHEMA_REGISTRY_URL' in variables ? { SCHEMA_REGISTRY_URL: registry.url } : {} });
   const warnings = () => io.complaints.filter((line) => line.includes(' schema '));
@@ -186,7 +187,17 @@ test.each([
   expect(warnings()).toEqual(warning === null ? [] : [expect.stringContaining(warning)]);
 });
 
+test('produce registers no schema for a topic that does not exist', async () => {
+  const args = ['produce', 'misspelt', '--schema-registry', registry.url, '--value-schema', 'a.avsc'];
+  expect(await tool(args, ['1\n'], { 'a.avsc': '"long"' })).toMatchObject({
+    code: 1,
+    complaints: [expect.stringContaining('does not exist')],
+  });
+  expect(await (await fetch(`${registry.url}/subjects`)).json()).not.toContain('misspelt-value');
+});
+
 test('produce shows how to quote a key whose schema is a string', async () => {
+  await tool(['topics', 'create', 'quoted']);
   await client.register('quoted-key', { schema: '"string"' });
   const args = ['produce', 'quoted', '--schema-registry', registry.url, '--key-format', 'avro', '--tombstone', '--key'];
   expect(await tool([...args, 'bob'])).toMatchObject({ code: 1, complaints: [expect.stringContaining(`--key '"text"'`)] });

@@ -131,6 +131,7 @@ test("sends the registry its credentials, and handles plain bytes without the re
   const file = `schema.registry.url=http://127.0.0.1:${registry.address().port}\nbasic.auth.user.info=ann:a/b:%,@`;
   await millrace(`profile create schemas --bootstrap-server ${servers} --command-config FILE`, {}, file);
   expect((await millrace('schema list --profile schemas')).out).toBe('orders-value\n');
+  await millrace('topics create plain --profile schemas');
   expect((await millrace('produce plain --value-format string --profile schemas')).code).toBe(0);
   await using producer = new Producer({ bootstrapServers: servers });
   await producer.send({ topic: 'framed', value: Uint8Array.of(0, 0, 0, 0, 1, 255) });

@@ -65,7 +65,6 @@ test.each([
   ['produce one --reader-property topic=two', 'names another topic'],
   ['produce one --key k --reader-property parse.key=true', '--key cannot be used with parse.key'],
   ['produce one --key k --json', '--key cannot be used with --json'],
-  ['produce one --key k --key-format long', '--key k: '],
   ['produce one --header trace', '--header trace: expected name=value'],
   ['consume one two', 'too many arguments'],
   ['consume one --include two', "unknown option '--include'"],
@@ -130,6 +129,14 @@ test.each([
 test("a call with one of Kafka's actions ignores stray words", async () => {
   await create('kept');
   expect(await millrace('topics delete kept --list --topic kept')).toEqual({ code: 0, out: 'kept\n', err: 'Ignored: delete kept' });
+});
+
+test('produce names a key that does not fit its format', async () => {
+  await create('numbered');
+  expect(await millrace('produce numbered --key k --key-format long')).toMatchObject({
+    code: 1,
+    err: expect.stringContaining('--key k: '),
+  });
 });
 
 test('produce sends the key and the headers, and confirms only on a terminal', async () => {
@@ -218,13 +225,29 @@ test('topics alter changes settings that it cannot read, and says that it has no
   });
 });
 
-test('produce warns of a topic that did not exist, and writes to it', async () => {
-  await create('shipments');
-  const err = 'Warning: topic shipmnets did not exist when this command started. Did you mean shipments?';
-  expect(await millrace('produce shipmnets', { input: ['a\n'] })).toEqual({ code: 0, out: '', err });
-  expect(await millrace('produce shipmnets', { input: ['b\n'] })).toEqual({ code: 0, out: '', err: '' });
-  expect((await millrace('consume shipmnets --exit-at-end')).out).toBe('a\nb\n');
-  expect((await millrace('produce gone --key k --tombstone')).err).toMatch(/^Warning: topic gone did not exist/);
+test.each([
+  'produce shipmnets',
+  'produce shipmnets --key k --tombstone',
+  'consume shipmnets',
+  'consume shipmnets --partition 0',
+  'consume shipmnets --exit-at-end',
+])('%s fails, names the nearest topic, and creates none', async (line) => {
+  await admin.ensureTopics([{ topic: 'shipments' }]);
+  expect(await millrace(line, { input: ['a\n'] })).toEqual({
+    code: 1,
+    out: '',
+    err: expect.stringContaining(
+      'Topic shipmnets does not exist. Did you mean shipments? To create it, run `millrace topics create shipmnets`',
+    ),
+  });
+  expect(await topics('shipm')).toEqual(['shipments']);
+});
+
+test("produce works after the command that it names, and Kafka's tool needs none", async () => {
+  const [, command] = /`millrace (.*)`/.exec((await millrace('produce parcels', { input: ['a\n'] })).err)!;
+  await millrace(command);
+  expect(await millrace('produce parcels', { input: ['b\n'] })).toEqual({ code: 0, out: '', err: '' });
+  expect((await millrace('consume parcels --exit-at-end')).out).toBe('b\n');
   expect((await millrace('console-producer --topic quiet', { input: ['a\n'] })).err).toBe('');
 });
 
@@ -311,16 +334,11 @@ test('produce writes keys and tombstones to a partition, and consume prints them
   });
 });
 
-test('consume names the nearest topic, creates the missing one, and waits', async () => {
-  await create('invoices');
-  const reading = millrace('consume invioces --partition 0 --from-beginning -n 1');
+test('consume creates a missing topic and waits if allow.auto.create.topics is set', async () => {
+  const reading = millrace('consume invioces --partition 0 --from-beginning -n 1 --command-property allow.auto.create.topics=true');
   await expect.poll(() => topics('invioces')).toEqual(['invioces']);
   await millrace('produce invioces', { input: ['late\n'] });
-  expect(await reading).toEqual({
-    code: 0,
-    out: 'late\n',
-    err: expect.stringMatching(/^Warning: topic invioces did not exist when this command started\. Did you mean invoices\?\n/),
-  });
+  expect(await reading).toMatchObject({ code: 0, out: 'late\n' });
   expect((await millrace('consume invioces --exit-at-end')).err).toBe('Processed a total of 1 messages');
 });
 

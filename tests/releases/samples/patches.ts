@@ -13,6 +13,16 @@ export const patches: readonly Patch[] = [
   // Producers and the admin client.
   // The kafkajs package and NestJS.
   // Schema registry and serializers.
+  // Tools.
+  ...[
+    ['command-line', 'receipts', `echo '{"id":"a7"}' | npx millrace produce`],
+    ['exactly-once', 'sales', `printf '%s\\n' '{"price":40}'`],
+    ['recipes-for-consumers', 'sales', `echo '{"price":40}' | npx millrace produce`],
+  ].map(([page, topic, command]) => ({
+    step: '`produce` and `consume` need an existing topic',
+    file: `docs/guides/${page}.md`,
+    edits: { [command!]: `npx millrace topics create ${topic} --if-not-exists\n${command}` },
+  })),
   // Other packages.
   { step: 'Removed warning codes', file: 'docs/reference/warnings.md', edits: { ", 'MLR_IGNORED_MEMBER')": ')' } },
 ];

@@ -20,7 +20,7 @@ export interface ConsoleConsumerOptions extends PrintOptions {
   range: RecordRange | null;
   skipMessageOnError: boolean;
   /** Says on standard error if the topic does not exist. */
-  reportsMissingTopic?: boolean;
+  requiresTopic?: boolean;
   /** The settings of the consumer. */
   properties: Record<string, string>;
   address: ClusterAddress;

@@ -15,20 +15,20 @@ export const consoleConsumerTool: Tool = {
 export async function connectAndConsume(options: ConsoleConsumerOptions, io: ToolIo): Promise<number> {
   const { connectConsumer, withConsumer } = await import('./connect-consumer.js');
   const { topics, properties } = options;
-  const reportMissingTopic = async (platform: Platform): Promise<void> => {
-    if (options.reportsMissingTopic !== true || typeof topics !== 'string') return;
-    const line = await (await import('./topic-checks.js')).missingTopicLine(topics, properties, platform);
-    if (line !== null) io.err(line);
+  const ended = new AbortController();
+  const checkTopic = async (platform: Platform): Promise<void> => {
+    if (options.requiresTopic !== true || typeof topics !== 'string') return;
+    await (await import('./topic-checks.js')).requireTopic(topics, properties, platform, ended.signal);
   };
   return withConsumer(
     (platform) => connectConsumer(properties, platform),
-    (consumer, platform) => consumeToConsole(options, consumer, io, () => reportMissingTopic(platform)),
+    (consumer, platform) => consumeToConsole(options, consumer, io, () => checkTopic(platform)),
     options,
     io,
-  );
+  ).finally(() => ended.abort());
 }
 
-/** @param prepare runs before the consumer's first request, which may create the topic */
+/** @param prepare runs before the consumer's first request */
 export function consumeToConsole(
   options: ConsoleConsumerOptions,
   consumer: ConsumerPort,

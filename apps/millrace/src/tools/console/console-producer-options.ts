@@ -56,7 +56,7 @@ export interface ConsoleProducerOptions {
   /** Prints the partition and offset of each record. */
   confirms?: boolean;
   /** Warns if the topic does not exist, because the first record may create it. */
-  reportsMissingTopic?: boolean;
+  requiresTopic?: boolean;
 }
 
 export type SchemaFormat = 'avro' | 'json' | 'protobuf';

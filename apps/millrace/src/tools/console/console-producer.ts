@@ -1,6 +1,6 @@
 /** `kafka-console-producer`: sends each line of standard input as a record. */
-import type { Platform } from '@millrace/platform';
 import { CONNECT_LIMIT_MS } from '../../cli/cluster.js';
+import type { ConnectionWatch } from '../../cli/connection-watch.js';
 import type { ToolIo } from '../../cli/io.js';
 import { recordCounter } from '../../cli/progress.js';
 import { oneLine } from '../../cli/one-line.js';
@@ -26,16 +26,15 @@ export const consoleProducerTool: Tool = {
 };
 
 export async function connectAndProduce(options: ConsoleProducerOptions, io: ToolIo): Promise<number> {
-  const records = await inputRecords(options, io).catch((error: unknown) => {
+  const { connectProducer, watchConnections } = await import('./connect-producer.js');
+  const watch = watchConnections({ ...options.address, limitMs: CONNECT_LIMIT_MS, io });
+  const records = await checkedInput(options, io, watch).catch((error: unknown) => {
     io.closeInput();
     throw error;
   });
-  const { connectProducer, watchConnections } = await import('./connect-producer.js');
-  const watch = watchConnections({ ...options.address, limitMs: CONNECT_LIMIT_MS, io });
   const producer = connectProducer(options.properties, watch.platform);
   try {
-    const produced = checkTopic(options, io, watch.platform).then(() => produceLines(options, producer, io, records));
-    const code = await Promise.race([produced, watch.unreachable]);
+    const code = await Promise.race([produceLines(options, producer, io, records), watch.unreachable]);
     await producer.close();
     return code;
   } catch (error) {
@@ -47,18 +46,19 @@ export async function connectAndProduce(options: ConsoleProducerOptions, io: Too
   }
 }
 
-/** This must end before the first record is sent, which may create the topic. */
-async function checkTopic(options: ConsoleProducerOptions, io: ToolIo, platform: Platform): Promise<void> {
+/** Checks the topic first, because the input registers its schemas under the name of the topic. */
+async function checkedInput(options: ConsoleProducerOptions, io: ToolIo, watch: ConnectionWatch): Promise<AsyncIterator<RecordToSend>> {
   const { topic, partition, properties } = options;
-  if (options.reportsMissingTopic !== true) return;
-  const { missingTopicLine, partitionCount } = await import('./topic-checks.js');
-  const [line, count] = await Promise.all([
-    missingTopicLine(topic, properties, platform),
-    partition === undefined ? null : partitionCount(topic, properties, platform),
-  ]);
-  if (line !== null) io.err(line);
-  // The producer would wait a minute for a partition that does not exist.
-  if (count !== null && partition! >= count) throw new ToolError(`--partition ${partition}: ${topic} has the partitions 0 to ${count - 1}`);
+  if (options.requiresTopic === true) {
+    const { requireTopic } = await import('./topic-checks.js');
+    const ended = new AbortController();
+    const checked = requireTopic(topic, properties, watch.platform, ended.signal);
+    const count = await Promise.race([checked, watch.unreachable]).finally(() => ended.abort());
+    // The producer would wait a minute for a partition that does not exist.
+    if (count !== null && partition !== undefined && partition >= count)
+      throw new ToolError(`--partition ${partition}: ${topic} has the partitions 0 to ${count - 1}`);
+  }
+  return inputRecords(options, io);
 }
 
 type Encoders = Readonly<Record<'key' | 'value', PartEncoder>>;

@@ -16,7 +16,8 @@ export const consumeTool: Tool = {
     checkOffset(flags);
     const options = await consumerOptionsOf({ ...flags, topic: command.args[0]! }, io, nodeRandom().below(100_000));
     Object.assign(options.properties, await loginProperties(flags, options.properties, options.address.servers, io));
-    return connectAndConsume({ ...options, reportsMissingTopic: true }, io);
+    const creates = (options.properties['allow.auto.create.topics'] ??= 'false');
+    return connectAndConsume({ ...options, requiresTopic: creates.trim().toLowerCase() !== 'true' }, io);
   },
   commands: (io) => ({ '': consumeCommand(io) }),
 };

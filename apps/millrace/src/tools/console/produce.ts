@@ -72,7 +72,7 @@ function produceOptions(flags: ProduceFlags, topic: string, io: ToolIo): Console
   const reader =
     flags.keySeparator === ESCAPED_TAB ? { ...options.reader, keySeparator: '\t', otherKeySeparator: ESCAPED_TAB } : options.reader;
   const record = { key, headers: header.map(headerOf), partition, isTombstone: tombstone === true };
-  return { ...options, ...record, reader, sync, confirms, reportsMissingTopic: true };
+  return { ...options, ...record, reader, sync, confirms, requiresTopic: true };
 }
 
 function withKeySeparator(flags: ProduceFlags): ProducerFlags {

@@ -1,46 +1,48 @@
-/** What `produce` and `consume` find out about their topic first. These checks create no topic, and a check that fails has no effect. */
+/** What `produce` and `consume` find out about their topic first, without creating it. */
 import { adminTable } from '@millrace/config';
 import { clientSettings as networkSettings, NetworkClient } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { withTimeout } from '@millrace/platform/waiting';
+import { sleep } from '@millrace/platform/waiting';
 import { ErrorCode } from '@millrace/protocol/internal';
 import { clientOptions, clientSettings } from '../../cli/client-settings.js';
 import { nearest } from '../../cli/mistakes.js';
+import { ToolError } from '../../cli/tool.js';
 
-type Properties = Readonly<Record<string, string>>;
 type Topics = Awaited<ReturnType<NetworkClient['metadata']['ask']>>['topics'];
 
-const LIMIT_MS = 3_000;
+const TIMEOUT_MS = 60_000;
+/** A broker learns of a new topic shortly after the controller has confirmed its creation. */
+const METADATA_LAG_MS = 500;
 
-/** A line about a topic that does not exist, with the nearest name. Null if it exists, or if that is not known. */
-export function missingTopicLine(topic: string, properties: Properties, platform: Platform): Promise<string | null> {
-  return withMetadata(properties, platform, async (ask) => {
-    if ((await ask([topic]))[0]?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return null;
-    const names = (await ask(null)).flatMap(({ name }) => (name === null || name === topic ? [] : [name]));
-    const meant = nearest(topic, names);
-    return `Warning: topic ${topic} did not exist when this command started.${meant === undefined ? '' : ` Did you mean ${meant}?`}`;
-  });
-}
-
-/** Null if it is not known. */
-export function partitionCount(topic: string, properties: Properties, platform: Platform): Promise<number | null> {
-  return withMetadata(properties, platform, async (ask) => (await ask([topic]))[0]?.partitions.length || null);
-}
-
-/** The client of the tool meets the same failures, and reports them. */
-async function withMetadata<T>(
-  properties: Properties,
+/**
+ * Returns the number of partitions, or null if a request fails: the tool's own client then meets the same failure, and reports it.
+ * @param ended closes the connections of a check that is still waiting when the tool ends
+ * @throws ToolError if the topic does not exist
+ */
+export async function requireTopic(
+  topic: string,
+  properties: Readonly<Record<string, string>>,
   platform: Platform,
-  use: (ask: (topics: readonly string[] | null) => Promise<Topics>) => Promise<T | null>,
-): Promise<T | null> {
-  try {
-    const options = clientOptions(clientSettings(adminTable, properties));
-    using client = new NetworkClient(networkSettings({ ...options, platform, logLevel: 'silent' }, 'topic-check'));
-    return await use(async (topics) => {
-      const asked = client.metadata.ask({ topics, allowAutoTopicCreation: false }).then((response) => response.topics);
-      return withTimeout(platform.timers, LIMIT_MS, asked, () => []).catch(() => []);
-    });
-  } catch {
-    return null;
-  }
+  ended: AbortSignal,
+): Promise<number | null> {
+  if (ended.aborted) return null;
+  const options = clientOptions(clientSettings(adminTable, properties));
+  using client = new NetworkClient(networkSettings({ ...options, platform, logLevel: 'silent' }, 'topic-check'));
+  ended.addEventListener('abort', () => client.close());
+  const describe = (topics: readonly string[] | null): Promise<Topics | null> =>
+    client
+      .retry(`Looking up ${topic}`, TIMEOUT_MS, async () => (await client.metadata.ask({ topics, allowAutoTopicCreation: false })).topics)
+      .catch(() => null);
+  const found = (await describe([topic]))?.[0];
+  if (found?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return found?.partitions.length || null;
+  await sleep(platform.timers, METADATA_LAG_MS, { signal: ended });
+  const all = (await describe(null)) ?? [];
+  const late = all.find(({ name }) => name === topic);
+  if (late !== undefined) return late.partitions.length || null;
+  const meant = nearest(
+    topic,
+    all.flatMap(({ name }) => name ?? []),
+  );
+  const remedy = `To create it, run \`millrace topics create ${topic}\` with the same connection flags.`;
+  throw new ToolError(`Topic ${topic} does not exist.${meant === undefined ? '' : ` Did you mean ${meant}?`} ${remedy}`);
 }
