@@ -202,7 +202,8 @@ export class Reader {
     if (++this.#unknownTags > MAX_UNKNOWN_TAGS) {
       throw new ProtocolError('malformed', `more than ${MAX_UNKNOWN_TAGS} unknown tags`, this.offset);
     }
-    const unknown = { tag, data: this.readRaw(end - this.offset) };
+    // A client reuses the buffer of a response whose known fields have no bytes, so a view would change after the decoding.
+    const unknown = { tag, data: new Uint8Array(this.readRaw(end - this.offset)) };
     if (tags === undefined) return [unknown];
     tags.push(unknown);
     return tags;

@@ -71,6 +71,13 @@ describe('Reader', () => {
     );
   });
 
+  test('copies the data of an unknown tag, because a client may reuse the buffer', () => {
+    const frame = Buffer.of(0, 0, 0, 1, 1, 9, 1, 42);
+    const { unknownTags } = responseHeader.decode(new Reader(frame), 1);
+    frame.fill(0);
+    expect(unknownTags).toEqual([{ tag: 9, data: Uint8Array.of(42) }]);
+  });
+
   test('keeps unknown tags up to a limit', () => {
     const header = (tags: number): Reader => bytes(0, 0, 0, 1, (tags & 0x7f) | 0x80, tags >> 7, ...new Uint8Array(tags * 2));
     expect(responseHeader.decode(header(10_000), 1).unknownTags?.length).toBe(10_000);
