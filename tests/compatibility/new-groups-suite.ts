@@ -1,13 +1,20 @@
 /** What our clients must be able to do in consumer groups of KIP-848 and in share groups, on any Kafka broker. */
 import { Admin } from '@millrace/admin';
-import { Consumer, ShareConsumer, type AcknowledgementResult, type ConsumerOptions, type ShareConsumerOptions } from '@millrace/consumer';
+import {
+  Consumer,
+  ShareConsumer,
+  type AcknowledgementResult,
+  type ConsumerOptions,
+  type ShareConsumerOptions,
+  type ShareProcessing,
+} from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
 import { Peer } from './differential/peer.js';
 import type { BrokerOfSuite } from './our-clients-suite.js';
 
 /** Registers the tests inside a `describe`. Calls `start` once before them. */
-export function testNewGroups(start: () => Promise<BrokerOfSuite>): void {
+export function testNewGroups(start: () => Promise<BrokerOfSuite>, isApache: boolean = false): void {
   let bootstrapServers = '';
   let broker: BrokerOfSuite | null = null;
   let admin: Admin;
@@ -237,21 +244,29 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>): void {
     expect(results.map(({ error }) => error)).toEqual(results.map(() => null));
   });
 
-  test('run accepts what is processed, and the group gets failed records again until its limit', async () => {
+  test('run accepts what is processed, and rejects a record after its retries', async () => {
     await createTopic('share-run', 2);
+    const configs = { 'errors.deadletterqueue.group.enable': 'true' };
+    await admin.createTopics([{ topic: 'dlq.share-run', partitions: 1, replicationFactor: 1, configs }]);
+    const changes = [
+      { name: 'errors.deadletterqueue.topic.name', value: 'dlq.share-run' },
+      { name: 'errors.deadletterqueue.copy.record.enable', value: 'true' },
+    ];
+    await admin.alterConfigs([{ type: 'group', name: 'share-run', changes }]);
     const member = await shareMember('share-run', { logLevel: 'silent' });
     member.subscribe('share-run');
     await fill('share-run', 2, 'v');
     const calls = new Map<string, number>();
     const ended = member.run({
       recordsConcurrentlyProcessed: 4,
-      retryBackoffMs: 600,
+      retries: 4,
+      retryBackoffMs: 10,
       eachMessage: async ({ message }) => {
         const text = message.valueText!;
         calls.set(text, (calls.get(text) ?? 0) + 1);
         await Promise.resolve();
         if (text === 'v7') throw new Error('always');
-        if (text === 'v8' && message.deliveryCount === 1) throw new Error('once');
+        if (text === 'v8' && calls.get(text) === 1) throw new Error('once');
         if (text === 'v9') throw Object.assign(new Error('for good'), { retriable: false });
       },
     });
@@ -259,6 +274,32 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>): void {
     await member.stop();
     await ended;
     expect([...calls.values()].reduce((sum, count) => sum + count, 0)).toBe(45);
+    const letters = async (): Promise<number> =>
+      (await admin.listOffsets([{ topic: 'dlq.share-run', partition: 0, at: 'latest' }]))[0]!.offset;
+    await expect.poll(letters).toBe(2);
+  });
+
+  test('a worker without settings gets the waiting jobs, or fails with the commands that it needs', async () => {
+    await createTopic('share-plain', 1);
+    await fill('share-plain', 1, 'v');
+    const worker = new ShareConsumer({ bootstrapServers, groupId: 'share-plain' });
+    opened.push(worker);
+    worker.subscribe('share-plain');
+    const firstJob = (options: object): Promise<string | undefined> => {
+      let first: string | undefined;
+      const eachMessage = ({ message }: ShareProcessing): void => {
+        first ??= message.valueText!;
+        void worker.stop();
+      };
+      return worker.run({ ...options, eachMessage }).then(() => first);
+    };
+    if (!isApache) return expect(await firstJob({})).toBe('v0');
+    await expect(firstJob({})).rejects.toThrow('has not set errors.deadletterqueue.topic.name');
+    const deadLetter = { topic: 'share-plain.dead', producer };
+    await expect(firstJob({ deadLetter })).rejects.toThrow('--group share-plain --add-config share.auto.offset.reset=earliest');
+    await admin.alterConfigs([{ type: 'group', name: 'share-plain', changes: [{ name: 'share.auto.offset.reset', value: 'earliest' }] }]);
+    await peer.untilPublished();
+    expect(await firstJob({ deadLetter })).toBe('v0');
   });
 
   test('leaving a for await loop accepts the finished records, and the last one only after commit', async () => {
@@ -336,6 +377,7 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>): void {
     const [record] = records.records;
     expect([record!.keyText, record!.valueText]).toEqual(isCopied ? ['k', 'v'] : [null, null]);
     expect(record!.headers.map(({ key, value }) => `${key}=${new TextDecoder().decode(value!)}`)).toEqual([
+      ...(isCopied && !isApache ? ['own=h'] : []),
       `__dlq.errors.topic=${topic}`,
       '__dlq.errors.partition=0',
       '__dlq.errors.offset=0',

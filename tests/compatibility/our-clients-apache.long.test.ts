@@ -47,7 +47,7 @@ describe.skipIf(missing !== null)(titled('our clients on Apache Kafka', missing)
 });
 
 describe.skipIf(missing !== null)(titled('new groups on Apache Kafka', missing), () => {
-  testNewGroups(startNew);
+  testNewGroups(startNew, true);
 });
 
 describe.skipIf(missing !== null)(titled('streams groups on Apache Kafka', missing), () => {

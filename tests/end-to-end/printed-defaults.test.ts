@@ -98,7 +98,6 @@ const refused = {
     'partitionAssignors with groupProtocol',
   ],
   runOptionTable: ['partitionsConcurrentlyProcessed with recordsConcurrentlyProcessed', 'readAheadBytes alone'],
-  shareRunOptionTable: ['retries alone'],
   streamsOptionTable: ['autoOffsetReset with consumer', 'numStandbyReplicas with groupProtocol'],
 };
 
@@ -176,7 +175,7 @@ test.each(Object.keys(tables))('a printed default of %s gives the same settings 
 test.each([
   ['producerOptionTable', 'lingerMs', 'alone'],
   ['shareConsumerOptionTable', 'shareAcquireMode', 'alone'],
-  ['shareRunOptionTable', 'retryBackoffMs', 'alone'],
+  ['shareRunOptionTable', 'retries', 'with deadLetter'],
   ['runOptionTable', 'retries', 'with deadLetter, retryTopics'],
 ])('finds that %s must not print the default of %s', async (table, name, circumstances) => {
   const row = { ...tables[table].rows[name], isAutomatic: false };

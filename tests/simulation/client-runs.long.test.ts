@@ -642,12 +642,13 @@ test('concurrent transactions of one producer all commit', () =>
   }));
 
 describe('a share worker', () => {
-  test('waits longer after each delivery, and logs an error at the last one of its group', () =>
+  test('waits longer after each failure, and logs an error after the last one', () =>
     inScene({}, async (scene) => {
-      expectLoggedErrors(/^a record failed at its last delivery.* \(topic=t .*error=no\)/);
-      const worker = await scene.worker({ 'share.delivery.count.limit': '3' });
+      expectLoggedErrors(/^a record could not be processed, rejecting it.* \(topic=t .*error=no\)/);
+      const worker = await scene.worker();
       const timesMs: number[] = [];
       void worker.run({
+        retries: 2,
         retryBackoffMs: 2_000,
         eachMessage: ({ message }) => {
           if (message.offset !== 7) return;
@@ -659,9 +660,7 @@ describe('a share worker', () => {
       expect(timesMs).toHaveLength(3);
       expect(timesMs[1]! - timesMs[0]!).toBeGreaterThan(1_600);
       expect(timesMs[2]! - timesMs[1]!).toBeGreaterThan(3_200);
-      expect(scene.log.filter((line) => line.includes('ERROR'))).toEqual([
-        expect.stringMatching(/last delivery.*offset=7 deliveryCount=3/),
-      ]);
+      expect(scene.log.filter((line) => line.includes('ERROR'))).toEqual([expect.stringMatching(/rejecting it.*offset=7 failures=3/)]);
     }));
 
   test('hands its records on after an awaited stop, and can run again', () =>

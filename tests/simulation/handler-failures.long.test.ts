@@ -150,24 +150,6 @@ describe('a share worker with deadLetter', () => {
       expect([done, (await worker.health()).isHealthy]).toEqual([numbers(0, 20), true]);
     }));
 
-  test.each(['close', 'stop'])('%s writes dead letters for the failed, hanging and waiting records at their last delivery', (method) =>
-    inScene({}, async (scene) => {
-      await spendFirstDeliveries(scene);
-      const worker = newWorker(scene, { shareAcquireMode: 'batch_optimized' });
-      const eachMessage = ({ message }) => [() => Promise.reject(new Error('down')), never, () => scene.wait(11_000)][message.offset]();
-      void worker.run({ recordsConcurrentlyProcessed: 3, retries: 1_000, deadLetter: deadLetterOf(scene), eachMessage });
-      await scene.wait(10_000);
-      await worker[method]();
-      const all = await letters(scene);
-      expect(sorted(all.map(({ value }) => value))).toEqual([0, 1, ...numbers(3, 20)]);
-      expect(['0', '1', '3'].map((value) => all.find((one) => one.value === value))).toMatchObject([
-        { message: 'down' },
-        { attempts: '1', message: 'the worker stopped, and the handler outlasted stopTimeoutMs' },
-        { attempts: '0', message: 'the worker stopped before it had begun the last delivery' },
-      ]);
-    }),
-  );
-
   test('writes dead letters for the last deliveries that arrive during the stop', () =>
     inScene({}, async (scene) => {
       await spendFirstDeliveries(scene);
@@ -190,9 +172,9 @@ describe('a share worker with deadLetter', () => {
       expect([deliveries, await scene.values('dead')]).toEqual([Array(20).fill(1), []]);
     }));
 
-  test('processes its last deliveries after unsubscribe', () =>
+  test('processes its redelivered records after unsubscribe', () =>
     inScene({}, async (scene) => {
-      await spendFirstDeliveries(scene);
+      await spendFirstDeliveries(scene, { 'share.delivery.count.limit': '5' });
       const worker = newWorker(scene, { shareAcquireMode: 'batch_optimized' });
       const done = [];
       void worker.run({ deadLetter: deadLetterOf(scene), eachMessage: ({ message }) => done.push(message.offset) && scene.wait(1_000) });
@@ -205,11 +187,9 @@ describe('a share worker with deadLetter', () => {
   test('loses no record if the group allows no renewals', () =>
     inScene({}, async (scene) => {
       const worker = await scene.worker({ 'share.renew.acknowledge.enable': 'false' });
-      const done = [];
-      const eachMessage = ({ message }) => (scene.simulation.timeMs < 300_000 ? 'release' : done.push(message.offset));
-      void worker.run({ recordsConcurrentlyProcessed: 20, retries: 1_000, deadLetter: deadLetterOf(scene), eachMessage });
+      void worker.run({ recordsConcurrentlyProcessed: 20, retries: 1_000, deadLetter: deadLetterOf(scene), eachMessage: () => 'release' });
       await scene.wait(400_000);
-      expect(sorted(done)).toEqual(numbers(0, 20));
+      expect(sorted(await scene.values('dead'))).toEqual(numbers(0, 20));
     }));
 
   test.each([
@@ -249,20 +229,13 @@ describe('a share worker without deadLetter', () => {
       expect(sorted(await scene.values('out'))).toEqual(numbers(0, 20));
     }));
 
-  test('releases a record whose attempt has timed out', () =>
+  test('retries a record whose attempt has timed out', () =>
     inScene({}, async (scene) => {
       const signals = [];
       const eachMessage = ({ message, signal }) => message.offset === 0 && signals.push(signal) === 1 && never();
       void (await scene.worker()).run({ handlerTimeoutMs: 1_000, eachMessage });
       await scene.wait(20_000);
       expect(signals.map(({ reason }) => reason?.name)).toEqual(['TimeoutError', undefined]);
-    }));
-
-  test("warns once, with a code, that it delays the records for which the handler returns 'release'", () =>
-    inScene({}, async (scene) => {
-      void (await scene.worker()).run({ recordsConcurrentlyProcessed: 20, eachMessage: () => 'release' });
-      await scene.wait(30_000);
-      expect(linesWith(scene, 'WARN')).toEqual([expect.stringContaining('MLR_RELEASE_DELAYED')]);
     }));
 });
 

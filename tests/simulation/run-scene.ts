@@ -32,8 +32,8 @@ export class Scene {
   }
 
   async worker(configs: Record<string, string> = {}): Promise<ShareConsumer> {
-    const changes = Object.entries({ 'share.auto.offset.reset': 'earliest', ...configs }).map(([name, value]) => ({ name, value }));
-    await this.kafka.admin().alterConfigs([{ type: 'group', name: 'g', changes }]);
+    const changes = Object.entries(configs).map(([name, value]) => ({ name, value }));
+    if (changes.length > 0) await this.kafka.admin().alterConfigs([{ type: 'group', name: 'g', changes }]);
     const worker = this.kafka.shareConsumer({ groupId: 'g' });
     worker.subscribe('t');
     return worker;

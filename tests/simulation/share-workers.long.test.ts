@@ -1,7 +1,9 @@
 import { Simulation } from '@millrace/platform/simulated';
+import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import {
+  runCrashingWorkers,
   runReadingWorkers,
   runShareWorkers,
   runWorkersWithDeadLetters,
@@ -23,6 +25,8 @@ test.each(seeds({ ci: 2, short: 16, full: 1_000, failedOnce: [2, 12, 14] }))(
   'seed %i: workers with default options share all jobs and lose none',
   runShareWorkers,
 );
+
+test.each(seeds({ ci: 4, short: 16, full: 1_000, failedOnce: [2, 6] }))('seed %i: workers that crash lose no job', runCrashingWorkers);
 
 test.each(seeds({ ci: 4, short: 16, full: 1_000 }))('seed %i: workers with dead letters lose no job', runWorkersWithDeadLetters);
 
@@ -66,26 +70,28 @@ test('a backlog of slow jobs on three brokers uses one delivery for each job', (
     expect(queue.jobs.slice(3).map(({ attempts }) => attempts[0]!.deliveryCount)).toEqual(Array(15).fill(1));
   }));
 
-test.each([{ retryBackoffMs: 600 }, { retryBackoffMaxMs: 30_000 }])('%j gives a bad job up after its backoffs', (runOptions) =>
+test('a bad job occupies one slot until it becomes a dead letter, and the jobs behind it go on', () =>
   inQueue({}, async (queue) => {
-    queue.runOptions = runOptions;
-    await queue.add(1, () => ({ isBad: true }));
-    queue.start();
-    await queue.finish();
-    expect(queue.jobs[0]!.attempts.map(({ deliveryCount }) => deliveryCount)).toEqual([1, 2, 3, 4, 5]);
-    expect(spanMs(queue.jobs)).toBeLessThan(12_000);
-  }),
-);
-
-test.each([100, 5_000])('a bad job does not hold up the %i jobs behind it for minutes', (count) =>
-  inQueue({}, async (queue) => {
-    await queue.add(1, () => ({ isBad: true }));
-    const good = await queue.add(count);
+    queue.runOptions = { recordsConcurrentlyProcessed: 2 };
+    const [bad] = await queue.add(1, () => ({ isBad: true }));
+    const good = await queue.add(100);
+    queue.readGroupLetters();
     queue.start();
     await queue.finish();
     expect(spanMs(good)).toBeLessThan(15_000);
-  }),
-);
+    expect([bad!.attempts.map(({ deliveryCount }) => deliveryCount), bad!.letters.length]).toEqual([Array(19).fill(1), 1]);
+  }));
+
+test('a new worker gets past 15 bad jobs in a full window once their retries are used up', () =>
+  inQueue({}, async (queue) => {
+    queue.runOptions = { recordsConcurrentlyProcessed: 20, retries: 4 };
+    const jobs = await queue.add(2_100, (index) => ({ isBad: index < 15 }));
+    queue.start();
+    while (jobs[1_999]!.successes === 0) await queue.wait(10);
+    await queue.restartOldest();
+    await queue.wait(30_000);
+    expect(jobs.filter(({ successes }) => successes === 1)).toHaveLength(2_085);
+  }));
 
 test('an outage in the middle of a large backlog loses no job', () =>
   inQueue({}, async (queue) => {
@@ -100,10 +106,12 @@ test('an outage in the middle of a large backlog loses no job', () =>
 
 test('releases a failed job before its lock expires if the group allows no renewals', () =>
   inQueue({ groupConfigs: { 'share.renew.acknowledge.enable': 'false' } }, async (queue) => {
+    allowLoggedErrors('no worker finished the record');
     await queue.add(1, () => ({ isBad: true }));
+    queue.readGroupLetters();
     queue.start();
     await queue.finish();
-    expect(spanMs(queue.jobs)).toBeLessThan(30_000);
+    expect(spanMs(queue.jobs)).toBeLessThan(4 * 15_000);
   }));
 
 test.each<[QueueShape, object]>([

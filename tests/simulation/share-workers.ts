@@ -1,7 +1,7 @@
 /**
  * Workers of a share group that call `run` with default options, in virtual time. The seed chooses the brokers, the workers, their jobs,
- * an outage of the service behind their handlers, and restarts. No good job may be lost, and none may wait while a worker is idle.
- * Other seeds choose `retries`, `deadLetter` and `handlerTimeoutMs`. Then no job at all may be lost, however often the workers restart.
+ * an outage of the service behind their handlers, restarts and crashes. Each job must be done or be in the group's dead-letter topic.
+ * Other seeds choose `retries`, `deadLetter` and `handlerTimeoutMs`.
  * A third kind reads with `poll` or `for await`. It may repeat a job only if a poll takes longer than a lock, and must then warn.
  */
 import { format, startNode } from '@millrace/broker';
@@ -23,10 +23,9 @@ import { warmUp } from './warm-up.js';
 const TOPIC = 'jobs';
 const GROUP = 'workers';
 const BOOTSTRAP_SERVERS = 'n1:9092';
-const DELIVERY_LIMIT = 5;
 const LONGEST_OUTAGE_MS = 300_000;
-/** Longer than the waits between all deliveries of a job. */
-const LONGEST_SILENCE_MS = 330_000;
+/** Longer than a job, a backoff or the session of a crashed worker. */
+const LONGEST_SILENCE_MS = 120_000;
 /** It allows for a rebalance, and for the time that a worker keeps a job which it has fetched ahead. */
 const LONGEST_IDLE_MS = 20_000;
 
@@ -35,6 +34,8 @@ export interface Job {
   readonly durationMs: number;
   /** Each attempt fails. */
   readonly isBad: boolean;
+  /** Each attempt crashes its worker. */
+  readonly crashes: boolean;
   /** This many of its first attempts never return. */
   readonly hangs: number;
   readonly attempts: { readonly atMs: number; readonly deliveryCount: number; readonly signal: AbortSignal }[];
@@ -45,6 +46,10 @@ export interface Job {
 
 interface Worker {
   readonly consumer: ShareConsumer;
+  readonly host: string;
+  /** The jobs that it has begun and neither finished nor given up, which keep their slots. */
+  readonly retried: Set<Job>;
+  hasCrashed?: true;
   calls: number;
   /** Since when it has had no call although a job of its partitions was not begun. */
   idleSinceMs: number;
@@ -59,6 +64,9 @@ export class JobQueue {
   consumerOptions: object = {};
   runOptions: object = {};
   outageEndsMs = 0;
+  crashCount = 0;
+  /** Whether each worker gets a machine of its own, so that it can crash. */
+  hasOwnHosts = false;
   readonly #producer: Producer;
   #lastCallMs = 0;
 
@@ -68,7 +76,7 @@ export class JobQueue {
   }
 
   async add(count: number, describe: (index: number) => Partial<Job> = () => ({})): Promise<Job[]> {
-    const plain = { partition: 0, durationMs: 0, isBad: false, hangs: 0, successes: 0 };
+    const plain = { partition: 0, durationMs: 0, isBad: false, crashes: false, hangs: 0, successes: 0 };
     const jobs: Job[] = Array.from({ length: count }, (_, index) => ({ ...plain, attempts: [], letters: [], ...describe(index) }));
     const records = jobs.map(({ partition }, index) => ({ partition, value: String(this.jobs.length + index) }));
     this.jobs.push(...jobs);
@@ -77,12 +85,31 @@ export class JobQueue {
   }
 
   start(): void {
-    const kafka = new Kafka({ bootstrapServers: BOOTSTRAP_SERVERS, platform: this.simulation.node('workers').platform });
+    const host = this.hasOwnHosts ? `worker-${this.workers.length + this.crashCount}` : 'workers';
+    const kafka = new Kafka({ bootstrapServers: BOOTSTRAP_SERVERS, platform: this.simulation.node(host).platform });
     const consumer = kafka.shareConsumer({ groupId: GROUP, ...this.consumerOptions });
-    const worker = { consumer, calls: 0, idleSinceMs: this.simulation.timeMs };
+    const worker = { consumer, host, retried: new Set<Job>(), calls: 0, idleSinceMs: this.simulation.timeMs };
     this.workers.push(worker);
     consumer.subscribe(TOPIC);
     void consumer.run({ ...this.runOptions, eachMessage: (processing) => this.#handle(worker, processing) });
+  }
+
+  /** Kills the process of a worker, and starts another one as a supervisor would. */
+  crash(worker: Worker): void {
+    if (worker.hasCrashed) return;
+    worker.hasCrashed = true;
+    this.workers.splice(this.workers.indexOf(worker), 1);
+    this.crashCount++;
+    this.simulation.node(worker.host).crash();
+    this.start();
+  }
+
+  /** Notes the dead letters that the brokers write. */
+  readGroupLetters(): void {
+    const kafka = new Kafka({ bootstrapServers: BOOTSTRAP_SERVERS, platform: this.simulation.node('office').platform, logLevel: 'error' });
+    const reader = kafka.consumer({ groupId: 'office', fetchMaxWaitMs: 10_000, heartbeatIntervalMs: 15_000, retryBackoffMaxMs: 10_000 });
+    reader.subscribe(`dlq.${GROUP}`);
+    void reader.run({ eachMessage: ({ message }) => this.#noteLetter(message) });
   }
 
   /** Starts a worker that reads the jobs itself, until it is closed. */
@@ -97,7 +124,7 @@ export class JobQueue {
     const kafka = new Kafka({ bootstrapServers: BOOTSTRAP_SERVERS, platform, logger });
     const shareAcknowledgementMode = isExplicit ? 'explicit' : 'implicit';
     const consumer = kafka.shareConsumer({ groupId: GROUP, shareAcknowledgementMode, ...this.consumerOptions });
-    const worker = { consumer, calls: 0, idleSinceMs: this.simulation.timeMs };
+    const worker = { consumer, host: 'workers', retried: new Set<Job>(), calls: 0, idleSinceMs: this.simulation.timeMs };
     this.workers.push(worker);
     consumer.subscribe(TOPIC);
     const handle = async (message: ConsumerRecord): Promise<void> => {
@@ -111,11 +138,17 @@ export class JobQueue {
   }
 
   /** Stands in for the producer of `deadLetter`. */
-  readonly writeLetter = async ({ value, headers }: DeadLetterRecord): Promise<void> => {
+  readonly writeLetter = async (letter: DeadLetterRecord): Promise<void> => {
     await this.wait(this.simulation.random.below(300));
-    const texts = headers.map((header) => [header.key.replace('__consumer.errors.', ''), String(Buffer.from(header.value!))]);
-    this.jobs[Number(String(Buffer.from(value!)))]!.letters.push(Object.fromEntries(texts));
+    this.#noteLetter(letter);
   };
+
+  #noteLetter({ value, headers }: Pick<ConsumerRecord, 'value' | 'headers'>): void {
+    const texts = headers.map((header) => [header.key.replace(/^__\w+\.errors\./, ''), String(Buffer.from(header.value!))]);
+    const job = this.jobs[Number(String(Buffer.from(value!)))]!;
+    job.letters.push(Object.fromEntries(texts));
+    for (const { retried } of this.workers) retried.delete(job);
+  }
 
   /** Waits until each job has succeeded or is a dead letter. */
   async finishWithLetters(): Promise<void> {
@@ -133,26 +166,27 @@ export class JobQueue {
     return new Promise((resolve) => this.simulation.after(delayMs, resolve));
   }
 
-  /** Waits until each job has succeeded or used up its deliveries. Checks progress meanwhile, and loss at the end. */
+  /** Waits until each job has succeeded or is a dead letter. Checks progress meanwhile, and loss at the end. */
   async finish(): Promise<void> {
-    const isOpen = (job: Job): boolean => job.successes === 0 && job.attempts.at(-1)?.deliveryCount !== DELIVERY_LIMIT;
+    const isOpen = (job: Job): boolean => job.successes + job.letters.length === 0;
     const isBusy = (): boolean => this.jobs.some(isOpen) || this.workers.some(({ calls }) => calls > 0);
     for (const worker of this.workers) worker.idleSinceMs = this.simulation.timeMs;
     while (isBusy() && this.simulation.timeMs - this.#lastCallMs < LONGEST_SILENCE_MS) {
       this.#checkProgress();
       await this.wait(250);
     }
-    expect(this.jobs.filter((job) => !job.isBad && job.successes === 0).length, 'good jobs that are lost').toBe(0);
+    expect(this.jobs.filter((job) => !job.isBad && job.successes === 0).length, 'good jobs that are not done').toBe(0);
     expect(this.jobs.filter((job) => job.successes > 1).length, 'jobs that were done twice').toBe(0);
-    expect(this.jobs.filter(isOpen).length, 'bad jobs that were never given up').toBe(0);
+    expect(this.jobs.filter(isOpen).length, 'bad jobs that are no dead letters').toBe(0);
   }
 
   #checkProgress(): void {
     const nowMs = this.simulation.timeMs;
+    const { recordsConcurrentlyProcessed: slots = 1 } = this.runOptions as { recordsConcurrentlyProcessed?: number };
     const waiting = new Set(this.jobs.filter(({ attempts }) => attempts.length === 0).map(({ partition }) => partition));
     for (const worker of this.workers) {
       const couldBegin = worker.consumer.assignment().some(({ partition }) => waiting.has(partition));
-      if (worker.calls > 0 || !couldBegin) worker.idleSinceMs = nowMs;
+      if (worker.calls > 0 || worker.retried.size >= slots || !couldBegin) worker.idleSinceMs = nowMs;
       if (nowMs - worker.idleSinceMs > LONGEST_IDLE_MS) throw new Error('jobs wait while a worker is idle');
     }
   }
@@ -162,7 +196,9 @@ export class JobQueue {
     this.#lastCallMs = this.simulation.timeMs;
     worker.idleSinceMs = this.#lastCallMs;
     job.attempts.push({ atMs: this.#lastCallMs, deliveryCount: message.deliveryCount!, signal });
-    if (job.attempts.length <= job.hangs) await new Promise(() => {});
+    worker.retried.add(job);
+    if (job.crashes) this.simulation.after(job.durationMs, () => this.crash(worker));
+    if (job.crashes || job.attempts.length <= job.hangs) await new Promise(() => {});
     if (job.isBad) {
       allowLoggedErrors('a bad job');
       throw new Error('a bad job');
@@ -170,7 +206,9 @@ export class JobQueue {
     if (this.simulation.timeMs < this.outageEndsMs) throw new Error('connect ECONNREFUSED');
     worker.calls++;
     if (job.durationMs > 0) await this.wait(job.durationMs);
+    if (worker.hasCrashed) await new Promise(() => {});
     worker.calls--;
+    worker.retried.delete(job);
     job.successes++;
   }
 }
@@ -182,15 +220,15 @@ export interface QueueShape {
 }
 
 export async function withQueue<T>(simulation: Simulation, shape: QueueShape, story: (queue: JobQueue) => Promise<T>): Promise<T> {
-  const { brokers = 1, partitions = 1, groupConfigs } = shape;
+  const { brokers = 1, partitions = 1, groupConfigs = {} } = shape;
   await warmUp();
   const run = async (): Promise<T> => {
     await startBrokers(simulation, brokers);
     const kafka = new Kafka({ bootstrapServers: BOOTSTRAP_SERVERS, platform: simulation.node('office').platform });
     const admin = kafka.admin();
-    const changes = Object.entries({ 'share.auto.offset.reset': 'earliest', ...groupConfigs }).map(([name, value]) => ({ name, value }));
+    const changes = Object.entries(groupConfigs).map(([name, value]) => ({ name, value }));
     expect(await admin.createTopics([{ topic: TOPIC, partitions, replicationFactor: 1 }])).toMatchObject([{ error: null }]);
-    expect(await admin.alterConfigs([{ type: 'group', name: GROUP, changes }])).toMatchObject([{ error: null }]);
+    if (changes.length > 0) expect(await admin.alterConfigs([{ type: 'group', name: GROUP, changes }])).toMatchObject([{ error: null }]);
     return story(new JobQueue(simulation, kafka.producer()));
   };
   return simulation.complete(run(), { maxTimeMs: 7_200_000 });
@@ -236,6 +274,7 @@ export function runShareWorkers(seed: number): Promise<void> {
   });
   return withQueue(simulation, { brokers, partitions }, async (queue) => {
     queue.runOptions = runOptions;
+    if (hasBadJobs) queue.readGroupLetters();
     await queue.add(oneOf(1, 60), describe);
     for (let count = 0; count < workers; count++) queue.start();
     await queue.wait(random.below(15_000));
@@ -266,6 +305,44 @@ export function runShareWorkers(seed: number): Promise<void> {
   });
 }
 
+/** One job crashes every worker that begins it. With `kills`, workers are also killed at random, and good jobs can become dead letters. */
+export function runCrashingWorkers(seed: number): Promise<void> {
+  const simulation = new Simulation(seed);
+  const { random } = simulation;
+  const oneOf = <T>(...choices: T[]): T => choices[random.below(choices.length)]!;
+  const partitions = oneOf(1, 3);
+  const brokers = oneOf(1, 3);
+  const workers = oneOf(1, 3);
+  const runOptions = oneOf({}, { recordsConcurrentlyProcessed: 10 }, { recordsConcurrentlyProcessed: 10 });
+  const hasDeadLetter = oneOf(false, false, true);
+  const kills = oneOf(0, 0, 12);
+  const usualMs = oneOf(5, 1_000);
+  allowLoggedErrors('no worker finished the record');
+  return withQueue(simulation, { brokers, partitions }, async (queue) => {
+    queue.hasOwnHosts = true;
+    queue.runOptions = { ...runOptions, ...(hasDeadLetter && { deadLetter: { topic: 'dead', producer: queue.writeLetter } }) };
+    queue.readGroupLetters();
+    const culprit = random.below(40);
+    const jobs = await queue.add(60, (index) => ({
+      partition: random.below(partitions),
+      durationMs: random.below(2 * usualMs),
+      crashes: index === culprit,
+    }));
+    for (let count = 0; count < workers; count++) queue.start();
+    for (let count = 0; count < kills; count++) {
+      await queue.wait(random.below(12_000));
+      queue.crash(oneOf(...queue.workers));
+    }
+    await queue.finishWithLetters();
+    if (kills > 0) return;
+    const dead = jobs.flatMap(({ letters }, index) => (letters.length > 0 ? [index] : []));
+    expect([dead, queue.crashCount], 'dead letters and crashes').toEqual([[culprit], 4]);
+  }).catch((error: Error) => {
+    error.message += ` ${JSON.stringify({ brokers, partitions, workers, runOptions, hasDeadLetter, kills, usualMs })}`;
+    throw error;
+  });
+}
+
 export function runWorkersWithDeadLetters(seed: number): Promise<void> {
   const simulation = new Simulation(seed);
   const { random } = simulation;
@@ -274,7 +351,6 @@ export function runWorkersWithDeadLetters(seed: number): Promise<void> {
   const brokers = oneOf(1, 1, 3);
   const workers = oneOf(1, 3);
   const trouble = oneOf('none', 'restarts', 'restarts', 'lost connections');
-  // A lost connection at the last delivery is a documented limit.
   const limit = trouble === 'lost connections' ? 5 : oneOf(2, 3, 5);
   const consumerOptions = oneOf({}, {}, { shareAcquireMode: 'batch_optimized' }, { shareAcquireMode: 'record_limit' });
   const runOptions = {

@@ -45,7 +45,14 @@ const tables = {
 };
 
 /** Where Kafka's default can lose records. */
-const ownDefaults: Record<string, string> = { 'broker default.replication.factor': '3', 'broker offsets.retention.minutes': '525600' };
+const ownDefaults: Record<string, string> = {
+  'broker errors.deadletterqueue.auto.create.topics.enable': 'true',
+  'group errors.deadletterqueue.copy.record.enable': 'true',
+  'group share.auto.offset.reset': 'earliest',
+  'group share.isolation.level': 'read_committed',
+  'broker default.replication.factor': '3',
+  'broker offsets.retention.minutes': '525600',
+};
 
 describe.each(Object.entries(tables))('the %s table', (kind, table) => {
   const expected = reference[kind] ?? [];

@@ -1,5 +1,6 @@
 /** A share group whose broker delivers what the test offers, once, and notes the acknowledgements. */
 import { RecordBatchBuilder, type Decoded } from '@millrace/protocol';
+import { shareRulesTag, type ShareGroupRules } from '@millrace/protocol/internal';
 import { shareAcknowledgeApi, type ShareAcknowledgeRequest } from '@millrace/protocol/messages/share-acknowledge';
 import { shareFetchApi, type ShareFetchRequest } from '@millrace/protocol/messages/share-fetch';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatRequest } from '@millrace/protocol/messages/share-group-heartbeat';
@@ -19,6 +20,8 @@ export class ScriptedShareGroup extends GroupWorld {
   readonly logged: string[] = [];
   /** What the next fetches get for the partition. */
   readonly responses: object[] = [];
+  /** Null for a broker of another kind, which does not send them. */
+  rules: ShareGroupRules | null = { deliveryLimit: 5, lossReason: null, skipsByDefault: false };
   lockTimeoutMs = 30_000;
   renewalError = 0;
   /** These two apply to ShareAcknowledge, and not to the acknowledgements in a fetch. */
@@ -31,7 +34,8 @@ export class ScriptedShareGroup extends GroupWorld {
     this.broker.handle(shareGroupHeartbeatApi, (request) => {
       this.heartbeats.push(request);
       const assignment = request.memberEpoch === 0 ? { topicPartitions: [{ topicId: TOPIC_ID, partitions: [0] }] } : null;
-      return { ...plain, memberId: request.memberId, memberEpoch: 1, heartbeatIntervalMs: 5_000, assignment };
+      const unknownTags = this.rules === null ? [] : [shareRulesTag(this.rules)];
+      return { ...plain, memberId: request.memberId, memberEpoch: 1, heartbeatIntervalMs: 5_000, assignment, unknownTags };
     });
     this.broker.handle(shareFetchApi, async (request) => {
       this.fetches.push(request);

@@ -4,6 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { RecordBatchBuilder, type Decoded } from '@millrace/protocol';
+import { shareRulesTag } from '@millrace/protocol/internal';
 import { shareAcknowledgeApi, type ShareAcknowledgeRequest } from '@millrace/protocol/messages/share-acknowledge';
 import { shareFetchApi, type ShareFetchRequest } from '@millrace/protocol/messages/share-fetch';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatRequest } from '@millrace/protocol/messages/share-group-heartbeat';
@@ -58,6 +59,7 @@ class ShareWorld {
         memberEpoch: Math.max(1, request.memberEpoch),
         heartbeatIntervalMs: 500,
         assignment: { topicPartitions: [{ topicId: this.assignedTopicId, partitions: this.assigned }] },
+        unknownTags: [shareRulesTag({ deliveryLimit: 5, lossReason: null, skipsByDefault: false })],
       };
     });
     broker.handle(shareFetchApi, async (request) => {
@@ -315,7 +317,7 @@ test('run renews the locks of records that are processed for long, and of those 
         seen.push(message.offset);
         await world.wait(20_000);
         if (message.offset === 3) return 'reject';
-        if (message.offset === 4 && message.deliveryCount === 1) throw new Error('again');
+        if (seen.length === 5) throw new Error('again');
         return undefined;
       },
     });
@@ -496,7 +498,6 @@ test.each<[string, (consumer: ShareConsumer) => unknown, string]>([
     (consumer) => consumer.run({} as { eachMessage: () => void }),
     'run: eachMessage: expected a function, got undefined',
   ],
-  ['run with retries alone', (consumer) => consumer.run({ eachMessage() {}, retries: 3 }), 'run: retries needs deadLetter'],
   [
     'run with half a deadLetter',
     (consumer) => consumer.run({ eachMessage() {}, deadLetter: { topic: 'd' } }),

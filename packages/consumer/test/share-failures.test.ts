@@ -1,10 +1,8 @@
 /** What the run of a share consumer does with a record whose handler fails. The delivery limit is Kafka's default of five. */
 import { ErrorCode, KafkaError } from '@millrace/protocol';
-import { describeShareGroupOffsetsApi } from '@millrace/protocol/messages/describe-share-group-offsets';
 import { shareAcknowledgeApi } from '@millrace/protocol/messages/share-acknowledge';
 import { expect, test } from 'vitest';
 import type { DeadLetterRecord, ShareRunOptions } from '../src/index.js';
-import { TOPIC_ID } from './group-world.js';
 import { ScriptedShareGroup } from './scripted-share-group.js';
 
 const down = new Error('down');
@@ -30,17 +28,73 @@ function acknowledgedAfter(group: ScriptedShareGroup, timeMs: number, options: S
   });
 }
 
-test.each<[unknown, number, string, string[]]>([
-  ['done', 1, 'accept', []],
-  ['reject', 1, 'reject', []],
-  ['release', 1, 'release', []],
-  [down, 1, 'release', ['processing a record failed, releasing it']],
-  [corrupt, 1, 'reject', ['a record could not be processed, rejecting it']],
-  [down, 5, 'release', ['a record failed at its last delivery, so the broker discards it or writes it to the dead-letter queue']],
-])('the outcome %s at delivery %i is acknowledged with %s', async (result, delivery, type, logged) => {
-  const group = new ScriptedShareGroup().offer([delivery]);
-  expect(await acknowledgedAfter(group, 2_000, { eachMessage: () => outcome(result) })).toEqual([`${type} 0`]);
-  expect(group.logged).toEqual(logged);
+test.each<[unknown[], string]>([
+  [['done'], 'accept'],
+  [['reject'], 'reject'],
+  [[corrupt], 'reject'],
+  [['release', down, 'done'], 'accept'],
+  [['release', down, down], 'reject'],
+])('with two retries and no deadLetter, the outcomes %s are acknowledged with %s', async (results, type) => {
+  const group = new ScriptedShareGroup().offer([1]);
+  let calls = 0;
+  const options = { eachMessage: () => outcome(results[calls++]), retries: 2, retryBackoffMs: 10 };
+  expect([await acknowledgedAfter(group, 2_000, options), calls]).toEqual([[`${type} 0`], results.length]);
+  expect(group.logged.filter((line) => line.includes('rejecting it'))).toHaveLength(type === 'reject' ? 1 : 0);
+});
+
+test.each([
+  [300_000, []],
+  [500_000, ['reject 0']],
+])('by default, a record that has failed for %i ms is acknowledged with %j', async (timeMs, expected) => {
+  expect(await acknowledgedAfter(new ScriptedShareGroup().offer([1]), timeMs, failFirst)).toEqual(expected);
+});
+
+test.each([true, false])('the last delivery only gives the record up, with deadLetter: %s', async (hasDeadLetter) => {
+  const group = new ScriptedShareGroup().offer([5]);
+  const { letters, deadLetter } = deadLetters();
+  let calls = 0;
+  const acknowledged = await acknowledgedAfter(group, 2_000, { eachMessage: () => calls++, ...(hasDeadLetter && { deadLetter }) });
+  expect([acknowledged, calls, letters.length]).toEqual(hasDeadLetter ? [['accept 0'], 0, 1] : [['reject 0'], 0, 0]);
+});
+
+test.each([
+  [[2, 2, 1], '+0 +1 +2 -0 -1 -2'],
+  [[3, 3, 3], '+0 -0 +1 -1 +2 -2'],
+  [[4, 4, 4], '+2 -2 +1 -1 +0 -0'],
+  [[1, 3, 4, 1], '+2 -2 +1 -1 +0 +3 -0 -3'],
+])('the calls for the deliveries %j begin and end as %s', async (deliveries, expected) => {
+  const group = new ScriptedShareGroup().offer(deliveries);
+  const events: string[] = [];
+  const eachMessage: ShareRunOptions['eachMessage'] = async ({ message: { offset, deliveryCount } }) => {
+    if (deliveryCount! >= 3) expect(group.acknowledged).toHaveLength(events.length / 2);
+    events.push(`+${offset}`);
+    await group.wait(1_000 + offset);
+    events.push(`-${offset}`);
+  };
+  await acknowledgedAfter(group, 10_000, { eachMessage, recordsConcurrentlyProcessed: 10 });
+  expect([events.join(' '), group.logged]).toEqual([expected, []]);
+});
+
+test('a repeated record waits for the running calls, and lets others go on during its backoff', async () => {
+  const group = new ScriptedShareGroup().offer([1]).offer([3], 1).offer([1], 2);
+  const events: string[] = [];
+  const eachMessage: ShareRunOptions['eachMessage'] = async ({ message: { offset } }) => {
+    events.push(`+${offset}`);
+    await group.wait(2_000);
+    events.push(`-${offset}`);
+    return events.length === 4 ? 'release' : 'accept';
+  };
+  await acknowledgedAfter(group, 15_000, { eachMessage, recordsConcurrentlyProcessed: 10 });
+  expect(events.join(' ')).toBe('+0 -0 +1 -1 +2 -2 +1 -1');
+});
+
+test.each([
+  [1, 3],
+  [3, 1],
+])('a call at delivery %i that hangs holds up one at delivery %i only for maxPollIntervalMs', async (hanging, other) => {
+  const group = new ScriptedShareGroup({ maxPollIntervalMs: 10_000 }).offer([hanging]).offer([other], 1);
+  const eachMessage: ShareRunOptions['eachMessage'] = ({ message }) => message.offset === 0 && new Promise(() => {});
+  expect(await acknowledgedAfter(group, 15_000, { eachMessage, recordsConcurrentlyProcessed: 2, stopTimeoutMs: 0 })).toEqual(['accept 1']);
 });
 
 test.each<[unknown[], string[], number]>([
@@ -73,44 +127,14 @@ test.each<[string, Error, Partial<ShareRunOptions>, Error]>([
 
 test.each<[number[], string[], string[]]>([
   [[4], ['release 0'], []],
-  [[5], ['accept 0'], ['offset 0, attempts 1: down']],
-  [[1, 5], ['accept 1', 'release 0'], ['offset 1, attempts 0: the worker stopped before it had begun the last delivery']],
+  [[5], ['accept 0'], ['offset 0, attempts 0: no worker finished the record in 4 deliveries']],
+  [[1, 5], ['accept 1', 'release 0'], ['offset 1, attempts 0: no worker finished the record in 4 deliveries']],
 ])('a stop writes dead letters only for the last of the deliveries %j', async (deliveries, acknowledged, expected) => {
   const group = new ScriptedShareGroup().offer(deliveries);
   const { letters, deadLetter } = deadLetters();
   await acknowledgedAfter(group, 1_000, { ...failFirst, deadLetter, retryBackoffMs: 10_000 });
   expect(group.acknowledged.toSorted()).toEqual(acknowledged);
   expect(letters).toEqual(expected);
-});
-
-test.each<[string, number, number | null, number, boolean]>([
-  ['is held for less than ten seconds', 2, null, 9_000, false],
-  ['is released after ten seconds', 2, null, 12_000, true],
-  ['is held longer at its third delivery', 3, null, 12_000, false],
-  ['is released when a later record succeeds', 3, 1, 5_000, true],
-  ['does not risk its last delivery on one success', 4, 999, 8_000, false],
-  ['is released when the partition is 1,000 records ahead', 4, 1_000, 8_000, true],
-])('in an outage, a record %s', async (_, delivery, succeeding, timeMs, isReleased) => {
-  const group = new ScriptedShareGroup().offer([delivery]);
-  if (succeeding !== null) group.offer([1], succeeding);
-  const acknowledged = (await acknowledgedAfter(group, timeMs, failFirst)) as string[];
-  expect(acknowledged.includes('release 0')).toBe(isReleased);
-  expect(group.acknowledged.filter((line) => line.endsWith(' 0'))).toEqual(['release 0']);
-});
-
-test.each([
-  [2_001, 11, 0, ['release 0']],
-  [2_001, 12, 0, []],
-  [2_000, 1, 0, []],
-  [2_001, -1, 0, []],
-  [2_001, 0, ErrorCode.TOPIC_AUTHORIZATION_FAILED, []],
-])('releases a held record only if it blocks its partition: end %i, lag %i, error %i', async (end, lag, errorCode, expected) => {
-  const group = new ScriptedShareGroup().offer([2]);
-  group.end = end;
-  const partitions = [{ partitionIndex: 0, startOffset: 0, leaderEpoch: 0, lag, errorCode }];
-  const groups = [{ groupId: 'g', errorCode: 0, topics: [{ topicName: 't', topicId: TOPIC_ID, partitions }] }];
-  group.broker.handle(describeShareGroupOffsetsApi, () => ({ throttleTimeMs: 0, groups }));
-  expect(await acknowledgedAfter(group, 4_000, failFirst)).toEqual(expected);
 });
 
 test.each<[string, (group: ScriptedShareGroup) => unknown]>([

@@ -50,4 +50,4 @@ export {
   SharePartition,
   type SharePartitionLimits,
 } from './share-partition/share-partition.js';
-export type { StateChange } from './share-partition/in-flight-ranges.js';
+export { RecordState, type StateChange } from './share-partition/in-flight-ranges.js';

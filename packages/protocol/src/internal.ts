@@ -15,6 +15,7 @@ export * from './message-codec.js';
 export * from './protocol-error.js';
 export * from './reader.js';
 export * from './request-header.js';
+export * from './share-group-rules.js';
 export * from './unknown-tag.js';
 export * from './uuid.js';
 export * from './writer.js';

@@ -130,7 +130,6 @@ export const recipes: readonly Recipe[] = [
     name: 'a share worker that closes both clients at once',
     code: edited(mailer, {
       'retries: 1000,': '',
-      "deadLetter: { topic: 'mails.dead', producer },": '',
       'worker.close({ timeoutMs: 20_000 })': '[worker.close({ timeoutMs: 20_000 }), producer.close({ timeoutMs: 5_000 })]',
     }),
     ...ofMailer,

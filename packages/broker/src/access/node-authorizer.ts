@@ -110,9 +110,9 @@ export class Access {
 export class NodeAuthorizer {
   /** Gets each denial that is logged. */
   onDenied: ((fields: LogFields) => void) | null = null;
+  readonly allowEveryoneIfNoAclFound: boolean;
   readonly #acls: StandardAuthorizer;
   readonly #superUsers: ReadonlySet<string>;
-  readonly #allowEveryoneIfNoAclFound: boolean;
   readonly #logger: Logger;
   readonly #deniedNodes: DeniedNodes;
   #image: AclsImage = ImmutableMap.empty();
@@ -122,7 +122,7 @@ export class NodeAuthorizer {
   constructor(options: AuthorizerOptions, logger: Logger, clock: Clock) {
     this.#acls = new StandardAuthorizer(options);
     this.#superUsers = options.superUsers;
-    this.#allowEveryoneIfNoAclFound = options.allowEveryoneIfNoAclFound;
+    this.allowEveryoneIfNoAclFound = options.allowEveryoneIfNoAclFound;
     this.#logger = logger;
     this.#deniedNodes = new DeniedNodes(clock);
   }
@@ -202,7 +202,7 @@ export class NodeAuthorizer {
   /** What a tool needs to answer `allowsClusterAction` for other ACLs. Null for a super user. */
   dependenceOnAcls(user: string, host: string): NodeUser['acls'] {
     if (this.#superUsers.has(`User:${user}`)) return null;
-    return { host: hostAddress(host), allowEveryoneIfNoAclFound: this.#allowEveryoneIfNoAclFound };
+    return { host: hostAddress(host), allowEveryoneIfNoAclFound: this.allowEveryoneIfNoAclFound };
   }
 
   logOmission({ user, host, api }: AccessClient): void {

@@ -1,6 +1,6 @@
 /** ShareGroupHeartbeat (KIP-932): a member joins a share group, gets its partitions, and leaves. */
 import type { ShareGroupHeartbeatResult } from '@millrace/coordinator';
-import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
+import { ErrorCode, errorMessage, requestsShareRules, shareRulesTag } from '@millrace/protocol/internal';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import { beginShareStates } from '../share-groups/share-group-states.js';
 import { supportsShareGroups } from '../share-groups/share-groups.js';
@@ -23,7 +23,8 @@ export const shareGroupHeartbeat: AnyHandler = handler(shareGroupHeartbeatApi, {
         node.platform.logger.error(`cannot begin the state of share group ${request.groupId}`, { error: String(error) });
       });
     }
-    return response;
+    if (response.errorCode !== ErrorCode.NONE || !requestsShareRules(request)) return response;
+    return { ...response, unknownTags: [...(response.unknownTags ?? []), shareRulesTag(node.shareGroups.rulesOf(request.groupId))] };
   },
 });
 

@@ -41,13 +41,14 @@ export class ShareMetrics {
     this.#metrics.meter(`${PARTITIONS}AcquisitionLockTimeoutPerSec,${tagsOf(name)}`, 'acquisition lock timeout').mark(records);
   }
 
-  addPartition(name: SharePartitionName, inFlight: () => number): void {
+  addPartition(name: SharePartitionName, inFlight: () => number, held: () => number): void {
     this.#metrics.gauge(`${PARTITIONS}InFlightMessageCount,${tagsOf(name)}`, inFlight);
+    this.#metrics.gauge(`${PARTITIONS}HeldDeadLetterCount,${tagsOf(name)}`, held);
     this.lockExpired(name, 0);
   }
 
   removePartition(name: SharePartitionName): void {
-    for (const metric of ['InFlightMessageCount', 'AcquisitionLockTimeoutPerSec'])
+    for (const metric of ['InFlightMessageCount', 'HeldDeadLetterCount', 'AcquisitionLockTimeoutPerSec'])
       this.#metrics.remove(`${PARTITIONS}${metric},${tagsOf(name)}`);
   }
 

@@ -15,6 +15,7 @@ import { initialMinIsr } from '../dynamic-config/replication-defaults.js';
 import type { ControllerChannel } from '../metadata/controller-channel.js';
 import type { LeaderHandovers } from '../replication/leader-handovers.js';
 import { StartError } from '../start-error.js';
+import { shareDefaultsFeature } from '../share-groups/share-groups.js';
 
 export interface AdvertisedListener {
   name: string;
@@ -133,6 +134,7 @@ export class BrokerLifecycle {
       features: [
         ...supportedFeatures,
         uncleanRecoveryFeature,
+        shareDefaultsFeature,
         ...(machineId === null ? [] : [machineFeature(machineId)]),
         ...(this.#config.isController ? [] : [initialMinIsrFeature(initialMinIsr(this.#config))]),
       ].map((feature) => ({ ...feature })),

@@ -257,7 +257,7 @@ export function brokerMeters(
 }
 
 function coordinators(
-  { platform, settings, quorum, dynamicConfig }: NodeServices,
+  { platform, settings, quorum, dynamicConfig, authorizer }: NodeServices,
   config: BrokerConfig,
   producerIds: ProducerIds,
   writeMarker: TransactionCoordinatorsOptions['writeMarker'],
@@ -290,11 +290,12 @@ function coordinators(
     ...shareCoordinatorOptions(config),
     partitionExists: (topicId, partition) => quorum.image.partition(topicId, partition) !== undefined,
   });
-  const shareGroups = new ShareGroups(
-    config.int('group.share.max.share.sessions'),
-    groupSettings,
-    () => (quorum.image.features.get('share.version') ?? 0) >= 2,
-  );
+  const shareGroups = new ShareGroups(config.int('group.share.max.share.sessions'), {
+    settings: groupSettings,
+    image: () => quorum.image,
+    broker: () => dynamicConfig.broker,
+    areNewTopicsPublic: authorizer?.allowEveryoneIfNoAclFound === true,
+  });
   return { groups, transactions, shareStates, shareGroups };
 }
 

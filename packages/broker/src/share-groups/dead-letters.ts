@@ -1,24 +1,34 @@
-/** Dead-letter topics of share groups (KIP-1191): they get the records that a group has rejected, or could not process. */
-import { type BrokerConfig, topicConfig } from '@millrace/config';
+/** Writes the records that a share group has rejected, or could not process, to its dead-letter topic (KIP-1191). */
 import { backoffMs, sleep } from '@millrace/platform/waiting';
-import { ErrorCode, errorMessage, isRetriable, KafkaError, RecordBatchBuilder, RecordReader } from '@millrace/protocol/internal';
-import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
+import {
+  ErrorCode,
+  errorMessage,
+  isRetriable,
+  KafkaError,
+  RecordBatchBuilder,
+  type RecordHeader,
+  RecordReader,
+} from '@millrace/protocol/internal';
 import { produceApi } from '@millrace/protocol/messages/produce';
 import { readBatches } from '../log-records.js';
 import type { TopicCreationParts } from '../metadata/auto-create-topics.js';
 import type { BrokerPeers } from '../metadata/broker-peers.js';
+import { findPartitionById, type ReplicaParts } from '../replication/find-partition.js';
 import type { Partition } from '../replication/partition.js';
+import { type DeadLetterSettings, ensureDeadLetterTopic } from './dead-letter-topic.js';
 
-const ENABLED = 'errors.deadletterqueue.group.enable';
+const HEADER_PREFIX = '__dlq.errors.';
+/** Only a single record can make a batch larger. */
+const MAX_BATCH_BYTES = 1024 * 1024;
 const ATTEMPTS = 5;
-const RETRY_MS = 1_000;
+const RETRY_MS = 100;
 const encoder = new TextEncoder();
-
-export interface DeadLetterSettings {
-  readonly topic: string;
-  /** Whether the key and the value are copied. Otherwise the headers only say which record it was. */
-  readonly copiesRecords: boolean;
-}
+const remedies: Readonly<Record<number, string>> = {
+  [ErrorCode.MESSAGE_TOO_LARGE]: 'Raise max.message.bytes of the topic',
+  [ErrorCode.RECORD_LIST_TOO_LARGE]: 'Raise segment.bytes of the topic',
+  [ErrorCode.TOPIC_AUTHORIZATION_FAILED]: "Allow the brokers' user to write to the topic",
+  [ErrorCode.INVALID_RECORD]: 'Set cleanup.policy=delete for the topic',
+};
 
 export interface DeadLetters {
   readonly groupId: string;
@@ -29,94 +39,66 @@ export interface DeadLetters {
   readonly reason: string;
 }
 
-interface Copy {
+interface Original {
+  readonly offset: number;
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
+  readonly headers: readonly RecordHeader[];
 }
 
-interface DeadLetterParts extends TopicCreationParts {
+interface DeadLetterParts extends TopicCreationParts, ReplicaParts {
   readonly peers: BrokerPeers;
 }
 
-/** Writes the records to the dead-letter topic. @throws an error that says why that is impossible */
-export async function writeDeadLetters(node: DeadLetterParts, settings: DeadLetterSettings, letters: DeadLetters): Promise<void> {
-  await ensureTopic(node, settings.topic);
-  const copies = settings.copiesRecords ? await readCopies(node, letters) : new Map<number, Copy>();
-  const maxBytes = topicSettings(node, settings.topic).int('max.message.bytes');
+/**
+ * Writes one batch, so that a retry repeats no earlier one, and returns the last offset that needs no further dead letter.
+ * @throws an error that says why that is impossible
+ */
+export async function writeDeadLetters(node: DeadLetterParts, settings: DeadLetterSettings, letters: DeadLetters): Promise<number> {
+  const maxBytes = Math.min(await ensureDeadLetterTopic(node, settings.topic), MAX_BATCH_BYTES);
+  // These records are dead letters already, and their copies would be delivered to the group without end.
+  if (letters.source.topic === settings.topic) return letters.lastOffset;
   const now = node.platform.clock.now();
-  let builder = new RecordBatchBuilder({ maxBytes });
-  for (let offset = letters.firstOffset; offset <= letters.lastOffset; offset++) {
-    const { key = null, value = null } = copies.get(offset) ?? {};
-    const headers = headersOf(letters, offset);
-    if (builder.append(now, key, value, headers) >= 0) continue;
-    await send(node, settings.topic, letters.source.index, builder.build());
-    builder = new RecordBatchBuilder({ maxBytes });
-    builder.append(now, key, value, headers);
+  const builder = new RecordBatchBuilder({ maxBytes });
+  let { lastOffset } = letters;
+  for await (const original of readOriginals(node, letters)) {
+    const { key, value, headers } = settings.copiesRecords ? original : withoutContent(original.offset);
+    const own = headers.filter((header) => !header.key.startsWith(HEADER_PREFIX));
+    if (builder.append(now, key, value, [...own, ...headersOf(letters, original.offset)]) >= 0) continue;
+    lastOffset = original.offset - 1;
+    break;
   }
-  await send(node, settings.topic, letters.source.index, builder.build());
+  if (builder.recordCount > 0) await send(node, settings.topic, letters.source.index, builder.build());
+  return lastOffset;
 }
 
-async function ensureTopic(node: DeadLetterParts, name: string): Promise<void> {
-  const broker: BrokerConfig = node.dynamicConfig.broker;
-  const prefix = broker.string('errors.deadletterqueue.topic.name.prefix');
-  if (name.startsWith('__')) throw new Error('its name must not begin with __');
-  if (!name.startsWith(prefix)) throw new Error(`its name must begin with errors.deadletterqueue.topic.name.prefix=${prefix}`);
-  if (node.image.topicByName(name) !== undefined) {
-    if (!topicSettings(node, name).boolean(ENABLED)) throw new Error(`the topic needs the setting ${ENABLED}=true`);
-    return;
+function withoutContent(offset: number): Original {
+  return { offset, key: null, value: null, headers: [] };
+}
+
+/** Leaves out transaction markers and compacted offsets. A record that retention has deleted has no content. */
+async function* readOriginals(node: DeadLetterParts, { source, firstOffset, lastOffset }: DeadLetters): AsyncGenerator<Original> {
+  function* recordsIn(batch: RecordReader): Generator<Original> {
+    if (batch.isControl) return;
+    for (let record = batch.nextRecord(); record !== undefined; record = batch.nextRecord())
+      if (record.offset >= firstOffset && record.offset <= lastOffset) yield record;
   }
-  if (!broker.boolean('errors.deadletterqueue.auto.create.topics.enable'))
-    throw new Error('the topic does not exist, and errors.deadletterqueue.auto.create.topics.enable is false');
-  const configs = [
-    { name: ENABLED, value: 'true' },
-    { name: 'message.timestamp.type', value: 'CreateTime' },
-  ];
-  const topic = { name, numPartitions: -1, replicationFactor: -1, assignments: [], configs };
-  const { topics } = await node.controller.send(createTopicsApi, {
-    topics: [topic],
-    timeoutMs: node.settings.requestTimeoutMs,
-    validateOnly: false,
-  });
-  const errorCode = topics[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
-  if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS) throw new KafkaError(errorCode);
-}
-
-function topicSettings({ dynamicConfig, image }: DeadLetterParts, topic: string): ReturnType<typeof topicConfig> {
-  return topicConfig(dynamicConfig.topicOverrides(image, topic), dynamicConfig.broker);
-}
-
-async function readCopies(node: DeadLetterParts, { source, firstOffset, lastOffset }: DeadLetters): Promise<Map<number, Copy>> {
-  const copies = new Map<number, Copy>();
-  const take = (batch: RecordReader): void => {
-    for (let record = batch.nextRecord(); record !== undefined; record = batch.nextRecord()) {
-      if (record.offset >= firstOffset && record.offset <= lastOffset) copies.set(record.offset, { key: record.key, value: record.value });
+  let offset = firstOffset;
+  // Both starts of the log can move during each wait.
+  while (offset <= lastOffset && offset < source.log.localLogStartOffset) {
+    if (offset < source.log.logStartOffset) {
+      yield withoutContent(offset++);
+      continue;
     }
-  };
-  let offset = Math.max(firstOffset, source.log.logStartOffset);
-  // The local start can move during each wait.
-  while (offset < Math.min(lastOffset + 1, source.log.localLogStartOffset)) {
-    const records = await readRemote(node, source, offset);
-    if (records === null) break;
-    for (const reader = new RecordReader(records); offset <= lastOffset && reader.nextBatch(); offset = reader.lastOffset + 1) take(reader);
-  }
-  const from = Math.max(offset, source.log.localLogStartOffset);
-  for await (const batch of readBatches(node.platform.timers, source, from, lastOffset + 1)) take(batch);
-  return copies;
-}
-
-/** Returns null if the store stays unreadable. A dead letter that only names its record is better than none. */
-async function readRemote({ platform }: DeadLetterParts, source: Partition, offset: number): Promise<Uint8Array | null> {
-  for (let attempt = 1; attempt <= ATTEMPTS; attempt++) {
     const read = (await source.log.environment.remoteReads?.copiesOf?.(source.log)(offset)) ?? 'absent';
-    if (typeof read !== 'string') return read.records;
-    if (read !== 'unreachable') break;
-    await sleep(platform.timers, backoffMs(attempt, RETRY_MS));
+    if (typeof read === 'string') throw new Error(`offset ${offset} is ${read} in remote storage. Check that storage`);
+    for (const reader = new RecordReader(read.records); offset <= lastOffset && reader.nextBatch(); offset = reader.lastOffset + 1)
+      yield* recordsIn(reader);
   }
-  platform.logger.error(`cannot read offset ${offset} of ${source.name} from remote storage; its dead letter has no key and value`);
-  return null;
+  for await (const batch of readBatches(node.platform.timers, source, offset, lastOffset + 1)) yield* recordsIn(batch);
 }
 
-function headersOf({ source, groupId, deliveryCount, reason }: DeadLetters, offset: number) {
+function headersOf({ source, groupId, deliveryCount, reason }: DeadLetters, offset: number): RecordHeader[] {
   return [
     ['topic', source.topic],
     ['partition', source.index],
@@ -124,7 +106,7 @@ function headersOf({ source, groupId, deliveryCount, reason }: DeadLetters, offs
     ['group', groupId],
     ['delivery.count', deliveryCount],
     ['message', reason],
-  ].map(([name, value]) => ({ key: `__dlq.errors.${name}`, value: encoder.encode(String(value)) }));
+  ].map(([name, value]) => ({ key: `${HEADER_PREFIX}${name}`, value: encoder.encode(String(value)) }));
 }
 
 /** Writes a batch to the partition that belongs to the source, and tries again while that has no leader. */
@@ -132,8 +114,9 @@ async function send(node: DeadLetterParts, topic: string, sourceIndex: number, r
   for (let attempt = 1; ; attempt++) {
     const errorCode = await attemptSend(node, topic, sourceIndex, records);
     if (errorCode === ErrorCode.NONE) return;
-    if (attempt === ATTEMPTS || !isRetriable(errorCode)) throw new KafkaError(errorCode, errorMessage(errorCode));
-    await sleep(node.platform.timers, backoffMs(attempt, RETRY_MS));
+    if (attempt === ATTEMPTS || !isRetriable(errorCode))
+      throw new KafkaError(errorCode, `${errorMessage(errorCode)} (${remedies[errorCode] ?? 'Check the replicas of the topic'})`);
+    await sleep(node.platform.timers, backoffMs(attempt, RETRY_MS), { keepAlive: false });
   }
 }
 
@@ -141,12 +124,40 @@ async function attemptSend(node: DeadLetterParts, topic: string, sourceIndex: nu
   const found = node.image.topicByName(topic);
   if (found === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   const index = sourceIndex % found.partitions.length;
+  const { leader } = found.partitions[index]!;
+  // A broker in a container may be unable to connect to its own advertised address.
+  if (leader === node.nodeId) return appendHere(node, found.id, index, records);
   const topicData = [{ topicId: found.id, partitionData: [{ index, records }] }];
   const request = { transactionalId: null, acks: -1, timeoutMs: node.settings.requestTimeoutMs, topicData };
   try {
-    const { responses } = await node.peers.send(found.partitions[index]!.leader, produceApi, request);
+    const { responses } = await node.peers.send(leader, produceApi, request, 'dead-letters');
     return responses[0]?.partitionResponses[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
   } catch (error) {
     return error instanceof KafkaError ? error.code : ErrorCode.NETWORK_EXCEPTION;
   }
+}
+
+/** As Produce with acks=all. */
+async function appendHere(node: DeadLetterParts, topicId: string, index: number, records: Uint8Array): Promise<number> {
+  const { clock, timers } = node.platform;
+  const partition = findPartitionById(node, topicId, index);
+  if (typeof partition === 'number') return partition;
+  if (partition.isUnderMinIsr) return ErrorCode.NOT_ENOUGH_REPLICAS;
+  if (partition.isSealed()) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
+  // The log changes the header of the batch, and may still hold its bytes during a retry.
+  const appended = partition.append(records.slice(), 'client', clock.now());
+  if (appended.errorCode !== ErrorCode.NONE) return appended.errorCode;
+  const errorCode = await new Promise<number>((resolve) => {
+    const done = (outcome: number): void => {
+      timer.cancel();
+      resolve(outcome);
+    };
+    const expire = (): void => {
+      partition.cancelWhenCommitted(done);
+      resolve(ErrorCode.REQUEST_TIMED_OUT);
+    };
+    const timer = timers.schedule(node.settings.requestTimeoutMs, expire, { keepAlive: false });
+    partition.whenCommitted(appended.lastOffset + 1, done);
+  });
+  return errorCode === ErrorCode.NONE && partition.isUnderMinIsr ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND : errorCode;
 }

@@ -6,11 +6,13 @@ import {
   type AcquiredRecords,
   type Acquisition,
   type DeadLetters,
+  RecordState,
   type RefusedAcknowledgement,
   SharePartition,
   type StateChange,
 } from '@millrace/coordinator';
 import type { Timer } from '@millrace/platform';
+import { WarningLimit } from '@millrace/platform/warnings';
 import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
 import type { ShareAcknowledgeRequestAcknowledgementBatch } from '@millrace/protocol/messages/share-acknowledge';
 import { readShareState, requestShareState, type ShareStateParts, writeShareState } from '../coordinators/share-state.js';
@@ -23,6 +25,7 @@ import type { ShareGroups, ShareGroupSettings } from './share-groups.js';
 
 /** The group begins in this partition: its settings say where. */
 const UNINITIALIZED = -1;
+const DEAD_LETTER_RETRY_MS = 5_000;
 const REJECTED = 'Offset rejected by client.';
 const DELIVERED_TOO_OFTEN = 'Offset delivery count exceeded the threshold.';
 const accepted: RefusedAcknowledgement = { errorCode: ErrorCode.NONE, errorMessage: '' };
@@ -42,6 +45,11 @@ export class LedSharePartition {
   #stateEpoch = 0;
   #errorCode: number = ErrorCode.NONE;
   #sendsDeadLetters = false;
+  /** Set from a failed write of dead letters until the next successful one. */
+  #retryTimer: Timer | null = null;
+  readonly #heldReports: WarningLimit;
+  /** Resolves when the dead letters are written, or a write has failed. */
+  archiving: Promise<void> = Promise.resolve();
   #lockTimer: { readonly timer: Timer; readonly atMs: number } | null = null;
   /** Whether a fetch reads the log now. Another one would read the same records. */
   isReading = false;
@@ -51,7 +59,9 @@ export class LedSharePartition {
     this.groupId = groupId;
     this.partition = partition;
     this.#leaderEpoch = partition.leaderEpoch;
-    node.shareMetrics.addPartition(this.#name, () => this.#state?.inFlightCount ?? 0);
+    this.#heldReports = new WarningLimit(node.platform.clock);
+    const held = (): number => (this.#retryTimer === null ? 0 : (this.#state?.deadLetterCount ?? 0));
+    node.shareMetrics.addPartition(this.#name, () => this.#state?.inFlightCount ?? 0, held);
     this.#load().catch((error: unknown) => {
       node.platform.logger.error(`cannot load the state of group ${groupId} for ${partition.name}`, { error: String(error) });
       this.close(ErrorCode.UNKNOWN_SERVER_ERROR);
@@ -115,6 +125,7 @@ export class LedSharePartition {
     this.#errorCode = errorCode;
     this.#lockTimer?.timer.cancel();
     this.#lockTimer = null;
+    this.#retryTimer?.cancel();
     this.notify();
   }
 
@@ -139,9 +150,14 @@ export class LedSharePartition {
     if (isNotYetKnown || clientErrorCode(errorCode) === ErrorCode.COORDINATOR_NOT_AVAILABLE)
       return this.close(ErrorCode.OFFSET_NOT_AVAILABLE);
     if (errorCode !== ErrorCode.NONE) return this.close(clientErrorCode(errorCode));
-    const start =
-      startOffset === UNINITIALIZED ? await startOffsetOf(this.#node, this.settings.autoOffsetReset, this.partition) : startOffset;
+    const { autoOffsetReset } = this.settings;
+    const start = startOffset === UNINITIALIZED ? await startOffsetOf(this.#node, autoOffsetReset, this.partition) : startOffset;
     this.#stateEpoch = stateEpoch;
+    // Until the first acknowledgement, each load would otherwise choose a later start, and skip the records in between.
+    if (startOffset === UNINITIALIZED && autoOffsetReset !== 'earliest') {
+      const failure = await this.#write({ startOffset: start, deliveryCompleteCount: 0, stateBatches: [] });
+      if (failure !== ErrorCode.NONE) return this.close(this.errorCode === ErrorCode.NONE ? ErrorCode.OFFSET_NOT_AVAILABLE : failure);
+    }
     this.#node.shareMetrics.loaded(this.#now - begunMs);
     this.#state = new SharePartition(start, stateBatches);
     this.notify();
@@ -153,6 +169,7 @@ export class LedSharePartition {
     this.#state?.complete(change, errorCode === ErrorCode.NONE);
     // A lock can have expired meanwhile.
     if (errorCode !== ErrorCode.NONE) this.#watchLocks();
+    else this.#logDiscarded(change);
     this.notify();
     this.#sendDeadLetters();
     return errorCode === ErrorCode.NONE ? accepted : refusal(errorCode);
@@ -168,30 +185,54 @@ export class LedSharePartition {
     return errorCode;
   }
 
+  #logDiscarded({ stateBatches }: StateChange): void {
+    const archived = stateBatches.filter(({ deliveryState }) => deliveryState === RecordState.ARCHIVED);
+    if (archived.length === 0) return;
+    const { deadLetters, limits } = this.settings;
+    for (const batch of deadLetters === null ? archived : []) {
+      if (batch.deliveryCount < limits.deliveryCount) continue;
+      const records = `records ${batch.firstOffset} to ${batch.lastOffset} of ${this.partition.name}`;
+      this.#node.platform.logger.warn(`discarded ${records} at their delivery limit: group ${this.groupId} has no dead-letter topic`);
+    }
+  }
+
   #sendDeadLetters(): void {
     if (this.#sendsDeadLetters) return;
     this.#sendsDeadLetters = true;
-    this.#archiveDeadLetters().catch((error: unknown) => {
-      this.#node.platform.logger.error(`cannot archive records of group ${this.groupId} in ${this.partition.name}`, {
-        error: String(error),
-      });
-    });
+    this.archiving = this.#archiveDeadLetters();
   }
 
   async #archiveDeadLetters(): Promise<void> {
     try {
       for (let letters = this.#nextDeadLetters; letters !== null; letters = this.#nextDeadLetters) {
-        await this.#writeDeadLetters(letters);
-        const change = this.#state!.archive(letters);
+        const change = this.#state!.archive({ ...letters, lastOffset: await this.#writeDeadLetters(letters) });
+        this.#retryTimer = null;
         if (change === null) continue;
         // If this fails, the records are written to the dead-letter topic again after a restart.
         await this.#write(change);
         this.#state!.complete(change, true);
         this.notify();
       }
-    } finally {
+      this.#retryTimer = null;
       this.#sendsDeadLetters = false;
+    } catch (error) {
+      this.#holdDeadLetters(error as Error);
     }
+  }
+
+  /** The records stay open, so the partition delivers at most `share.partition.max.record.locks` offsets past them. */
+  #holdDeadLetters({ message }: Error): void {
+    if (this.errorCode !== ErrorCode.NONE) return;
+    const { logger, timers } = this.#node.platform;
+    // A single failure is usual while the topic is created or its leader changes.
+    if (this.#retryTimer !== null && this.#heldReports.allows()) {
+      const topic = `${this.settings.deadLetters?.topic}, the dead-letter topic of group ${this.groupId}`;
+      logger.error(`holding ${this.#state!.deadLetterCount} records of ${this.partition.name} until they can be written to ${topic}`, {
+        error: message,
+      });
+    }
+    const retry = (): void => void (this.archiving = this.#archiveDeadLetters());
+    this.#retryTimer = timers.schedule(DEAD_LETTER_RETRY_MS, retry, { keepAlive: false });
   }
 
   get #nextDeadLetters(): DeadLetters | null {
@@ -202,20 +243,21 @@ export class LedSharePartition {
     return { firstOffset, lastOffset, deliveryCount, isRejected };
   }
 
-  /** If this fails, the records are archived all the same, as in Kafka. Otherwise the group could not go on. */
-  async #writeDeadLetters(letters: DeadLetters): Promise<void> {
+  /** Returns the last offset that may be archived. */
+  async #writeDeadLetters(letters: DeadLetters): Promise<number> {
     const { deadLetters, limits } = this.settings;
-    if (deadLetters === null) return;
-    const { isRejected, deliveryCount } = letters;
+    const { logger } = this.#node.platform;
+    const { isRejected, deliveryCount, firstOffset } = letters;
     const reason = isRejected || deliveryCount < limits.deliveryCount ? REJECTED : DELIVERED_TOO_OFTEN;
-    try {
-      await writeDeadLetters(this.#node, deadLetters, { groupId: this.groupId, source: this.partition, reason, ...letters });
-    } catch (error) {
-      const records = `records ${letters.firstOffset} to ${letters.lastOffset} of ${this.partition.name}`;
-      this.#node.platform.logger.error(`cannot write ${records} to ${deadLetters.topic}, the dead-letter topic of group ${this.groupId}`, {
-        error: (error as Error).message,
-      });
-    }
+    const lastOffset =
+      deadLetters === null
+        ? letters.lastOffset
+        : await writeDeadLetters(this.#node, deadLetters, { groupId: this.groupId, source: this.partition, reason, ...letters });
+    const records = `records ${firstOffset} to ${lastOffset} of ${this.partition.name}`;
+    if (deadLetters === null) logger.warn(`discarded ${records}: group ${this.groupId} has no dead-letter topic`);
+    else if (!isRejected)
+      logger.warn(`wrote ${records} to ${deadLetters.topic}, the dead-letter topic of group ${this.groupId}`, { reason });
+    return lastOffset;
   }
 
   #watchLocks(): void {
@@ -238,6 +280,7 @@ export class LedSharePartition {
       this.#name,
       change.stateBatches.reduce((sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1, 0),
     );
+    this.#logDiscarded(change);
     this.notify();
     this.#sendDeadLetters();
     // If this fails, the deliveries do not count after a restart.

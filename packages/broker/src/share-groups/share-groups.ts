@@ -1,12 +1,13 @@
 /** The share groups that fetch from this node: the sessions of their members, and the partitions that they share. */
+import type { BrokerConfig } from '@millrace/config';
 import type { RefusedAcknowledgement, SharePartitionLimits } from '@millrace/coordinator';
-import type { MetadataImage } from '@millrace/metadata';
-import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
+import type { FeatureRange, MetadataImage } from '@millrace/metadata';
+import { ErrorCode, errorMessage, type ShareGroupRules } from '@millrace/protocol/internal';
 import type { ShareAcknowledgeRequestAcknowledgementBatch } from '@millrace/protocol/messages/share-acknowledge';
 import type { GroupSettings } from '../coordinators/group-environment.js';
 import type { ShareMetrics } from '../metrics/share-metrics.js';
 import { findPartitionById } from '../replication/find-partition.js';
-import type { DeadLetterSettings } from './dead-letters.js';
+import { COPY_RECORD, deadLetterSettings, type DeadLetterSettings, TOPIC_NAME } from './dead-letter-topic.js';
 import { LedSharePartition, type SharePartitionParts } from './led-share-partition.js';
 import { type ShareSession, ShareSessions } from './share-sessions.js';
 
@@ -19,6 +20,17 @@ export interface ShareGroupSettings {
   readonly deadLetters: DeadLetterSettings | null;
 }
 
+export interface ShareGroupsEnvironment {
+  readonly settings: GroupSettings;
+  /** The authorizer allows everyone to read a topic without ACLs. */
+  readonly areNewTopicsPublic: boolean;
+  image(): MetadataImage;
+  broker(): BrokerConfig;
+}
+
+/** A broker registers this if its share groups start at the beginning and have a dead-letter topic by default. */
+export const shareDefaultsFeature: FeatureRange = { name: 'millrace.share.defaults', minSupportedVersion: 0, maxSupportedVersion: 0 };
+
 /** Whether the feature `share.version` enables share groups in this cluster. */
 export function supportsShareGroups({ image }: { readonly image: MetadataImage }): boolean {
   return (image.features.get('share.version') ?? 0) >= 1;
@@ -26,34 +38,57 @@ export function supportsShareGroups({ image }: { readonly image: MetadataImage }
 
 export class ShareGroups {
   readonly sessions: ShareSessions;
-  readonly #settings: GroupSettings;
-  readonly #supportsDeadLetters: () => boolean;
+  readonly #environment: ShareGroupsEnvironment;
   /** By group, topic ID and partition. */
   readonly #partitions = new Map<string, Map<string, LedSharePartition>>();
 
   /** @param sessionLimit group.share.max.share.sessions */
-  constructor(sessionLimit: number, settings: GroupSettings, supportsDeadLetters: () => boolean) {
-    this.#supportsDeadLetters = supportsDeadLetters;
+  constructor(sessionLimit: number, environment: ShareGroupsEnvironment) {
     this.sessions = new ShareSessions(sessionLimit);
-    this.#settings = settings;
+    this.#environment = environment;
   }
 
   /** The settings of a group: its own, or else those of the broker. */
   settingsOf(groupId: string): ShareGroupSettings {
-    const settings = this.#settings.of(groupId);
-    const topic = this.#supportsDeadLetters() ? settings.string('errors.deadletterqueue.topic.name') : '';
+    const environment = this.#environment;
+    const settings = environment.settings.of(groupId);
+    const deadLetters = this.#supportsDeadLetters
+      ? deadLetterSettings(groupId, settings, environment.broker(), environment.areNewTopicsPublic)
+      : null;
     return {
       limits: {
         lockMs: settings.int('share.record.lock.duration.ms'),
         deliveryCount: settings.int('share.delivery.count.limit'),
         recordLocks: settings.int('share.partition.max.record.locks'),
         canRenew: settings.boolean('share.renew.acknowledge.enable'),
-        hasDeadLetterTopic: topic !== '',
+        hasDeadLetterTopic: deadLetters !== null,
       },
       readCommitted: settings.string('share.isolation.level') === 'read_committed',
       autoOffsetReset: settings.string('share.auto.offset.reset'),
-      deadLetters: topic === '' ? null : { topic, copiesRecords: settings.boolean('errors.deadletterqueue.copy.record.enable') },
+      deadLetters,
     };
+  }
+
+  /** What holds for the group on all brokers. Any of them can come to lead one of its partitions. */
+  rulesOf(groupId: string): ShareGroupRules {
+    const { limits, deadLetters } = this.settingsOf(groupId);
+    const settings = this.#environment.settings.of(groupId);
+    const other = [...this.#environment.image().brokers.values()].find(
+      ({ fenced, features }) => !fenced && !features.some(({ name }) => name === shareDefaultsFeature.name),
+    );
+    const lossReason = (): string | null => {
+      if (!this.#supportsDeadLetters) return 'the cluster needs the feature share.version=2 for dead-letter topics';
+      if (deadLetters === null) return `the group has an empty ${TOPIC_NAME}`;
+      if (!deadLetters.copiesRecords) return `the group has not set ${COPY_RECORD}=true`;
+      const isExplicit = settings.isGiven(TOPIC_NAME) && settings.isGiven(COPY_RECORD);
+      return other === undefined || isExplicit ? null : `broker ${other.id} gives share groups no dead-letter topic by default`;
+    };
+    const skipsByDefault = other !== undefined && !settings.isGiven('share.auto.offset.reset');
+    return { deliveryLimit: limits.deliveryCount, lossReason: lossReason(), skipsByDefault };
+  }
+
+  get #supportsDeadLetters(): boolean {
+    return (this.#environment.image().features.get('share.version') ?? 0) >= 2;
   }
 
   /** Finds a partition that this node leads, and loads its state at the first use. Returns an error code if it cannot be fetched here. */
@@ -90,6 +125,8 @@ export class ShareGroups {
     const { groupId, memberId } = session;
     const partitions = this.#partitions.get(groupId);
     await Promise.all([...(partitions?.values() ?? [])].map((partition) => partition.release(memberId)));
+    // The last member can leave dead letters behind. They would otherwise wait for the next one.
+    if (!this.sessions.hasGroup(groupId)) await Promise.all([...(partitions?.values() ?? [])].map(({ archiving }) => archiving));
     if (this.sessions.hasGroup(groupId) || this.#partitions.get(groupId) !== partitions) return;
     for (const partition of partitions?.values() ?? []) partition.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     this.#partitions.delete(groupId);

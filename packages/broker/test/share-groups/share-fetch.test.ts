@@ -255,6 +255,21 @@ test.each([
   ),
 );
 
+test('a group that starts at the end keeps that position while it has no members', () =>
+  withGroup(
+    { 'share.auto.offset.reset': 'latest' },
+    async (story, member) => {
+      await story.produceTo('t', 0, batch(['old']));
+      const a = member('a');
+      expect(await a.fetch({ maxWaitMs: 1_000 })).toMatchObject({ values: [] });
+      a.leave();
+      await story.wait(100);
+      await story.produceTo('t', 0, batch(['new']));
+      expect(await member('b').fetch({ maxWaitMs: 1_000 })).toMatchObject({ values: ['1:new'] });
+    },
+    -1,
+  ));
+
 test('keeps a session in the order of its epochs', () =>
   withGroup({}, async (story, member) => {
     const a = member('a');

@@ -1,16 +1,17 @@
 /**
- * What a share worker with `deadLetter` does with a record. It keeps the lock and the slot during the retries, so these use up no
- * deliveries. The broker discards a record that is released at its last delivery, so such a record becomes a dead letter instead.
+ * What a share worker does with a record. It keeps the lock and the slot during the retries, so these use up no deliveries. The last
+ * delivery only writes the dead letter, because the record may be the reason why the workers of its earlier deliveries have crashed.
  */
 import { abortable, type ChangeSignal } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import type { ConsumerRecord } from '../consumer-record.js';
 import type { ProcessSpans } from '../process-spans.js';
 import { failureFields, moveFailedRecord, sendLetter, type DeadLetterOptions, type DeadLetterRecord } from '../run/dead-letter.js';
 import { verdictOn } from '../run/failure-policy.js';
 import { handlerRetries, type HandlerRetries, type RetrySettings } from '../run/lane.js';
 import type { AcknowledgeType } from './acquired-records.js';
+import type { GroupRules } from './group-rules.js';
 import type { Delivery } from './share-fetcher.js';
+import type { Turns } from './turns.js';
 
 export interface RetriedCall extends Delivery {
   readonly abort: AbortController;
@@ -23,11 +24,11 @@ export interface InPlaceParts<Call> {
   readonly changed: ChangeSignal;
   readonly groupId: string;
   readonly settings: RetrySettings;
-  readonly deadLetter: DeadLetterOptions;
+  readonly deadLetter: DeadLetterOptions | undefined;
+  readonly rules: GroupRules;
+  readonly turns: Turns;
   /** Calls the handler once. */
   attempt(call: Call): Promise<unknown>;
-  /** Never rejects. */
-  deliveryLimit(): Promise<number>;
   isEnding(): boolean;
   /** Ends the run with this error. */
   fail(error: unknown): void;
@@ -44,16 +45,25 @@ export class RetriesInPlace<Call extends RetriedCall> {
   async process(call: Call): Promise<AcknowledgeType> {
     const parts = this.#parts;
     const { record } = call;
+    if (record.deliveryCount! >= parts.rules.deliveryLimit) {
+      const error = new Error(`no worker finished the record in ${record.deliveryCount! - 1} deliveries`);
+      parts.turns.activate(call);
+      return this.#giveUp(call, error);
+    }
     let retries: HandlerRetries | undefined;
     let error: unknown;
     while (!parts.isEnding()) {
+      if (!parts.turns.begin(call)) {
+        await parts.turns.wait(call);
+        if (parts.isEnding() || call.acquired.isLost) break;
+      }
       let result: unknown;
       try {
         result = await abortable(call.abort.signal, parts.attempt(call));
         if (result !== 'release' && result !== 'reject') return 'accept';
         error = new Error(`the handler returned '${result}'`);
       } catch (thrown) {
-        error = call.abort.signal.aborted ? new Error('the worker stopped, and the handler outlasted stopTimeoutMs') : thrown;
+        error = thrown;
       }
       call.failures++;
       if (result === 'reject') return this.#giveUp(call, error);
@@ -69,27 +79,28 @@ export class RetriesInPlace<Call extends RetriedCall> {
       // A handler that returns 'release' knows of the failure.
       if (result !== 'release')
         parts.platform.logger.warn('processing a record failed, trying again', failureFields(record, error, call.failures));
-      if (!(await this.#holdFor(call, waitMs))) return 'release';
+      parts.turns.end(call);
+      if (!(await this.#holdFor(call, waitMs))) break;
     }
-    if (!(await this.#isLastDelivery(record))) return 'release';
-    return this.#giveUp(call, call.failures > 0 ? error : new Error('the worker stopped before it had begun the last delivery'));
+    return 'release';
   }
 
-  /** Returns false if the lock cannot be kept, and another delivery follows. After the last one, only this worker has the record. */
-  async #holdFor({ record, acquired }: Call, waitMs: number): Promise<boolean> {
-    const isLast = await this.#isLastDelivery(record);
-    const keepsRecord = (): boolean => isLast || (!acquired.isLost && acquired.isRenewable);
+  /** Returns false if the lock cannot be kept. The next delivery then takes over. */
+  async #holdFor({ acquired }: Call, waitMs: number): Promise<boolean> {
+    const keepsRecord = (): boolean => !acquired.isLost && acquired.isRenewable;
     await this.#parts.changed.until(() => this.#parts.isEnding() || !keepsRecord(), waitMs);
     return keepsRecord();
   }
 
-  async #isLastDelivery({ deliveryCount }: ConsumerRecord): Promise<boolean> {
-    // Kafka allows no limit below two.
-    return deliveryCount! > 1 && deliveryCount! >= (await this.#parts.deliveryLimit());
-  }
-
   async #giveUp({ record, failures }: Call, error: unknown): Promise<AcknowledgeType> {
-    const { platform, spans, groupId, deadLetter } = this.#parts;
+    const { platform, spans, groupId, deadLetter, rules } = this.#parts;
+    if (deadLetter === undefined) {
+      platform.logger.error(
+        "a record could not be processed, rejecting it to the group's dead-letter topic",
+        failureFields(record, error, failures),
+      );
+      return 'reject';
+    }
     const write = (copy: DeadLetterRecord): Promise<unknown> => sendLetter(deadLetter, copy);
     try {
       await moveFailedRecord({ platform, spans, groupId, deadLetter, write }, { record, error, failures });
@@ -97,9 +108,9 @@ export class RetriesInPlace<Call extends RetriedCall> {
       return 'accept';
     } catch (failure) {
       this.#parts.fail(failure);
-      if (await this.#isLastDelivery(record))
+      if (record.deliveryCount! >= rules.deliveryLimit && rules.current?.lossReason !== null)
         platform.logger.error(
-          'a dead letter could not be written at the last delivery, so the broker discards the record',
+          'a dead letter could not be written at the last delivery, so the broker may discard the record',
           failureFields(record, failure, failures),
         );
       return 'release';

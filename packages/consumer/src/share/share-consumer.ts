@@ -17,7 +17,7 @@ import {
 } from '@millrace/network-client';
 import { abortable, ChangeSignal, checkHealth, checkSignal, onAbort, signalOf, TimeSlice, waitForFarewell } from '@millrace/network-client';
 import type { Timer } from '@millrace/platform';
-import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol/internal';
+import { ErrorCode, KafkaError, shareRulesRequest, type Decoded } from '@millrace/protocol/internal';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import { closeTimeoutMs, pollSettings, type CloseOptions, type PollOptions } from '../call-options.js';
 import { PollMetrics, ShareMetrics } from '../consumer-metrics.js';
@@ -32,11 +32,10 @@ import { HandlerCalls } from '../run/handler-calls.js';
 import { ensureTopics } from '../subscription.js';
 import { TopicRefresher } from '../topic-refresher.js';
 import { acknowledgeTypes, type AcknowledgeType } from './acquired-records.js';
-import { blocksPartition } from './blocked-partition.js';
-import { DEFAULT_LIMIT, deliveryLimit } from './delivery-limit.js';
+import { DEFAULT_LIMIT, GroupRules } from './group-rules.js';
 import { LastPoll } from './last-poll.js';
 import { shareConsumerSettings, type ShareConsumerOptions, type ShareConsumerSettings } from './share-consumer-options.js';
-import { ShareFetcher, type Delivery } from './share-fetcher.js';
+import { ShareFetcher } from './share-fetcher.js';
 import { shareRunSettings, type ShareRunOptions } from './share-run-options.js';
 import { ShareRunner, type ShareCall } from './share-runner.js';
 import type { AcknowledgementResult } from './share-source.js';
@@ -65,6 +64,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   readonly #spans: ProcessSpans;
   readonly #fetcher: ShareFetcher;
   readonly #last: LastPoll;
+  readonly #rules: GroupRules;
   /** `for await` must not replace the release of these records when its body goes on. */
   readonly #rewound = new WeakSet<ConsumerRecord>();
   #topics: readonly string[] = [];
@@ -130,6 +130,12 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       onFetched: (records, bytes) => this.#shared.fetched(records, bytes),
     });
     this.#last = new LastPoll(this.#fetcher);
+    this.#rules = new GroupRules(this.#client, groupId, this.#changed);
+  }
+
+  /** @internal Kafka's tools start wherever the broker does, also if that skips records. */
+  followBrokerStart(): void {
+    this.#rules.checksStart = false;
   }
 
   /** Calls `listener` at each event of this name; returns a function that removes it. */
@@ -167,8 +173,8 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       this.#releaseUnfinished();
       this.#endPolled('unsubscribe');
     }
-    // A later delivery may be the last one, which a run with dead letters must not release. That run processes the record instead.
-    this.#fetcher.releaseUnread(this.#runner?.settings.deadLetter === undefined ? Infinity : 1);
+    // A later delivery may be the last one, which a run must not release. The run takes the record instead.
+    this.#fetcher.releaseUnread(this.#runner === null ? Infinity : 1);
     this.#fetcher.assigned = [];
     this.#followed = null;
     await abortable(signal, Promise.all([this.#fetcher.send(), this.#member.leave()]));
@@ -202,7 +208,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /**
-   * Says what has become of a polled record: 'accept' (processed), 'release' (deliver it again), 'reject' (never deliver it again), or 'renew'
+   * Says what has become of a polled record: 'accept' (processed), 'release' (deliver it again), 'reject' (make it a dead letter), or 'renew'
    * (hold it for longer: the next poll returns it again). Needs `shareAcknowledgementMode: 'explicit'`. The next `poll` or `commit` sends it.
    * @throws TypeError if this consumer does not hold the record
    */
@@ -295,6 +301,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   /**
    * Calls `eachMessage` for the records until `stop` or `close`, and acknowledges them. Locks are renewed while records are processed.
    * @returns a promise that resolves after the stop. Five seconds later the consumer leaves its group, unless it reads again
+   * @throws KafkaError without `deadLetter`, if the brokers would not keep a failed record
    */
   async run(options: ShareRunOptions): Promise<void> {
     this.#ensureReady('run');
@@ -310,8 +317,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       fetcher: this.#fetcher,
       groupId: this.#settings.groupId,
       maxPollIntervalMs: this.#settings.maxPollIntervalMs,
-      deliveryLimit: () => deliveryLimit(this.#client, this.#settings.groupId),
-      blocksPartition: (record) => blocksPartition(this.#client, this.#settings.groupId, record),
+      rules: this.#rules,
       isStopping: () => this.#isStopping || this.#closing !== null,
     });
     this.#runner = runner;
@@ -457,9 +463,11 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     if (this.#member.takeLost()) this.#followed = null;
     if (this.#topics.length > 0) this.#member.join();
     this.#refresher.refreshIfNeeded();
+    this.#rules.refresh();
     const assignment = this.#member.assignment?.topicPartitions ?? null;
     if (assignment === this.#followed) return;
     const { partitions, known } = this.#names.partitionsOf(assignment ?? []);
+    if (!this.#rules.mayFetch(partitions)) return;
     this.#fetcher.assigned = partitions;
     this.#fetcher.assignedTopicIds = new Set(known.map(({ topicId }) => topicId));
     if (known !== assignment) return;
@@ -499,15 +507,14 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   async #run(runner: ShareRunner): Promise<void> {
-    const next = (): Delivery | undefined =>
-      runner.isFull || runner.isEnding || this.#slice.isOver ? undefined : this.#fetcher.nextDelivery();
     try {
       while (!runner.isEnding) {
         this.#step();
-        for (let delivery = next(); delivery !== undefined; delivery = next()) runner.start(delivery);
-        if (runner.isEnding) break;
-        runner.postponed.releaseDue();
-        this.#fetchFor(runner);
+        if (this.#mayRun(runner)) {
+          runner.startDue(() => this.#slice.isOver);
+          if (runner.isEnding) break;
+          this.#fetchFor(runner);
+        }
         this.#sendSometimes();
         this.#renewSometimes();
         await (this.#slice.isOver ? this.#slice.next() : this.#changed.wait(Math.min(LONGEST_SLEEP_MS, this.#renewalIntervalMs)));
@@ -526,20 +533,21 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     if (runner.failure !== null) throw runner.failure.error;
   }
 
-  #fetchFor(runner: ShareRunner): void {
-    if (this.#settings.shareAcquireMode !== null) {
-      if (!runner.isFull) this.#fetcher.fetch();
-    } else if (!runner.isFull) {
-      this.#fetcher.fetchOnly(runner.freeSlots, runner.pace.calls);
-    } else if (this.#fetcher.waitedMs >= LONGEST_WAIT_FOR_SLOT_MS) {
-      void this.#passOnWaiting(runner);
-    }
+  /** @throws KafkaError if a record that fails would be lost */
+  #mayRun({ settings }: ShareRunner): boolean {
+    if (settings.deadLetter === undefined) this.#rules.ensureRecordsAreKept();
+    return this.#rules.current !== null;
   }
 
-  /** A release uses up a delivery, so a record is only passed on at its first one, and only if its group has deliveries to spare. */
-  async #passOnWaiting(runner: ShareRunner): Promise<void> {
-    const limit = await runner.deliveryLimit();
-    if (limit >= DEFAULT_LIMIT && this.#fetcher.waitedMs >= LONGEST_WAIT_FOR_SLOT_MS) this.#fetcher.releaseUnread(1);
+  #fetchFor(runner: ShareRunner): void {
+    const { shareAcquireMode } = this.#settings;
+    if (runner.mayFetch) {
+      if (shareAcquireMode === null) this.#fetcher.fetchOnly(runner.freeSlots, runner.pace.calls);
+      else this.#fetcher.fetch();
+    } else if (shareAcquireMode === null && this.#fetcher.waitedMs >= LONGEST_WAIT_FOR_SLOT_MS) {
+      // A release uses up a delivery, so a record is only passed on at its first one, and only if its group has deliveries to spare.
+      if (this.#rules.deliveryLimit >= DEFAULT_LIMIT) this.#fetcher.releaseUnread(1);
+    }
   }
 
   /** Records that wait for their turn are renewed too. */
@@ -566,9 +574,11 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
         memberEpoch,
         ...(memberEpoch === 0 && clientRack !== '' && { rackId: clientRack }),
         ...(memberEpoch >= 0 && known !== topics && { subscribedTopicNames: [...topics] }),
+        unknownTags: [shareRulesRequest],
       })
       .catch(withAdvice);
     if (response.errorCode === ErrorCode.NONE) this.#sentTopics = topics;
+    if (response.errorCode === ErrorCode.NONE && memberEpoch >= 0) this.#rules.onHeartbeat(response);
     return response;
   }
 

@@ -259,6 +259,11 @@ export class ShareFetcher {
     }
   }
 
+  /** No request is in flight, and all acknowledgements are sent. */
+  get isSettled(): boolean {
+    return ![...this.#sources.values()].some(({ isBusy, hasNews }) => isBusy || hasNews);
+  }
+
   /** A renewal of `renewUnread` has no response yet. */
   get isRenewing(): boolean {
     return this.#buffer.some(({ source }) => source.isRenewing);

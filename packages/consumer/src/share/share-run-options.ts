@@ -18,11 +18,11 @@ export interface ShareRunOptions {
   recordsConcurrentlyProcessed?: number;
   /** Default: no limit. A call that takes longer has its `signal` aborted, and counts as failed. */
   handlerTimeoutMs?: number | undefined;
-  /** With it, the worker retries a failed record itself, and then writes it to this topic. */
+  /** Gets a record after its last retry. Default: the broker writes the record to the group's dead-letter topic. */
   deadLetter?: DeadLetterOptions | undefined;
-  /** Default 5. Needs `deadLetter`. */
+  /** Default 18, which takes over five minutes, or 5 with `deadLetter`. */
   retries?: number | undefined;
-  /** Default 600. Without it, `retryBackoffMaxMs` and `deadLetter`, a record also waits up to five minutes before each of its last two deliveries. */
+  /** Default 600. */
   retryBackoffMs?: number;
   /** Default 30000. */
   retryBackoffMaxMs?: number;
@@ -31,6 +31,8 @@ export interface ShareRunOptions {
   /** Ends the run as `stop` does. */
   signal?: AbortSignal | undefined;
 }
+
+const RETRIES_WITH_DEAD_LETTER = 5;
 
 export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
   eachMessage: {
@@ -42,27 +44,17 @@ export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
   deadLetter: {
     type: '{ topic, producer }',
     about:
-      'The dead-letter topic (DLQ), which receives a record after its last retry. Without it, a failed record is released for redelivery.',
+      'The dead-letter topic (DLQ), which receives a record after its last retry. Without it, the broker writes the record to the dead-letter topic of the group.',
   },
   retries: {
     type: 'number',
-    default: 5,
-    about: 'The maximum number of retries of a failed handler call in one delivery. Requires `deadLetter`.',
-  },
-  retryBackoffMs: {
-    type: 'number',
-    default: 600,
+    default: 18,
     isAutomatic: true,
     about:
-      'The backoff before the first retry or release. It doubles with each failure. If you leave the option out, it begins at 600 ms. Without `deadLetter`, any value turns off the long waits for outages.',
+      'The maximum number of retries of a failed handler call in one delivery. If you leave the option out, it is 18, or 5 with `deadLetter`.',
   },
-  retryBackoffMaxMs: {
-    type: 'number',
-    default: 30_000,
-    isAutomatic: true,
-    about:
-      'The maximum of this exponential backoff. If you leave the option out, it is 30 seconds. Without `deadLetter`, any value turns off the long waits for outages.',
-  },
+  retryBackoffMs: { type: 'number', default: 600, about: 'The backoff before the first retry. It doubles with each failure.' },
+  retryBackoffMaxMs: runOptionTable.retryBackoffMaxMs,
   stopTimeoutMs: {
     type: 'number',
     default: 15_000,
@@ -76,7 +68,6 @@ export interface ShareRunSettings extends RetrySettings {
   readonly recordsConcurrentlyProcessed: number;
   readonly handlerTimeoutMs: number | null;
   readonly deadLetter: DeadLetterOptions | undefined;
-  readonly hasOwnBackoff: boolean;
   readonly stopTimeoutMs: number;
 }
 
@@ -86,18 +77,15 @@ export function shareRunSettings(options: ShareRunOptions): ShareRunSettings {
   const { eachMessage, deadLetter } = options;
   if (typeof eachMessage !== 'function') throw new TypeError(`run: eachMessage: expected a function, got ${valueText(eachMessage)}`);
   if (deadLetter !== undefined) checkDeadLetter(deadLetter);
-  else if (options.retries !== undefined)
-    throw new TypeError('run: retries needs deadLetter: { topic, producer } in a share group, for the records that fail their last retry');
   const number = (name: keyof ShareRunOptions): number => numberOption(shareRunOptionTable, options, name);
   return {
     eachMessage,
     recordsConcurrentlyProcessed: number('recordsConcurrentlyProcessed'),
     handlerTimeoutMs: options.handlerTimeoutMs === undefined ? null : number('handlerTimeoutMs'),
     deadLetter,
-    retries: number('retries'),
+    retries: deadLetter !== undefined && options.retries === undefined ? RETRIES_WITH_DEAD_LETTER : number('retries'),
     retryBackoffMs: number('retryBackoffMs'),
     retryBackoffMaxMs: number('retryBackoffMaxMs'),
-    hasOwnBackoff: options.retryBackoffMs !== undefined || options.retryBackoffMaxMs !== undefined,
     stopTimeoutMs: number('stopTimeoutMs'),
   };
 }

@@ -199,9 +199,17 @@ export class SharePartition {
     return this.#ranges.all().find(({ state, next }) => state === RecordState.ARCHIVING && next === null) ?? null;
   }
 
+  /** The number of offsets that wait for the dead-letter topic. */
+  get deadLetterCount(): number {
+    let count = 0;
+    for (const { firstOffset, lastOffset, state } of this.#ranges.all())
+      if (state === RecordState.ARCHIVING) count += lastOffset - firstOffset + 1;
+    return count;
+  }
+
   /** Archives records after they were written to the dead-letter topic. The result must be written, and then passed to `complete`. */
   archive({ firstOffset, lastOffset }: AcquiredRecords): StateChange | null {
-    const ranges = this.#ranges.overlapping(firstOffset, lastOffset).filter(({ state }) => state === RecordState.ARCHIVING);
+    const ranges = this.#ranges.cut(firstOffset, lastOffset).filter(({ state }) => state === RecordState.ARCHIVING);
     const change = this.#newChange();
     for (const range of ranges) range.next = { state: RecordState.ARCHIVED, change };
     return this.#finish(change, ranges);

@@ -53,9 +53,12 @@ async function join(peer: Peer, group: string, memberId: string, topic: string):
   return epoch;
 }
 
-/** Makes the group begin at the first record of each partition. */
+/** Makes the group begin at the first record of each partition, and gives it no dead-letter topic, which is Apache's default. */
 async function fromEarliest(peer: Peer, group: string): Promise<void> {
-  const configs = [{ name: 'share.auto.offset.reset', value: 'earliest', configOperation: 0 }];
+  const configs = [
+    { name: 'share.auto.offset.reset', value: 'earliest', configOperation: 0 },
+    { name: 'errors.deadletterqueue.topic.name', value: '', configOperation: 0 },
+  ];
   await peer.call('IncrementalAlterConfigs', 1, 'a share group begins early', {
     resources: [{ resourceType: 32, resourceName: group, configs }],
     validateOnly: false,

@@ -86,6 +86,7 @@ export function connectConsumer(properties: Readonly<Record<string, string>>, pl
 
 export function connectShareConsumer(properties: Readonly<Record<string, string>>, platform: Platform): ShareConsumerPort {
   const consumer = new ShareConsumer({ ...shareConsumerOptions(clientSettings(consumerTable, properties)), platform });
+  consumer.followBrokerStart();
   return {
     subscribe: (topic) => consumer.subscribe(topic),
     poll: async (timeoutMs) => Array.from(await consumer.poll({ timeoutMs }), consumedRecord),

@@ -16,6 +16,6 @@ export const topicDefaultSettings: readonly Setting[] = [
   { name: 'create.topic.policy.class.name', type: 'CLASS', default: null, importance: 'LOW', update: 'read-only', doc: 'A plug-in class that can reject new topics.' },
   { name: 'alter.config.policy.class.name', type: 'CLASS', default: null, importance: 'LOW', update: 'read-only', doc: 'A plug-in class that can reject changes of settings.' },
   { name: 'max.request.partition.size.limit', type: 'INT', default: '2000', check: '[1,...]', importance: 'MEDIUM', update: 'read-only', doc: 'The maximum number of partitions in one DescribeTopicPartitions response.' },
-  { name: 'errors.deadletterqueue.auto.create.topics.enable', type: 'BOOLEAN', default: 'false', importance: 'MEDIUM', update: 'cluster-wide', doc: 'Whether dead-letter topics of share groups are created automatically.' },
+  { name: 'errors.deadletterqueue.auto.create.topics.enable', type: 'BOOLEAN', default: 'true', importance: 'MEDIUM', update: 'cluster-wide', doc: 'Whether dead-letter topics of share groups are created automatically.' },
   { name: 'errors.deadletterqueue.topic.name.prefix', type: 'STRING', default: 'dlq.', importance: 'MEDIUM', update: 'cluster-wide', doc: 'The prefix that the name of a dead-letter topic must have.' },
 ];
