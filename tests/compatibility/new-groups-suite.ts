@@ -384,6 +384,7 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>, isApache: boo
       `__dlq.errors.group=${topic}`,
       '__dlq.errors.delivery.count=1',
       '__dlq.errors.message=Offset rejected by client.',
+      ...(isCopied && !isApache ? ['__dlq.errors.copy=whole'] : []),
     ]);
   });
 

@@ -51,6 +51,7 @@ const tools = [
   'backup',
   'restore',
   'consumer-groups',
+  'dead-letters',
   'get-offsets',
   'streams-application-reset',
   'configs',

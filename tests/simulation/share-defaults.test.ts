@@ -54,7 +54,7 @@ test('keeps a rejected job whole, also if it is as large as its topic allows', (
     expect([text(letter!.key), letter!.valueText === value, others.length]).toEqual(['k', true, 0]);
     expect(letter!.headers.map((header) => `${header.key}=${text(header.value)}`)).toEqual([
       'own=h',
-      ...['topic=out', 'partition=0', 'offset=0', 'group=g', 'delivery.count=1', 'message=Offset rejected by client.'].map(
+      ...['topic=out', 'partition=0', 'offset=0', 'group=g', 'delivery.count=1', 'message=Offset rejected by client.', 'copy=whole'].map(
         (header) => `__dlq.errors.${header}`,
       ),
     ]);

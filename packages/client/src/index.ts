@@ -1,5 +1,7 @@
 /** A Kafka client; see README.md. */
 export { Kafka } from './kafka.js';
+export type { DeadLetter } from './dead-letters/dead-letter.js';
+export type { ListDeadLettersOptions, ReplayDeadLettersOptions, ReplayResult } from './dead-letters/replay.js';
 export {
   type Acl,
   type AclAction,

@@ -1,5 +1,6 @@
 /** The address of the cluster, and an admin client for it. The client is loaded on first use, so that `--help` stays fast. */
 import type { Admin, ClusterDescription } from '@millrace/admin';
+import type { ClientOptions } from '@millrace/network-client';
 import type { ConnectOptions, Platform } from '@millrace/platform';
 import { addressText } from '@millrace/text/address';
 import { addressMapOf, type AddressMap } from './address-map.js';
@@ -74,6 +75,20 @@ export async function withAdmin<T>(
     throw watch.explain(error);
   } finally {
     await admin.close();
+  }
+}
+
+/** Runs `use` with the options that all clients share. It must close the clients that it makes. @throws ToolError as `withAdmin` does */
+export async function withClient<T>(flags: CommonOptions, io: ToolIo, use: (options: ClientOptions) => Promise<T>): Promise<T> {
+  const properties = { ...clientFile(io, flags.commandConfig) };
+  const address = clusterAddress(flags, properties, io);
+  Object.assign(properties, await loginProperties(flags, properties, address.servers, io), { 'bootstrap.servers': address.servers });
+  const { sharedOptions, watchConnections } = await import('./connect-admin.js');
+  const watch = watchConnections({ ...address, limitMs: CONNECT_LIMIT_MS, io });
+  try {
+    return await Promise.race([use({ ...sharedOptions(properties), platform: watch.platform }), watch.unreachable]);
+  } catch (error) {
+    throw watch.explain(error);
   }
 }
 

@@ -61,6 +61,10 @@ export const tools: Readonly<Record<string, ToolEntry>> = {
     summary: 'list, describe, reset and delete groups of all types',
     load: async () => (await import('./short-groups.js')).shortGroupsTool,
   },
+  'dead-letters': {
+    summary: 'list and replay the records that a group could not process',
+    load: async () => (await import('./dead-letters.js')).deadLettersTool,
+  },
   'consumer-groups': {
     summary: 'list, describe, reset and delete consumer groups',
     load: async () => (await import('./consumer-groups/consumer-groups.js')).consumerGroupsTool,

@@ -44,6 +44,7 @@ interface Original {
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
   readonly headers: readonly RecordHeader[];
+  readonly isMissing?: true;
 }
 
 interface DeadLetterParts extends TopicCreationParts, ReplicaParts {
@@ -62,9 +63,9 @@ export async function writeDeadLetters(node: DeadLetterParts, settings: DeadLett
   const builder = new RecordBatchBuilder({ maxBytes });
   let { lastOffset } = letters;
   for await (const original of readOriginals(node, letters)) {
-    const { key, value, headers } = settings.copiesRecords ? original : withoutContent(original.offset);
+    const { key, value, headers, isMissing } = settings.copiesRecords ? original : withoutContent(original.offset);
     const own = headers.filter((header) => !header.key.startsWith(HEADER_PREFIX));
-    if (builder.append(now, key, value, [...own, ...headersOf(letters, original.offset)]) >= 0) continue;
+    if (builder.append(now, key, value, [...own, ...headersOf(letters, original.offset, isMissing !== true)]) >= 0) continue;
     lastOffset = original.offset - 1;
     break;
   }
@@ -73,7 +74,7 @@ export async function writeDeadLetters(node: DeadLetterParts, settings: DeadLett
 }
 
 function withoutContent(offset: number): Original {
-  return { offset, key: null, value: null, headers: [] };
+  return { offset, key: null, value: null, headers: [], isMissing: true };
 }
 
 /** Leaves out transaction markers and compacted offsets. A record that retention has deleted has no content. */
@@ -98,7 +99,7 @@ async function* readOriginals(node: DeadLetterParts, { source, firstOffset, last
   for await (const batch of readBatches(node.platform.timers, source, offset, lastOffset + 1)) yield* recordsIn(batch);
 }
 
-function headersOf({ source, groupId, deliveryCount, reason }: DeadLetters, offset: number): RecordHeader[] {
+function headersOf({ source, groupId, deliveryCount, reason }: DeadLetters, offset: number, isWhole: boolean): RecordHeader[] {
   return [
     ['topic', source.topic],
     ['partition', source.index],
@@ -106,6 +107,8 @@ function headersOf({ source, groupId, deliveryCount, reason }: DeadLetters, offs
     ['group', groupId],
     ['delivery.count', deliveryCount],
     ['message', reason],
+    // Apache Kafka drops the record's own headers, so without this one a replay must read the original.
+    ...(isWhole ? [['copy', 'whole']] : []),
   ].map(([name, value]) => ({ key: `${HEADER_PREFIX}${name}`, value: encoder.encode(String(value)) }));
 }
 

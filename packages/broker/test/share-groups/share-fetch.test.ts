@@ -197,6 +197,7 @@ test('writes rejected records to the dead-letter topic', () =>
         '__dlq.errors.group=g',
         '__dlq.errors.delivery.count=1',
         '__dlq.errors.message=Offset rejected by client.',
+        '__dlq.errors.copy=whole',
       ]);
       expect(reader.nextRecord()).toBeUndefined();
       expect(await a.acknowledge(0, 0, ACCEPT)).toBe(0);

@@ -74,6 +74,7 @@ export interface FailureRoute {
 
 /** The names follow those of Kafka Connect (`__connect.errors.topic`) and Kafka Streams. */
 const HEADER_PREFIX = '__consumer.errors.';
+const BROKER_HEADER_PREFIX = '__dlq.errors.';
 const decoder = new TextDecoder();
 /** The topic that was last checked for each consumer, so that a program with many short runs does not connect again for each. */
 const checkedTopics = new WeakMap<object, string>();
@@ -117,7 +118,9 @@ export async function moveFailedRecord(route: FailureRoute, failed: FailedRecord
   }
   const history = failed.history ?? { origin: record, timestamp: record.exactTimestamp, attempts: 0, headers: record.headers };
   const context = failureContext({ ...history, attempts: history.attempts + failures }, route.groupId, error);
-  const letter = { key: record.key, value: record.value, headers: history.headers, prefix: HEADER_PREFIX, ...context };
+  // A record that a program has copied from a dead-letter topic still has the headers of its earlier failure.
+  const headers = history.headers.filter(({ key }) => !key.startsWith(HEADER_PREFIX) && !key.startsWith(BROKER_HEADER_PREFIX));
+  const letter = { key: record.key, value: record.value, headers, prefix: HEADER_PREFIX, ...context };
   const sendTo = (topic: string) => (parts: LetterParts) => {
     // The delay of a retry and the retention count from now. With the time of its original, an old record would be deleted at once.
     const copy = { topic, ...parts, timestamp: clock.now() };
