@@ -3,7 +3,6 @@ import type { IncomingMessage, ServerResponse } from 'node:http';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import { type HttpServer, serveHttp } from '@millrace/platform';
-import { refusedHost } from '@millrace/platform/node';
 import { PROMETHEUS_CONTENT_TYPE } from './prometheus-text.js';
 
 export interface MetricsServerOptions {
@@ -62,8 +61,6 @@ class Pages {
   }
 
   async get(request: IncomingMessage): Promise<Page> {
-    const refused = refusedHost(request, { allowedHosts: [], listenerHost: this.#options.host });
-    if (refused !== null) return page(403, `The metrics are not served to browsers under the name '${refused}'. Use localhost`);
     const { method, url = '' } = request;
     const path = url.replace(/\?.*$/s, '');
     if (method !== 'GET' && method !== 'HEAD') return page(405, 'Method not allowed');

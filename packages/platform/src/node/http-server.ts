@@ -2,9 +2,11 @@
 import type { RequestListener } from 'node:http';
 import { descriptors } from './descriptors.js';
 import { HttpShutdown } from './http-shutdown.js';
+import { refusedHost } from './refused-host.js';
 
 /** Health checks must get through also when clients have taken all connections. */
 const MAX_UNCOUNTED_CONNECTIONS = 16;
+const plainText = { 'content-type': 'text/plain; charset=utf-8' };
 
 export interface HttpServer extends AsyncDisposable {
   readonly port: number;
@@ -24,13 +26,18 @@ export async function serveHttp(
       response.writeHead(503, { connection: 'close' }).end();
       return;
     }
+    const refused = refusedHost(request, { allowedHosts: [], listenerHost: host });
+    if (refused !== null) {
+      response.writeHead(403, plainText).end(`This port is not served to browsers under the name '${refused}'. Use localhost\n`);
+      return;
+    }
     shutdown.track(request, response);
     try {
       listener(request, response);
     } catch (error) {
       // One request must not end the process.
       if (response.headersSent) response.destroy();
-      else response.writeHead(500, { 'content-type': 'text/plain; charset=utf-8' }).end(`${String(error)}\n`);
+      else response.writeHead(500, plainText).end(`${String(error)}\n`);
     }
   });
   const shutdown = new HttpShutdown(server);

@@ -24,9 +24,13 @@ export function refusedHost(request: IncomingMessage, { allowedHosts, listenerHo
   return name === 'localhost' || isIP(name) !== 0 || isAllowed(listenerHost) || allowedHosts.some(isAllowed) ? null : name;
 }
 
-/** A browser sends no Origin with a GET to the page's own host, and no Sec-Fetch headers over plain HTTP. */
+/**
+ * A browser sends no Origin with a GET to the page's own host, and Firefox lets a page choose the user agent. But a page can neither remove
+ * Accept-Language, nor add the Sec-Fetch-Mode that the `fetch` of Node.js sends with it, and that a browser leaves out over plain HTTP.
+ */
 function isFromBrowser({ headers }: IncomingMessage): boolean {
-  return headers.origin !== undefined || headers['user-agent']?.startsWith('Mozilla/') === true;
+  const isLikeBrowser = headers['accept-language'] !== undefined && headers['sec-fetch-mode'] === undefined;
+  return isLikeBrowser || headers.origin !== undefined || headers['user-agent']?.startsWith('Mozilla/') === true;
 }
 
 /** The socket has the address, because the listener may be given as a name. */
