@@ -167,6 +167,23 @@ groups:
         annotations:
           summary: '{{ $labels.consumergroup }} falls behind in {{ $labels.topic }} by {{ $value }} records'
 
+      # The first count comes from the brokers, and the second from applications with the metrics agent.
+      - alert: KafkaDeadLetters
+        expr: |
+          sum by (cluster, namespace, job, instance) (increase(kafka_server_sharegroupmetrics_deadletters_total[15m])) > 0
+            or
+          sum by (cluster, namespace, job, client_id) (increase(kafka_consumer_dead_letters_total[15m])) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.instance }}{{ $labels.client_id }} has written dead letters: run millrace dead-letters list'
+
+      - alert: KafkaDeadLettersHeld
+        expr: sum by (cluster, namespace, job, group) (kafka_server_sharepartitionmetrics_helddeadlettercount) > 0
+        for: 5m
+        labels: { severity: critical }
+        annotations:
+          summary: 'The dead letters of {{ $labels.group }} cannot be written, which will stop its jobs. The log of the broker has the remedy'
+
       - alert: KafkaNodeBusy
         expr: kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent < 0.2
         for: 15m

@@ -7,9 +7,9 @@ const text = monitoringFile('rules.yml');
 test('each rule of doctor that a metric shows has an alert, and each alert about health has a rule', () => {
   const shipped = new Set(Array.from(text.matchAll(/- alert: (\w+)/g), ([, name]) => name));
   // These are about a trend or a past event, and doctor sees one moment.
-  const overTime = ['KafkaUncleanLeaderElection', 'KafkaConsumerLagGrows', 'KafkaConnectMissingData'];
-  // No request of Kafka's protocol returns these limits.
-  const onlyInMetrics = ['KafkaHeapAlmostFull', 'KafkaTooManyProducers'];
+  const overTime = ['KafkaUncleanLeaderElection', 'KafkaConsumerLagGrows', 'KafkaDeadLetters', 'KafkaConnectMissingData'];
+  // No request of Kafka's protocol returns these values.
+  const onlyInMetrics = ['KafkaHeapAlmostFull', 'KafkaTooManyProducers', 'KafkaDeadLettersHeld'];
   expect(new Set([...rules.flatMap(({ alerts }) => alerts), ...overTime, ...onlyInMetrics])).toEqual(shipped);
   const withoutMetric = [
     'leftoverThrottles',

@@ -121,3 +121,29 @@ test('copies no job to a topic that everyone could read, unless the group says s
       'super.users': 'User:ANONYMOUS',
     },
   ));
+
+test('metrics count failed calls, retries and dead letters, and show the lag', () =>
+  inScene({}, async (scene) => {
+    expectLoggedErrors("rejecting it to the group's dead-letter topic");
+    expectLoggedErrors('writing it to the dead-letter topic');
+    const samplesOf = (node: string) => scene.simulation.node(node).platform.metrics.snapshot();
+    const ofClient = () =>
+      ['failed-calls', 'retries', 'dead-letters'].map(
+        (name) => samplesOf('client').find(({ attribute }) => attribute === `${name}-total`)?.value,
+      );
+    const ofBroker = (metric: string, wanted: string) =>
+      samplesOf('broker').find(({ name, attribute }) => name.includes(`name=${metric}`) && attribute === wanted)?.value;
+    const eachMessage = ({ message }) => (message.offset === 3 ? Promise.reject(new Error('bad')) : undefined);
+    const worker = workerOf(scene, 't');
+    void worker.run({ retries: 2, eachMessage });
+    await scene.broker.waitForConsumed({ groupId: 'g', topic: 't' });
+    expect(ofClient()).toEqual([3, 2, 1]);
+    await worker.close();
+    expect([ofBroker('DeadLettersPerSec', 'Count'), ofBroker('CommittedOffset,group=g,topic=t', 'Value')]).toEqual([1, 20]);
+
+    const consumer = scene.kafka.consumer({ groupId: 'c' });
+    consumer.subscribe('t');
+    const deadLetter = { topic: 'dead', producer: scene.kafka.producer() };
+    await consumer.run({ stopAtEnd: true, retries: 1, deadLetter, eachMessage });
+    expect(ofClient()).toEqual([2, 1, 1]);
+  }));

@@ -5,7 +5,7 @@ import type { Measurement } from '@millrace/platform';
 import { Assignment } from './assignment.js';
 import type { GroupMembershipOperation } from './call-options.js';
 import { Commits } from './commits.js';
-import { memberReadings, PollMetrics, RebalanceMetrics } from './consumer-metrics.js';
+import { FailureMetrics, memberReadings, PollMetrics, RebalanceMetrics } from './consumer-metrics.js';
 import { startsAtEnd, type ConsumerSettings } from './consumer-options.js';
 import { Fetcher } from './fetcher.js';
 import { ClassicMembership, type ForeignAssignors } from './group/classic-membership.js';
@@ -43,6 +43,7 @@ export class ConsumerCore {
   readonly rebalances: RebalanceMetrics;
   readonly rebalanceTrace: RebalanceTrace;
   readonly spans: ProcessSpans;
+  readonly failureMetrics: FailureMetrics = new FailureMetrics();
   readonly positions: Positions;
   readonly membership: GroupMembership | null;
   readonly subscription: SubscriptionState;
@@ -80,6 +81,7 @@ export class ConsumerCore {
     this.metrics.add('consumer-metrics', {
       ...client.traffic.readings,
       ...polls.readings,
+      ...this.failureMetrics.readings,
       'commit-sync-time-ns-total': nanoseconds(client.traffic.watch('OffsetCommit').latencyMs),
       'committed-time-ns-total': nanoseconds(client.traffic.watch('OffsetFetch').latencyMs),
     });

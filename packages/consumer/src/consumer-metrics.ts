@@ -39,6 +39,22 @@ export class PollMetrics {
   }
 }
 
+/** What became of the records whose handler has failed in `run`. */
+export class FailureMetrics {
+  failedCalls = 0;
+  /** In place or through a retry topic. */
+  retries = 0;
+  deadLetters = 0;
+
+  get readings(): Readings {
+    return {
+      'failed-calls-total': () => this.failedCalls,
+      'retries-total': () => this.retries,
+      'dead-letters-total': () => this.deadLetters,
+    };
+  }
+}
+
 /** The rebalances of a member, and the time that the application took for them. */
 export class RebalanceMetrics {
   readonly assignedMs: Measurement;
@@ -265,6 +281,7 @@ function tagsOf({ topic, partition }: PartitionState): Record<string, string> {
 
 /** What a consumer in a share group fetches and acknowledges. */
 export class ShareMetrics {
+  readonly failures: FailureMetrics = new FailureMetrics();
   readonly #consumed: Consumed;
   readonly #acknowledged: Measurement;
   readonly #refused: Measurement;
@@ -276,7 +293,7 @@ export class ShareMetrics {
     this.#acknowledged = new Measurement(clock);
     this.#refused = new Measurement(clock);
     const fetched = client.traffic.watch('ShareFetch');
-    metrics.add('consumer-metrics', client.traffic.readings);
+    metrics.add('consumer-metrics', { ...client.traffic.readings, ...this.failures.readings });
     metrics.add('consumer-share-metrics', polls.readings);
     this.#rebalances = new Measurement(clock);
     const heartbeats = Object.entries(memberReadings(client)).filter(([name]) => name.includes('heartbeat'));

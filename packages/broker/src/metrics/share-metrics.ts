@@ -13,12 +13,15 @@ export interface SharePartitionName {
 }
 
 export class ShareMetrics {
+  /** It has no group in its name, because those series end with the group's last worker, which may have just crashed. */
+  readonly deadLetters: Meter;
   readonly #metrics: Metrics;
   readonly #loadMs: Histogram;
   readonly #acknowledged: readonly Meter[];
 
   constructor(metrics: Metrics) {
     this.#metrics = metrics;
+    this.deadLetters = metrics.meter(`${GROUPS}DeadLettersPerSec`, 'records');
     this.#loadMs = metrics.histogram(`${GROUPS}PartitionLoadTimeMs`);
     const meterOf = (type: string): Meter => metrics.meter(`${GROUPS}RecordAcknowledgementsPerSec,ackType=${type}`, 'records');
     this.#acknowledged = ackTypes.map((type) => meterOf(type === '' ? 'Accept' : type));

@@ -194,14 +194,21 @@ function addMetadataMetrics(node: NodeServices, isIdle: () => number): void {
 }
 
 /** Kafka does not have these. With the ends of the logs, which their leaders know, they give the lag of each group. */
-function committedOffsets(groups: GroupCoordinators): MetricSample[] {
+function committedOffsets({ groups, shareStates, image }: BrokerServices): MetricSample[] {
   const samples: MetricSample[] = [];
+  const add = (groupId: string, topic: string, partition: number, value: number): void => {
+    const name = `${COMMITTED_OFFSET},group=${mbeanValue(groupId)},topic=${topic},partition=${partition}`;
+    samples.push({ name, attribute: 'Value', value });
+  };
+  const shared = sum(shareStates.active(), ({ partitionCount }) => partitionCount);
   // Some of the offsets would look like a lag of 0 for the others.
-  if (sum(groups.active(), ({ offsetCount }) => offsetCount) > MOST_COMMITTED_OFFSETS) return samples;
-  for (const coordinator of groups.active()) {
-    for (const { groupId, topic, partition, offset } of coordinator.committedOffsets()) {
-      const name = `${COMMITTED_OFFSET},group=${mbeanValue(groupId)},topic=${topic},partition=${partition}`;
-      samples.push({ name, attribute: 'Value', value: offset });
+  if (sum(groups.active(), ({ offsetCount }) => offsetCount) + shared > MOST_COMMITTED_OFFSETS) return samples;
+  for (const coordinator of groups.active())
+    for (const { groupId, topic, partition, offset } of coordinator.committedOffsets()) add(groupId, topic, partition, offset);
+  for (const coordinator of shareStates.active()) {
+    for (const { groupId, topicId, partition, offset } of coordinator.progress()) {
+      const topic = image.topicById(topicId);
+      if (topic !== undefined) add(groupId, topic.name, partition, offset);
     }
   }
   return samples;
@@ -222,8 +229,10 @@ function tallyOfGroups(groups: GroupCoordinators): () => ReadonlyMap<string, num
 }
 
 /** Groups by protocol and state. */
-function addGroupMetrics({ platform: { metrics }, groups, shareStates, transactions }: BrokerServices, isIdle: () => number): void {
-  metrics.collect('committed offsets', () => committedOffsets(groups));
+function addGroupMetrics(broker: BrokerServices, isIdle: () => number): void {
+  const { groups, shareStates, transactions } = broker;
+  const { metrics } = broker.platform;
+  metrics.collect('committed offsets', () => committedOffsets(broker));
   const tally = tallyOfGroups(groups);
   const groupsIn = (protocol: string, state: string | null) => (): number => tally().get(`${protocol} ${state}`) ?? 0;
   const manager = 'kafka.coordinator.group:type=GroupMetadataManager,name=';

@@ -253,6 +253,7 @@ export class LedSharePartition {
       deadLetters === null
         ? letters.lastOffset
         : await writeDeadLetters(this.#node, deadLetters, { groupId: this.groupId, source: this.partition, reason, ...letters });
+    this.#node.shareMetrics.deadLetters.mark(lastOffset - firstOffset + 1);
     const records = `records ${firstOffset} to ${lastOffset} of ${this.partition.name}`;
     if (deadLetters === null) logger.warn(`discarded ${records}: group ${this.groupId} has no dead-letter topic`);
     else if (!isRejected)

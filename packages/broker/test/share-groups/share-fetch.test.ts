@@ -222,7 +222,7 @@ test('the dead-letter topic distinguishes the last delivery of a record from its
     const reader = new RecordReader((await story.fetchFrom('dlq.t', 0, 0)).records!);
     while (reader.nextBatch())
       for (let record = reader.nextRecord(); record !== undefined; record = reader.nextRecord())
-        reasons.push(new TextDecoder().decode(record.headers.at(-1)!.value!));
+        reasons.push(new TextDecoder().decode(record.headers.at(-2)!.value!));
     expect(reasons).toEqual(['Offset rejected by client.', 'Offset delivery count exceeded the threshold.']);
   }));
 

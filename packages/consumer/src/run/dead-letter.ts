@@ -4,6 +4,7 @@ import { isError, type LogFields, type Logger, type Platform } from '@millrace/p
 import { warn } from '@millrace/platform/warnings';
 import type { RecordHeader } from '@millrace/protocol';
 import type { ConsumerRecord } from '../consumer-record.js';
+import type { FailureMetrics } from '../consumer-metrics.js';
 import type { ProcessSpans } from '../process-spans.js';
 import { sendWhatFits, textOf, type Letter, type LetterParts } from '../send-what-fits.js';
 
@@ -66,6 +67,7 @@ export interface FailedRecord {
 export interface FailureRoute {
   readonly platform: Platform;
   readonly spans: ProcessSpans;
+  readonly failureMetrics: FailureMetrics;
   readonly groupId: string | null;
   readonly deadLetter: DeadLetterOptions | undefined;
   readonly retry?: RetryTopic | undefined;
@@ -131,12 +133,14 @@ export async function moveFailedRecord(route: FailureRoute, failed: FailedRecord
     logger.warn('processing a record failed, writing it to a retry topic', where);
     // A retry needs the whole record.
     const omitted = await sendWhatFits({ ...letter, essential: { attempts: context.origin['attempts'] } }, sendTo(retry.topic), true);
+    if (omitted !== null) route.failureMetrics.retries++;
     if (omitted === '') return;
     if (omitted !== null) return logger.warn('a record was too large for its retry topic, and lacks headers', { ...where, omitted });
   }
   const where = { ...fields, deadLetterTopic: deadLetter.topic };
   logger.error('a record could not be processed, writing it to the dead-letter topic', where);
   const omitted = await sendWhatFits(letter, sendTo(deadLetter.topic));
+  route.failureMetrics.deadLetters++;
   if (omitted !== '') logger.error('a dead letter was too large, and is written in part', { ...where, omitted });
 }
 

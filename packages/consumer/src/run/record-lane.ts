@@ -6,6 +6,7 @@ import type { Commits } from '../commits.js';
 import type { ConsumerSettings } from '../consumer-options.js';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
+import type { FailureMetrics } from '../consumer-metrics.js';
 import type { ProcessSpans } from '../process-spans.js';
 import { failureFields, historyOf, moveFailedRecord, originOf, sendLetter, type DeadLetterRecord } from './dead-letter.js';
 import type { Departure } from './departure.js';
@@ -32,6 +33,7 @@ export interface RunParts {
   readonly platform: Platform;
   readonly slice: TimeSlice;
   readonly spans: ProcessSpans;
+  readonly failureMetrics: FailureMetrics;
   readonly commits: Commits;
   readonly departure: Departure;
   readonly offsets: HandlerOffsets;
@@ -206,6 +208,7 @@ export abstract class RecordLane extends Lane {
     this.run.slowCalls.end(call);
     const isEnding = (): boolean => this.isStopping || this.#isLost(call, error);
     if (!isEnding() && !(await this.#waitIfInterrupted(record, retries, error, call))) {
+      this.run.failureMetrics.failedCalls++;
       const waitMs = retries.fail(offset);
       const failures = retries.failuresAt(offset);
       if (waitMs === null || verdictOn(error, failures) !== 'retry') {
@@ -221,6 +224,7 @@ export abstract class RecordLane extends Lane {
         }
       }
       if (offset === this.firstUnprocessed?.offset) this.#stuck = { offset, problem: stuckProblem(record, failures) };
+      this.run.failureMetrics.retries++;
       this.run.platform.logger.warn('processing a record failed, trying again', failureFields(record, error, failures));
       await this.runner.stopped.until(() => this.isStopping, waitMs);
     }
@@ -261,13 +265,21 @@ export abstract class RecordLane extends Lane {
 
   /** Moves the record to the next retry topic, or to the dead-letter topic. It counts as processed only when it is written there. */
   async #giveUp(record: ConsumerRecord, error: unknown, failures: number, call: LaneCall): Promise<void> {
-    const { platform, spans, settings, consumerSettings } = this.run;
+    const { platform, spans, failureMetrics, settings, consumerSettings } = this.run;
     const { deadLetter, retryTopics } = settings;
     const verdict = verdictOn(error, failures);
     const write = (copy: DeadLetterRecord): Promise<unknown> => this.#write(copy, record, failures, call);
     const retry = verdict === 'bad record' ? undefined : retryTopics[this.#stage + 1];
     await moveFailedRecord(
-      { platform, spans, groupId: consumerSettings.groupId, deadLetter: verdict === 'fatal' ? undefined : deadLetter, retry, write },
+      {
+        platform,
+        spans,
+        failureMetrics,
+        groupId: consumerSettings.groupId,
+        deadLetter: verdict === 'fatal' ? undefined : deadLetter,
+        retry,
+        write,
+      },
       { record, error, failures, history: this.#stage < 0 ? undefined : historyOf(record) },
     );
   }

@@ -55,6 +55,7 @@ export function recordStrategy(
     runner,
     slice,
     spans,
+    failureMetrics: core.failureMetrics,
     commits,
     departure,
     offsets,

@@ -4,6 +4,7 @@
  */
 import { abortable, type ChangeSignal } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import type { FailureMetrics } from '../consumer-metrics.js';
 import type { ProcessSpans } from '../process-spans.js';
 import { failureFields, moveFailedRecord, sendLetter, type DeadLetterOptions, type DeadLetterRecord } from '../run/dead-letter.js';
 import { verdictOn } from '../run/failure-policy.js';
@@ -21,6 +22,7 @@ export interface RetriedCall extends Delivery {
 export interface InPlaceParts<Call> {
   readonly platform: Platform;
   readonly spans: ProcessSpans;
+  readonly failureMetrics: FailureMetrics;
   readonly changed: ChangeSignal;
   readonly groupId: string;
   readonly settings: RetrySettings;
@@ -66,6 +68,7 @@ export class RetriesInPlace<Call extends RetriedCall> {
         error = thrown;
       }
       call.failures++;
+      parts.failureMetrics.failedCalls++;
       if (result === 'reject') return this.#giveUp(call, error);
       if (parts.isEnding()) break;
       const verdict = verdictOn(error, call.failures, 'share');
@@ -76,6 +79,7 @@ export class RetriesInPlace<Call extends RetriedCall> {
       retries ??= handlerRetries(parts.platform.random, parts.settings);
       const waitMs = retries.fail(record.offset);
       if (waitMs === null || verdict === 'bad record') return this.#giveUp(call, error);
+      parts.failureMetrics.retries++;
       // A handler that returns 'release' knows of the failure.
       if (result !== 'release')
         parts.platform.logger.warn('processing a record failed, trying again', failureFields(record, error, call.failures));
@@ -93,17 +97,18 @@ export class RetriesInPlace<Call extends RetriedCall> {
   }
 
   async #giveUp({ record, failures }: Call, error: unknown): Promise<AcknowledgeType> {
-    const { platform, spans, groupId, deadLetter, rules } = this.#parts;
+    const { platform, spans, failureMetrics, groupId, deadLetter, rules } = this.#parts;
     if (deadLetter === undefined) {
       platform.logger.error(
         "a record could not be processed, rejecting it to the group's dead-letter topic",
         failureFields(record, error, failures),
       );
+      failureMetrics.deadLetters++;
       return 'reject';
     }
     const write = (copy: DeadLetterRecord): Promise<unknown> => sendLetter(deadLetter, copy);
     try {
-      await moveFailedRecord({ platform, spans, groupId, deadLetter, write }, { record, error, failures });
+      await moveFailedRecord({ platform, spans, failureMetrics, groupId, deadLetter, write }, { record, error, failures });
       // After a rejection, the broker would write another dead letter to the queue of the group.
       return 'accept';
     } catch (failure) {

@@ -312,6 +312,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     const runner = new ShareRunner(shareRunSettings(options), {
       platform: this.#client.platform,
       spans: this.#spans,
+      failureMetrics: this.#shared.failures,
       changed: this.#changed,
       calls: this.#calls,
       fetcher: this.#fetcher,

@@ -1,6 +1,7 @@
 /** Processes the records of a share group for `ShareConsumer.run`: several at a time, and in no order. */
 import type { ChangeSignal, HealthProblem } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import type { FailureMetrics } from '../consumer-metrics.js';
 import type { ProcessSpans } from '../process-spans.js';
 import type { HandlerCalls } from '../run/handler-calls.js';
 import { withHandlerTimeout } from '../run/handler-timeout.js';
@@ -23,6 +24,7 @@ export interface ShareCall extends RetriedCall, WatchedCall {
 export interface ShareRunParts {
   readonly platform: Platform;
   readonly spans: ProcessSpans;
+  readonly failureMetrics: FailureMetrics;
   readonly changed: ChangeSignal;
   readonly calls: HandlerCalls<ShareCall>;
   readonly fetcher: ShareFetcher;

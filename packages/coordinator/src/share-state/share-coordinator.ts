@@ -74,6 +74,16 @@ export class ShareCoordinator implements CoordinatorCore<ShareStateRecord, never
     return this.#states.get(idOf(key));
   }
 
+  get partitionCount(): number {
+    return this.#states.size;
+  }
+
+  /** For each partition that a group has begun, the offset up to which it would have got if it finished its records in order. */
+  *progress(): Generator<SharePartitionKey & { readonly offset: number }, void, void> {
+    for (const { key, startOffset, deliveryCompleteCount } of this.#states.values())
+      if (startOffset !== UNINITIALIZED) yield { ...key, offset: startOffset + Math.max(0, deliveryCompleteCount) };
+  }
+
   /** Starts a share partition, or starts it again at another offset with a higher state epoch. */
   initialize(key: SharePartitionKey, { stateEpoch, startOffset }: InitializeRequest, { now, token }: RequestMeans): ShareStateDecision {
     const state = this.#states.get(idOf(key));
