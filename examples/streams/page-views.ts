@@ -12,7 +12,7 @@ export function pageViewsByRegion(): Topology {
     .stream('page-views', { value: json<{ page: string }>() }) // the key is the user
     .leftJoin(users, (_view, user) => user?.region ?? 'unknown')
     .groupBy((_user, region) => region)
-    .windowedBy(TimeWindows.ofSize('1m').withGrace('30d')) // it must cover the longest backlog
+    .windowedBy(TimeWindows.ofSize('1m').withGrace('1m'))
     .count()
     .toStream()
     .map(({ key: region, window }, count) => [region, { from: window.start, count }])

@@ -77,7 +77,7 @@ describe.each(formats)('%s', (format) => {
         .count({ store: 'counts' });
       rows
         .toStream()
-        .outerJoin(others.toStream(), () => 1, JoinWindows.ofTimeDifference('1h'))
+        .outerJoin(others.toStream(), () => 1, JoinWindows.ofTimeDifference('1h').withGrace(0))
         .toTable({ store: 'pairs' });
       builder
         .stream(topics[3], { value: serdeOf(format, writing, reading) })

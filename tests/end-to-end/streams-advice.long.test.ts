@@ -154,7 +154,7 @@ test.each([
     b
       .stream(input, { timestampExtractor: () => 1 })
       .groupByKey()
-      .windowedBy(TimeWindows.ofSize('1h'))
+      .windowedBy(TimeWindows.ofSize('1h').withGrace(0))
       .count({ logConfig }),
   );
   await untilCommitted(3);

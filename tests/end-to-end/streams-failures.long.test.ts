@@ -138,7 +138,7 @@ test('windowed keys go to a topic that a function chooses', async () => {
     b
       .stream<string, number>(input)
       .groupByKey()
-      .windowedBy(TimeWindows.ofSize('1m'))
+      .windowedBy(TimeWindows.ofSize('1m').withGrace(0))
       .sum((n) => n)
       .toStream()
       .to(() => output),
@@ -230,7 +230,7 @@ test.each(['at_least_once', 'exactly_once_v2'] as const)(
     const timestampExtractor = ({ value }: { value: unknown }) => Date.now() + (value === 'future' ? 7_200_000 : 0);
     const program = (b: StreamsBuilder) => {
       const stream = b.stream(input, { timestampExtractor });
-      stream.groupByKey().windowedBy(TimeWindows.ofSize('1h')).count();
+      stream.groupByKey().windowedBy(TimeWindows.ofSize('1h').withGrace(0)).count();
       stream.selectKey((key, value) => (value === 'no key' ? null : key)).to(output);
     };
     await application(program, { processingGuarantee, deadLetterTopic: dead }).start();

@@ -65,7 +65,7 @@ describe.each(Object.keys(formats).flatMap((format) => (['prefix', 'header'] as 
       const both = (left: Row | null, right: Row | null): Row => ({ text: `${left?.['to']} ${right?.['city']}` });
       const last = (_earlier: Row, later: Row): Row => later;
       const results = {
-        outer: orders.outerJoin(places, both, JoinWindows.ofTimeDifference(10)),
+        outer: orders.outerJoin(places, both, JoinWindows.ofTimeDifference(10).withGrace(0)),
         table: orders.selectKey((_key, { to }) => to!).join(placeTable, both),
         foreign: orderTable.join(placeTable, ({ to }) => to, both).toStream(),
         regrouped: placeTable
@@ -75,7 +75,7 @@ describe.each(Object.keys(formats).flatMap((format) => (['prefix', 'header'] as 
           .mapValues((row) => both(null, row)),
         final: orders
           .groupBy((_key, row) => row, { key: formats[format]!('to', { idIn, part: 'key' }) })
-          .windowedBy(TimeWindows.ofSize(10))
+          .windowedBy(TimeWindows.ofSize(10).withGrace(0))
           .reduce(last)
           .suppress(Suppressed.untilWindowCloses())
           .toStream()

@@ -39,7 +39,7 @@ async function runs() {
 }
 
 const windows = (grace) => (stream) => stream.groupByKey().windowedBy(TimeWindows.ofSize('1m').withGrace(grace)).count({ store: 'store' });
-const sessions = (stream) => stream.groupByKey().windowedBy(SessionWindows.ofInactivityGap('10s')).count({ store: 'store' });
+const sessions = (stream) => stream.groupByKey().windowedBy(SessionWindows.ofInactivityGap('10s').withGrace(0)).count({ store: 'store' });
 /** The record of minute 40 writes a window that begins an hour later. */
 const reminders = (stream, builder) => {
   builder.addStateStore(windowStore({ name: 'store', key: text(), value: text(), retentionMs: 2 * MINUTE_MS, windowSizeMs: 1 }));
@@ -105,7 +105,7 @@ test('warns once if the size of stored windows has changed', async () => {
     child: () => logger,
   };
   for (const size of ['1m', '2m', '2m'])
-    await run((stream) => stream.groupByKey().windowedBy(TimeWindows.ofSize(size)).count({ store: 'store' }), [0], {
+    await run((stream) => stream.groupByKey().windowedBy(TimeWindows.ofSize(size).withGrace(0)).count({ store: 'store' }), [0], {
       logger,
       logLevel: 'warn',
     });
@@ -266,12 +266,12 @@ test.each([
   const offsets = [];
   const onFailedRecord = ({ offset }) => {
     offsets.push(offset);
-    return 'fail';
+    return 'continue';
   };
   const describe = (b) => b[kind](input, { store: 'rows', timestampExtractor: ({ value }) => Number(value) });
   const app = application(describe, { platform, logLevel: undefined, onFailedRecord });
   await app.start();
-  await expect.poll(() => offsets, patiently).toEqual([1, 2, 3]);
+  await expect.poll(() => offsets, patiently).toEqual([2, 3]);
   const dropped = platform.metrics
     .snapshot()
     .filter(({ name, attribute }) => name.includes(applicationId) && attribute === 'dropped-records-total');
@@ -292,13 +292,8 @@ async function countBacklog(edit) {
   return { warnings, counts: async () => [...new Map((await values(output)).map(({ from, count }) => [from, count])).values()] };
 }
 
-test("the guide's hourly count is exact on a backlog", async () => {
-  const { warnings, counts } = await countBacklog((program) => program);
+test.each(["'10m'", '0'])("the guide's hourly count is exact on a backlog, with the grace period %s", async (grace) => {
+  const { warnings, counts } = await countBacklog((program) => program.replace("'10m'", grace));
   await expect.poll(counts, patiently).toEqual(upTo(24).map(() => 250));
   expect(warnings.filter((line) => line.includes('is late'))).toEqual([]);
-});
-
-test('with a short grace period, the warning names the backlog', async () => {
-  const { warnings } = await countBacklog((program) => program.replace("'30d'", "'5m'"));
-  await expect.poll(() => warnings.at(-1), patiently).toContain('covers the longest backlog');
 });

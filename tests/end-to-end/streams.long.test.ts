@@ -321,7 +321,7 @@ test('a window has one final result, also after a restart', async () => {
   builder
     .stream<string, Order>('visits')
     .groupByKey()
-    .windowedBy(TimeWindows.ofSize('1m'))
+    .windowedBy(TimeWindows.ofSize('1m').withGrace(0))
     .emitStrategy('onWindowClose')
     .aggregate(
       () => -1,
@@ -408,7 +408,7 @@ test('stops at a record that it cannot process, and says where it is', async () 
   builder
     .stream('damaged', { value: json<Order>() })
     .groupByKey()
-    .windowedBy(TimeWindows.ofSize('1m'))
+    .windowedBy(TimeWindows.ofSize('1m').withGrace(0))
     .aggregate(
       () => '',
       (_key, { customer }) => {

@@ -134,7 +134,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Streams: restored entries in memory, for all stores on disk', 'packages/streams/test/stores/task-state.long.test.ts > a restoration stays within its memory, and a kill leaves no half-merged store'],
   ['Streams: writes and results that a task holds for rollback, before it takes a record', 'packages/streams/test/rollback.test.ts > stop the input at 8 MiB'],
   ['Streams: writes and results that a task holds for rollback, within a record', 'packages/streams/test/rollback.test.ts > take effect above 32 MiB, and then a failure of their record stops the task'],
-  ['Streams: records that a processor remembers for dead letters', 'packages/streams/test/rollback.test.ts > a processor remembers 1 MiB of records for dead letters'],
+  ['Streams: results of an operator that a watermark releases in one transaction', 'packages/streams/test/time-limit.test.ts > releases a limited number of results at once'],
   ['Streams: keys of subscribed rows that a join by foreign key remembers in a task', 'packages/streams/test/table-joins.test.ts > a join by foreign key forgets its subscribed rows at 4 MiB, but not those that await a response'],
   ['Streams: retried calls whose `attempts` survive a restart of their task', 'packages/streams/test/record-failures.test.ts > only the latest calls are remembered'],
   ['Streams: replaced entries that a store keeps for unfinished iterators', 'packages/streams/test/stores/task-state.long.test.ts > a scan goes on with the current entries after 32 MiB were replaced'],

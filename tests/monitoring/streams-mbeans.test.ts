@@ -93,7 +93,7 @@ test.each(['INFO', 'DEBUG'] as const)('only DEBUG measures windows, caches, buff
     [900, 200].map((ms) => ({ key: 'ann', value: '1', timestamp: start + ms })),
   );
   const builder = new StreamsBuilder();
-  const counts = builder.stream([topic, empty]).groupByKey().windowedBy(TimeWindows.ofSize('1h')).count({ store: 'clicks' });
+  const counts = builder.stream([topic, empty]).groupByKey().windowedBy(TimeWindows.ofSize('1h').withGrace(0)).count({ store: 'clicks' });
   counts.suppress(Suppressed.untilWindowCloses());
   const platform = nodePlatform();
   const options = { bootstrapServers, applicationId: topic, commitIntervalMs: 20, metricsRecordingLevel: level, platform };

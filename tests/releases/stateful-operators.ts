@@ -40,7 +40,7 @@ export async function startOperators(
     hopping: groups.windowedBy(hopping).reduce(add, { store: 'hopping' }).toStream(),
     sliding: groups.windowedBy(SlidingWindows.ofTimeDifference('12s').withGrace('1h')).reduce(add, { store: 'sliding' }).toStream(),
     sessions: groups.windowedBy(SessionWindows.ofInactivityGap('5s').withGrace('1h')).reduce(add, { store: 'sessions' }).toStream(),
-    suppressed: groups.windowedBy(TimeWindows.ofSize('20s')).reduce(add).suppress(Suppressed.untilWindowCloses()).toStream(),
+    suppressed: groups.windowedBy(TimeWindows.ofSize('20s').withGrace(0)).reduce(add).suppress(Suppressed.untilWindowCloses()).toStream(),
     inner: left.join(right, pair, JoinWindows.ofTimeDifference('20s').withGrace('1h')),
     outer: left.outerJoin(right, pair, JoinWindows.ofTimeDifference('4s').withGrace('5s')),
     versioned: left.join(prices, pair),

@@ -26,7 +26,7 @@ if (program === 'stateless')
     .mapValues((value) => value.toUpperCase())
     .to('results', { value: text() });
 else if (program === 'aggregate') events.groupByKey().count().toStream().to('results');
-else if (program === 'windowed') events.groupByKey().windowedBy(TimeWindows.ofSize('1m')).count().toStream().to('results');
+else if (program === 'windowed') events.groupByKey().windowedBy(TimeWindows.ofSize('1m').withGrace(0)).count().toStream().to('results');
 else
   events.join(builder.table('users', { value: text() }), (event, user) => event + user, { value: text() }).to('results', { value: text() });
 

@@ -87,6 +87,11 @@ export class RegistryDeserializer<T> implements InputDeserializer<T> {
     this.#compiled = new BoundedMap(this.#settings.cacheSize);
   }
 
+  /** @internal */
+  get decrypts(): boolean {
+    return this.#options.rules?.executors?.some(({ type }) => type === 'ENCRYPT' || type === 'ENCRYPT_PAYLOAD') === true;
+  }
+
   deserialize(topic: string, bytes: Uint8Array, headers?: HeadersToRead): T | Promise<T>;
   deserialize(topic: string, bytes: Uint8Array | null | undefined, headers?: HeadersToRead): T | null | Promise<T | null>;
   deserialize(topic: string, bytes: Uint8Array | null | undefined, headers?: HeadersToRead): T | null | Promise<T | null> {

@@ -20,7 +20,16 @@ export function json<T = unknown>(options: JsonOptions = {}): Serde<T> {
   if (unknown !== undefined) throw new TypeError(`json(): unknown option ${unknown}; the only option is inexactNumbers`);
   if (inexactNumbers !== 'refuse' && inexactNumbers !== 'string' && inexactNumbers !== 'round')
     throw new TypeError(`json(): inexactNumbers: expected refuse, string or round, got ${String(inexactNumbers)}`);
-  return serdeOf<T>(jsonBytes, (content) => jsonValue(utf8.decode(content), inexactNumbers) as T);
+  const serde = serdeOf<T>(jsonBytes, (content) => jsonValue(utf8.decode(content), inexactNumbers) as T);
+  jsonDeserializers.add(serde.deserializer);
+  return serde;
+}
+
+const jsonDeserializers = new WeakSet<object>();
+
+/** Whether `json()` has made this deserializer, which returns a `Date` as a string. */
+export function isPlainJson(deserializer: object): boolean {
+  return jsonDeserializers.has(deserializer);
 }
 
 /** Text in UTF-8. */

@@ -11,6 +11,8 @@ export interface InputSerializer<T> extends Serializer<T> {
 }
 
 export interface InputDeserializer<T> extends Deserializer<T> {
+  /** Whether it can decrypt, so that its values must not be written in clear text unless the program says so. */
+  readonly decrypts?: boolean;
   /** From now on, notes the schema of each value for `serializeInput`. `storing` is its serde's serializer, if that stores values. */
   prepareInput?(topic: string, storing: InputSerializer<T> | undefined): Promise<void>;
 }

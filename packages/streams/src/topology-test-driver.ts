@@ -7,7 +7,7 @@ import { nodePlatform } from '@millrace/platform';
 import { SerdeError, type Deserializer, type Serde, type Serializer } from '@millrace/serialization';
 import { prepareSerdes } from './runtime/prepare-serdes.js';
 import { deadLetterOf, decisionOf, wouldLoop } from './runtime/record-failures.js';
-import { reportsIncomplete, streamsOptionTable } from './runtime/streams-options.js';
+import { streamsOptionTable } from './runtime/streams-options.js';
 import type { KeyValueStore, ValueAndTimestamp } from './state/key-value-store.js';
 import { DEFAULT_CACHE_MAX_BYTES, RecordCache } from './state/record-cache.js';
 import type { SessionStore } from './state/session-store.js';
@@ -19,6 +19,7 @@ import { StreamsError } from './streams-error.js';
 import type { FailedAttemptHandler, FailurePolicy, LateRecordHandler } from './failures/failed-record.js';
 import { StreamTask, topicName, type OutputRecord, type TaskOptions } from './task/stream-task.js';
 import { TestInputTopic, TestOutputTopic, type Completion, type WrittenRecord } from './test-topics.js';
+import { checkTopology } from './topology/check-topology.js';
 import type { SourceNode, Topology } from './topology/topology.js';
 import { milliseconds, type Duration } from './windows.js';
 
@@ -39,8 +40,6 @@ export interface TestDriverOptions {
   deadLetterTopic?: string | undefined;
   /** As in `StreamsOptions`. */
   requireCompleteRecords?: boolean | undefined;
-  /** As in `StreamsOptions`. */
-  reportIncompleteRecords?: boolean | undefined;
 }
 
 /** A test may pass the options of its application. */
@@ -75,6 +74,7 @@ export class TopologyTestDriver {
       commitsEachRecord = true,
     } = options;
     if (!(cacheMaxBytes >= 0)) throw new RangeError(`cacheMaxBytes=${valueText(cacheMaxBytes)}: expected a number ≥ 0`);
+    checkTopology(topology, options.deadLetterTopic !== undefined);
     this.#topology = topology;
     this.#applicationId = applicationId;
     this.#wallClockTimeMs = initialWallClockTimeMs;
@@ -96,7 +96,6 @@ export class TopologyTestDriver {
       systemTimeMs: () => this.#wallClockTimeMs,
       emitIntervalMs: 0,
       requireCompleteRecords: options.requireCompleteRecords,
-      reportIncompleteRecords: reportsIncomplete(options),
       onLate: options.onLateRecord,
       warn: () => {},
     };

@@ -38,18 +38,21 @@ export class TimeWindows {
   readonly sizeMs: number;
   readonly advanceMs: number;
   readonly graceMs: number;
+  /** @internal Undefined until `withGrace` is called. */
+  readonly givenGraceMs: number | undefined;
 
-  private constructor(sizeMs: number, advanceMs: number, graceMs: number) {
+  private constructor(sizeMs: number, advanceMs: number, graceMs?: number) {
     this.sizeMs = sizeMs;
     this.advanceMs = advanceMs;
-    this.graceMs = graceMs;
+    this.graceMs = graceMs ?? 0;
+    this.givenGraceMs = graceMs;
   }
 
-  /** Tumbling windows. Records that are later than the end of their window are dropped. */
+  /** Tumbling windows. Like all windows that close, they need `withGrace`. */
   static ofSize(size: Duration): TimeWindows {
     const sizeMs = milliseconds('size', size);
     if (sizeMs === 0) throw new RangeError(`size=${size}: expected more than 0`);
-    return new TimeWindows(sizeMs, sizeMs, 0);
+    return new TimeWindows(sizeMs, sizeMs);
   }
 
   /** Still accepts records this long after the end of their window. */
@@ -62,7 +65,7 @@ export class TimeWindows {
     const advanceMs = milliseconds('advance', advance);
     if (advanceMs === 0 || advanceMs > this.sizeMs)
       throw new RangeError(`advance=${advance}: expected more than 0, and at most the size of the windows, ${this.sizeMs} ms`);
-    return new TimeWindows(this.sizeMs, advanceMs, this.graceMs);
+    return new TimeWindows(this.sizeMs, advanceMs, this.givenGraceMs);
   }
 
   /** The windows that contain the time, the earliest first. */
@@ -80,6 +83,8 @@ export class UnlimitedWindows {
   readonly startMs: number;
   readonly sizeMs: number;
   readonly graceMs = 0;
+  /** @internal */
+  readonly givenGraceMs = 0;
 
   private constructor(startMs: number) {
     this.startMs = startMs;
@@ -105,14 +110,17 @@ export class UnlimitedWindows {
 export class SlidingWindows {
   readonly timeDifferenceMs: number;
   readonly graceMs: number;
+  /** @internal Undefined until `withGrace` is called. */
+  readonly givenGraceMs: number | undefined;
 
-  private constructor(timeDifferenceMs: number, graceMs: number) {
+  private constructor(timeDifferenceMs: number, graceMs?: number) {
     this.timeDifferenceMs = timeDifferenceMs;
-    this.graceMs = graceMs;
+    this.graceMs = graceMs ?? 0;
+    this.givenGraceMs = graceMs;
   }
 
   static ofTimeDifference(difference: Duration): SlidingWindows {
-    return new SlidingWindows(milliseconds('difference', difference), 0);
+    return new SlidingWindows(milliseconds('difference', difference));
   }
 
   /** Still accepts records this long after the end of their window. */
@@ -128,16 +136,19 @@ export type FixedWindows = TimeWindows | SlidingWindows | UnlimitedWindows;
 export class SessionWindows {
   readonly gapMs: number;
   readonly graceMs: number;
+  /** @internal Undefined until `withGrace` is called. */
+  readonly givenGraceMs: number | undefined;
 
-  private constructor(gapMs: number, graceMs: number) {
+  private constructor(gapMs: number, graceMs?: number) {
     this.gapMs = gapMs;
-    this.graceMs = graceMs;
+    this.graceMs = graceMs ?? 0;
+    this.givenGraceMs = graceMs;
   }
 
   static ofInactivityGap(gap: Duration): SessionWindows {
     const gapMs = milliseconds('gap', gap);
     if (gapMs === 0) throw new RangeError(`gap=${gap}: expected more than 0`);
-    return new SessionWindows(gapMs, 0);
+    return new SessionWindows(gapMs);
   }
 
   /** Still accepts records this long after the end of their session. */
@@ -151,27 +162,30 @@ export class JoinWindows {
   readonly beforeMs: number;
   readonly afterMs: number;
   readonly graceMs: number;
+  /** @internal Undefined until `withGrace` is called. */
+  readonly givenGraceMs: number | undefined;
 
-  private constructor(beforeMs: number, afterMs: number, graceMs: number) {
+  private constructor(beforeMs: number, afterMs: number, graceMs?: number) {
     if (beforeMs + afterMs < 0) throw new RangeError('the window of a join ends before it begins');
     this.beforeMs = beforeMs;
     this.afterMs = afterMs;
-    this.graceMs = graceMs;
+    this.graceMs = graceMs ?? 0;
+    this.givenGraceMs = graceMs;
   }
 
   static ofTimeDifference(difference: Duration): JoinWindows {
     const differenceMs = milliseconds('difference', difference);
-    return new JoinWindows(differenceMs, differenceMs, 0);
+    return new JoinWindows(differenceMs, differenceMs);
   }
 
   /** With a negative time, only records that are at least this much later are joined. */
   before(before: Duration): JoinWindows {
-    return new JoinWindows(milliseconds('before', before, { isSigned: true }), this.afterMs, this.graceMs);
+    return new JoinWindows(milliseconds('before', before, { isSigned: true }), this.afterMs, this.givenGraceMs);
   }
 
   /** With a negative time, only records that are at least this much earlier are joined. */
   after(after: Duration): JoinWindows {
-    return new JoinWindows(this.beforeMs, milliseconds('after', after, { isSigned: true }), this.graceMs);
+    return new JoinWindows(this.beforeMs, milliseconds('after', after, { isSigned: true }), this.givenGraceMs);
   }
 
   /** Still joins records this long after the end of their window. Left and outer joins return records without a partner after that. */

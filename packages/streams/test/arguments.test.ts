@@ -90,17 +90,15 @@ test('the driver obeys deadLetterTopic and onFailedRecord, and refuses an unknow
   expect(() => driverOf(one, { cacheMaxByte: 0 })).toThrow("unknown option 'cacheMaxByte'");
 });
 
-test('a processor that does not return its promise is reported once, and so is a close() that rejects', async () => {
+test('a close() that rejects is reported', async () => {
   const builder = new StreamsBuilder();
-  builder.stream('in').process((context): Loose => ({
-    process: (record: Loose) => queueMicrotask(() => context.forward(record)),
+  builder.stream('in').process((): Loose => ({
+    process() {},
     close: () => Promise.reject(new Error('no connection')),
   }));
   const messages: string[] = [];
   const running = runTask(builder.build(), { onMistake: (message) => messages.push(message) });
-  for (const key of ['a', 'b']) running.pipe('in', key, 1, 0);
-  await new Promise(setImmediate);
   running.task.close();
   await new Promise(setImmediate);
-  expect(messages).toEqual([expect.stringContaining('return the promise from process()'), 'close() of a processor has failed']);
+  expect(messages).toEqual(['close() of a processor has failed']);
 });

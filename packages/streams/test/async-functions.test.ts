@@ -131,14 +131,14 @@ describe('the test driver', () => {
       'aggregate(): the aggregator',
       (b) =>
         groups(b)
-          .windowedBy(TimeWindows.ofSize(5))
+          .windowedBy(TimeWindows.ofSize(5).withGrace(0))
           .aggregate(() => 1, later),
     ],
     [
       'aggregate(): the merger',
       (b) =>
         groups(b)
-          .windowedBy(SessionWindows.ofInactivityGap(5))
+          .windowedBy(SessionWindows.ofInactivityGap(5).withGrace(0))
           .aggregate(
             () => 1,
             () => 1,
@@ -156,7 +156,7 @@ describe('the test driver', () => {
     ['sum()', (b) => groups(b).sum(later)],
     ['leftJoin(): the joiner', (b) => b.stream('in').leftJoin(b.table('other'), later)],
     ['join(): the function that selects', (b) => b.stream('in').join(b.globalTable('other'), later, () => 1)],
-    ['join(): the joiner', (b) => b.stream('in').join(b.stream('in'), later, JoinWindows.ofTimeDifference(5))],
+    ['join(): the joiner', (b) => b.stream('in').join(b.stream('in'), later, JoinWindows.ofTimeDifference(5).withGrace(0))],
     ['outerJoin(): the joiner', (b) => b.table('in').outerJoin(b.table('other'), later)],
     ['join(): the function that selects', (b) => b.table('in').join(b.table('other'), later, () => 1)],
     ['filter() of a table', (b) => b.table('in').filter(later)],
@@ -228,7 +228,7 @@ describe('with several records at once', () => {
       ['in', 'other'],
       (b, lookUp) =>
         doubled(b.stream<string, number>('in'), lookUp)
-          .join(b.stream('other'), (left, right) => [left, right], JoinWindows.ofTimeDifference(40))
+          .join(b.stream('other'), (left, right) => [left, right], JoinWindows.ofTimeDifference(40).withGrace(0))
           .to('out'),
     ],
     [

@@ -38,7 +38,7 @@ function run(describeProgram: (builder: StreamsBuilder) => unknown, input: Loose
 
 describe.each([0, 10_000_000])('with a cache of %i bytes', (cacheMaxBytes) => {
   test.each([
-    ['tumbling window', TimeWindows.ofSize('1m')],
+    ['tumbling window', TimeWindows.ofSize('1m').withGrace(0)],
     ['hopping window', TimeWindows.ofSize('1m').advanceBy('20s').withGrace('30s')],
     ['sliding window', SlidingWindows.ofTimeDifference('1m').withGrace('10s')],
     ['session', SessionWindows.ofInactivityGap('30s').withGrace('10s')],
@@ -74,7 +74,7 @@ describe.each([0, 10_000_000])('with a cache of %i bytes', (cacheMaxBytes) => {
 
   test.each([1, 7])('a join of suppressed tables finds windows that are %i minutes apart', (step) => {
     const closed = (builder: StreamsBuilder, topic: string) =>
-      builder.stream(topic).groupByKey().windowedBy(TimeWindows.ofSize('1m')).count().suppress(Suppressed.untilWindowCloses());
+      builder.stream(topic).groupByKey().windowedBy(TimeWindows.ofSize('1m').withGrace(0)).count().suppress(Suppressed.untilWindowCloses());
     const input = [0, 1, 2, 3].flatMap((n) => ['views', 'clicks'].map((topic) => [topic, 'a', n * step * MINUTE]));
     const results = run((b) => write(closed(b, 'views').join(closed(b, 'clicks'), (left, right) => left + right)), input, {
       cacheMaxBytes,
@@ -89,14 +89,14 @@ describe.each([0, 10_000_000])('with a cache of %i bytes', (cacheMaxBytes) => {
       ['in', 'a', 14_000],
     ];
     const sessions = (builder: StreamsBuilder) =>
-      write(builder.stream('in').groupByKey().windowedBy(SessionWindows.ofInactivityGap('4s')).count());
+      write(builder.stream('in').groupByKey().windowedBy(SessionWindows.ofInactivityGap('4s').withGrace(0)).count());
     expect(run(sessions, input, { cacheMaxBytes }).at(-1)).toEqual(['a 10000-14000', 2]);
   });
 });
 
 test('a join of windowed tables finds the windows that the cache has held back', () => {
   const counts = (builder: StreamsBuilder, topic: string) =>
-    builder.stream(topic).groupByKey().windowedBy(TimeWindows.ofSize('1m')).count();
+    builder.stream(topic).groupByKey().windowedBy(TimeWindows.ofSize('1m').withGrace(0)).count();
   const input = [0, 5].flatMap((n) => ['views', 'clicks'].map((topic) => [topic, 'a', n * MINUTE]));
   const results = run((b) => write(counts(b, 'views').join(counts(b, 'clicks'), (left, right) => left + right)), input, {
     commitsEachRecord: false,
@@ -108,13 +108,16 @@ test('a join of windowed tables finds the windows that the cache has held back',
 });
 
 test.each<[string, (builder: StreamsBuilder) => unknown]>([
-  ['windows', (b) => write(b.stream('in').groupByKey().windowedBy(TimeWindows.ofSize(10)).emitStrategy('onWindowClose').count())],
+  [
+    'windows',
+    (b) => write(b.stream('in').groupByKey().windowedBy(TimeWindows.ofSize(10).withGrace(0)).emitStrategy('onWindowClose').count()),
+  ],
   [
     'left joins',
     (b) =>
       b
         .stream('in')
-        .leftJoin(b.stream('other'), (left) => left, JoinWindows.ofTimeDifference(5))
+        .leftJoin(b.stream('other'), (left) => left, JoinWindows.ofTimeDifference(5).withGrace(0))
         .to('out'),
   ],
 ])('%s give their results also if no more records come', (_name, describeProgram) => {
@@ -133,7 +136,7 @@ test.each<[string, (builder: StreamsBuilder) => unknown]>([
 
 test('a store of sessions has the segments that its retention gives, because they are in the keys on disk', () => {
   const builder = new StreamsBuilder();
-  builder.stream('in').groupByKey().windowedBy(SessionWindows.ofInactivityGap(200_001)).count();
+  builder.stream('in').groupByKey().windowedBy(SessionWindows.ofInactivityGap(200_001).withGrace(0)).count();
   const entries = new MemoryEntries();
   runTask(builder.build(), { openEntries: () => entries }).pipe('in', 'a', 1, 700_000);
   expect([...entries.scan(undefined, undefined)].map(([key]) => textLong(key, 0))).toEqual([7]);

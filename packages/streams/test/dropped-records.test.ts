@@ -27,53 +27,14 @@ test.each([
   ).toEqual(keys);
 });
 
-test('without a failure policy, an invalid time causes only a warning', () => {
-  const warnings = [];
-  runTask(timed(NaN), { warn: (_message, fields) => warnings.push(fields) }).pipe('in', 'a', 1, 0);
-  expect(warnings).toMatchObject([{ missing: 'time', topic: 'in', offset: 0 }]);
+test.each([null, undefined, NaN, -2])('the time %s stops the application', (time) => {
+  expect(() => new TopologyTestDriver(timed(time)).createInputTopic('in').pipeInput('a', 1)).toThrow(
+    /offset 0: .* needs a time.*return -1/,
+  );
 });
-
-test.each([
-  ['an aggregation', (stream) => stream.groupByKey().count()],
-  ['a table', (stream) => stream.toTable()],
-  ['a join with a table', (stream, b) => stream.join(b.table('other'), () => 1)],
-  ['a join of streams', (stream, b) => stream.join(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(5))],
-])('%s ignores a record without a key, which other branches can use', (_name, use) => {
-  const topology = build((b) => {
-    const stream = b.stream('in');
-    use(stream, b);
-    stream.to('out');
-  });
-  using driver = new TopologyTestDriver(topology, { deadLetterTopic: 'dead', onFailedRecord: () => 'fail' });
-  driver.createInputTopic('in').pipeInput(null, 1);
-  driver.createInputTopic('in').pipeInput('deleted', null);
-  expect(driver.createOutputTopic('dead').readKeyValues()).toEqual([]);
-  expect(driver.createOutputTopic('out').readKeyValues()).toEqual([
-    [null, 1],
-    ['deleted', null],
-  ]);
-});
-
-const rethrow = ({ error }) => {
-  throw error;
-};
-
-test.each([() => 'fail', () => 'retry', rethrow])(
-  'a handler learns of a missing time, and cannot stop or block the task (%#)',
-  (respond) => {
-    for (const missing of [null, undefined, NaN, -1]) {
-      const onFailedRecord = vi.fn(respond);
-      const topology = build((b) => b.stream('in', { timestampExtractor: ({ value }) => value ?? missing }).to('out'));
-      using driver = new TopologyTestDriver(topology, { onFailedRecord });
-      for (const value of [null, 5]) driver.createInputTopic('in').pipeInput('a', value);
-      expect(driver.createOutputTopic('out').readKeyValues()).toEqual([['a', 5]]);
-      expect(onFailedRecord.mock.calls).toMatchObject([[{ offset: 0, canRetry: false }]]);
-    }
-  },
-);
 
 const keyless = (use) => build((b) => use(b.stream('in'), b));
-const regrouped = keyless((stream) => stream.groupBy((_key, value) => value.city).count());
+const regrouped = keyless((stream) => stream.groupBy((_key, value) => value.city ?? null).count());
 const windowed = (windows) => keyless((stream) => stream.groupByKey().windowedBy(windows).count());
 
 test.each([
@@ -81,12 +42,12 @@ test.each([
   ['needs a time', timed(-1)],
   ['needs a key', regrouped],
   ['needs a key', keyless((stream) => stream.groupByKey().count())],
-  ['needs a key', windowed(TimeWindows.ofSize(10))],
-  ['needs a key', windowed(SessionWindows.ofInactivityGap(10))],
-  ['needs a key', windowed(SlidingWindows.ofTimeDifference(10))],
+  ['needs a key', windowed(TimeWindows.ofSize(10).withGrace(0))],
+  ['needs a key', windowed(SessionWindows.ofInactivityGap(10).withGrace(0))],
+  ['needs a key', windowed(SlidingWindows.ofTimeDifference(10).withGrace(0))],
   ['needs a key', keyless((stream) => stream.toTable())],
   ['needs a key', keyless((stream, b) => stream.join(b.table('other'), () => 1))],
-  ['needs a key', keyless((stream, b) => stream.join(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(5)))],
+  ['needs a key', keyless((stream, b) => stream.join(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(5).withGrace(0)))],
 ])('with requireCompleteRecords, a record fails that %s (%#)', (message, topology) => {
   const start = (options) => new TopologyTestDriver(topology, { requireCompleteRecords: true, ...options });
   for (const options of [{}, { onFailedRecord: () => 'fail' }])
@@ -96,52 +57,107 @@ test.each([
   expect(driver.createOutputTopic('dead').readKeyValues()).toEqual([[null, 1]]);
 });
 
-const joinWindows = JoinWindows.ofTimeDifference(5);
+const joinWindows = JoinWindows.ofTimeDifference(5).withGrace(0);
 const grouping = (select) => (stream) => stream.toTable().groupBy(select).count();
 
-test.each([
-  ['key', null, 1, (stream) => stream.groupByKey().count()],
-  ['key', 'a', 1, (stream) => stream.groupBy(() => undefined).count()],
-  ['key', null, 1, (stream) => stream.groupByKey().windowedBy(TimeWindows.ofSize(10)).count()],
-  ['key', null, 1, (stream) => stream.groupByKey().windowedBy(SessionWindows.ofInactivityGap(10)).count()],
-  ['key', null, 1, (stream) => stream.groupByKey().windowedBy(SlidingWindows.ofTimeDifference(10)).count()],
-  ['key', null, 1, (stream) => stream.toTable()],
-  ['key', null, 1, (stream, b) => stream.join(b.table('other'), () => 1)],
-  ['key', null, 1, (stream, b) => stream.join(b.stream('other'), () => 1, joinWindows)],
-  ['key', 'a', 1, grouping(() => [null, 1])],
-  ['value', 'a', 1, grouping(() => ['group', null])],
-  ['value', 'a', null, (stream) => stream.groupByKey().count()],
-  ['value', 'a', null, (stream) => stream.groupByKey().windowedBy(SlidingWindows.ofTimeDifference(10)).count()],
-  ['value', 'a', null, (stream, b) => stream.leftJoin(b.table('other'), () => 1)],
-  ['value', 'a', null, (stream, b) => stream.leftJoin(b.stream('other'), () => 1, joinWindows)],
-])('a handler learns of a missing %s, and its answer changes no topic (%#)', (missing, key, value, use) => {
+const keyUsers = [
+  (stream) => stream.groupByKey().count(),
+  (stream) => stream.groupByKey().windowedBy(TimeWindows.ofSize(10).withGrace(0)).count(),
+  (stream) => stream.groupByKey().windowedBy(SessionWindows.ofInactivityGap(10).withGrace(0)).count(),
+  (stream) => stream.groupByKey().windowedBy(SlidingWindows.ofTimeDifference(10).withGrace(0)).count(),
+  (stream) => stream.toTable(),
+  (stream) => stream.repartition(),
+  (stream, b) => stream.join(b.table('other'), () => 1),
+  (stream, b) => stream.join(b.stream('other'), () => 1, joinWindows),
+];
+const selectors = [
+  (stream, key) => stream.selectKey(() => key),
+  (stream, key) => stream.map((_key, value) => [key, value]).mapValues((value) => value),
+  (stream, key) => stream.flatMap(async (_key, value) => [[key, value]]).filter(async () => true),
+  (stream, key) => stream.selectKey(() => (key === null ? undefined : null)).selectKey(() => key),
+];
+
+/** What happens to one record by default, and with a dead-letter topic. Another branch gets it in any case. */
+async function outcomeOf(use, key, value) {
   const topology = keyless((stream, b) => {
     use(stream, b);
     stream.to('out');
   });
-  for (const respond of [() => 'continue', () => 'fail', () => 'retry', rethrow]) {
-    const onFailedRecord = vi.fn(respond);
-    using driver = new TopologyTestDriver(topology, { onFailedRecord, deadLetterTopic: 'dead', cacheMaxBytes: 0 });
-    driver.createInputTopic('in').pipeInput(key, value);
-    expect(onFailedRecord.mock.calls).toMatchObject([[{ topic: 'in', offset: 0, canRetry: false }]]);
-    expect(String(onFailedRecord.mock.calls[0][0].error)).toMatch(new RegExp(`^IncompleteRecordError: .* needs a ${missing}`));
-    expect(driver.createOutputTopic('out').readKeyValues()).toEqual([[key, value]]);
-    expect(driver.createOutputTopic('dead').readKeyValues()).toEqual([]);
+  const pipe = async (driver) => await driver.createInputTopic('in').pipeInput(key, value);
+  const error = await pipe(new TopologyTestDriver(topology)).catch(({ cause }) => cause.name);
+  using driver = new TopologyTestDriver(topology, { deadLetterTopic: 'dead', cacheMaxBytes: 0 });
+  await pipe(driver);
+  expect(driver.createOutputTopic('out').readKeyValues()).toEqual([[key, value]]);
+  return { error, deadLetters: driver.createOutputTopic('dead').readKeyValues().length };
+}
+
+const [skipped, failed] = [
+  { error: undefined, deadLetters: 0 },
+  { error: 'IncompleteRecordError', deadLetters: 1 },
+];
+
+test.each(keyUsers)('a record without a key fails, unless a selector has returned null (%#)', async (use) => {
+  expect(await outcomeOf(use, null, 1)).toEqual(failed);
+  expect(
+    await outcomeOf(
+      (stream, b) =>
+        use(
+          stream.filter((key) => key !== null),
+          b,
+        ),
+      null,
+      1,
+    ),
+  ).toEqual(skipped);
+  for (const select of selectors) {
+    expect(await outcomeOf((stream, b) => use(select(stream, undefined), b), 'a', 1)).toEqual(failed);
+    for (const key of ['a', null]) expect(await outcomeOf((stream, b) => use(select(stream, null), b), key, 1)).toEqual(skipped);
   }
 });
 
-test.each([false, true])('a row without a group leaves its previous one once, with requireCompleteRecords=%s', (requireCompleteRecords) => {
+test.each([
+  (key) => (stream) => stream.groupBy(() => key).count(),
+  (key) => grouping(() => [key, 1]),
+  (key) => (stream, b) =>
+    stream.join(
+      b.globalTable('other'),
+      () => key,
+      () => 1,
+    ),
+])('null from a selector skips the record, and undefined fails (%#)', async (use) => {
+  expect([await outcomeOf(use(null), 'a', 1), await outcomeOf(use(undefined), 'a', 1)]).toEqual([skipped, failed]);
+});
+
+test.each([
+  (stream) => stream.groupByKey().count(),
+  (stream) => stream.groupByKey().windowedBy(SlidingWindows.ofTimeDifference(10).withGrace(0)).count(),
+  (stream, b) => stream.leftJoin(b.table('other'), () => 1),
+  (stream, b) => stream.leftJoin(b.stream('other'), () => 1, joinWindows),
+])('a tombstone is skipped (%#)', async (use) => {
+  expect(await outcomeOf(use, 'a', null)).toEqual(skipped);
+});
+
+test('a record needs no key for a sink or a left join', async () => {
+  const use = (stream, b) =>
+    stream
+      .selectKey(() => undefined)
+      .leftJoin(b.table('other'), () => 1)
+      .to('joined');
+  expect(await outcomeOf(use, null, 1)).toEqual(skipped);
+});
+
+test('a row without a group leaves its previous one once', () => {
   const topology = keyless((stream) =>
     grouping((_key, row) => [row.city, 1])(stream)
       .toStream()
       .to('out', { value: json() }),
   );
   const onFailedRecord = vi.fn(() => 'continue');
-  using driver = new TopologyTestDriver(topology, { requireCompleteRecords, onFailedRecord, deadLetterTopic: 'dead' });
+  using driver = new TopologyTestDriver(topology, { onFailedRecord, deadLetterTopic: 'dead' });
   for (const row of [{ city: 'Oslo' }, {}, { city: 'Oslo' }, null]) driver.createInputTopic('in').pipeInput('a', row);
   expect(driver.createOutputTopic('out').readKeyValues()).toEqual([1, 0, 1, 0].map((count) => ['Oslo', count]));
   expect(onFailedRecord).toHaveBeenCalledOnce();
-  expect(driver.createOutputTopic('dead').readKeyValues()).toEqual(requireCompleteRecords ? [['a', {}]] : []);
+  expect(driver.createOutputTopic('dead').readKeyValues()).toEqual([['a', {}]]);
 });
 
 test('an older version and a tombstone are processed by a join of tables, and not given up', () => {
@@ -162,21 +178,21 @@ test('a record without a time that is read from the dead-letter topic is not wri
   expect(timestampExtractor).toHaveBeenCalledOnce();
 });
 
-test('records for which groupBy returns no key are all counted, and a few are logged', () => {
+test('records for which groupBy returns no key are counted, and not logged', () => {
   const logged = [];
   const onDropped = vi.fn();
-  const { pipe } = runTask(regrouped, { warn: (_message, { count }) => logged.push(count), onDropped });
+  const { pipe } = runTask(regrouped, { warn: (message) => logged.push(message), onDropped });
   for (let time = 0; time < 120; time++) pipe('in', 'a', { town: 'Oslo' }, time);
-  expect(logged).toEqual([1, 10, 100]);
+  expect(logged).toEqual([]);
   expect(onDropped).toHaveBeenCalledTimes(120);
 });
 
 const counted = (windows) => (b, grace) => b.stream('in').groupByKey().windowedBy(windows.withGrace(grace)).count();
 
 test.each([
-  ['tumbling windows', counted(TimeWindows.ofSize(10)), 891],
-  ['sessions', counted(SessionWindows.ofInactivityGap(10)), 890],
-  ['sliding windows', counted(SlidingWindows.ofTimeDifference(10)), 900],
+  ['tumbling windows', counted(TimeWindows.ofSize(10).withGrace(0)), 891],
+  ['sessions', counted(SessionWindows.ofInactivityGap(10).withGrace(0)), 890],
+  ['sliding windows', counted(SlidingWindows.ofTimeDifference(10).withGrace(0)), 900],
   ['a join', (b, grace) => b.stream('in').join(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(10).withGrace(grace)), 891],
   ['a versioned table', (b, historyRetention) => b.table('in', { store: 'rows', historyRetention }), 900],
 ])('a record that is late for %s is reported with a grace period that suffices', (_name, describe, sufficientGraceMs) => {

@@ -22,7 +22,7 @@ type Groups = KGroupedStream<string, string>;
 type Results = KTable<Windowed<string>, string>;
 type Input = readonly (readonly [key: string, value: string, time: number])[];
 
-const hopping = TimeWindows.ofSize(10).advanceBy(5);
+const hopping = TimeWindows.ofSize(10).withGrace(0).advanceBy(5);
 const add = (_key: string, value: string, aggregate: string): string => `${aggregate}+${value}`;
 const inWindows = (groups: Groups, windows: TimeWindows | SlidingWindows): Results =>
   groups
@@ -31,7 +31,7 @@ const inWindows = (groups: Groups, windows: TimeWindows | SlidingWindows): Resul
     .aggregate(() => '0', add);
 const inSessions = (groups: Groups, gap: number): Results =>
   groups
-    .windowedBy(SessionWindows.ofInactivityGap(gap))
+    .windowedBy(SessionWindows.ofInactivityGap(gap).withGrace(0))
     .emitStrategy('onWindowClose')
     .reduce((left, right) => `${left}+${right}`);
 
@@ -119,8 +119,8 @@ test.each<[string, (groups: Groups) => Results, Input, string[]]>([
 });
 
 test.each<[string, (groups: Groups) => Results, number]>([
-  ['tumbling windows', (groups) => inWindows(groups, TimeWindows.ofSize('1m')), 20_000],
-  ['sliding windows', (groups) => inWindows(groups, SlidingWindows.ofTimeDifference('10s')), 4_000],
+  ['tumbling windows', (groups) => inWindows(groups, TimeWindows.ofSize('1m').withGrace(0)), 20_000],
+  ['sliding windows', (groups) => inWindows(groups, SlidingWindows.ofTimeDifference('10s').withGrace(0)), 4_000],
   ['sessions', (groups) => inSessions(groups, 10_000), 15_000],
 ])('%s have all final results if old records come faster than the clock goes', (_name, aggregate, intervalMs) => {
   const driver = new TopologyTestDriver(build(aggregate));
@@ -139,7 +139,7 @@ test.each<[string, (groups: Groups) => Results, number]>([
 
 test('names an unknown strategy', () => {
   const groups: Groups = new StreamsBuilder().stream<string, string>('in').groupByKey();
-  for (const windowed of [groups.windowedBy(hopping), groups.windowedBy(SessionWindows.ofInactivityGap(5))])
+  for (const windowed of [groups.windowedBy(hopping), groups.windowedBy(SessionWindows.ofInactivityGap(5).withGrace(0))])
     expect(() => windowed.emitStrategy('onClose' as EmitStrategy)).toThrow("expected 'onWindowUpdate' or 'onWindowClose', got 'onClose'");
 });
 

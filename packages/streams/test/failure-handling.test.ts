@@ -1,5 +1,4 @@
 /** What `onFailedRecord` gets, and what a dead letter contains. */
-import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { describe, expect, test } from 'vitest';
 import {
   json,
@@ -62,7 +61,7 @@ describe("'retry'", () => {
         (b, flaky) =>
           b
             .stream('in')
-            .process(lookingUp(flaky), { stores: ['own'] })
+            .process(lookingUp(flaky), { stores: ['own'], buffers: false })
             .to('out'),
       ],
       ['an aggregator', (b, flaky) => b.stream('in').groupByKey().aggregate(String, first(flaky)).toStream().to('out')],
@@ -124,10 +123,13 @@ describe('a dead letter', () => {
 
   test.each<[string, (builder: Loose) => Loose]>([
     ['a cached table', (b) => latest(groups(b)).toStream()],
-    ['cached windows', (b) => latest(groups(b).windowedBy(TimeWindows.ofSize(9))).toStream()],
-    ['cached sessions', (b) => groups(b).windowedBy(SessionWindows.ofInactivityGap(9)).aggregate(String, shout, shout).toStream()],
+    ['cached windows', (b) => latest(groups(b).windowedBy(TimeWindows.ofSize(9).withGrace(0))).toStream()],
+    [
+      'cached sessions',
+      (b) => groups(b).windowedBy(SessionWindows.ofInactivityGap(9).withGrace(0)).aggregate(String, shout, shout).toStream(),
+    ],
     ['suppress', (b) => latest(groups(b)).suppress(Suppressed.untilTimeLimit(0)).toStream()],
-    ['a punctuator', (b) => b.stream('in').process(ticking)],
+    ['a punctuator', (b) => b.stream('in').process(ticking, { buffers: false })],
   ])('has the row after %s', async (_name, program) => {
     const driver = await drive((b) => program(b).foreach(fail), { deadLetterTopic: 'dead' });
     expect(lettersOf(driver)).toEqual(['k=v! at -1, replayable: false']);
@@ -183,33 +185,64 @@ test('each result of an async generator has the content with which it was yielde
   ]);
 });
 
-knownBug('an async function does not see what a later branch changes in its argument', "[ 'k', +0 ]", async () => {
-  const program = (b: Loose) => {
+test('a later branch must not change the argument of an async function, but can return a copy', async () => {
+  const program = (masked: Loose) => (b: Loose) => {
     const orders = b.stream('in').mapValues(() => ({ card: 7 }));
     orders.mapValues(async (order: Loose) => (await Promise.resolve(order)).card).to('out');
-    orders.mapValues((order: Loose) => Object.assign(order, { card: 0 })).to('masked');
+    orders.mapValues(masked).to('masked');
   };
-  const driver = await drive(program, {});
+  const changing = program((order: Loose) => Object.assign(order, { card: 0 }));
+  await expect(drive(changing, { deadLetterTopic: 'dead' })).rejects.toThrow('return a changed copy');
+  const driver = await drive(
+    program((order: Loose) => ({ ...order, card: 0 })),
+    {},
+  );
   expect(driver.createOutputTopic('out').readKeyValues()).toEqual([['k', 7]]);
 });
+
+async function finish(topology: Loose): Promise<void> {
+  const { task, pipe } = runTask(topology);
+  pipe('in', 'k', 1, 1);
+  while (!task.isIdle) if (!task.step()) await task.progress();
+}
 
 const mask = (_key: string, order: Loose) => Object.assign(order, { card: 0 });
 
 test.each([mask, async (key: string, order: Loose) => mask(key, order)])(
-  'a later branch that changes the value of an async function causes one warning (%#)',
+  'a later branch that changes the value of an async function stops the task (%#)',
   async (change) => {
-    const warnings: string[] = [];
     const topology = build((b) => {
       const orders = b.stream('in').mapValues(() => ({ card: 7 }));
       orders.foreach(async () => await new Promise((resolve) => setImmediate(resolve)));
       orders.foreach(change);
     });
-    const { task, pipe } = runTask(topology, { onMistake: (message) => warnings.push(message) });
-    for (const time of [1, 2]) pipe('in', 'k', 1, time);
-    while (!task.isIdle) if (!task.step()) await task.progress();
-    expect(warnings).toEqual([expect.stringContaining('an async function and a later branch')]);
+    await expect(finish(topology)).rejects.toThrow('an async function and a later branch');
   },
 );
+
+test('an async function may change an object that no other branch has', async () => {
+  const later = async (order: Loose) => mask('k', await soon(order));
+  const program = (b: Loose) => {
+    const orders = b.stream('in').mapValues(() => ({ card: 7 }));
+    orders
+      .mapValues((order: Loose) => ({ ...order }))
+      .mapValues(later)
+      .to('out');
+    orders.to('copy');
+    const branches = b
+      .stream('in')
+      .mapValues(() => ({ card: 7 }))
+      .split();
+    branches
+      .branch(() => true, { to: (stream: Loose) => stream.mapValues(later).to('out') })
+      .defaultBranch({ to: (stream: Loose) => stream.to('copy') });
+  };
+  const driver = await drive(program, {});
+  expect(driver.createOutputTopic('out').readKeyValues()).toEqual([
+    ['k', { card: 0 }],
+    ['k', { card: 0 }],
+  ]);
+});
 
 class Card {
   #digits = 7;
@@ -243,17 +276,13 @@ const waitingJson = { ...json(), serializer: { serialize: (...given) => soon().t
 test.each([
   ['a function that is not declared async', (orders: Loose) => orders.foreach(() => soon())],
   ['a serializer that waits', (orders: Loose) => orders.to('out', { value: waitingJson })],
-])('warns if a later branch changes the value of %s', async (_, firstBranch) => {
-  const warnings: string[] = [];
+])('stops if a later branch changes the value of %s', async (_, firstBranch) => {
   const topology = build((b) => {
     const orders = b.stream('in').mapValues(() => ({ card: 7 }));
     firstBranch(orders);
     orders.foreach(mask);
   });
-  const { task, pipe } = runTask(topology, { onMistake: (message) => warnings.push(message) });
-  pipe('in', 'k', 1, 1);
-  while (!task.isIdle) if (!task.step()) await task.progress();
-  expect(warnings).toEqual([expect.stringContaining('an async function and a later branch')]);
+  await expect(finish(topology)).rejects.toThrow('an async function and a later branch');
 });
 
 test('a lazy query runs once although a later branch has its value', async () => {

@@ -1,11 +1,15 @@
 import { seeds } from '@millrace/tests/settings/seeds.js';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test } from 'vitest';
+import { DroppedRecords } from '../src/task/dropped-records.js';
 import { compareRuns } from './invariance/compare-runs.js';
 import { compareWithModel } from './invariance/compare-with-model.js';
+import { replace } from './run-program.js';
 
 const failedOnce = [978, 1_213, 1_772, 1_834, 1_946, 2_290, 2_558, 3_860, 4_089];
 
 test('promises, restarts, stores on disk, caches and skipped records do not change the results', async () => {
+  // The programs that are also compared with Java have records without a key, which Java skips.
+  onTestFinished(replace(DroppedRecords.prototype, 'incomplete', () => {}));
   const all = seeds({ ci: 30, short: 100, full: 5_000, failedOnce });
   const differences: string[] = [];
   let withResults = 0;

@@ -127,7 +127,7 @@ test('a record without a partner is passed on after a restart too', () => {
     const builder = new StreamsBuilder();
     builder
       .stream<string, string>('left')
-      .leftJoin(builder.stream<string, string>('right'), (left, right) => `${left}-${right}`, JoinWindows.ofTimeDifference(10))
+      .leftJoin(builder.stream<string, string>('right'), (left, right) => `${left}-${right}`, JoinWindows.ofTimeDifference(10).withGrace(0))
       .to('out');
     return builder.build();
   };

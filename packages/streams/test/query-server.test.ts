@@ -63,8 +63,8 @@ test('returns the latest value, the one at a time, or the windows in a time', as
   builder.table('in', { store: 'versions', historyRetention: '1m' });
   const groups = builder.stream('clicks').groupByKey();
   groups.count({ store: 'counts' });
-  groups.windowedBy(TimeWindows.ofSize(10)).count({ store: 'windows', retention: '1m' });
-  groups.windowedBy(SessionWindows.ofInactivityGap(15)).count({ store: 'sessions', retention: '1m' });
+  groups.windowedBy(TimeWindows.ofSize(10).withGrace(0)).count({ store: 'windows', retention: '1m' });
+  groups.windowedBy(SessionWindows.ofInactivityGap(15).withGrace(0)).count({ store: 'sessions', retention: '1m' });
   const topology = builder.build();
   const driver = new TopologyTestDriver(topology);
   for (const time of [5, 12, 30]) for (const topic of ['in', 'clicks']) driver.createInputTopic(topic).pipeInput('ann', time, time);

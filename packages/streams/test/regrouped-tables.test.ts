@@ -127,6 +127,11 @@ describe('after a restart, the update of a row whose value was skipped', () => {
     expect(() => pipe('in', 'k', 1, 0)).toThrow(/offset 0: a good update cannot be applied.*a bad value/);
   });
 
+  test('stops the task if it fails too', () => {
+    const { pipe } = restarted('selector', (rows) => rows.groupBy((_key: string, row: Loose) => ['a', check('selector', row)]).count());
+    expect(() => pipe('in', 'k', { failsIn: 'selector' }, 0)).toThrow('a row fails with its previous and its new value');
+  });
+
   knownBug('a corrected row reaches its group after a restart', 'to not throw an error', () => {
     const { pipe } = restarted('selector', (rows) => rows.groupBy((_key: string, row: Loose) => ['a', check('selector', row)]).count());
     expect(() => pipe('in', 'k', 1, 0)).not.toThrow();

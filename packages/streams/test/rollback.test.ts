@@ -1,7 +1,6 @@
 /** A skipped record is rolled back in all operators of its task. */
-import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { describe, expect, test } from 'vitest';
-import { bytes, json, keyValueStore, StreamsBuilder, text, TimeWindows } from '../src/index.js';
+import { bytes, json, KafkaStreams, keyValueStore, StreamsBuilder, text, TimeWindows, TopologyTestDriver } from '../src/index.js';
 import { runTask, skipping } from './run-task.js';
 
 // oxlint-disable-next-line no-explicit-any -- these programs are written as in JavaScript
@@ -88,7 +87,7 @@ test('a result that is too large rolls its record back', async () => {
 
 test('a record that fails on another branch is not counted, and closes no window', async () => {
   const { feed, values } = run((s) => {
-    const counts = s.groupByKey().windowedBy(TimeWindows.ofSize(10)).emitStrategy('onWindowClose').count();
+    const counts = s.groupByKey().windowedBy(TimeWindows.ofSize(10).withGrace(0)).emitStrategy('onWindowClose').count();
     counts.toStream().to('out', { value: json() });
     s.mapValues(good);
   });
@@ -143,7 +142,7 @@ test.each<[string, number, (stream: Loose, wait: (stream: Loose) => Loose) => Lo
   ['before a processor', 4, (s, wait) => deduplicated(wait(s))],
   ['after an aggregation', 4, (s, wait) => wait(latest(s))],
   ['after a processor with concurrency', 4, (s, wait) => wait(deduplicated(s, { concurrency: 4 }))],
-  ['after a processor whose keys share no entry', 4, (s, wait) => wait(deduplicated(s))],
+  ['after a processor whose keys share no entry', 1, (s, wait) => wait(deduplicated(s))],
   ['after a processor with an entry for all keys', 1, (s, wait) => wait(s.processValues(noting, { stores: ['seen'], buffers: false }))],
 ])('an async function %s gets %i keys at once', async (_name, expected, program) => {
   let [open, most] = [0, 0];
@@ -176,22 +175,12 @@ async function scanDuringFailure() {
   return running;
 }
 
-test('warns that a scan keeps the records in progress from being rolled back', async () => {
-  const { warnings, replayable } = await scanDuringFailure();
-  expect(warnings).toContainEqual(expect.stringContaining('cannot be rolled back'));
-  expect(replayable).toEqual([false]);
+test('a record in progress is rolled back although a later one scans the store', async () => {
+  const { replayable } = await scanDuringFailure();
+  expect(replayable).toEqual([true]);
 });
 
-knownBug(
-  'a record in progress is rolled back although a later one scans the store',
-  'expected [ false ] to deeply equal [ true ]',
-  async () => {
-    const { replayable } = await scanDuringFailure();
-    expect(replayable).toEqual([true]);
-  },
-);
-
-test('a record is not rolled back after one with another key has read its write', async () => {
+test('a record with another key does not read a write that is rolled back', async () => {
   const byValue = (context: Loose) => ({
     process(record: Loose) {
       if (inStore(context).putIfAbsent(record.value, 1) === null) context.forward(record);
@@ -203,7 +192,7 @@ test('a record is not rolled back after one with another key has read its write'
       .mapValues((value: string) => turn().then(() => good(value)), { concurrency: 4 }),
   );
   await feed('a=1 b=2 c=3 d=4 e=5 f=6 g=7 h=8 i=bad j=bad');
-  expect([replayable, values('test-seen-changelog').length]).toEqual([[false], 9]);
+  expect([replayable, values('test-seen-changelog').length]).toEqual([[true, true], 8]);
 });
 
 test('the write of a timer stays if the pending record fails', async () => {
@@ -220,103 +209,25 @@ test('the write of a timer stays if the pending record fails', async () => {
   expect([values('test-seen-changelog'), replayable]).toEqual([[1], [false]]);
 });
 
-const undeclared = [expect.stringContaining('pass buffers: true or false')];
 const inStore = (context: Loose) => context.getStateStore('seen');
-const inVariable = () => {
-  const map = new Map();
-  return { get: map.get.bind(map), put: map.set.bind(map) };
-};
-/** `release` gets each list of three values, and returns what stays in the buffer. */
-const buffered = (stream: Loose, open: Loose, release: (all: string[], emit: (value: unknown) => void) => unknown) =>
-  stream.process(
-    (context: Loose) => {
-      const buffer = open(context);
-      return {
-        process(record: Loose) {
-          const all = [...(buffer.get('all') ?? []), record.value];
-          buffer.put('all', all.length < 3 ? all : (release(all, (value) => context.forward({ ...record, value })) ?? null));
-        },
-      };
-    },
-    { stores: ['seen'] },
-  );
-const each = (all: string[], emit: Loose) => all.forEach((value) => emit(value));
 
-describe.each([
-  ['plain', good],
-  ['async', (value: unknown) => turn().then(() => good(value))],
-])('an undeclared buffer before a %s function', (_name, check) => {
-  test.each([inStore, inVariable])('loses only its bad members, which get the dead letters: %o', async (open) => {
-    for (let pattern = 0; pattern < 64; pattern++) {
-      const input = Array.from({ length: 6 }, (_, at) => ((pattern >> at) & 1 ? 'bad' : `v${at}`));
-      const { feed, values, failed, warnings } = run((s) => buffered(s, open, each).mapValues(check).to('out'));
-      await feed(input.map((value) => `k=${value}`).join(' '));
-      expect([values('out'), warnings]).toEqual([input.filter((value) => value !== 'bad'), undeclared]);
-      expect(failed.sort()).toEqual(input.flatMap((value, at) => (value === 'bad' ? `${at} "bad"` : [])));
-    }
-  });
-
-  test('is not blocked by a value that it has delayed', async () => {
-    const { feed, values, failed } = run((s) =>
-      buffered(s, inStore, (all, emit) => (emit(all.shift()), all))
-        .mapValues(check)
-        .to('out'),
-    );
-    await feed('k=a k=bad k=b k=c k=d k=e');
-    expect([values('out').join(''), failed]).toEqual(['abc', ['1 "bad"']]);
-  });
-
-  test.each([[null], [[]]])('is not blocked by a list that it has replaced with %j', async (rest) => {
-    const { feed, values, failed, replayable } = run((s) =>
-      buffered(s, inStore, (all, emit) => (emit(all), rest))
-        .peek((_key: string, all: string[]) => check(all[1]))
-        .to('out'),
-    );
-    await feed('k=a k=bad k=b k=c k=d k=e');
-    expect([values('out'), failed, replayable]).toEqual([[['c', 'd', 'e']], ['2 "b"'], [false]]);
-  });
-
-  test.each([
-    [inStore, 'a b c', [true]],
-    [inVariable, 'a b bad', [false]],
-  ])('survives a record that fails on another branch: %o', async (open, out, expected) => {
-    const { feed, values, failed, replayable } = run((s) => [buffered(s, open, each).peek(turn).to('out'), s.mapValues(check)]);
-    await feed('k=a k=b k=bad k=c');
-    expect([values('out').join(' '), failed, replayable]).toEqual([out, ['2 "bad"'], expected]);
-  });
-
-  test('stops the task if a rollback would lose it', async () => {
-    const { feed } = run((s) => [buffered(s, inVariable, (all, emit) => emit(all.join())).to('out'), s.mapValues(check)]);
-    await expect(feed('k=x k=y k=bad')).rejects.toThrow('a rollback would lose the records that');
-  });
-
-  test('has a dead letter that cannot be replayed if a rollback may have lost it', async () => {
-    const { feed, replayable } = run((s) => [buffered(s, inVariable, (all, emit) => emit(all.length)).to('out'), s.mapValues(check)]);
-    await feed('k=x k=y k=bad');
-    expect(replayable).toEqual([false]);
-  });
-});
-
-test('a processor remembers 1 MiB of records for dead letters', async () => {
-  for (const [length, offset] of [
-    [500_000, 0],
-    [550_000, 2],
-  ] as const) {
-    const { feed, failed } = run((s) => buffered(s, inStore, each).mapValues(good));
-    await feed(`k=bad k=${'x'.repeat(length)} k=a`);
-    expect(failed.map((line) => Number.parseInt(line))).toEqual([offset]);
+test('with dead letters, a processor with children must declare whether it buffers', () => {
+  const build = (options: object, hasChild: boolean) => {
+    const builder = new StreamsBuilder();
+    const passed = builder
+      .stream('in')
+      .process((context) => ({ process: (record) => context.forward(record) }), { name: 'own', ...options });
+    if (hasChild) passed.to('out');
+    return builder.build();
+  };
+  const options = { applicationId: 'app', bootstrapServers: 'localhost:9092', deadLetterTopic: 'dead' };
+  for (const Runner of [KafkaStreams, TopologyTestDriver]) {
+    expect(() => new Runner(build({}, true), options)).toThrow('processor own must declare whether it forwards values of earlier records');
+    expect(() => new Runner(build({}, true), { ...options, deadLetterTopic: undefined })).not.toThrow();
+    for (const topology of [build({}, false), build({ buffers: false }, true), build({ buffers: true }, true)])
+      expect(() => new Runner(topology, options)).not.toThrow();
   }
 });
-
-knownBug(
-  'the dead letter of an undeclared buffer is the bad record, however much has followed it',
-  'to deeply equal [ \'0 "bad"\' ]',
-  async () => {
-    const { feed, failed } = run((s) => buffered(s, inStore, each).mapValues(good));
-    await feed(`k=bad k=${'x'.repeat(550_000)} k=a`);
-    expect(failed).toEqual(['0 "bad"']);
-  },
-);
 
 test('a processor cannot swallow an error that stops the task', async () => {
   const catching = (context: Loose) => ({
@@ -399,21 +310,4 @@ describe('held results', () => {
     task.close();
     expect([values('out').length, task.isSettled]).toEqual([1_026, false]);
   });
-});
-
-test('the dead letter of a buffered value is the record with the same key', async () => {
-  const byKey = (context: Loose) => ({
-    process(record: Loose) {
-      const held = context.getStateStore('seen').putIfAbsent(record.key, record.value);
-      if (held !== null) for (const value of [held, record.value]) context.forward({ ...record, value });
-    },
-  });
-  const { feed, failed, values } = run((s) =>
-    s
-      .processValues(byKey, { stores: ['seen'] })
-      .mapValues(good)
-      .to('out'),
-  );
-  await feed('a=bad b=bad a=x');
-  expect([failed, values('out')]).toEqual([['0 "bad"'], ['x']]);
 });

@@ -28,10 +28,12 @@ import {
   type Topology,
   type Windowed,
 } from '../src/index.js';
+import { AggregateOperator } from '../src/operators/aggregate.js';
 import { JoinedPairs } from '../src/operators/joined-pairs.js';
 import { MissedDeletions } from '../src/operators/missed-deletions.js';
 import { groupTopology } from '../src/runtime/group-topology.js';
 import { RecordCache } from '../src/state/record-cache.js';
+import { DroppedRecords } from '../src/task/dropped-records.js';
 import type { Options, Program, ProgramResult, Step, WrittenRecord } from './programs.js';
 
 type Key = string | Windowed<string> | null;
@@ -58,6 +60,10 @@ export function runWithJoinsOfJava(program: Program): ProgramResult {
   const replaced = [
     replace(RecordCache.prototype, 'lookUp', (_lookup: unknown, read: () => unknown) => read()),
     replace(JoinedPairs.prototype, 'set', () => {}),
+    // Java skips every record without a key.
+    replace(DroppedRecords.prototype, 'incomplete', () => {}),
+    // Java passes on the initial value of a new key as its old one.
+    replace(AggregateOperator.prototype, 'replacedValue', (value: unknown) => value),
     replace(MissedDeletions.prototype, 'onOutdated', () => {}),
   ];
   try {
@@ -67,7 +73,7 @@ export function runWithJoinsOfJava(program: Program): ProgramResult {
   }
 }
 
-function replace(prototype: object, name: string, value: unknown): () => void {
+export function replace(prototype: object, name: string, value: unknown): () => void {
   const original = Object.getOwnPropertyDescriptor(prototype, name)!;
   Object.defineProperty(prototype, name, { ...original, value });
   return () => void Object.defineProperty(prototype, name, original);

@@ -1,6 +1,6 @@
 /** What a task leaves behind when it stops, and what must not stop it. */
 import { describe, expect, test } from 'vitest';
-import { JoinWindows, json, keyValueStore, StreamsBuilder, text, TimeWindows, TopologyTestDriver } from '../src/index.js';
+import { JoinWindows, json, keyValueStore, StreamsBuilder, text, TimeWindows } from '../src/index.js';
 import { RecordCache } from '../src/state/record-cache.js';
 import { CallTrace } from '../src/task/call-trace.js';
 import { NodeCalls, type Call } from '../src/task/pending-calls.js';
@@ -40,7 +40,7 @@ describe.each([{}, { caching: false }, { historyRetention: 100 }])('a table with
 });
 
 describe('a task whose records wait for a store', () => {
-  // A processor's first calls run one by one, so those end at once.
+  // The first calls end at once.
   const QUICK = 10;
   const slow = (stream: Loose) =>
     stream.foreach((_key: string, n: number) => (n < QUICK ? undefined : new Promise(() => {})), { concurrency: 20 });
@@ -50,18 +50,18 @@ describe('a task whose records wait for a store', () => {
       context.forward(record);
     },
   });
-  const noted = (stream: Loose) => stream.process(noting, { stores: ['seen'], buffers: false });
+  const noted = (stream: Loose, concurrency?: number) => stream.process(noting, { stores: ['seen'], buffers: false, concurrency });
   const hourly = (stream: Loose) =>
     stream
       .groupByKey()
-      .windowedBy(TimeWindows.ofSize('1h'))
+      .windowedBy(TimeWindows.ofSize('1h').withGrace(0))
       .max((n: number) => n, { caching: false })
       .toStream();
 
   test.each<[number, string, number, (stream: Loose) => unknown]>([
-    [5, 'behind a processor with four keys', 4, (stream) => slow(noted(stream))],
+    [2, 'behind a processor without concurrency', 500, (stream) => slow(noted(stream))],
     [2, 'behind windows', 500, (stream) => slow(hourly(stream))],
-    [20, 'behind a processor with many keys', 500, (stream) => slow(noted(stream))],
+    [20, 'behind a processor with concurrency', 500, (stream) => slow(noted(stream, 20))],
     [20, 'on another branch', 500, (stream) => [hourly(stream), slow(stream)]],
   ])('takes %i for an async function %s', (expected, _title, keys, program) => {
     const topology = topologyOf((b) => program(b.addStateStore(keyValueStore({ name: 'seen', key: text(), value: json() })).stream('in')));
@@ -87,45 +87,15 @@ describe.each([refuse, async () => refuse()])('an error of onLateRecord (%#)', (
   }
 
   test.each<[string, (builder: Loose) => unknown]>([
-    ['a join', (b) => b.stream('in').join(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(10))],
+    ['a join', (b) => b.stream('in').join(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(10).withGrace(0))],
     ['a versioned table', (b) => b.table('in', { store: 'rows', historyRetention: 10 })],
   ])('is logged for %s', async (_title, program) => {
     expect(await warningsOf(program)).toEqual(['an unexpected value']);
   });
 
   test('stops an aggregation', async () => {
-    await expect(warningsOf((b) => b.stream('in').groupByKey().windowedBy(TimeWindows.ofSize(10)).count())).rejects.toThrow(
+    await expect(warningsOf((b) => b.stream('in').groupByKey().windowedBy(TimeWindows.ofSize(10).withGrace(0)).count())).rejects.toThrow(
       'an unexpected value',
-    );
-  });
-});
-
-describe('reportIncompleteRecords', () => {
-  const topology = topologyOf((b) =>
-    b
-      .stream('in', { timestampExtractor: ({ value }: Loose) => value.at })
-      .groupBy((_key: string, { coupon }: Loose) => coupon.code)
-      .count(),
-  );
-
-  test.each([
-    [undefined, ['IncompleteRecordError', 'IncompleteRecordError', 'TypeError']],
-    [false, ['TypeError']],
-  ])('=%s gives the handler %j, with the same dead letters', (reportIncompleteRecords, expected) => {
-    const names: string[] = [];
-    const onFailedRecord = ({ error }: Loose) => {
-      names.push(error.name);
-      return 'continue' as const;
-    };
-    const driver = new TopologyTestDriver(topology, { reportIncompleteRecords, onFailedRecord, deadLetterTopic: 'dead' });
-    for (const order of [{ at: 1, coupon: {} }, {}, { at: 1 }]) driver.createInputTopic('in').pipeInput('k', order);
-    expect(names).toEqual(expected);
-    expect(driver.createOutputTopic('dead').readRecords()).toHaveLength(2);
-  });
-
-  test('=false is refused with requireCompleteRecords', () => {
-    expect(() => new TopologyTestDriver(topology, { reportIncompleteRecords: false, requireCompleteRecords: true })).toThrow(
-      'has no effect',
     );
   });
 });

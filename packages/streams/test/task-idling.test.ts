@@ -2,13 +2,19 @@ import { expect, test } from 'vitest';
 import { Topology } from '../src/index.js';
 import { TaskIdling } from '../src/runtime/task-idling.js';
 import { RecordQueues } from '../src/task/record-queues.js';
+import { TimeLimit } from '../src/task/time-limit.js';
 
 /** A task that reads `orders`, of which a record waits, and `prices`. */
 function task(maxIdleMs: number) {
   let nowMs = 0;
   const topics = ['orders', 'prices'];
   const [source] = new Topology().addSource('source', topics).sources();
-  const queues = new RecordQueues(new Map(topics.map((topic) => [topic, source!])), { drop() {}, retry: () => null, onProgress() {} });
+  const queues = new RecordQueues(new Map(topics.map((topic) => [topic, source!])), {
+    onDropped: null,
+    timeLimit: new TimeLimit(null, false),
+    retry: () => null,
+    onProgress() {},
+  });
   const idling = new TaskIdling(maxIdleMs, { now: () => nowMs, monotonic: () => nowMs });
   const add = (topic: string, timestamp: number): void =>
     queues.add({ topic, partition: 0, offset: 0, key: null, value: null, timestamp, headers: [] });

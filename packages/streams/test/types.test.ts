@@ -42,7 +42,7 @@ test('promises are refused where they cannot be awaited', () => {
   // @ts-expect-error a joiner with a table
   orders.join(names, later);
   // @ts-expect-error a joiner with a stream
-  orders.leftJoin(orders, later, JoinWindows.ofTimeDifference(1));
+  orders.leftJoin(orders, later, JoinWindows.ofTimeDifference(1).withGrace(0));
   // @ts-expect-error a joiner of tables
   names.outerJoin(names, later);
   // @ts-expect-error a foreign key
@@ -70,7 +70,7 @@ test('generic code and callers of the synchronous driver compile', () => {
     orders.groupBy(keyOf).aggregate(first, (_key, _order, all) => all);
   joined(({ total }) => total).to('out');
   aggregated(String, Number);
-  orders.groupByKey().windowedBy(TimeWindows.ofSize('5 minutes')).count().suppress(Suppressed.untilWindowCloses());
+  orders.groupByKey().windowedBy(TimeWindows.ofSize('5 minutes').withGrace(0)).count().suppress(Suppressed.untilWindowCloses());
   using driver = new TopologyTestDriver(builder.build());
   const pipe = (topic: string, value: unknown): void => driver.createInputTopic(topic).pipeInput('a', value);
   pipe('names', 'Ann');

@@ -1,5 +1,4 @@
 /** What a record keeps while it waits, and what it leaves behind if it is skipped. */
-import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { describe, expect, test } from 'vitest';
 import {
   JoinWindows,
@@ -15,7 +14,6 @@ import {
   TopologyTestDriver,
 } from '../src/index.js';
 import { encodeOffsetMetadata, readOffsetMetadata } from '../src/runtime/offset-metadata.js';
-import { RecordCache } from '../src/state/record-cache.js';
 import { Snapshot } from '../src/task/snapshot.js';
 import { runTask, skipping } from './run-task.js';
 
@@ -37,7 +35,7 @@ const withStore = (b: Loose, open: (store: Loose, context: Loose) => unknown, op
   b
     .addStateStore(keyValueStore({ name: 'own', key: text(), value: json() }))
     .stream('in')
-    .process((context: Loose) => open(context.getStateStore('own'), context), { stores: ['own'], ...options });
+    .process((context: Loose) => open(context.getStateStore('own'), context), { stores: ['own'], buffers: false, ...options });
 
 function build(program: Program) {
   const builder = new StreamsBuilder();
@@ -82,7 +80,7 @@ describe('a record that waits', () => {
     const program: Program = (b) =>
       b
         .stream('in')
-        .process(batching)
+        .process(batching, { buffers: true })
         .peek(turn)
         .mapValues((batch: Batch) => batch.text())
         .to('out');
@@ -142,7 +140,11 @@ describe('a skipped record', () => {
     (b) =>
       b
         .stream('in')
-        [operator](b.stream('other'), (left: string, right: string) => good(left) + good(right), JoinWindows.ofTimeDifference(10))
+        [operator](
+          b.stream('other'),
+          (left: string, right: string) => good(left) + good(right),
+          JoinWindows.ofTimeDifference(10).withGrace(0),
+        )
         .to('out');
   const appending = (store: Loose, context: Loose) => ({
     process(record: Loose) {
@@ -160,7 +162,7 @@ describe('a skipped record', () => {
           b
             .stream('in')
             .groupByKey()
-            .windowedBy(SessionWindows.ofInactivityGap(9))
+            .windowedBy(SessionWindows.ofInactivityGap(9).withGrace(0))
             .aggregate(() => '', add, add),
         ),
       'a@1 bad@2 b@3',
@@ -173,7 +175,7 @@ describe('a skipped record', () => {
           b
             .stream('in')
             .groupByKey()
-            .windowedBy(TimeWindows.ofSize(9))
+            .windowedBy(TimeWindows.ofSize(9).withGrace(0))
             .aggregate(() => '', add),
         ),
       'a@1 bad@99 b@3',
@@ -259,7 +261,7 @@ test('an aggregator that changes its aggregate does not add a record to the slid
 
 describe('the work for one record', () => {
   const counts = (b: Loose, strategy: string) =>
-    b.stream('in').groupByKey().windowedBy(TimeWindows.ofSize(10)).emitStrategy(strategy).count();
+    b.stream('in').groupByKey().windowedBy(TimeWindows.ofSize(10).withGrace(0)).emitStrategy(strategy).count();
   test.each<[string, Program]>([
     ['final results', (b) => write(counts(b, 'onWindowClose'))],
     ['suppress', (b) => write(counts(b, 'onWindowUpdate').suppress(Suppressed.untilWindowCloses()))],
@@ -268,7 +270,7 @@ describe('the work for one record', () => {
       (b) =>
         b
           .stream('in')
-          .leftJoin(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(10))
+          .leftJoin(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(10).withGrace(0))
           .to('out'),
     ],
     [
@@ -338,53 +340,34 @@ describe('outside of a turn', () => {
     expect([written('test-own-changelog'), task.isSettled]).toEqual([[], false]);
   });
 
-  test('a shared processor gets a warning, and fails only when it writes to the store of another task', () => {
-    const shared: Loose = { process: ({ key, value }: Loose) => void (value === 'write' && shared.store.put(key, 1)) };
-    const topology = build((b) => withStore(b, (store) => Object.assign(shared, { store })));
-    const warnings: string[] = [];
-    const options = { collector: { send: () => null, partitionCount: () => 1 }, onMistake: (message: string) => warnings.push(message) };
-    const [first, last] = [0, 1].map((partition) =>
-      runTask(topology, { ...options, partition, taskId: `0_${partition}`, failures: skipping() }),
+  test('a processor with a store cannot serve two running tasks', () => {
+    const shared = { process() {} };
+    const topology = build((b) => withStore(b, () => shared));
+    runTask(topology).task.close();
+    runTask(topology);
+    expect(() => runTask(topology, { partition: 1, taskId: '0_1' })).toThrow('returned the same processor for two tasks');
+  });
+
+  test('a processor without a store can serve two tasks', () => {
+    const seen: unknown[] = [];
+    const shared = { process: ({ value }: Loose) => void seen.push(value) };
+    const topology = build((b) => b.stream('in').process(() => shared));
+    for (const [value, { pipe }] of [runTask(topology), runTask(topology)].entries()) pipe('in', 'k', value, 0);
+    expect(seen).toEqual([0, 1]);
+  });
+
+  test('a forward after the end of its record stops the task in its next turn', () => {
+    let forward = () => {};
+    const forgetting = (_store: Loose, context: Loose) => ({ process: (record: Loose) => void (forward = () => context.forward(record)) });
+    const { task, pipe, written } = runTask(
+      build((b) => withStore(b, forgetting).to('out')),
+      { hasTurns: true, failures: skipping() },
     );
-    expect(warnings).toEqual([expect.stringContaining('returned the same processor for two tasks')]);
-    first!.pipe('in', 'a', 'pass', 0);
-    last!.pipe('in', 'b', 'write', 0);
-    expect([...shared.store.all()]).toEqual([['b', 1]]);
-    expect(() => first!.pipe('in', 'a', 'write', 0)).toThrow('store own of task 0_1 got a write of another task');
-  });
-
-  test('a processor that two instances share gets a warning, and fails when it writes to the store of the other', () => {
-    const shared: Loose = { process: ({ key }: Loose) => void shared.store.put(key, 1) };
-    const topology = build((b) => withStore(b, (store) => Object.assign(shared, { store })));
-    const warnings: string[] = [];
-    const start = () => runTask(topology, { onMistake: (message) => warnings.push(message) });
-    start().task.close();
-    const first = start();
-    expect(warnings).toEqual([]);
-    start().pipe('in', 'b', 1, 0);
-    expect(warnings).toEqual([expect.stringContaining('returned the same processor for two tasks')]);
-    expect(() => first.pipe('in', 'a', 1, 0)).toThrow('got a write of another task');
-  });
-
-  /** Returns the first of two tasks that share a processor, which has the cached store of the second. */
-  function sharing(use: (store: Loose) => unknown) {
-    const shared: Loose = { process: () => void use(shared.store) };
-    const topology = build((b) =>
-      b
-        .addStateStore(keyValueStore({ name: 'own', key: text(), value: json(), caching: true }))
-        .stream('in')
-        .process((context: Loose) => Object.assign(shared, { store: context.getStateStore('own') }), { stores: ['own'] }),
-    );
-    const options = { collector: { send: () => null, partitionCount: () => 1 }, cache: new RecordCache(100_000) };
-    return [0, 1].map((partition) => runTask(topology, { ...options, partition, taskId: `0_${partition}` }))[0]!;
-  }
-
-  test('a shared processor fails when it writes to the cache of another task', () => {
-    expect(() => sharing((store) => store.put('a', 1)).pipe('in', 'a', 1, 0)).toThrow('got a write of another task');
-  });
-
-  knownBug('a shared processor fails when it reads the store of another task', 'to throw an error', () => {
-    expect(() => sharing((store) => store.get('a')).pipe('in', 'a', 1, 0)).toThrow('another task');
+    pipe('in', 'k', 1, 0);
+    forward();
+    expect(task.isSettled).toBe(false);
+    expect(() => task.step()).toThrow(/forward\(\) of .*after its record was done.*Return the promise/);
+    expect(written('out')).toEqual([]);
   });
 });
 
@@ -399,5 +382,7 @@ test('punctuators that are due together keep their order', async () => {
     for (const value of 'abc') context.schedule(10, 'stream-time', () => context.forward({ key: 'k', value }));
     return { process() {} };
   };
-  expect((await drive((b) => b.stream('in').process(ticking).to('out'), 'x@1 x@11 x@21')).out).toBe('a b c a b c a b c');
+  expect((await drive((b) => b.stream('in').process(ticking, { buffers: false }).to('out'), 'x@1 x@11 x@21')).out).toBe(
+    'a b c a b c a b c',
+  );
 });

@@ -55,7 +55,11 @@ test('the default serdes of a builder are used in topics, stores and the driver'
 test('sum, min, max and mean work by key, in windows and in sessions that merge', () => {
   const builder = new StreamsBuilder();
   const groups = builder.stream<string, { n: number }>('in').groupByKey();
-  const all = [groups, groups.windowedBy(TimeWindows.ofSize(100)), groups.windowedBy(SessionWindows.ofInactivityGap(10).withGrace(50))];
+  const all = [
+    groups,
+    groups.windowedBy(TimeWindows.ofSize(100).withGrace(0)),
+    groups.windowedBy(SessionWindows.ofInactivityGap(10).withGrace(50)),
+  ];
   const names = ['sum', 'min', 'max', 'mean'] as const;
   for (const [index, grouped] of all.entries())
     for (const name of names)
@@ -75,7 +79,7 @@ test('sum, min, max and mean work by key, in windows and in sessions that merge'
   expect(() => input.pipeInput('a', {})).toThrow('sum(): expected a finite number, got undefined');
 });
 
-test('a missing group key is dropped, and a key with a bigint is compared by its content', () => {
+test('a null group key is dropped, and a key with a bigint is compared by its content', () => {
   const id: Serde<{ id: bigint }> = {
     serializer: { serialize: (topic: string, key: { id: bigint } | null) => bigLong().serializer.serialize(topic, key!.id) },
     deserializer: {
@@ -87,7 +91,7 @@ test('a missing group key is dropped, and a key with a bigint is compared by its
   const builder = new StreamsBuilder();
   builder
     .stream<string, { city?: string }>('users')
-    .groupBy((_key, { city }) => city)
+    .groupBy((_key, { city }) => city ?? null)
     .count({ store: 'cities' });
   builder
     .table<string, number>('in')
@@ -131,7 +135,7 @@ test('a join window with a negative bound has only later records', () => {
   const builder = new StreamsBuilder();
   builder
     .stream('left')
-    .join(builder.stream('right'), (_left, right) => right, JoinWindows.ofTimeDifference(100).before(-1))
+    .join(builder.stream('right'), (_left, right) => right, JoinWindows.ofTimeDifference(100).withGrace(0).before(-1))
     .to('out');
   const driver = new TopologyTestDriver(builder.build());
   driver.createInputTopic('right').pipeInput('a', 'earlier', 10);
@@ -142,7 +146,7 @@ test('a join window with a negative bound has only later records', () => {
 
 test('late records go to their handler, which is awaited', async () => {
   const builder = new StreamsBuilder();
-  builder.stream('in', { value: text() }).groupByKey().windowedBy(TimeWindows.ofSize(10)).count({ name: 'counting' });
+  builder.stream('in', { value: text() }).groupByKey().windowedBy(TimeWindows.ofSize(10).withGrace(0)).count({ name: 'counting' });
   const late: LateRecord[] = [];
   const onLateRecord = (record: LateRecord) => new Promise(setImmediate).then(() => late.push(record));
   const input = new TopologyTestDriver(builder.build(), { onLateRecord }).createInputTopic('in', { value: text() });

@@ -58,9 +58,9 @@ interface Operator {
 
 const onStream = (code: Operator['code']): Operator => ({ takes: ['stream'], gives: 'stream', code });
 const joiner = ({ checked }: Parts): string => `(left, right) => ({ n: ${checked('left.n + (right?.n ?? 0)')} })`;
-const processor = ({ from, name }: Parts, body: string): string =>
+const processor = ({ from, name }: Parts, body: string, buffers = false): string =>
   `(builder.addStateStore(streams.keyValueStore({ name: '${name}', key: streams.text(), value: streams.json() })),
-  ${from}.process((context) => ({ process(record) { const store = context.getStateStore('${name}'); ${body} } }), { stores: ['${name}'] }))`;
+  ${from}.process((context) => ({ process(record) { const store = context.getStateStore('${name}'); ${body} } }), { stores: ['${name}'], buffers: ${buffers} }))`;
 /** Only one function changes the account, and all its calls have one key, so their order is defined. */
 const spend = ({ call, checked }: Parts): string => `mapValues(${call('{ account, n }', `({ n: ${checked('n')} + account.n++ })`)})`;
 
@@ -109,13 +109,14 @@ const operators = {
       processor(
         parts,
         `const held = store.get(record.key); if (!held) return store.put(record.key, record.value); store.delete(record.key); for (const value of [held, record.value]) context.forward({ ...record, value });`,
+        true,
       ),
     ),
     hasStore: true,
   },
   finalCount: onStream(
     ({ from }) =>
-      `${from}.groupByKey().windowedBy(streams.TimeWindows.ofSize(20)).count().suppress(streams.Suppressed.untilWindowCloses()).toStream().map(({ key }, n) => [key, { n }])`,
+      `${from}.groupByKey().windowedBy(streams.TimeWindows.ofSize(20).withGrace(0)).count().suppress(streams.Suppressed.untilWindowCloses()).toStream().map(({ key }, n) => [key, { n }])`,
   ),
   joinStreams: {
     takes: ['stream', 'stream'],
@@ -230,7 +231,7 @@ export async function runStreams({ streams }: Libraries, program: StreamsProgram
     ...(program.skipping === 'deadLetterTopic' && { deadLetterTopic: 'dead' }),
     ...(program.skipping !== 'none' && {
       onFailedRecord({ phase, processor: name, topic, offset, error }) {
-        // These records must be skipped, whatever the handler returns.
+        // The last release reports tombstones, and skips them whatever the handler returns.
         if (error.name === 'IncompleteRecordError') return 'fail';
         if (program.skipping === 'onFailedRecord') calls.push(`${phase} in ${name}, ${topic} at ${offset}: ${error.message}`);
         return 'continue';

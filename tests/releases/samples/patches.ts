@@ -23,6 +23,8 @@ export const patches: readonly Patch[] = [
     file: `docs/guides/${page}.md`,
     edits: { [command!]: `npx millrace topics create ${topic} --if-not-exists\n${command}` },
   })),
+  // Streams.
+  { step: 'Windows need a grace period', file: 'examples/streams/ad-clicks.ts', edits: { '.before(0)': '.before(0).withGrace(0)' } },
   // Other packages.
   { step: 'Removed warning codes', file: 'docs/reference/warnings.md', edits: { ", 'MLR_IGNORED_MEMBER')": ')' } },
 ];

@@ -28,15 +28,16 @@ import {
   type Materialized,
   type TableStoreOptions,
 } from './options.js';
+import { refusingDates } from './refusing-dates.js';
 import { erased, repartition } from './repartition.js';
-import type { GraphNode } from './topology-graph.js';
+import type { GraphNode, NodeTraits } from './topology-graph.js';
 
 /** What differs between aggregations with and without windows. */
 export interface AggregateParts<K, V, KOut, VOut> {
   readonly operator: TableOperator<KOut, VOut> & { readonly supplier: ProcessorSupplier<K, V, KOut, Change<VOut>> };
   readonly store: StoreBuilder;
   readonly key: Serde<KOut>;
-  readonly graceMs?: number;
+  readonly traits?: NodeTraits;
 }
 
 /** Makes the parts from the options of the store, which have a name by then. */
@@ -86,9 +87,8 @@ export class Aggregator<K, V> {
       node = graph.add(node, this.#repartition);
       sources = new Set([created.name]);
     }
-    const parts = make(store, aggregation, options);
-    const traits = parts.graceMs === undefined ? {} : { graceMs: parts.graceMs };
-    const added = addProcessor({ ...this.#flow, node }, name, parts.operator.supplier, traits, [parts.store]);
+    const parts = make(store, { ...aggregation, aggregator: refusingDates(store, aggregation.aggregator) }, options);
+    const added = addProcessor({ ...this.#flow, node }, name, parts.operator.supplier, parts.traits, [parts.store]);
     return new KTable({ graph, name, node: added, key: parts.key, value: store.value, sources }, parts.operator, options);
   }
 }
@@ -128,7 +128,7 @@ export function timeWindowParts<K, V, VOut>(
 ): MakeParts<K, V, Windowed<K>, VOut> {
   const isSliding = windows instanceof SlidingWindows;
   if (!isSliding && typeof windows?.windowsFor !== 'function')
-    throw new TypeError(`windowedBy(): expected windows such as TimeWindows.ofSize('5m'), got ${valueText(windows)}`);
+    throw new TypeError(`windowedBy(): expected windows such as TimeWindows.ofSize('5m').withGrace('1m'), got ${valueText(windows)}`);
   const { graceMs } = windows;
   const windowSizeMs = isSliding ? windows.timeDifferenceMs : windows.sizeMs;
   const neededMs = (isSliding ? 2 : 1) * windowSizeMs + graceMs;
@@ -144,7 +144,7 @@ export function timeWindowParts<K, V, VOut>(
       operator,
       store: { ...windowTableStore({ ...store, caching, windowSizeMs, retentionMs }, operator.readers), isFinal },
       key: timeWindowed(store.key, windowSizeMs),
-      graceMs,
+      traits: { graceMs, lacksGrace: windows.givenGraceMs === undefined },
     };
   };
 }
@@ -164,7 +164,7 @@ export function sessionParts<K, V, VOut>(
       operator,
       store: { ...sessionTableStore({ ...store, caching, retentionMs }, operator.readers), isFinal },
       key: sessionWindowed(store.key),
-      graceMs: gapMs + graceMs,
+      traits: { graceMs: gapMs + graceMs, lacksGrace: windows.givenGraceMs === undefined },
     };
   };
 }

@@ -8,6 +8,7 @@ import { addProcessor, copartition } from './flow.js';
 import type { KGroupedStream } from './k-grouped-stream.js';
 import { KTable } from './k-table.js';
 import { tableStoreOptions, type Materialized } from './options.js';
+import { refusingDates } from './refusing-dates.js';
 import { erased, repartition } from './repartition.js';
 import { GraphNode, type TopologyGraph } from './topology-graph.js';
 
@@ -85,11 +86,12 @@ export class CogroupedKStream<K, VOut> {
         : flow.node,
     );
     copartition(first!.flow, { graph, sources: new Set(others.flatMap(({ flow }) => [...flow.sources])) });
-    const parts = [...this.#groups.values()].map((aggregator) => make(store, checkedAggregation(initializer, aggregator), options));
+    const parts = [...this.#groups.values()].map((aggregator) =>
+      make(store, checkedAggregation(initializer, refusingDates(store, aggregator)), options),
+    );
     const nodes = [...this.#groups.keys()].map(({ flow }, index) => {
       const name = graph.nameOr(options.name, 'COGROUPKSTREAM-AGGREGATE-', `-cogroup-agg-${index}`);
-      const { operator, store: built, graceMs } = parts[index]!;
-      const traits = graceMs === undefined ? {} : { graceMs };
+      const { operator, store: built, traits } = parts[index]!;
       return addProcessor({ ...flow, node: parents[index]! }, name, operator.supplier, traits, [index === 0 ? built : store.name]);
     });
     const name = graph.nameOr(options.name, 'COGROUPKSTREAM-MERGE-', '-cogroup-merge');

@@ -7,6 +7,7 @@ import { addProcessor, type Flow } from './flow.js';
 import type { KTable } from './k-table.js';
 import { checkedNumbers } from './numeric-aggregates.js';
 import { defined, tableStore, tableStoreOptions, type Materialized } from './options.js';
+import { refusingDates } from './refusing-dates.js';
 import { GraphNode } from './topology-graph.js';
 import { json, type Serde } from '@millrace/serialization';
 
@@ -89,7 +90,7 @@ export class KGroupedTable<K, V> {
     const operator = new TableAggregate<K, V, VOut>(
       store.name,
       synchronous(`${what}: the initializer`, functions.initializer),
-      synchronous(`${what}: the adder`, functions.add),
+      refusingDates(store, synchronous(`${what}: the adder`, functions.add)),
       synchronous(`${what}: the subtractor`, functions.subtract),
     );
     const added = addProcessor({ ...this.#flow, node: this.#repartition }, name, operator.supplier, {}, [tableStore(store)]);

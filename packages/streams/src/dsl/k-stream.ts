@@ -13,6 +13,7 @@ import { synchronous, UnexpectedPromise, type CallOptions, type NoPromise, type 
 import { windowedPartitioner, wrapping } from '../serdes.js';
 import { keyValueStore } from '../state/key-value-store.js';
 import { windowStore } from '../state/window-store.js';
+import { withSelectedKey } from '../task/forwarded-record.js';
 import { custom } from '../topology/suppliers.js';
 import type { TopicNameExtractor } from '../topology/topology.js';
 import type { JoinWindows } from '../windows.js';
@@ -218,7 +219,7 @@ export class KStream<K, V> {
     return new KTable({ graph, name, node: added, ...serdes, sources }, operator, options);
   }
 
-  /** Groups the records by a new key. Records whose key is null or undefined are skipped, and go to `onFailedRecord`. */
+  /** Groups the records by a new key. A record is skipped if its key is null, and fails if it is undefined. */
   groupBy<KOut>(mapper: ((key: K, value: V) => KOut | undefined) & TextKey<KOut>): KGroupedStream<KOut, V>;
   groupBy<KOut>(
     mapper: ((key: K, value: V) => KOut | undefined) & NoPromise<KOut>,
@@ -402,6 +403,7 @@ export class KStream<K, V> {
     const join = checked(joiner);
     const supplier = streamTableJoin<K, V, unknown, unknown, unknown>(other.view, {
       isLeft: isOuter.left,
+      selectsKey: true,
       keyOf: synchronous(`${operator}: the function that selects the key`, selector),
       join: (own, left: V, right, otherKey) => join(left, right, own, otherKey),
     });
@@ -449,7 +451,9 @@ export class KStream<K, V> {
   ): KStream<K, VOut> {
     this.flow.graph.optionUses.add('the options of a join', 'streamJoined', options);
     if (typeof windows?.beforeMs !== 'number')
-      throw new TypeError(`a join of two streams: expected windows such as JoinWindows.ofTimeDifference('5m'), got ${valueText(windows)}`);
+      throw new TypeError(
+        `a join of two streams: expected windows such as JoinWindows.ofTimeDifference('5m').withGrace('1m'), got ${valueText(windows)}`,
+      );
     refuseOptions('a join of two streams', options, {
       gracePeriod: 'use withGrace() of the windows',
       retention: 'the windows decide that',
@@ -528,7 +532,7 @@ export class KStream<K, V> {
         topology.addStateStore(rightStore, rightWindowed, leftName);
         if (unjoined !== null) topology.addStateStore(unjoined, leftName, rightName);
       },
-      { acceptsNullKeys: isOuter.left || isOuter.right, streamJoin },
+      { acceptsNullKeys: isOuter.left || isOuter.right, streamJoin, lacksGrace: windows.givenGraceMs === undefined },
     );
     graph.add([left.flow.node, right.flow.node], node);
     return new KStream<K, VOut>({ graph, name: merged, node, key: keySerde, value: undefined, sources }, false);
@@ -548,14 +552,13 @@ export class KStream<K, V> {
 function keySelector<K, V, KOut>(operator: string, mapper: (key: K, value: V) => KOut): ProcessorSupplier<K, V, KOut | null, V> {
   const select = synchronous(`${operator}: the function that selects the key`, mapper);
   return (context) => ({
-    process: ({ key, value, timestamp, headers }) => context.forward({ key: select(key, value) ?? null, value, timestamp, headers }),
+    process: (record) => context.forward(withSelectedKey(select(record.key, record.value), record.value, record)),
   });
 }
 
-function withPair<K, V>(operator: string, { timestamp, headers }: StreamRecord, pair: readonly [K, V]): StreamRecord<K, V> {
+function withPair<K, V>(operator: string, record: StreamRecord, pair: readonly [K, V]): StreamRecord<K, V> {
   const [key, value] = checkedPair(operator, awaited(operator, pair));
-  // A missing key is null, as in Java.
-  return { key: awaited(operator, key) ?? (null as K), value: awaited(operator, value), timestamp, headers };
+  return withSelectedKey(awaited(operator, key), awaited(operator, value), record);
 }
 
 /** Only the whole result of a mapper is awaited. @throws UnexpectedPromise */

@@ -6,6 +6,7 @@ import { checkOptionNames } from '@millrace/config/options';
 import type { Serde } from '@millrace/serialization';
 import { checkChoice } from '../arguments.js';
 import { StreamsError, TopologyError } from '../streams-error.js';
+import { checkDecryptedValues } from '../topology/decrypted-values.js';
 import { addedByDsl } from '../topology/suppliers.js';
 import { Topology, type TopologyOptions } from '../topology/topology.js';
 import type { KStream } from './k-stream.js';
@@ -30,6 +31,8 @@ export interface NodeTraits {
   readonly tableSource?: { restoresFromSource: boolean };
   /** For windowed aggregations: how long after its end a window is still open. */
   readonly graceMs?: number;
+  /** Its windows have no `withGrace`. */
+  readonly lacksGrace?: boolean;
 }
 
 export interface Repartition {
@@ -92,6 +95,7 @@ export class TopologyGraph {
   readonly #repartitions = new Map<GraphNode, Set<GraphNode>>();
   readonly #merges = new Set<GraphNode>();
   readonly #tableSources: GraphNode[] = [];
+  #withoutGrace: GraphNode | null = null;
 
   constructor(options: TopologyOptions = {}) {
     this.topology = new Topology(options);
@@ -112,6 +116,7 @@ export class TopologyGraph {
   }
 
   add(parents: GraphNode | readonly GraphNode[], node: GraphNode): GraphNode {
+    if (node.traits.lacksGrace === true) this.#withoutGrace ??= node;
     for (const parent of parents instanceof GraphNode ? [parents] : parents) {
       parent.addChild(node);
       node.buildPriority = this.#priority++;
@@ -134,6 +139,10 @@ export class TopologyGraph {
     checkOptionNames<BuildOptions>('build()', options, { topologyOptimization: {} }, "{ topologyOptimization: 'all' }");
     checkChoice('build(): topologyOptimization', options.topologyOptimization, ['none', 'all']);
     this.optionUses.check();
+    if (this.#withoutGrace !== null)
+      throw new TopologyError(
+        `the windows of ${this.#withoutGrace.name} have no grace period, so records that are out of order would be dropped. Add withGrace() with the longest delay that you expect, such as withGrace('1m'), or withGrace(0) to accept none. The state is kept`,
+      );
     this.#mergeSources();
     if (options.topologyOptimization === 'all') {
       for (const { traits } of this.#tableSources) traits.tableSource!.restoresFromSource = true;
@@ -150,6 +159,7 @@ export class TopologyGraph {
       queue.sort((left, right) => left.buildPriority - right.buildPriority);
     }
     for (const node of this.topology.nodes.values()) if (node.kind === 'processor' && !known.has(node)) addedByDsl(node.supplier);
+    checkDecryptedValues(this.topology);
     return this.topology;
   }
 

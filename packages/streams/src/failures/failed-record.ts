@@ -85,12 +85,17 @@ export class ClusterFailure extends Error {
 
 export type RecordPart = 'key' | 'value' | 'time';
 
+const remedies: Readonly<Record<RecordPart, string>> = {
+  key: '. To skip such records, let the key selector return null, as in `order.city ?? null`, or filter them out',
+  value: '',
+  time: ': expected milliseconds since the epoch. Check the timestampExtractor, which can return -1 to skip a record',
+};
+
 export class IncompleteRecordError extends TypeError {
   override readonly name: string = 'IncompleteRecordError';
 
   constructor(node: string, missing: RecordPart) {
-    const hint = missing === 'time' ? ': expected milliseconds since the epoch. Check the timestampExtractor' : '';
-    super(`${node} needs a ${missing}, and the record has none${hint}`);
+    super(`${node} needs a ${missing}, and the record has none${remedies[missing]}`);
   }
 }
 

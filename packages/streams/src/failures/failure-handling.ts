@@ -20,8 +20,6 @@ export interface FailureHandlingOptions {
   readonly taskId: string;
   readonly cursor: Cursor;
   readonly policy: FailurePolicy | null;
-  /** Whether the handler gets the records that are skipped in any case. */
-  readonly notifies: boolean;
   readonly rollback: Rollback | null;
   readonly backOff: (...failure: Parameters<Retry>) => Promise<void>;
 }
@@ -51,19 +49,6 @@ export class FailureHandling {
     } catch (ofHandler) {
       return this.#stop(placeOf(failed), ofHandler);
     }
-  }
-
-  /** Tells the handler that the current record, or `raw`, is skipped whatever it answers. */
-  notify(error: Error, processor: string, raw?: RawRecord): FailedRecord {
-    const { taskId, policy, cursor } = this.#options;
-    const origin = raw === undefined ? this.originOf(cursor.frame) : originOfInput(taskId, raw);
-    const failed: FailedRecord = { phase: 'processing', error, processor, ...origin };
-    try {
-      if (this.#options.notifies) policy?.decide({ ...failed, attempts: 1, canRetry: false });
-    } catch {
-      // Correct programs have such records, and a handler that throws every error that it does not know.
-    }
-    return failed;
   }
 
   /** As `decide` and its action, for work that cannot be retried. @throws StreamsError */

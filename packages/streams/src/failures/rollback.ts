@@ -9,7 +9,7 @@ import { nextIn, type Call } from '../task/pending-calls.js';
 import type { RunningNode } from '../task/running-node.js';
 import type { FailedRecord, FailurePolicy, SkippedRecord } from './failed-record.js';
 import { sizeOf } from './held-bytes.js';
-import { Unit, type Failure } from './unit-of-work.js';
+import { Unit } from './unit-of-work.js';
 import { WriteJournal, type JournalWrite } from './write-journal.js';
 
 const TOO_LARGE =
@@ -31,19 +31,14 @@ export class Rollback {
 
   /** Runs the work for an input record. If that fails, `onRolledBack` is called, and the record gets its dead letter. */
   runInput(work: () => void, onRolledBack?: () => void): void {
-    this.inUnit(work, ({ failure, isReplayable }) => {
-      if (failure === null) return;
-      onRolledBack?.();
-      this.report(null, { ...failure.failed, isReplayable });
-    });
-  }
-
-  /** Runs `work` as a unit inside the current one. `onEnd` is called when all of its calls are done, and before it is rolled back. */
-  inUnit(work: (unit: Unit) => void, onEnd: (unit: Unit) => void): void {
     const { frame } = this.#cursor;
-    const unit = new Unit(frame.unit, nextIn(frame.position), this.journal.count, onEnd);
+    const unit = new Unit(nextIn(frame.position), this.journal.count, () => {
+      if (unit.failure === null) return;
+      onRolledBack?.();
+      this.report(null, { ...unit.failure.failed, isReplayable: true });
+    });
     try {
-      this.#cursor.within({ ...frame, unit, position: unit.position }, () => work(unit));
+      this.#cursor.within({ ...frame, unit, position: unit.position }, work);
     } finally {
       this.#release(unit);
     }
@@ -87,33 +82,9 @@ export class Rollback {
   /** Skips the current call, and rolls back its unit if it can. */
   fail(failed: FailedRecord): void {
     const { unit, isDetached, position } = this.#cursor.frame;
-    if (unit === null || isDetached) this.report(unit, { ...failed, isReplayable: false });
-    else this.failUnit(unit, { position: [...position], failed });
-  }
-
-  failUnit(unit: Unit, failure: Failure): void {
-    const { failed } = failure;
-    if (unit.state === 'tentative') unit.fail(failure);
-    else if (unit.state === 'kept') this.report(unit, { ...failed, isReplayable: false });
+    if (unit === null || isDetached || unit.state === 'kept') this.report(unit, { ...failed, isReplayable: false });
+    else if (unit.state === 'tentative') unit.fail({ position: [...position], failed });
     else this.#cursor.stop(placeOf(failed), new ProgramError(`${failed.error.message}; ${TOO_LARGE}`, { cause: failed.error }));
-  }
-
-  /**
-   * Call it before the current call gets an entry that other records may have written. Their writes must then stay.
-   * @returns the number of those records
-   * @throws ProgramError
-   */
-  keepWriters(store: string): number {
-    const own = this.#cursor.frame.unit;
-    const others = this.journal.writersOf(store).filter((writer) => own?.isIn(writer) !== true);
-    for (const writer of others) {
-      if (writer.hasFailed)
-        throw new ProgramError(
-          `an entry of store ${store} is used for several keys while a failed record is rolled back: restart the application`,
-        );
-      writer.keep();
-    }
-    return others.length;
   }
 
   /** Writes the dead letter when `unit` has succeeded. If that is rolled back, the same work comes again, and fails again. */
@@ -122,10 +93,8 @@ export class Rollback {
   }
 
   #release(unit: Unit): void {
-    if (unit.open === 1) unit.onEnd(unit);
+    if (unit.open === 1) unit.onEnd();
     unit.open--;
-    if (unit.open > 0) return;
-    this.journal.end(unit);
-    if (unit.parent !== null) this.#release(unit.parent);
+    if (unit.open === 0) this.journal.end(unit);
   }
 }

@@ -7,7 +7,7 @@ import type { StoreWrite } from '../state/state-store.js';
 import type { Cursor } from '../task/frame.js';
 import { isEarlier, type Position } from '../task/pending-calls.js';
 import type { RunningNode } from '../task/running-node.js';
-import { allKeys, type Unit } from './unit-of-work.js';
+import type { Unit } from './unit-of-work.js';
 
 /** From this size on, the task takes no further record. */
 const FULL_BYTES = 8 * 1024 * 1024;
@@ -73,7 +73,6 @@ export class WriteJournal {
     this.#entries.push({ write, unit, record, bytes, undo });
     this.#bytes += bytes;
     if (unit === null || store === null) return;
-    if (unit.state === 'tentative') unit.observer?.onWrite(store, write);
     unit.onWritten(store);
     this.#writers.add(unit);
   }
@@ -86,16 +85,8 @@ export class WriteJournal {
 
   /** Call it when the last call of a unit is done. */
   end(unit: Unit): void {
-    const hasWritten = this.#writers.size > 0 && this.#writers.delete(unit);
-    if (unit.isDiscarded) return this.#rollBack(unit);
-    if (!hasWritten || unit.parent === null) return;
-    unit.handOverLocks(unit.parent);
-    this.#writers.add(unit.parent);
-  }
-
-  /** The units whose writes to the store can still be rolled back. */
-  writersOf(store: string): Unit[] {
-    return [...this.#writers].filter((unit) => unit.locks(store, allKeys));
+    if (this.#writers.size > 0) this.#writers.delete(unit);
+    if (unit.isDiscarded) this.#rollBack(unit);
   }
 
   /** Applies the oldest entries, as far as their units have succeeded. */

@@ -19,7 +19,7 @@ export interface Aggregation<K, VIn, V> {
   readonly aggregator: (key: K, value: VIn, aggregate: V) => V;
 }
 
-abstract class AggregateOperator<K, VIn, KOut, V> implements TableOperator<KOut, V> {
+export abstract class AggregateOperator<K, VIn, KOut, V> implements TableOperator<KOut, V> {
   protected readonly store: string;
   protected sendsOldValues = false;
 
@@ -35,6 +35,11 @@ abstract class AggregateOperator<K, VIn, KOut, V> implements TableOperator<KOut,
   sendOldValues(): boolean {
     this.sendsOldValues = true;
     return true;
+  }
+
+  /** Followers have never got the value with which a new key or window begins, so they must not take it back. */
+  protected replacedValue(value: V | null, isNew: boolean): V | null {
+    return isNew ? null : value;
   }
 
   abstract view(readsClosed?: boolean): TableView<KOut, V>;
@@ -66,7 +71,7 @@ export class StreamAggregate<K, VIn, V> extends AggregateOperator<K, VIn, K, V> 
         const timestamp = old === null ? record.timestamp : Math.max(record.timestamp, old.timestamp);
         // Only a reducer begins with null, and it accepts that.
         const newValue: V | null = aggregator(key, value, oldValue as V);
-        table.update(record, newValue, this.sendsOldValues ? oldValue : null, timestamp);
+        table.update(record, newValue, this.sendsOldValues ? this.replacedValue(oldValue, old === null) : null, timestamp);
       },
     };
   }
@@ -99,12 +104,14 @@ abstract class WindowAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Wind
   protected output(
     context: TaskContext<Windowed<K>, Change<V>>,
     lengthMs: number,
+    graceMs: number,
   ): { values: WindowValues<K, V>; writer: WindowWriter<K, V> } {
     const values = context.getStateStore<WindowValues<K, V>>(this.store);
     const forward =
       this.#emitStrategy === 'onWindowUpdate' ? changeForwarder(context, values, this.sendsOldValues, ({ key }) => key) : null;
     const writer = new WindowWriter<K, V>(context, {
       store: this.store,
+      delayMs: graceMs,
       write: ({ key, headers }, { window, newValue, oldValue, timestamp }) => {
         values.put(key, newValue === null ? null : { value: newValue, timestamp }, window.start);
         forward?.({
@@ -117,7 +124,12 @@ abstract class WindowAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Wind
       final:
         forward !== null
           ? null
-          : { lengthMs, fetch: (from, to) => values.scanClosed!(from, to), drops: (time, latestTime) => values.drops(time, latestTime) },
+          : {
+              foundBy: 'start',
+              lengthMs,
+              fetch: (from, to) => values.scanClosed!(from, to),
+              drops: (time, latestTime) => values.drops(time, latestTime),
+            },
     });
     return { values, writer };
   }
@@ -136,19 +148,20 @@ export class TimeWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V> {
 
   protected override open(context: TaskContext<Windowed<K>, Change<V>>): Processor<K, VIn> {
     const { initializer, aggregator } = this.#aggregation;
-    const { values, writer } = this.output(context, this.#windows.sizeMs);
+    const { values, writer } = this.output(context, this.#windows.sizeMs, this.#windows.graceMs);
     const changeOf = ({ key, value, timestamp }: StreamRecord<K>, window: Window, closeMs: number): WindowChange<V> => {
       if (window.end <= closeMs) return { window, late: this.#windows.graceMs + closeMs - window.end + 1 };
       // Another stream of a cogroup can have moved the store's time beyond a window that is still open for this one.
       const old = values.fetchForJoin!(key, window.start);
       const oldValue = old === null ? initializer() : old.value;
       const newValue = aggregator(key, value as VIn, oldValue as V);
-      return { window, newValue, oldValue, timestamp: old === null ? timestamp : Math.max(timestamp, old.timestamp) };
+      const replaced = this.replacedValue(oldValue, old === null);
+      return { window, newValue, oldValue: replaced, timestamp: old === null ? timestamp : Math.max(timestamp, old.timestamp) };
     };
     return {
       process: (record) => {
         if (record.key === null) return context.incomplete('key');
-        const closeMs = writer.closeMsWith(record.timestamp - this.#windows.graceMs);
+        const closeMs = writer.closeMsWith(record.timestamp);
         const windows = this.#windows.windowsFor(record.timestamp);
         if (windows.length === 1) return writer.apply(record, closeMs, [changeOf(record, windows[0]!, closeMs)]);
         return writer.apply(
@@ -236,17 +249,18 @@ export class SessionAggregate<K, VIn, V> extends AggregateOperator<K, VIn, Windo
     }
     const writer = new WindowWriter<K, V>(context, {
       store: this.store,
+      delayMs: graceMs + gapMs,
       write: ({ key }, { window, newValue, oldValue }) => {
         sessions.put({ key, window }, newValue);
         if (!isCached && !isFinal) pass({ key, window }, newValue, oldValue, []);
       },
       // A session includes its end, so it closes one millisecond later.
-      final: isFinal ? { lengthMs: 1, fetch, drops: (time, latestTime) => sessions.drops(time, latestTime) } : null,
+      final: isFinal ? { foundBy: 'end', lengthMs: 1, fetch, drops: (time, latestTime) => sessions.drops(time, latestTime) } : null,
     });
     return {
       process: (record) => {
         if (record.key === null) return context.incomplete('key');
-        const closeMs = writer.closeMsWith(record.timestamp - graceMs - gapMs);
+        const closeMs = writer.closeMsWith(record.timestamp);
         return writer.apply(record, closeMs, aggregate(record, closeMs));
       },
     };
@@ -277,11 +291,11 @@ export class SlidingWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V
     const { timeDifferenceMs: sizeMs, graceMs } = this.#windows;
     const { initializer, aggregator } = this.#aggregation;
     // These windows include their end.
-    const { values, writer } = this.output(context, sizeMs + 1);
+    const { values, writer } = this.output(context, sizeMs + 1, graceMs);
     let closeMs = -1;
     let changes: WindowChange<V>[] = [];
 
-    const update = (record: StreamRecord<K, VIn>, start: number, old: { value: V | null; timestamp: number }): void => {
+    const update = (record: StreamRecord<K, VIn>, start: number, old: { value: V | null; timestamp: number; isNew?: true }): void => {
       const { key, value } = record;
       const window = { start, end: start + sizeMs };
       if (window.end < closeMs) {
@@ -290,10 +304,10 @@ export class SlidingWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V
       }
       const newValue: V | null = aggregator(key, value, old.value as V);
       const timestamp = old.value === null ? record.timestamp : Math.max(record.timestamp, old.timestamp);
-      changes.push({ window, newValue, oldValue: old.value, timestamp });
+      changes.push({ window, newValue, oldValue: this.replacedValue(old.value, old.isNew === true), timestamp });
     };
     const begin = (record: StreamRecord<K, VIn>, start: number): void =>
-      update(record, start, { value: initializer(), timestamp: record.timestamp });
+      update(record, start, { value: initializer(), timestamp: record.timestamp, isNew: true });
     /** The window right after the record has what the latest window around it had from later records. */
     const createRight = (record: StreamRecord<K, VIn>, right: StoredWindow | null): void => {
       if (right === null || right.timestamp <= record.timestamp) return;
@@ -358,7 +372,7 @@ export class SlidingWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V
       if (previous !== null && !starts.has(previous + 1) && previous + 1 + sizeMs >= timestamp) begin(record, previous + 1);
       if (!hasLeft) {
         const isNear = previous !== null && timestamp - sizeMs <= previous;
-        update(record, timestamp - sizeMs, { value: isNear ? left!.value : initializer(), timestamp });
+        update(record, timestamp - sizeMs, { value: isNear ? left!.value : initializer(), timestamp, isNew: true });
       }
       if (!hasRight) createRight(record, right);
     };
@@ -368,7 +382,7 @@ export class SlidingWindowAggregate<K, VIn, V> extends WindowAggregate<K, VIn, V
         const { key, value, timestamp } = record;
         if (key === null) return context.incomplete('key');
         if (value === null) return context.incomplete('value');
-        closeMs = writer.closeMsWith(timestamp - graceMs);
+        closeMs = writer.closeMsWith(timestamp);
         if (timestamp + sizeMs < closeMs)
           return context.late(record, { start: timestamp, end: timestamp + sizeMs }, graceMs + closeMs - timestamp);
         changes = [];

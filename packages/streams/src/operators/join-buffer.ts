@@ -8,6 +8,7 @@ import { KeyedStore } from '../state/keyed-store.js';
 import { keyBytes, keyText, type StateStore, type StoreBuilder, type StoreContext } from '../state/state-store.js';
 import { StoredEntries } from '../state/stored-entries.js';
 import { intText, longText, textInt, textLong } from '../state/time-segments.js';
+import type { LimitedTime } from '../task/time-limit.js';
 import { milliseconds, type Duration } from '../windows.js';
 import { decodeBuffered, encodeBuffered } from './suppress.js';
 
@@ -24,9 +25,10 @@ export class JoinBuffer<K, V> extends KeyedStore<K, V> implements StateStore {
   }
 
   /** Returns false for a record that is too late to be held back. */
-  put({ key, value, timestamp }: StreamRecord<K, V>): boolean {
+  put({ key, value, timestamp }: StreamRecord<K, V>, time: LimitedTime): boolean {
     const { progress } = this.stored.entries;
-    if (timestamp < progress.latestMs - this.#graceMs) return false;
+    time.see(timestamp);
+    if (timestamp < time.limited(progress.latestMs) - this.#graceMs) return false;
     const text = this.keyText(key);
     const change = { newValue: this.format.write(value).bytes, oldValue: null };
     const bytes = encodeBuffered({ prior: null, change, context: this.#context.record }, 0);
@@ -38,10 +40,20 @@ export class JoinBuffer<K, V> extends KeyedStore<K, V> implements StateStore {
     return true;
   }
 
+  get latestMs(): number {
+    return this.stored.entries.progress.latestMs;
+  }
+
+  /** When the records are due, in ascending order. */
+  *dueTimes(): Iterable<number> {
+    const high = `\0${longText(Math.max(0, this.latestMs - this.#graceMs + 1))}`;
+    for (const [, { timestamp }] of this.stored.entries.scan('\0', high)) yield timestamp + this.#graceMs;
+  }
+
   /** Takes the records whose time has come, the earliest first. */
-  *take(): IterableIterator<[context: RecordContext, read: () => StreamRecord<K, V>]> {
+  *take(time: LimitedTime): IterableIterator<[context: RecordContext, read: () => StreamRecord<K, V>]> {
     const { entries } = this.stored;
-    const dueMs = entries.progress.latestMs - this.#graceMs;
+    const dueMs = time.limited(this.latestMs) - this.#graceMs;
     if (dueMs < 0) return;
     for (const [text, { bytes, timestamp }] of entries.scan('\0', `\0${longText(dueMs + 1)}`)) {
       // First, so that a record that cannot be joined does not come back.

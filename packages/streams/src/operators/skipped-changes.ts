@@ -15,6 +15,9 @@ const MAX_REMEMBERED_BYTES = 1024 * 1024;
 const BAD_OLD_VALUE =
   'a good update cannot be applied, because the previous value of its row was skipped, and what it replaced is no longer known. Check the rows in a mapValues() with a store directly after the table, deploy that, and reset the application. Correcting the function without a reset gives wrong results';
 
+const BAD_ROW =
+  'a row fails with its previous and its new value, so later tables would stay wrong. Check the rows of each table in a mapValues() with a store directly after it, deploy that, and reset the application';
+
 interface Values<V> {
   readonly newValue: V | null;
   readonly oldValue: V | null;
@@ -80,13 +83,9 @@ export function skippingChanges<K, V>(
   };
   /** The value that the operator has used for the row is unknown, so it cannot take that value back. */
   const onBadOldValue = (key: K, { newValue }: Values<V>, error: unknown): void => {
-    if (!failsFor(key, newValue)) throw new NeedsReset(`${BAD_OLD_VALUE}. Key ${textOf(key)}: ${errorOf(error).message}`, { cause: error });
-    // Another table can be the cause of both failures.
-    taskContext.warn(
-      'MLR_ROW_FAILED_TWICE',
-      'a row fails with its previous and its new value, so later tables can stay wrong: validate values before toTable()',
-      context,
-    );
+    throw new NeedsReset(`${failsFor(key, newValue) ? BAD_ROW : BAD_OLD_VALUE}. Key ${textOf(key)}: ${errorOf(error).message}`, {
+      cause: error,
+    });
   };
   return {
     ...processor,

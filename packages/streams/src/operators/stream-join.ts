@@ -46,15 +46,18 @@ export function selfJoin<K, V, VOut>(
     const context = given as TaskContext<K, VOut>;
     const window = context.getStateStore<WindowStore<K, V>>(store);
     const streamTime = context.committedTime(store);
+    const limit = context.limitTime();
     const failures = new JoinFailures();
     return joining<K, V>(context, store, function* (steps) {
       const { key, value, timestamp } = steps.data;
       if (key === null) return context.incomplete('key');
       if (value === null) return context.incomplete('value');
+      limit.see(timestamp);
       streamTime.ms = Math.max(streamTime.ms, timestamp);
+      const timeMs = limit.limited(streamTime.ms);
       const pairs = new Pairs(context, failures, { own: store, other: store }, steps);
       const swapped = (same: K, own: V, other: V): VOut => join(same, other, own);
-      const hasExpired = timestamp <= streamTime.ms - sizeMs - graceMs + 1;
+      const hasExpired = timestamp <= timeMs - sizeMs - graceMs + 1;
       let hasEmittedSelf = hasExpired;
       for (const [time, other] of window.fetchRange(key, Math.max(0, timestamp - beforeMs), Math.max(0, timestamp + afterMs)))
         yield pairs.emit(join, other, time);
@@ -67,8 +70,8 @@ export function selfJoin<K, V, VOut>(
       }
       if (!hasEmittedSelf) yield pairs.emit(join, steps.data.value, timestamp);
       pairs.end();
-      if (hasExpired && timestamp < streamTime.ms)
-        context.noteLate(steps.data, { start: Math.max(0, timestamp - beforeMs), end: timestamp + afterMs }, streamTime.ms - timestamp);
+      if (hasExpired && timestamp < timeMs)
+        context.noteLate(steps.data, { start: Math.max(0, timestamp - beforeMs), end: timestamp + afterMs }, timeMs - timestamp);
     });
   };
 }
@@ -90,6 +93,7 @@ type UnjoinedStore<K> = KeyValueStore<Unjoined<K>, UnjoinedValue[]>;
 
 /** What both sides of a join in a task have in common. */
 interface JoinTime {
+  /** The highest timestamp. */
   readonly stream: OperatorTime;
   /** The time of the record without a partner that makes the next search due. As in Java, a search sets it to the last one that it has seen. */
   readonly earliest: OperatorTime;
@@ -136,9 +140,19 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
     const joined = (key: K, own: unknown, other: unknown): VOut =>
       isLeft ? join(key, own as VLeft | null, other as VRight | null) : join(key, other as VLeft | null, own as VRight | null);
 
-    const isDue = (): boolean => time.earliest.ms + afterMs + windows.graceMs < time.stream.ms;
-    function* emitUnjoined(): Work {
-      if (unjoined === null || !isDue()) return;
+    const shortestWaitMs = (isOuter.right ? Math.min(beforeMs, afterMs) : windows.afterMs) + windows.graceMs;
+    function* dueTimes(): Iterable<number> {
+      for (const [{ timestamp }] of unjoined!.all()) {
+        if (timestamp + shortestWaitMs >= time.stream.ms) return;
+        yield timestamp + shortestWaitMs + 1;
+      }
+    }
+    const limit = context.limitTime(unjoined === null ? undefined : { dueTimes, emit: () => new Steps(null, () => emitUnjoined(true)) });
+    const timeMs = (): number => limit.limited(time.stream.ms);
+    const isDue = (): boolean => time.earliest.ms + afterMs + windows.graceMs < timeMs();
+    /** No further record may come after a new watermark, so its search does not depend on `earliest`. */
+    function* emitUnjoined(hasWatermark = false): Work {
+      if (unjoined === null || !(hasWatermark || isDue())) return;
       const { headers } = context.recordContext;
       time.nextEmit.ms = context.systemTimeMs + context.emitIntervalMs;
       time.earliest.ms = Infinity;
@@ -147,8 +161,10 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
         const { key, timestamp } = unpaired;
         time.earliest.ms = timestamp;
         if (isOpen.left && isOpen.right) break;
+        // In a backlog, most of the store is ahead of the watermark.
+        if (timeMs() < time.stream.ms && timestamp + shortestWaitMs >= timeMs()) break;
         const side = unpaired.isLeft ? 'left' : 'right';
-        if (timestamp + (unpaired.isLeft ? windows.afterMs : windows.beforeMs) + windows.graceMs >= time.stream.ms) {
+        if (timestamp + (unpaired.isLeft ? windows.afterMs : windows.beforeMs) + windows.graceMs >= timeMs()) {
           isOpen[side] = true;
           yield;
           continue;
@@ -169,7 +185,7 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
         unjoined.put(unpaired, null);
       }
     }
-    const emitLater = (): Steps => new Steps(null, emitUnjoined);
+    const emitLater = (): Steps => new Steps(null, () => emitUnjoined());
     const onPaired = (key: K, timestamp: number): void => {
       const paired = { key, timestamp, isLeft: !isLeft };
       if (unjoined !== null && unjoined.get(paired) !== null) unjoined.put(paired, null);
@@ -179,6 +195,7 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
 
     return joining<K, unknown>(context, names.own, function* (steps) {
       const { timestamp } = steps.data;
+      limit.see(timestamp);
       if (steps.data.key === null || steps.data.value === null) {
         const { key, value } = steps.data;
         if (isOuterSide && value !== null) context.forward({ ...steps.data, value: joined(key, value, null) });
@@ -187,7 +204,7 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
         return;
       }
       time.stream.ms = Math.max(time.stream.ms, timestamp);
-      if (unjoined !== null && timestamp === time.stream.ms && isDue()) {
+      if (unjoined !== null && timestamp >= timeMs() && isDue()) {
         if (context.systemTimeMs >= time.nextEmit.ms) yield* emitUnjoined();
         else context.defer(emitLater);
       }
@@ -197,12 +214,12 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
         yield pairs.emit(joined, partner, partnerTime, onPaired);
       pairs.end();
       // The stores keep records for a while after their window has closed. One that finds a partner in that time is not lost.
-      const overdueMs = time.stream.ms - to - windows.graceMs;
+      const overdueMs = timeMs() - to - windows.graceMs;
       if (overdueMs > 0 && (!pairs.hasResult || overdueMs >= beforeMs))
         context.noteLate(steps.data, { start: Math.max(0, timestamp - beforeMs), end: to }, windows.graceMs + overdueMs + 1);
       if (!isOuterSide || pairs.hasResult) return;
       const { key, value } = steps.data;
-      if (unjoined === null || to < time.stream.ms) return context.forward({ ...steps.data, value: joined(key, value, null) });
+      if (unjoined === null || to < timeMs()) return context.forward({ ...steps.data, value: joined(key, value, null) });
       const alone = { key, timestamp, isLeft };
       unjoined.put(alone, [...(unjoined.get(alone) ?? []), { isLeft, value }]);
       time.earliest.ms = Math.min(time.earliest.ms, timestamp);

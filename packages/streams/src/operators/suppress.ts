@@ -111,6 +111,11 @@ export class SuppressBuffer<K, V> implements StateStore {
     return first === undefined ? Infinity : textLong(first, 0);
   }
 
+  /** The times of all changes, in ascending order. */
+  *times(): Iterable<number> {
+    for (const text of this.#byTime.keys()) yield textLong(text, 0);
+  }
+
   /** A later change of a key keeps the time of the first one. */
   put(time: number, key: K, change: Change<V>, context: RecordContext): void {
     const text = this.#keyText(key);
@@ -305,7 +310,17 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
       const buffer = context.getStateStore<SuppressBuffer<K, V>>(store);
       const streamTime = context.committedTime(store);
       const isFull = (): boolean => buffer.size > maxRecords || buffer.bytes > maxBytes;
-      const isDue = (): boolean => buffer.earliestMs <= streamTime.ms - waitMs;
+      const limit = context.limitTime({
+        *dueTimes() {
+          for (const time of buffer.times())
+            if (time + waitMs <= streamTime.ms) yield time + waitMs;
+            else return;
+        },
+        emit: () => new Steps(null, evict),
+      });
+      const isDue = (): boolean => buffer.earliestMs <= limit.limited(streamTime.ms) - waitMs;
+      // This tells the limit that it holds the operator back, also if no further record comes.
+      limit.limited(streamTime.ms);
       const emitFirst = (): void => {
         const { key, change, context: held } = buffer.first();
         // Nobody has seen the window, and so nobody needs to know that it is gone.
@@ -326,6 +341,7 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
         process: ({ key, value, timestamp }) => {
           const time = untilWindowCloses ? (key as Windowed<unknown>).window.end : context.recordContext.timestamp;
           buffer.put(time, key, value, withoutStoredRecord(context.recordContext));
+          limit.see(timestamp);
           streamTime.ms = Math.max(streamTime.ms, timestamp);
           return isDue() || isFull() ? new Steps(null, evict) : undefined;
         },

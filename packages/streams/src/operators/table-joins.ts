@@ -10,6 +10,8 @@ import { openTable, storeView, type Change, type TableOperator, type TableView }
 
 export interface StreamTableJoinOptions<K, V, KTable, VTable, VOut> {
   readonly isLeft: boolean;
+  /** Whether `keyOf` is a function of the application. */
+  readonly selectsKey?: boolean;
   readonly keyOf: (key: K, value: V) => KTable | null | undefined;
   readonly join: (key: K, value: V, other: VTable | null, tableKey: KTable | null) => VOut;
   /** The store that holds back the records of the stream. */
@@ -19,18 +21,21 @@ export interface StreamTableJoinOptions<K, V, KTable, VTable, VOut> {
 /** Looks up each record of a stream in a table. Changes of the table produce nothing. */
 export function streamTableJoin<K, V, KTable, VTable, VOut>(
   table: TableView<KTable, VTable>,
-  { isLeft, keyOf, join, buffer }: StreamTableJoinOptions<K, V, KTable, VTable, VOut>,
+  { isLeft, selectsKey = false, keyOf, join, buffer }: StreamTableJoinOptions<K, V, KTable, VTable, VOut>,
 ): ProcessorSupplier<K, V, K, VOut> {
   return (given) => {
     const context = given as TaskContext<K, VOut>;
     const get = table.open(context);
     const held = buffer === undefined ? null : context.getStateStore<JoinBuffer<K, V>>(buffer);
+    const time = context.limitTime(held === null ? undefined : { dueTimes: () => held.dueTimes(), emit: () => new Steps(null, joinDue) });
+    // This tells the limit that it holds the operator back, also if no further record comes.
+    if (held !== null) time.limited(held.latestMs);
     const joinWith = (tableKey: KTable | null, record: StreamRecord<K, V>): void => {
       const found = tableKey === null ? null : (get(tableKey, record.timestamp)?.value ?? null);
       if (isLeft || found !== null) context.forward({ ...record, value: join(record.key, record.value, found, tableKey) });
     };
     function* joinDue(): Work {
-      for (const [recordContext, read] of held!.take())
+      for (const [recordContext, read] of held!.take(time))
         yield context.detach(recordContext, () => {
           const due = read();
           joinWith(keyOf(due.key, due.value) ?? null, due);
@@ -40,10 +45,11 @@ export function streamTableJoin<K, V, KTable, VTable, VOut>(
       process: (record) => {
         const { key, value } = record;
         if (value === null) return context.incomplete('value');
-        const tableKey = keyOf(key, value) ?? null;
-        if (tableKey === null && !isLeft) return context.incomplete('key');
+        const selected = keyOf(key, value);
+        const tableKey = selected ?? null;
+        if (tableKey === null && !isLeft) return context.incomplete('key', selectsKey ? selected === null : undefined);
         // A record without a key has nothing to wait for.
-        if (held === null || key === null || !held.put(record)) return joinWith(tableKey, record);
+        if (held === null || key === null || !held.put(record, time)) return joinWith(tableKey, record);
         return new Steps(null, joinDue);
       },
     };

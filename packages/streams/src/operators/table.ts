@@ -273,7 +273,9 @@ export function tableRepartition<K, V, KOut, VOut>(
         if (next !== null) forward(next[0], next[1], null);
         // It is detached, because the row has left its previous group also if this fails.
         else if (value.newValue !== null)
-          context.detach(context.recordContext, () => context.incomplete(selected?.[1] === null ? 'value' : 'key'));
+          context.detach(context.recordContext, () =>
+            context.incomplete(selected?.[1] === null ? 'value' : 'key', selected?.[0] !== undefined),
+          );
       },
     });
   };

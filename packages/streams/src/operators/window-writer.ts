@@ -7,6 +7,7 @@ import type { ValueAndTimestamp } from '../state/key-value-store.js';
 import type { OperatorTime } from '../task/operator-times.js';
 import { Steps, type Work } from '../task/steps.js';
 import type { TaskContext } from '../task/stream-task.js';
+import type { LimitedTime } from '../task/time-limit.js';
 import type { Window, Windowed } from '../windows.js';
 import { storedContext } from './stored-record.js';
 import type { Change } from './table.js';
@@ -25,7 +26,9 @@ export type WindowChange<V> = WindowUpdate<V> | { readonly window: Window; reado
 type Planned<K, V> = WindowChange<V> | ((record: StreamRecord<K>) => WindowChange<V>);
 
 interface FinalResults<K, V> {
-  /** A window closes this long after the time by which `fetch` finds it. */
+  /** The time by which `fetch` finds a window. */
+  readonly foundBy: keyof Window;
+  /** A window closes this long after that time. */
   readonly lengthMs: number;
   readonly fetch: (from: number, to: number) => Iterable<readonly [Windowed<K>, ValueAndTimestamp<V>]>;
   /** Whether the store deletes a window of this time when it gets the latest one. */
@@ -34,6 +37,8 @@ interface FinalResults<K, V> {
 
 export interface WindowWriterOptions<K, V> {
   readonly store: string;
+  /** How far the time before which all is closed is behind the operator's time. */
+  readonly delayMs: number;
   readonly write: (record: StreamRecord<K>, update: WindowUpdate<V>) => void;
   /** Null if the table passes on each update. */
   readonly final: FinalResults<K, V> | null;
@@ -44,27 +49,52 @@ export class WindowWriter<K, V> {
   readonly #options: WindowWriterOptions<K, V>;
   /** All before this time is closed. The grace is subtracted already, so a restart with a longer one reopens nothing. */
   readonly #close: OperatorTime;
+  /** The highest timestamp that the limit has kept from closing windows. */
+  readonly #ahead: OperatorTime;
+  readonly #time: LimitedTime;
   readonly #nextEmit: OperatorTime;
 
   constructor(context: TaskContext<Windowed<K>, Change<V>>, options: WindowWriterOptions<K, V>) {
     this.#context = context;
     this.#options = options;
     this.#close = context.committedTime(options.store);
+    this.#ahead = context.committedTime(options.store, 'ahead');
+    this.#time = context.limitTime({ dueTimes: (untilMs) => this.#dueTimes(untilMs), emit: () => this.#closeUpToLimit() });
+    // This tells the limit that it holds the operator back, also if no further record comes.
+    this.#time.limited(this.#ahead.ms);
     this.#nextEmit = context.localTime(options.store, 0);
     // The previous owner of the task can have crashed before its next search.
     if (this.#hasClosed(this.#close.ms)) context.defer(this.#emitLater);
   }
 
-  /** The time before which all is closed if a record succeeds that closes all before `closeMs`. */
-  closeMsWith(closeMs: number): number {
-    return Math.max(this.#close.ms, closeMs);
+  /** The time before which all is closed if a record with this timestamp succeeds. */
+  closeMsWith(timestamp: number): number {
+    this.#time.see(timestamp);
+    return Math.max(this.#close.ms, this.#time.limited(Math.max(timestamp, this.#ahead.ms)) - this.#options.delayMs);
   }
 
   apply(record: StreamRecord<K>, closeMs: number, changes: readonly Planned<K, V>[]): Steps | undefined {
     if (changes.length !== 1 || this.#hasClosed(closeMs)) return this.#applyInSteps(record, closeMs, changes);
     this.#applyOne(record, changes[0]!);
-    this.#close.ms = closeMs;
+    this.#advance(record.timestamp, closeMs);
     return undefined;
+  }
+
+  #advance(timestamp: number, closeMs: number): void {
+    this.#close.ms = closeMs;
+    if (timestamp > this.#ahead.ms && timestamp - this.#options.delayMs > closeMs) this.#ahead.ms = timestamp;
+  }
+
+  #closeUpToLimit(): Steps {
+    this.#close.ms = this.closeMsWith(-1);
+    return this.#emitLater();
+  }
+
+  *#dueTimes(untilMs: number): Iterable<number> {
+    const { final, delayMs } = this.#options;
+    if (final === null) return;
+    for (const [{ window }] of final.fetch(this.#firstUnsentMs, Math.min(untilMs, this.#ahead.ms) - delayMs - final.lengthMs))
+      yield window[final.foundBy] + final.lengthMs + delayMs;
   }
 
   #applyInSteps(record: StreamRecord<K>, closeMs: number, planned: readonly Planned<K, V>[]): Steps {
@@ -75,7 +105,7 @@ export class WindowWriter<K, V> {
     };
     if (this.#context.canSkip) this.#context.checkTime(this.#options.store);
     const changes = this.#context.canSkip ? planned.map(checked) : planned;
-    this.#close.ms = closeMs;
+    this.#advance(record.timestamp, closeMs);
     return new Steps({ record, changes }, (steps) => this.#applyAll(steps));
   }
 
@@ -83,7 +113,7 @@ export class WindowWriter<K, V> {
   *#applyAll(steps: { readonly data: { record: StreamRecord<K>; changes: readonly Planned<K, V>[] } }): Work {
     if (this.#hasClosed(this.#close.ms)) {
       // A sliding window can begin one millisecond after its record.
-      const isUrgent = this.#options.final!.drops(this.#firstUnsentMs, steps.data.record.timestamp + 1);
+      const isUrgent = this.#options.final!.drops(this.#firstUnsentMs, Math.max(steps.data.record.timestamp, this.#ahead.ms) + 1);
       if (isUrgent || this.#context.systemTimeMs >= this.#nextEmit.ms) yield* this.#emit();
       else this.#context.defer(this.#emitLater);
     }

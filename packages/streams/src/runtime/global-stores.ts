@@ -41,7 +41,6 @@ export class GlobalStores {
       emitIntervalMs: 0,
       failures: policy === null ? null : { ...policy, rollsBack: false },
       requireCompleteRecords: settings.requireCompleteRecords,
-      reportIncompleteRecords: settings.reportIncompleteRecords,
       onDropped,
       backOff: (error, attempts, signal) => this.#failures.backOff(error, attempts, signal),
       onMistake: (message, fields) => platform.logger.warn(message, fields),

@@ -16,6 +16,7 @@ import type { ReadOnlyWindowStore } from '../state/window-store.js';
 import { StreamsError, TasksLost } from '../streams-error.js';
 import { errorOf } from '../failures/failed-record.js';
 import { changelogName } from '../task/stream-task.js';
+import { checkTopology } from '../topology/check-topology.js';
 import type { Subtopology, Topology } from '../topology/topology.js';
 import { GlobalStores } from './global-stores.js';
 import { groupTopology } from './group-topology.js';
@@ -119,6 +120,7 @@ export class KafkaStreams {
     this.topology = topology;
     this.#options = options;
     this.#settings = streamsSettings(options);
+    checkTopology(topology, this.#settings.deadLetterTopic !== null);
     if (this.#settings.groupProtocol === 'streams' && topology.hasPatterns)
       throw new TypeError("groupProtocol='streams': streams groups do not support patterns. Name the input topics, or use 'classic'");
     const { platform } = clientSettings(clientOptionsOf(options), 'millrace-streams');

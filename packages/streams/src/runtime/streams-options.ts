@@ -52,7 +52,6 @@ export interface StreamsOptions extends ClientOptions {
   onFailedRecord?: FailedAttemptHandler;
   deadLetterTopic?: string;
   requireCompleteRecords?: boolean;
-  reportIncompleteRecords?: boolean;
   onLateRecord?: LateRecordHandler;
   onStateChange?: (state: StreamsState, previous: StreamsState) => void;
   onRestore?: (progress: RestoreProgress) => void;
@@ -164,13 +163,7 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
     default: false,
     kafka: '–',
     about:
-      'Lets a record that [lacks a key, a value or a time](#incomplete-records) stop the application or become a dead letter. Otherwise it is reported and skipped.',
-  },
-  reportIncompleteRecords: {
-    type: 'boolean',
-    default: true,
-    kafka: '–',
-    about: 'With false, `onFailedRecord` does not get the [incomplete records](#incomplete-records) that are skipped in any case.',
+      'Lets the [incomplete records](#incomplete-records) fail that are otherwise skipped: those with a null from a key selector, a null value, or the time -1.',
   },
   onLateRecord: {
     type: '(late: LateRecord) => unknown',
@@ -203,7 +196,6 @@ export interface StreamsSettings extends ClientSettings {
   readonly onFailedRecord: FailedAttemptHandler | null;
   readonly deadLetterTopic: string | null;
   readonly requireCompleteRecords: boolean;
-  readonly reportIncompleteRecords: boolean;
   readonly onLateRecord: LateRecordHandler | undefined;
   readonly stopTimeoutMs: number;
   readonly replicationFactor: number | undefined;
@@ -249,7 +241,6 @@ export function streamsSettings(options: StreamsOptions): StreamsSettings {
     onFailedRecord: options.onFailedRecord ?? null,
     deadLetterTopic: options.deadLetterTopic ?? null,
     requireCompleteRecords: booleanOption(streamsOptionTable, options, 'requireCompleteRecords'),
-    reportIncompleteRecords: reportsIncomplete(options),
     onLateRecord: options.onLateRecord,
     stopTimeoutMs: numberOption(streamsOptionTable, options, 'stopTimeoutMs'),
     replicationFactor: replicationFactor === undefined ? undefined : numberOption(streamsOptionTable, options, 'replicationFactor'),
@@ -293,14 +284,4 @@ export function endpointOf(server: string): { host: string; port: number } {
 export function clientOptionsOf(options: StreamsOptions): ClientOptions {
   const names = Object.keys(clientOptionTable) as (keyof ClientOptions)[];
   return Object.fromEntries(names.flatMap((name) => (options[name] === undefined ? [] : [[name, options[name]]])));
-}
-
-/** Whether a handler gets the incomplete records. Each costs an Error. @throws TypeError */
-export function reportsIncomplete(options: {
-  [Name in 'onFailedRecord' | 'requireCompleteRecords' | 'reportIncompleteRecords']?: StreamsOptions[Name] | undefined;
-}): boolean {
-  const reports = booleanOption(streamsOptionTable, options, 'reportIncompleteRecords');
-  if (!reports && options.requireCompleteRecords === true)
-    throw new TypeError('reportIncompleteRecords=false has no effect with requireCompleteRecords=true: remove one of them');
-  return reports && typeof options.onFailedRecord === 'function';
 }

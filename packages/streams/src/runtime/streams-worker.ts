@@ -24,6 +24,7 @@ import { TaskOffsets } from './task-offsets.js';
 import { TaskOutput } from './task-output.js';
 import { TaskTurns, type TurnMode } from './task-turns.js';
 import { watchTopics } from './topic-watch.js';
+import { Watermarks } from './watermarks.js';
 import type { WorkerOptions } from './worker-options.js';
 
 const LONGEST_POLL_MS = 100;
@@ -50,6 +51,7 @@ export class StreamsWorker {
   readonly #offsets: TaskOffsets;
   readonly #partitionCounts: PartitionCounts;
   readonly #turns: TaskTurns;
+  readonly #watermarks: Watermarks;
   readonly #surroundings: TaskSurroundings;
   #plan: TaskPlan = { standby: [], instances: [], taskCounts: {} };
   #committedAtMs: number;
@@ -133,6 +135,8 @@ export class StreamsWorker {
       surroundings: this.#surroundings,
       listener: { onRunning: () => this.#reportState(), onFailure: (error) => this.#fail(error) },
     });
+    const running = (): TaskInstance[] => this.#tasks.running();
+    this.#watermarks = new Watermarks(options, { admin: this.#admin, consumer: this.#consumer, offsets: this.#offsets, running });
     this.#committedAtMs = platform.clock.monotonic();
     this.#purgedAtMs = this.#committedAtMs;
   }
@@ -180,6 +184,7 @@ export class StreamsWorker {
   /** Runs until `stop`. @throws what ends the worker */
   async run(): Promise<void> {
     const endWatch = watchTopics(this.#surroundings, { onOtherTopics: () => this.stop(), onFailure: (error) => this.#fail(error) });
+    this.#watermarks.start();
     try {
       const topics = [...this.#tasks.sources.keys()].filter((topic) => this.#tasks.reads(topic));
       if (topics.length > 0) this.#consumer.subscribe(topics);
@@ -198,6 +203,7 @@ export class StreamsWorker {
       if (hasExpired && !this.#isStopping) this.#shrinkTransactions(this.#committing + this.#turns.taken);
     }
     endWatch();
+    this.#watermarks.stop();
     try {
       await this.#endOutput();
       await this.#consumer.close({ timeoutMs: this.#leftMs(CLOSE_TIMEOUT_MS) });
@@ -226,7 +232,11 @@ export class StreamsWorker {
     if (!this.#isStopping) await this.#work(this.#tasks.running(), this.#mode);
     this.#tasks.pauseFull();
     const running = this.#tasks.running();
-    if (this.#commitDueMs === null && this.#isCommitDue(running)) this.#commitDueMs = platform.clock.monotonic();
+    this.#watermarks.afterTurn(running);
+    if (this.#commitDueMs === null && this.#isCommitDue(running)) {
+      this.#commitDueMs = platform.clock.monotonic();
+      if (this.#watermarks.beforeCommit(running)) this.#hasProcessed = true;
+    }
     if (this.#commitDueMs === null) return;
     if (running.every(isSettled)) await this.#commit(running);
     else await this.#watchSlowCommit(running, platform.clock.monotonic() - this.#commitDueMs);

@@ -4,11 +4,13 @@ import type { CommittedOffset, ConsumerOptions, TopicPartition } from '@millrace
 import type { ClientOptions } from '@millrace/network-client';
 import { TimeSlice } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
+import { sleep } from '@millrace/platform/waiting';
 import { warn } from '@millrace/platform/warnings';
 import type { StateDirectory, TaskState } from '../state/disk-state.js';
 import type { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
 import { changelogName, StreamTask, type RecordCollector } from '../task/stream-task.js';
+import { TIME_LIMIT_ENTRY } from '../task/time-limit.js';
 import type { Subtopology, Topology } from '../topology/topology.js';
 import { readOffsetMetadata } from './offset-metadata.js';
 import { prepareRestored } from './prepare-serdes.js';
@@ -19,6 +21,10 @@ import { skipCheck } from './skipped-rows.js';
 import type { TaskMetrics, WorkerMetrics } from './streams-metrics.js';
 import type { RestoreProgress, StreamsSettings } from './streams-options.js';
 import { TaskIdling } from './task-idling.js';
+import { mixedTopics, stagesOf } from './watermark-rule.js';
+
+/** How often a standby task reads the time of the active one. Its stores keep their expired entries until then. */
+const STANDBY_TIME_INTERVAL_MS = 10_000;
 
 /** What all tasks of an instance have in common. */
 export interface TaskSurroundings {
@@ -51,6 +57,7 @@ export class TaskInstance {
   readonly marks: RestoreMarks;
   readonly #surroundings: TaskSurroundings;
   readonly #restoration: Restoration;
+  readonly #topics: readonly string[];
   #work: { readonly stopping: AbortController; readonly done: Promise<void> } | null = null;
   #closing: Promise<void> | null = null;
   /** What the active task reads. */
@@ -72,6 +79,9 @@ export class TaskInstance {
     this.metrics = metrics;
     this.idling = new TaskIdling(settings.maxTaskIdleMs, platform.clock);
     const { recordingLevel } = settings;
+    const stages = stagesOf(topology, settings.applicationId);
+    const stage = stages.find((one) => one.id === id)!;
+    this.#topics = stage.reads;
     this.task = new StreamTask({
       ...surroundings,
       applicationId: settings.applicationId,
@@ -82,13 +92,13 @@ export class TaskInstance {
       systemTimeMs: () => platform.clock.now(),
       failures: failures.policy(() => metrics.dropped.record(1)),
       requireCompleteRecords: settings.requireCompleteRecords,
-      reportIncompleteRecords: settings.reportIncompleteRecords,
       isExactlyOnce: settings.isExactlyOnce,
       onLate: settings.onLateRecord,
       onDropped: () => metrics.dropped.record(1),
       onMistake: (message, fields) => platform.logger.warn(message, { taskId: this.id, ...fields }),
       backOff: (error, attempts, signal) => failures.backOff(error, attempts, signal),
       emitIntervalMs: 1_000,
+      timeLimit: mixedTopics(stages, stage).length > 0 ? 'watermark' : 'wall-clock',
       hasTurns: true,
       punctuate: (punctuator) => metrics.punctuate(punctuator),
       observe: (node, hasChildren) => metrics.addNode(node, hasChildren),
@@ -125,8 +135,9 @@ export class TaskInstance {
     this.#begin(async (signal) => {
       await before;
       const { changelogs, reset } = await this.#withMarks(await this.#changelogs());
+      // Stores need the limit of their time, or the latest window of a changelog would expire those that are still open.
+      await this.#restoreTimes(reset.length > 0);
       await this.#restoration.run(changelogs, signal);
-      await this.#restoreTimes();
       for (const store of reset) this.task.times.forget(store);
       const { topology, settings } = this.#surroundings;
       const stores = [...this.task.stores.keys()];
@@ -142,6 +153,11 @@ export class TaskInstance {
   standBy(onError: (error: Error) => void): void {
     this.#begin(async (signal) => {
       const changelogs = await this.#changelogs();
+      const expires = (store: string): boolean => {
+        const { retentionMs, historyRetentionMs } = this.#surroundings.topology.stores.get(store)!;
+        return retentionMs !== null || historyRetentionMs !== undefined;
+      };
+      if ([...this.task.stores.keys()].some(expires)) void this.#followTime(signal);
       await this.#restoration.follow(
         changelogs.filter(({ endOffset }) => endOffset === undefined),
         signal,
@@ -183,9 +199,25 @@ export class TaskInstance {
     await work?.done;
   }
 
-  async #restoreTimes(): Promise<void> {
+  async #restoreTimes(isReset: boolean): Promise<void> {
+    const { queues, closedMs, timeLimit } = this.task;
     for (const { topic, metadata } of await this.#surroundings.committed(this.partitions))
-      this.task.queues.restoreTime(topic, readOffsetMetadata(metadata, this.task.closedMs));
+      queues.restoreTime(topic, readOffsetMetadata(metadata, closedMs));
+    timeLimit.restore(isReset ? -1 : closedMs.get(TIME_LIMIT_ENTRY), queues.streamTimeMs);
+    closedMs.delete(TIME_LIMIT_ENTRY);
+  }
+
+  /** A failure only delays the expiry of entries, so it does not end the standby task. */
+  async #followTime(signal: AbortSignal): Promise<void> {
+    const { admin, settings, platform } = this.#surroundings;
+    const places = this.#topics.map((topic) => ({ topic, partition: this.partition }));
+    while (!signal.aborted) {
+      const commits = await admin.listConsumerGroupOffsets(settings.applicationId, places, { signal }).catch(() => []);
+      const entries = new Map<string, number>();
+      const times = commits.map(({ metadata }) => readOffsetMetadata(metadata, entries));
+      if (!signal.aborted && times.length > 0) this.task.timeLimit.restore(entries.get(TIME_LIMIT_ENTRY), Math.max(...times));
+      await sleep(platform.timers, STANDBY_TIME_INTERVAL_MS, { signal });
+    }
   }
 
   /** Adds what the last commit says about the windows that are still needed, and finds the stores that a reset has emptied. */

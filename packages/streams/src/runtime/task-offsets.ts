@@ -5,6 +5,7 @@ import type { Consumer, TopicPartition } from '@millrace/consumer';
 import { isRetriableFailure, partitionKey, type OffsetToCommit } from '@millrace/network-client';
 import { warn } from '@millrace/platform/warnings';
 import { changelogName, topicName } from '../task/stream-task.js';
+import { TIME_LIMIT_ENTRY } from '../task/time-limit.js';
 import { encodeOffsetMetadata } from './offset-metadata.js';
 import type { TaskInstance } from './task-instance.js';
 import type { WorkerOptions } from './worker-options.js';
@@ -24,6 +25,11 @@ export class TaskOffsets {
   onPolled({ topic, partition }: TopicPartition, offset: number): void {
     const key = partitionKey(topic, partition);
     if (!this.#firstOffsets.has(key)) this.#firstOffsets.set(key, offset);
+  }
+
+  /** The offset that this worker has committed last, or 0. */
+  of({ topic, partition }: TopicPartition): number {
+    return this.#committed.get(partitionKey(topic, partition)) ?? 0;
   }
 
   async onCommitted(tasks: readonly TaskInstance[], offsets: readonly OffsetToCommit[]): Promise<void> {
@@ -67,13 +73,18 @@ export class TaskOffsets {
       this.#consumer.consumedOffsets().map((position) => [partitionKey(position.topic, position.partition), position]),
     );
     return tasks.flatMap(({ task, partitions, marks }) => {
+      const { timeLimit, queues } = task;
+      const times = new Map(task.closedMs);
+      // Without the entry, the limit is the highest time of the partitions.
+      if (timeLimit.isWatermark || (times.size + task.stores.size > 0 && timeLimit.ms > queues.streamTimeMs))
+        times.set(TIME_LIMIT_ENTRY, timeLimit.ms);
       return partitions.flatMap(({ topic, partition }): OffsetToCommit[] => {
         const key = partitionKey(topic, partition);
-        const metadata = encodeOffsetMetadata(task.queues.timeOf(topic), task.closedMs, marks.current(task.times.stores));
+        const metadata = encodeOffsetMetadata(task.queues.timeOf(topic), times, marks.current(task.times.stores));
         const next = task.queues.nextOffset(topic);
         const offset = next === null ? positions.get(key) : { topic, partition, offset: next };
         // Final results can come after the last record, and must not be repeated.
-        const isSame = offset?.offset === this.#committed.get(key) && task.closedMs.size === 0 && marks.isEmpty;
+        const isSame = offset?.offset === this.#committed.get(key) && times.size === 0 && marks.isEmpty;
         return offset === undefined || isSame ? [] : [{ ...offset, metadata }];
       });
     });

@@ -61,19 +61,16 @@ class EntriesKeyValueStore<K, V> extends KeyedStore<K, V> implements KeyValueSto
   }
 
   get size(): number {
-    this.onUse(null, false);
     return this.stored.entries.size;
   }
 
   get(key: K): V | null {
     const text = this.keyText(key);
-    this.onUse(text, false);
     return this.read(this.stored.get(text));
   }
 
   put(key: K, value: V | null): void {
     const text = this.keyText(key);
-    this.onUse(text, true);
     const entry = this.entryOf(value);
     this.stored.write(() => this.stored.put(text, entry));
   }
@@ -95,7 +92,6 @@ class EntriesKeyValueStore<K, V> extends KeyedStore<K, V> implements KeyValueSto
   }
 
   *range(from: K | null, to: K | null): IterableIterator<[K, V]> {
-    this.onUse(null, false);
     // The smallest text after the last key.
     const high = to === null ? undefined : `${this.keyText(to)}\0`;
     for (const [text, entry] of this.stored.entries.scan(from === null ? undefined : this.keyText(from), high))

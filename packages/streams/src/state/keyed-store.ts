@@ -62,10 +62,6 @@ export abstract class KeyedStore<K, V> {
     return this.#context.journal ? { bytes: Buffer.from(entry.bytes), timestamp: entry.timestamp } : entry;
   }
 
-  protected onUse(key: string | null, isWrite: boolean): void {
-    this.#context.onUse?.(key, isWrite);
-  }
-
   protected read(entry: Entry | null | undefined): V | null {
     return entry === null || entry === undefined ? null : this.format.read(entry);
   }

@@ -52,6 +52,8 @@ const START_LENGTH = restLengths.session;
 
 class SegmentedSessionStore<K, V> extends KeyedStore<K, V> implements SessionStore<K, V> {
   readonly #segments: TimeSegments;
+  /** No session is longer. Null until a search needs it. */
+  #longestMs: number | null = null;
 
   constructor(options: SessionStoreOptions<K, V>, context: StoreContext, readers?: WindowReaders, isFinal = false) {
     const { value, retentionMs, caching = false } = options;
@@ -69,6 +71,7 @@ class SegmentedSessionStore<K, V> extends KeyedStore<K, V> implements SessionSto
     const text = this.keyText(key);
     const entry = this.entryOf(value);
     const { start, end } = window;
+    if (this.#longestMs !== null) this.#longestMs = Math.max(this.#longestMs, end - start);
     this.stored.write(() => this.#segments.put(text, end, longText(start), entry));
   }
 
@@ -82,7 +85,9 @@ class SegmentedSessionStore<K, V> extends KeyedStore<K, V> implements SessionSto
 
   findSessions(key: K, earliestEnd = 0, latestStart: number = Number.MAX_SAFE_INTEGER): [Windowed<K>, V][] {
     const sessions: [Windowed<K>, V][] = [];
-    for (const { time: end, rest, entry } of this.#segments.of(this.keyText(key), earliestEnd, Number.MAX_SAFE_INTEGER)) {
+    // In a backlog, the store can have days of sessions after the record, and each minute of them is a segment to look into.
+    const latestEnd = this.#segments.isFarBehind(latestStart) ? latestStart + this.#findLongestMs() : Number.MAX_SAFE_INTEGER;
+    for (const { time: end, rest, entry } of this.#segments.of(this.keyText(key), earliestEnd, latestEnd)) {
       const start = textLong(rest, 0);
       if (start <= latestStart) sessions.push([{ key, window: { start, end } }, this.format.read(entry)]);
     }
@@ -117,6 +122,7 @@ class SegmentedSessionStore<K, V> extends KeyedStore<K, V> implements SessionSto
   }
 
   restore(key: Uint8Array, value: Uint8Array | null, timestamp: number): void {
+    this.#longestMs = null;
     this.#segments.restore(keyText(key), value, timestamp);
   }
 
@@ -125,6 +131,16 @@ class SegmentedSessionStore<K, V> extends KeyedStore<K, V> implements SessionSto
       const end = text.length - 8 - START_LENGTH;
       return this.#session(text.slice(8, end), textLong(text, end), text.slice(end + 8));
     });
+  }
+
+  #findLongestMs(): number {
+    if (this.#longestMs !== null) return this.#longestMs;
+    let longestMs = 0;
+    for (const [text] of this.stored.entries.scan(undefined, undefined)) {
+      const at = text.length - START_LENGTH;
+      longestMs = Math.max(longestMs, textLong(text, at - 8) - textLong(text, at));
+    }
+    return (this.#longestMs = longestMs);
   }
 
   #session(text: string, end: number, start: string): Windowed<K> {

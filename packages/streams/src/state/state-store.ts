@@ -2,15 +2,13 @@
 import type { RecordHeader } from '@millrace/protocol';
 import type { Serde } from '@millrace/serialization';
 import type { RecordContext } from '../processor.js';
-import type { Entries, Entry } from './entries.js';
+import type { Entries } from './entries.js';
 import type { RecordCache, StoreCache } from './record-cache.js';
 
 /** A write that takes effect only if its record succeeds. */
 export interface StoreWrite {
   /** The memory that it holds after its preview. */
   readonly bytes?: number;
-  /** The entries that its preview has changed. */
-  readonly replaced?: readonly (readonly [key: string, before: Entry | null, after: Entry | null])[];
   /** Passes the last preview on to the cache or the changelog. */
   apply(): void;
   /** Makes the write visible to reads, and leaves the changelog and the cache alone. Returns the function that undoes it. */
@@ -26,10 +24,10 @@ export interface StoreContext {
   readonly cache: RecordCache;
   /** While it is set, stores pass their writes to it. It previews each at once, and again after it has undone an earlier write. */
   readonly journal?: { add(write: StoreWrite): void } | null;
+  /** Entries expire by the latest time of the store, up to this limit. Default: there is none. */
+  readonly timeLimit?: { see(timestamp: number): void; limited(latestMs: number): number } | undefined;
   /** Call it before a write changes anything. The default time is that of the record. @throws KafkaError if the changelog would reject it */
   beforeWrite?(timestamp?: number): void;
-  /** A key-value store reports each key that is read or written. Null stands for a range. */
-  onUse?(key: string | null, isWrite: boolean): void;
   /** A store that has a cache passes it here, so that its task can flush, measure and close it. */
   onCache?(cache: StoreCache): void;
   /** Where the store keeps its content: in memory, or on disk with the option `stateDir`. */

@@ -19,7 +19,7 @@ type FlushListener = (key: string, entry: Entry | null, before: Entry | null) =>
 /** A write that is in the entries, and has not reached the cache or the changelog. */
 class TentativeWrite implements StoreWrite {
   bytes = 0;
-  replaced: [key: string, before: Entry | null, after: Entry | null][] = [];
+  replaced: [key: string, before: Entry | null][] = [];
   effects: (() => void)[] = [];
   readonly undos: (() => void)[] = [];
   readonly #entries: Entries;
@@ -119,7 +119,7 @@ export class StoredEntries {
     const write = this.#tentative;
     if (write !== null) {
       const before = this.entries.get(key) ?? null;
-      write.replaced.push([key, before, entry]);
+      write.replaced.push([key, before]);
       write.bytes += key.length + (before?.bytes.length ?? 0) + (entry?.bytes.length ?? 0);
     }
     this.entries.set(key, entry);

@@ -9,6 +9,9 @@ import { StoredEntries, type StoredEntriesOptions } from './stored-entries.js';
 
 export { intText, longText, textInt, textLong } from './segment-keys.js';
 
+/** A store has fewer segments than this, unless its time is held back. */
+const FAR_SEGMENTS = 8;
+
 /** What a table knows about the joins that read it. It is complete when the topology is built. */
 export interface WindowReaders {
   /** A join looks up windows after they have closed. */
@@ -36,6 +39,8 @@ export class TimeSegments {
   readonly #readsClosed: boolean;
   /** A restoration keeps the entries from this time on, because their final results were not sent. */
   #unsentFromMs = Infinity;
+  /** The start of the earliest segment after the last write, while the limit holds the store's time back. Otherwise null. */
+  #limitedFromMs: number | null = null;
   /** The parts of the last key. Records often share their window, and a window is written right after it was read. */
   readonly #last = { time: NaN, segment: '', timeText: '', key: '', rest: '', text: '' };
 
@@ -52,6 +57,7 @@ export class TimeSegments {
   /** Sets an entry, or deletes it with null. One that is too old only goes to the changelog, unless a cache or a join must still pass it on. */
   put(key: string, time: number, rest: string, entry: Entry | null): void {
     const text = this.#textOf(key, time, rest);
+    this.#context.timeLimit?.see(time);
     this.#advance(time, (entry ?? this.#context.record).timestamp, Infinity);
     if (this.stored.hasCache || this.#readsClosed || time >= this.#keptFromMs) this.stored.put(text, entry);
     else this.stored.log(text, entry);
@@ -85,6 +91,11 @@ export class TimeSegments {
     if (time >= this.#earliest || !(this.#readsClosed || this.stored.hasCache)) return this.get(key, time, rest);
     const text = this.#textOf(key, time, rest);
     return time >= this.#keptFromMs ? this.stored.getPastCache(text) : this.stored.cached(text);
+  }
+
+  /** Whether a search from this time to the latest entry passes so many segments that it pays to narrow it. */
+  isFarBehind(time: number): boolean {
+    return this.#progress.latestMs - Math.max(time, this.#earliest) > FAR_SEGMENTS * this.#layout.segmentMs;
   }
 
   /** The entries of a key with a time from `from` to `to`, the earliest first. */
@@ -145,7 +156,11 @@ export class TimeSegments {
 
   /** The earliest time that has not expired. */
   get #earliest(): number {
-    return Math.max(0, this.#progress.latestMs - this.#retentionMs + 1);
+    return Math.max(0, this.#timeMs - this.#retentionMs + 1);
+  }
+
+  get #timeMs(): number {
+    return this.#context.timeLimit?.limited(this.#progress.latestMs) ?? this.#progress.latestMs;
   }
 
   /** The start of the first segment that is there. After the retention was raised, segments that were dropped are in use again. */
@@ -161,11 +176,12 @@ export class TimeSegments {
   #advance(time: number, timestamp: number, neededFromMs: number): void {
     const progress = this.#progress;
     if (time - timestamp > (progress.leadMs ?? 0)) progress.leadMs = time - timestamp;
-    if (!(time > progress.latestMs)) return;
-    const before = this.#segmentStart(this.#earliest);
-    progress.latestMs = time;
+    if (!(time > progress.latestMs) && this.#limitedFromMs === null && this.#timeMs === progress.latestMs) return;
+    const before = this.#limitedFromMs ?? this.#segmentStart(this.#earliest);
+    if (time > progress.latestMs) progress.latestMs = time;
     const first = this.#segmentStart(this.#earliest);
-    if (first === before) return;
+    this.#limitedFromMs = this.#timeMs < progress.latestMs ? first : null;
+    if (first <= before) return;
     // However far the time jumps, the other side of a join has not seen that yet. So its partners stay until the next deletion.
     progress.keptFromMs = Math.min(this.#readsClosed ? before : first, this.#segmentStart(neededFromMs));
     this.stored.deleteBefore(segmentText(this.#layout, progress.keptFromMs));

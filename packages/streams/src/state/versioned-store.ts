@@ -56,11 +56,15 @@ interface PastVersion {
 class SegmentedVersionedStore<K, V> extends KeyedStore<K, ValueAndTimestamp<V>> implements VersionedKeyValueStore<K, V> {
   readonly #historyMs: number;
   readonly #segmentMs: number;
+  readonly #timeLimit: StoreContext['timeLimit'];
+  /** The first segment after the last write, while the limit holds the store's time back. Otherwise null. */
+  #limitedSegment: number | null = null;
 
   constructor(options: VersionedKeyValueStoreOptions<K, V>, context: StoreContext) {
     const stored = new StoredEntries(context, { caching: false, prefixLength: 0, valueBytes: 0, logsHeaders: false });
     super(options, context, timestamped(options.value, context), stored);
     this.#historyMs = options.historyRetentionMs;
+    this.#timeLimit = context.timeLimit;
     const layout = segmentLayout('versioned', options.historyRetentionMs);
     stored.entries.arrange?.(layout);
     this.#segmentMs = layout.segmentMs;
@@ -90,9 +94,10 @@ class SegmentedVersionedStore<K, V> extends KeyedStore<K, ValueAndTimestamp<V>> 
     const entry = this.entryOf(value === null ? null : { value, timestamp });
     let validTo: number | null = null;
     this.stored.write(() => {
-      validTo = this.#insert(text, entry?.bytes ?? null, timestamp);
-      // The changelog also gets what is too old, as in Java.
-      this.stored.log(text, entry, timestamp);
+      this.#timeLimit?.see(timestamp);
+      validTo = timestamp < this.#earliest ? null : this.#insert(text, entry?.bytes ?? null, timestamp);
+      // Java logs what is too old, and drops it again in a restoration. That only works if time follows the order of the changelog.
+      if (validTo !== null || this.#timeLimit === undefined) this.stored.log(text, entry, timestamp);
     });
     return validTo;
   }
@@ -104,11 +109,10 @@ class SegmentedVersionedStore<K, V> extends KeyedStore<K, ValueAndTimestamp<V>> 
   }
 
   restore(key: Uint8Array, value: Uint8Array | null, timestamp: number): void {
-    this.#insert(keyText(key), value, timestamp);
+    if (this.#timeLimit !== undefined || timestamp >= this.#earliest) this.#insert(keyText(key), value, timestamp);
   }
 
-  #insert(key: string, bytes: Uint8Array | null, timestamp: number): number | null {
-    if (timestamp < this.#earliest) return null;
+  #insert(key: string, bytes: Uint8Array | null, timestamp: number): number {
     this.#advance(timestamp);
     const { entries } = this.stored;
     const latest = entries.get(LATEST_PREFIX + key);
@@ -133,15 +137,16 @@ class SegmentedVersionedStore<K, V> extends KeyedStore<K, ValueAndTimestamp<V>> 
 
   /** The earliest time that the history covers. */
   get #earliest(): number {
-    return this.stored.entries.progress.latestMs - this.#historyMs;
+    const { latestMs } = this.stored.entries.progress;
+    return (this.#timeLimit?.limited(latestMs) ?? latestMs) - this.#historyMs;
   }
 
   #advance(timestamp: number): void {
     const { entries } = this.stored;
-    if (timestamp <= entries.progress.latestMs) return;
-    const before = Math.floor(this.#earliest / this.#segmentMs);
-    entries.progress.latestMs = timestamp;
+    const before = this.#limitedSegment ?? Math.floor(this.#earliest / this.#segmentMs);
+    if (timestamp > entries.progress.latestMs) entries.progress.latestMs = timestamp;
     const first = Math.floor(this.#earliest / this.#segmentMs);
+    this.#limitedSegment = this.#earliest + this.#historyMs < entries.progress.latestMs ? first : null;
     if (first > before && first > 0) this.stored.deleteBefore(longText(first));
   }
 

@@ -4,15 +4,8 @@ import { warn } from '@millrace/platform/warnings';
 import { errorOf, IncompleteRecordError, type LateRecord, type RecordPart } from '../failures/failed-record.js';
 import { isDeclaredAsync } from '../promises.js';
 import type { NodeRunner } from './node-runner.js';
-import type { RawRecord } from './record-queues.js';
 import { RunningNode } from './running-node.js';
 import type { TaskOptions } from './task-options.js';
-
-const INCOMPLETE =
-  'skipped an incomplete record. Filter such records out, or set requireCompleteRecords to stop at them or to get dead letters';
-
-const BACKLOG =
-  'a record is late after a repartition, which mixes partitions that can be as far apart in time as the backlog is long. Set a grace period that covers the longest backlog';
 
 const OUT_OF_ORDER =
   'a record is late, because records with later timestamps came first. Raise the grace period, or the historyRetention of a versioned table';
@@ -26,8 +19,6 @@ export class DroppedRecords {
   readonly #lateHandler = new RunningNode('onLateRecord', null);
   /** The names of the nodes whose late records cannot fail. */
   readonly #tolerantNodes = new Set<string>();
-  /** By node and missing part. */
-  readonly #incompleteCounts = new Map<string, number>();
   /** The maximum so far, so that any warning names a grace period that would have kept all earlier records too. */
   readonly #sufficientGraceMs = new Map<RunningNode, number>();
 
@@ -39,25 +30,15 @@ export class DroppedRecords {
     this.#lateHandler.isAsync = isDeclaredAsync(onLate);
   }
 
-  /** Gives up the current record, or `raw`. Programs filter in this way, so nothing is rolled back. @throws IncompleteRecordError */
-  incomplete(processor: string, missing: RecordPart, raw?: RawRecord): void {
-    const { taskId, requireCompleteRecords, reportIncompleteRecords, failures, onDropped } = this.#options;
-    if (requireCompleteRecords === true) throw new IncompleteRecordError(processor, missing);
-    onDropped?.();
-    if (failures !== null && reportIncompleteRecords !== false)
-      this.#runner.failures.notify(new IncompleteRecordError(processor, missing), processor, raw);
-    const kind = `${processor} ${missing}`;
-    const count = (this.#incompleteCounts.get(kind) ?? 0) + 1;
-    this.#incompleteCounts.set(kind, count);
-    // This can be most of the input, so only the 1st, 10th, 100th record and so on are logged.
-    if (!Number.isInteger(Math.log10(count))) return;
-    const { topic, partition, offset } = raw ?? this.#runner.cursor.frame.record.metadata ?? {};
-    warn(this.#options, 'MLR_INCOMPLETE_RECORD', INCOMPLETE, { fields: { missing, taskId, processor, topic, partition, offset, count } });
+  /** Programs filter with null, so nothing is rolled back for it. @throws IncompleteRecordError */
+  incomplete(processor: string, missing: RecordPart, isOnPurpose: boolean): void {
+    if (!isOnPurpose || this.#options.requireCompleteRecords === true) throw new IncompleteRecordError(processor, missing);
+    this.#options.onDropped?.();
   }
 
   late(node: RunningNode, record: Omit<LateRecord, 'taskId' | 'processor' | 'metadata'>, graceMs: number, canFail: boolean): void {
     const { window } = record;
-    const { applicationId, taskId, topology, onLate, onDropped } = this.#options;
+    const { taskId, onLate, onDropped } = this.#options;
     const { metadata } = this.#runner.frameOf(node).record;
     const processor = node.name;
     onDropped?.();
@@ -67,10 +48,9 @@ export class DroppedRecords {
       this.#runner.cursor.effects++;
       return this.#runner.deliver(this.#lateHandler, late);
     }
-    const isRepartitioned = metadata !== null && topology.internalTopics.has(metadata.topic.slice(applicationId.length + 1));
     const sufficientGraceMs = Math.max(this.#sufficientGraceMs.get(node) ?? 0, graceMs);
     this.#sufficientGraceMs.set(node, sufficientGraceMs);
-    const message = `${isRepartitioned ? BACKLOG : OUT_OF_ORDER}. Results lack the record, which onLateRecord would get`;
+    const message = `${OUT_OF_ORDER}. Results lack the record, which onLateRecord would get`;
     warn(this.#options, 'MLR_LATE_RECORD', message, {
       fields: { taskId, processor, ...metadata, windowStart: window.start, windowEnd: window.end, sufficientGraceMs },
     });

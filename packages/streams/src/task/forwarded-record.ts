@@ -8,6 +8,16 @@ export function isComplete({ key, timestamp, headers }: StreamRecord): boolean {
   return key !== undefined && Number.isSafeInteger(timestamp) && Array.isArray(headers);
 }
 
+/** For the results of key selectors that have no key: whether the selector has returned null, and not undefined. */
+export const chosenNullKeys: WeakMap<StreamRecord, boolean> = new WeakMap();
+
+/** A record with the key that a function of the application has returned. With null, operators that need a key skip it, and with undefined they fail. */
+export function withSelectedKey<K, V>(key: K | undefined, value: V, { timestamp, headers }: StreamRecord): StreamRecord<K, V> {
+  const record = { key: key ?? (null as K), value, timestamp, headers };
+  if (record.key === null) chosenNullKeys.set(record, key === null);
+  return record;
+}
+
 /** Whether this is what one table passes to the next. */
 export function isChange(value: unknown): boolean {
   return typeof value === 'object' && value !== null && 'isLatest' in value && 'newValue' in value && 'oldValue' in value;

@@ -10,6 +10,8 @@ import type { TakenRecord } from './stream-time.js';
 
 export const noRecord: RecordContext = { timestamp: -1, headers: [], metadata: null };
 
+const noValues: readonly unknown[] = [];
+
 const RESTORED_INPUT =
   'the store is restored from this input topic. Use a serde that reads all its records, or let onFailedRecord skip them and delete the directory of the task in stateDir. Or give the store a changelog: build without topologyOptimization or addReadOnlyStateStore, and reset the application';
 
@@ -34,8 +36,12 @@ export interface Frame {
   readonly unit: Unit | null;
   /** Whether a failure skips only its call. The writes still belong to `unit`. */
   readonly isDetached: boolean;
+  /** Whether the record has no key because a selector has returned null. */
+  readonly isNullKeyChosen: boolean;
   /** What a processor or an aggregate has forwarded without a copy, and may change when its `forward` returns. */
   readonly lent: Snapshot | null;
+  /** The objects that several branches have got on the way here. */
+  readonly branched: readonly unknown[];
   /** The call that runs now, if its results must wait for their turn. */
   readonly gathering: Call | null;
   readonly passing: PassingChange | null;
@@ -78,7 +84,9 @@ export class Cursor {
       position: this.#root,
       unit: null,
       isDetached: false,
+      isNullKeyChosen: false,
       lent: null,
+      branched: noValues,
       gathering: null,
       passing: null,
       waits: 'if locked',

@@ -1,14 +1,13 @@
 /** Takes records through the nodes of a task, depth first. A node that cannot run at once, or that returns a promise, leaves a pending call. */
 import { isPromise } from '@millrace/platform/value-kinds';
-import { hasWarned } from '@millrace/platform/warnings';
-import { IncompleteRecordError } from '../failures/failed-record.js';
 import { FailureHandling, originOfInput } from '../failures/failure-handling.js';
 import { Rollback } from '../failures/rollback.js';
 import { allKeys } from '../failures/unit-of-work.js';
 import type { RecordContext, StreamRecord } from '../processor.js';
 import { Continuation } from '../promises.js';
-import { StreamsError } from '../streams-error.js';
-import { completed, isChange, isComplete, resultContext } from './forwarded-record.js';
+import { ProgramError, StreamsError } from '../streams-error.js';
+import { nodesWithDecryptedValues } from '../topology/decrypted-values.js';
+import { chosenNullKeys, completed, isChange, isComplete, resultContext } from './forwarded-record.js';
 import { Cursor, noRecord, placeOf, type Frame } from './frame.js';
 import type { HeldChange } from './held-change.js';
 import { warnOfMistake } from './mistakes.js';
@@ -48,6 +47,7 @@ export class NodeRunner {
   readonly #time: StreamTime;
   readonly #signal: AbortSignal;
   readonly #onProgress: () => void;
+  readonly #withSecrets: ReturnType<typeof nodesWithDecryptedValues>;
   #steps = 0;
 
   constructor(options: TaskOptions, time: StreamTime, signal: AbortSignal, onProgress: () => void) {
@@ -56,12 +56,13 @@ export class NodeRunner {
     const rollback = policy?.rollsBack === true ? new Rollback(cursor, policy, signal) : null;
     const backOff = (error: Error, attempts: number): Promise<void> => policy!.backOff(error, attempts, signal);
     this.#options = options;
+    this.#withSecrets = nodesWithDecryptedValues(options.topology);
     this.#time = time;
     this.#signal = signal;
     this.#onProgress = onProgress;
     this.cursor = cursor;
     this.rollback = rollback;
-    this.failures = new FailureHandling({ notifies: options.reportIncompleteRecords !== false, taskId, cursor, policy, rollback, backOff });
+    this.failures = new FailureHandling({ taskId, cursor, policy, rollback, backOff });
     this.stepsAtOnce = options.stepsAtOnce ?? STEPS_AT_ONCE;
     this.calls = new PendingCalls({
       begin: (call) => this.#enter({ ...call.frame }, () => this.#begin(call)),
@@ -113,14 +114,10 @@ export class NodeRunner {
   onUnreadable(source: RunningNode, { raw, failure }: InputRecord, attempts: number): Promise<void> | null {
     const { topic, partition, offset, timestamp, headers } = raw;
     const { phase, error } = failure!;
-    const { taskId, requireCompleteRecords } = this.#options;
+    const { taskId } = this.#options;
     const processor = phase === 'deserialization' ? null : source.name;
     const attempt = { processor, phase, attempts, canRetry: true };
     return this.#enter(this.cursor.newFrame({ timestamp, headers, metadata: { topic, partition, offset } }), () => {
-      if (error instanceof IncompleteRecordError && requireCompleteRecords !== true) {
-        this.rollback!.report(null, { ...this.failures.notify(error, source.name, raw), isReplayable: true });
-        return null;
-      }
       const verdict = this.failures.decide(error, attempt, originOfInput(taskId, raw));
       if (verdict.kind === 'retry') return verdict.wait;
       if (this.rollback === null) verdict.act();
@@ -170,7 +167,6 @@ export class NodeRunner {
     const frame = call?.frame ?? this.cursor.frame;
     const record = isComplete(given) ? given : completed(node.name, given, frame.record);
     this.cursor.effects++;
-    if (frame.unit?.observer?.node === node) frame.unit.observer.onForward(record.value, child);
     if (call === null) return this.#forwardNow(node, record, child);
     call.hasEffects = true;
     const snapshot = node.reusesValues ? new Snapshot(record) : null;
@@ -183,7 +179,7 @@ export class NodeRunner {
   }
 
   deliver(node: RunningNode, record: StreamRecord): void {
-    const { unit, isDetached } = this.cursor.frame;
+    const { unit } = this.cursor.frame;
     if (this.rollback?.isCancelled(node) === true) return;
     if (node.buffers && unit !== null) {
       // No rollback can take a record out of a buffer.
@@ -191,8 +187,7 @@ export class NodeRunner {
       unit.keep();
     }
     node.observer?.received(record.timestamp);
-    if (node.aroundCall === null || unit?.state !== 'tentative' || isDetached || isChange(record.value)) this.#call(node, record);
-    else node.aroundCall(record, () => this.#call(node, record));
+    this.#call(node, record);
   }
 
   /** Runs a part of the node's work whose failure is charged to `record`, and rolls nothing back. */
@@ -250,27 +245,31 @@ export class NodeRunner {
     if (child !== undefined && children.length === 0) throw new StreamsError(`Unknown downstream node: ${child}`);
     const { cursor } = this;
     const outer = cursor.frame;
-    const observer = outer.unit?.observer;
-    cursor.frame = this.#frameAfter(node, record, lent);
+    const frame = this.#frameAfter(node, record, lent);
+    const isBranched = children.length > 1 && typeof record.value === 'object';
+    cursor.frame = isBranched ? { ...frame, branched: [...frame.branched, record.value] } : frame;
     try {
-      if (observer?.node === node) observer.onResult(record, () => children.forEach((next) => this.deliver(next, record)));
-      else for (const next of children) this.deliver(next, record);
+      for (const next of children) this.deliver(next, record);
     } finally {
       cursor.frame = outer;
     }
   }
 
   /** The frame in which the children of the node get this result. Most operators leave it as it is. */
-  #frameAfter(node: RunningNode, { key, value, timestamp, headers }: StreamRecord, lent: Snapshot | null): Frame {
+  #frameAfter(node: RunningNode, result: StreamRecord, lent: Snapshot | null): Frame {
+    const { key, value, timestamp, headers } = result;
     const { frame } = this.cursor;
     let { record } = frame;
     if (timestamp !== record.timestamp || headers !== record.headers) record = { ...record, timestamp, headers };
     const hasNoInput = node.buffers || (node.isCustom && record.metadata === null && !isChange(value));
-    if (hasNoInput && this.#options.failures !== null) record = resultContext(record, key, value);
+    // A dead letter has the result as JSON, without the protection that the serdes of a topic would give it.
+    if (hasNoInput && this.#options.failures !== null)
+      record = this.#withSecrets.has(node.definition!) ? resultContext(record, null, null) : resultContext(record, key, value);
+    const isNullKeyChosen = key === null && (chosenNullKeys.get(result) ?? frame.isNullKeyChosen);
     const isDetached = frame.isDetached || node.processor.keepsWrites === true;
     const waits = node.sharesStoresWithFollowers && frame.waits === 'if locked' ? 'never' : frame.waits;
     const isSame = record === frame.record && lent === frame.lent && isDetached === frame.isDetached && waits === frame.waits;
-    return isSame ? frame : { ...frame, record, lent, isDetached, waits };
+    return isSame && isNullKeyChosen === frame.isNullKeyChosen ? frame : { ...frame, record, lent, isDetached, waits, isNullKeyChosen };
   }
 
   #call(node: RunningNode, record: StreamRecord): void {
@@ -296,7 +295,7 @@ export class NodeRunner {
     const context = frame.record;
     let result: unknown;
     try {
-      result = punctuator === null ? this.#process(node, record!, key) : punctuator();
+      result = punctuator === null ? node.processor.process(record!) : punctuator();
     } catch (error) {
       frame.record = context;
       const canRetry = cursor.effects === effects && !node.buffers;
@@ -311,10 +310,10 @@ export class NodeRunner {
     // A serializer usually waits only for its first record.
     if (node.phase !== 'production') node.markAsync();
     // The function has begun with the value itself, and the later branches have yet to run.
-    const warnIfChanged = this.#changeCheck(node, record);
-    const call = this.#newCall(node, punctuator, record, key, warnIfChanged);
+    const checkUnchanged = this.#changeCheck(node, record);
+    const call = this.#newCall(node, punctuator, record, key, checkUnchanged);
     call.hasEffects = cursor.effects !== effects;
-    this.calls.adopt(call, warnIfChanged === null ? result : checkedWhenSettled(result, warnIfChanged));
+    this.calls.adopt(call, checkUnchanged === null ? result : checkedWhenSettled(result, checkUnchanged));
   }
 
   #newCall(
@@ -325,31 +324,28 @@ export class NodeRunner {
     begunCheck: (() => void) | null = null,
   ): Call {
     const kept = this.keep(record);
-    const warnIfChanged = begunCheck ?? this.#changeCheck(node, kept);
+    const checkUnchanged = begunCheck ?? this.#changeCheck(node, kept);
     const work = (): unknown => {
-      warnIfChanged?.();
-      const result = this.#process(node, kept!, key);
-      return warnIfChanged !== null && isPromise(result) ? checkedWhenSettled(result, warnIfChanged) : result;
+      checkUnchanged?.();
+      const result = node.processor.process(kept!);
+      return checkUnchanged !== null && isPromise(result) ? checkedWhenSettled(result, checkUnchanged) : result;
     };
     return new Call(node, this.cursor.frame, punctuator ?? work, key);
   }
 
   /** Later branches run while a call waits, and can change its value. A copy would break programs that share an object on purpose. */
   #changeCheck(node: RunningNode, record: StreamRecord | null): (() => void) | null {
-    if (record === null || !node.hasLaterBranch || hasWarned(node, 'MLR_SHARED_VALUE')) return null;
+    const { branched } = this.cursor.frame;
+    if (record === null || !node.hasLaterBranch || branched.length === 0) return null;
     const original = new Original(record.value);
     if (original.isIncomplete && !Object.isFrozen(record.value)) {
       warnOfMistake(this.#options, node.name, 'MLR_HIDDEN_VALUE', HIDDEN_VALUE, node);
     }
+    // A function may change an object that its own branch has made.
+    const shared = branched.includes(record.value) ? original : new Original(branched);
     return () => {
-      if (hasWarned(node, 'MLR_SHARED_VALUE') || !original.hasChanged) return;
-      warnOfMistake(this.#options, node.name, 'MLR_SHARED_VALUE', SHARED_VALUE, node);
+      if (original.hasChanged && shared.hasChanged) throw new ProgramError(`${node.name}: ${SHARED_VALUE}`);
     };
-  }
-
-  #process(node: RunningNode, record: StreamRecord, key: unknown): unknown {
-    node.sharedEntries?.onCall(key, () => node.lockedStores.some((store) => this.rollback!.journal.writersOf(store).length > 0));
-    return node.processor.process(record);
   }
 
   #startSteps(node: RunningNode, steps: Steps): void {
@@ -439,9 +435,9 @@ export class NodeRunner {
     return !this.calls.isIdle && (this.calls.holds(node, frame.position) || this.#isLocked(node, key, frame));
   }
 
-  #isLocked({ lockedStores, sharedEntries }: RunningNode, key: unknown, { waits, position }: Frame): boolean {
+  #isLocked({ lockedStores }: RunningNode, key: unknown, { waits, position }: Frame): boolean {
     if (this.rollback === null || waits === 'never' || lockedStores.length === 0) return false;
-    return this.rollback.journal.isLocked(lockedStores, sharedEntries?.locksAll === true ? allKeys : key, position);
+    return this.rollback.journal.isLocked(lockedStores, key, position);
   }
 }
 
@@ -455,7 +451,5 @@ function retryAfter(wait: Promise<void>): Promise<typeof again> {
 
 /** Use the returned promise in place of `result`, because a query builder runs its query again at each `then`. */
 function checkedWhenSettled(result: PromiseLike<unknown>, check: () => void): Promise<unknown> {
-  const promise = Promise.resolve(result);
-  promise.then(check, check);
-  return promise;
+  return Promise.resolve(result).finally(check);
 }

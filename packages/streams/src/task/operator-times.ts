@@ -49,11 +49,11 @@ export class OperatorTimes {
   }
 
   /** Returns the next time of this store. Stores keep their names when a program changes, and operators need not. */
-  open(store: string): OperatorTime {
+  open(store: string, kind = ''): OperatorTime {
     this.stores.add(store);
     for (let index = 0; ; index++) {
       // The metadata of an offset has little room, and names are long.
-      const key = OPERATOR_TIME_PREFIX + createHash('sha256').update(`${store} ${index}`).digest('base64url').slice(0, 7);
+      const key = OPERATOR_TIME_PREFIX + createHash('sha256').update(`${store} ${index}${kind}`).digest('base64url').slice(0, 7);
       if (this.#times.has(key)) continue;
       if (this.#forgotten.has(store)) this.#committed.delete(key);
       const time = { ms: this.#committed.get(key) ?? -1 };

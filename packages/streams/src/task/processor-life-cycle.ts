@@ -3,7 +3,6 @@ import { isPromise } from '@millrace/platform/value-kinds';
 import { errorOf } from '../failures/failed-record.js';
 import { ProgramError } from '../streams-error.js';
 import { noRecord } from './frame.js';
-import { warnOfMistake } from './mistakes.js';
 import type { NodeRunner } from './node-runner.js';
 import { Call } from './pending-calls.js';
 import type { RunningNode } from './running-node.js';
@@ -11,9 +10,6 @@ import type { TaskOptions } from './task-options.js';
 
 /** The tasks of all instances in this process that have got a processor. */
 const owners = new WeakMap<object, readonly ProcessorLifeCycle[]>();
-
-const sharingMessage = (node: string): string =>
-  `the supplier of ${node} returned the same processor for two tasks: create a new one in each call`;
 
 export class ProcessorLifeCycle {
   /** The first error of a `close`. It waits, so that it does not prevent the last commit. */
@@ -36,24 +32,17 @@ export class ProcessorLifeCycle {
     return this.#unclosed.length > 0;
   }
 
-  /** One object can only keep the context and the stores of one task. */
+  /** One object can only keep the context and the stores of one task. @throws ProgramError */
   onStarted(node: RunningNode): void {
-    const { name, processor, stores, children } = node;
+    const { name, processor, stores } = node;
     if (processor.close !== undefined) this.#unclosed.push(node);
     if (!node.isCustom) return;
     const others = (owners.get(processor) ?? []).filter((other) => other !== this && !other.#signal.aborted);
     owners.set(processor, [...others, this]);
-    if (others.length > 0 && stores.size + children.length > 0)
-      warnOfMistake(this.#options, name, 'MLR_SHARED_PROCESSOR', sharingMessage(name));
-  }
-
-  /** Call it when a store of these nodes is written while this task has no record. @throws ProgramError if the record is another task's */
-  checkWriter(store: string, users: readonly RunningNode[]): void {
-    for (const { name, processor } of users)
-      if (owners.get(processor)?.some((other) => other.#runner.cursor.frame.record.metadata !== null) === true)
-        throw new ProgramError(
-          `store ${store} of task ${this.#options.taskId} got a write of another task, because ${sharingMessage(name)}`,
-        );
+    if (others.length > 0 && stores.size > 0)
+      throw new ProgramError(
+        `the supplier of ${name} returned the same processor for two tasks, so it would use the stores of the wrong one: create a new one in each call. The state is kept`,
+      );
   }
 
   /** With `awaits`, a promise becomes a pending call, for which the commit waits. */

@@ -9,6 +9,7 @@ import { errorOf, IncompleteRecordError, serdeFailure, type Retry } from '../fai
 import { immediate } from '../promises.js';
 import type { SourceNode } from '../topology/topology.js';
 import { JavaHeap } from './java-heap.js';
+import type { TimeLimit } from './time-limit.js';
 
 /** A record as it is in its topic. */
 export interface RawRecord {
@@ -32,16 +33,18 @@ export interface InputRecord {
 }
 
 export interface QueueOptions {
-  /** Whether a record with this time, which is negative or NaN, fails in its turn. Otherwise it goes to `drop` at once. */
-  readonly failsAt: (timestamp: number) => boolean;
-  readonly drop: (source: SourceNode, record: RawRecord) => void;
+  /** Called for a record whose extractor has returned -1. Null if that fails in its turn, like any other invalid time. */
+  readonly onDropped: (() => void) | null;
   readonly retry: Retry;
+  readonly timeLimit: TimeLimit;
   /** Called when a record that had to wait is read. */
   readonly onProgress: () => void;
 }
 
 /** While a deserializer waits for one record, it gets this many. */
 const READ_AHEAD_RECORDS = 128;
+/** How many records after one in the future are searched for one that is not. */
+const FUTURE_SEARCH_RECORDS = 16;
 
 interface Queue {
   readonly topic: string;
@@ -56,21 +59,41 @@ interface Queue {
   attempts: number;
   /** The latest timestamp taken, -1 before the first. */
   time: number;
+  /** The same without timestamps in the future. */
+  pastMs: number;
+  /** The timestamp of the last record taken, if it is in the future. Otherwise -1. */
+  futureMs: number;
+  /** The time by which `head` takes its turn. */
+  turnMs: number;
 }
 
 export class RecordQueues {
   readonly #queues = new Map<string, Queue>();
-  readonly #filled = new JavaHeap<Queue>((queue) => queue.head!.timestamp);
+  readonly #filled = new JavaHeap<Queue>((queue) => queue.turnMs);
   readonly #reading = new Set<Queue>();
   readonly #options: QueueOptions;
   #size = 0;
   /** -1 before the first record. `StreamTime` advances it. */
   streamTimeMs = -1;
+  /** Whether `catchUp` can advance the time. */
+  endsInFuture = false;
 
   /** `sources` are by topic. */
   constructor(sources: ReadonlyMap<string, SourceNode>, options: QueueOptions) {
     for (const [topic, source] of sources)
-      this.#queues.set(topic, { topic, source, records: [], next: 0, head: null, ahead: [], attempts: 0, time: -1 });
+      this.#queues.set(topic, {
+        topic,
+        source,
+        records: [],
+        next: 0,
+        head: null,
+        ahead: [],
+        attempts: 0,
+        time: -1,
+        pastMs: -1,
+        futureMs: -1,
+        turnMs: -1,
+      });
     this.#options = options;
   }
 
@@ -89,14 +112,26 @@ export class RecordQueues {
     return records[next]?.offset ?? null;
   }
 
-  /** The largest timestamp of the records taken from a topic, -1 before the first. A skipped record cannot take it beyond the stream time. */
+  /** The largest timestamp of the records taken from a topic, -1 before the first. Neither skipped records nor the future count. */
   timeOf(topic: string): number {
-    return Math.min(this.#queues.get(topic)!.time, this.streamTimeMs);
+    return Math.min(this.#queues.get(topic)!.pastMs, this.streamTimeMs);
+  }
+
+  /** Call it when all records of the brokers are taken. A partition whose last one is in the future then advances to the wall clock. */
+  catchUp(nowMs: number, counts: (topic: string) => boolean): void {
+    this.endsInFuture = false;
+    for (const queue of this.#queues.values()) {
+      if (counts(queue.topic)) queue.pastMs = Math.max(queue.pastMs, Math.min(queue.futureMs, nowMs));
+      queue.futureMs = -1;
+      this.#options.timeLimit.see(queue.pastMs);
+    }
   }
 
   /** Continues with the time that the previous owner of the task has committed. */
   restoreTime(topic: string, timeMs: number): void {
-    this.#queues.get(topic)!.time = timeMs;
+    const queue = this.#queues.get(topic)!;
+    queue.time = timeMs;
+    if (!this.#options.timeLimit.isFuture(timeMs)) queue.pastMs = timeMs;
     this.streamTimeMs = Math.max(this.streamTimeMs, timeMs);
   }
 
@@ -111,6 +146,15 @@ export class RecordQueues {
     queue.records.push(record);
     this.#size++;
     if (wasEmpty) this.#findHead(queue);
+    else if (queue.records.length - queue.next <= FUTURE_SEARCH_RECORDS) this.#reconsiderHead(queue);
+  }
+
+  /** The first record of a response becomes the head before the others are there. */
+  #reconsiderHead(queue: Queue): void {
+    if (queue.head?.timestamp !== queue.turnMs || !this.#blocksEarlierRecords(queue, queue.head)) return;
+    const all = Array.from({ length: this.#filled.size }, () => this.#filled.poll()!);
+    queue.turnMs = queue.pastMs;
+    for (const one of all) this.#filled.offer(one);
   }
 
   /** The record that `take` returns next. */
@@ -134,6 +178,11 @@ export class RecordQueues {
     queue.next++;
     this.#size--;
     queue.time = Math.max(queue.time, input.timestamp);
+    const { timeLimit } = this.#options;
+    timeLimit.see(input.timestamp);
+    queue.futureMs = timeLimit.isFuture(input.timestamp) ? input.timestamp : -1;
+    if (queue.futureMs < 0) queue.pastMs = Math.max(queue.pastMs, input.timestamp);
+    else this.endsInFuture = true;
     if (queue.next === queue.records.length || queue.next > 1_000) {
       queue.records.splice(0, queue.next);
       queue.next = 0;
@@ -152,16 +201,31 @@ export class RecordQueues {
       }
       if (input.failure === null) extractTime(queue, input);
       if (input.failure === null && !(input.timestamp >= 0)) {
-        if (!this.#options.failsAt(input.timestamp)) {
-          this.#options.drop(queue.source, input.raw);
+        if (input.timestamp === -1 && queue.source.timestampExtractor !== undefined && this.#options.onDropped !== null) {
+          this.#options.onDropped();
           continue;
         }
         input.failure = { phase: 'processing', error: new IncompleteRecordError(queue.source.name, 'time') };
         input.timestamp = -1;
       }
       queue.head = input;
+      queue.turnMs = this.#blocksEarlierRecords(queue, input) ? queue.pastMs : input.timestamp;
       return this.#filled.offer(queue);
     }
+  }
+
+  /** If a record in the future waited for the backlogs of the other topics, the records behind it would be late. */
+  #blocksEarlierRecords(queue: Queue, head: InputRecord): boolean {
+    const { timeLimit } = this.#options;
+    if (this.#queues.size === 1 || !timeLimit.isFuture(head.timestamp)) return false;
+    return queue.records.slice(queue.next + 1, queue.next + 1 + FUTURE_SEARCH_RECORDS).some((raw, index) => {
+      if (queue.source.timestampExtractor === undefined) return !timeLimit.isFuture(raw.timestamp);
+      const input = queue.ahead.length > 0 ? queue.ahead[index]?.input : readInput(queue.source, raw);
+      if (input === undefined || input === null || input instanceof Promise || input.failure !== null) return false;
+      const timed = { ...input };
+      extractTime(queue, timed);
+      return timed.timestamp >= 0 && !timeLimit.isFuture(timed.timestamp);
+    });
   }
 
   /** Returns null if the record must wait. */

@@ -1,8 +1,6 @@
 /** A node of a task, and how it depends on the others. */
 import type { FailedRecord } from '../failures/failed-record.js';
-import type { SharedEntries } from '../failures/shared-entries.js';
 import { allKeys } from '../failures/unit-of-work.js';
-import type { StreamRecord } from '../processor.js';
 import { isOperator } from '../topology/suppliers.js';
 import type { Topology, TopologyNode } from '../topology/topology.js';
 import type { CallTrace } from './call-trace.js';
@@ -39,16 +37,12 @@ export class RunningNode extends NodeCalls {
   hasLaterBranch = false;
   /** Whether a follower looks up a table that comes before this node, as in a join of a table with one that is derived from it. */
   rejoinsEarlierTable = false;
-  /** Runs around each of its calls that can be rolled back. */
-  aroundCall: ((record: StreamRecord, call: () => void) => void) | null = null;
   /** The names of this node and of those before it, if none of them has state or writes a repartition topic. Otherwise null. */
   statelessPath: ReadonlySet<string> | null = null;
   /** Its calls wait for the writes to these stores that can still be rolled back. */
   lockedStores: readonly string[] = [];
   /** Whether calls with different keys are independent. */
   isKeyed = false;
-  /** Set if only its use of the stores shows whether they are. */
-  sharedEntries: SharedEntries | null = null;
   /** For warnings, each of which is logged once. */
   lastHeldValue: unknown = null;
 
@@ -78,7 +72,7 @@ export class RunningNode extends NodeCalls {
   /** Objects that differ can be the same key for a serde, so the DSL's operators only tell simple keys apart. */
   lockKeyOf(key: unknown): unknown {
     if (this.stores.size === 0) return null;
-    if (this.isConcurrent || this.sharedEntries !== null) return identityOf(key);
+    if (this.isConcurrent) return identityOf(key);
     if (!this.isKeyed) return allKeys;
     return typeof key === 'object' && key !== null ? allKeys : key;
   }

@@ -80,7 +80,7 @@ function holdersIn(value: unknown, leaves?: ReadonlyMap<object, object>): Map<ob
   return holders;
 }
 
-export function membersOf(value: unknown): readonly unknown[] {
+function membersOf(value: unknown): readonly unknown[] {
   if (Array.isArray(value)) return value;
   if (value instanceof Map || value instanceof Set) return [...(value.values() as Iterable<unknown>)];
   return !isObject(value) || ArrayBuffer.isView(value) ? [] : Object.values(value);

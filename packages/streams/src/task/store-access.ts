@@ -57,10 +57,8 @@ export class StoreAccess {
     if (isInside) return frame.unit;
     if (!this.#isTraced()) return null;
     // A write cannot be traced to one of two calls that both wait, only to a unit that contains both.
-    const units = this.#awaitedCalls().map((call) => call.frame.unit);
-    for (let outer = units[0] ?? null; outer !== null; outer = outer.parent)
-      if (units.every((unit) => unit?.isIn(outer) === true)) return outer;
-    return null;
+    const [first = null, ...others] = this.#awaitedCalls().map((call) => call.frame.unit);
+    return others.every((unit) => unit === first) ? first : null;
   }
 
   /** A processor that is not declared `async` has no trace, and is taken to write for its pending call. */

@@ -6,7 +6,6 @@
 import { setMaxListeners } from 'node:events';
 import { checkChoice, checkFunction } from '../arguments.js';
 import { isPassing, type Retry } from '../failures/failed-record.js';
-import { prepareRollback } from '../failures/prepare-rollback.js';
 import type { Punctuation, PunctuationType, StreamRecord } from '../processor.js';
 import { immediate, isDeclaredAsync } from '../promises.js';
 import { writeNow } from '../serdes.js';
@@ -27,13 +26,14 @@ import type { PendingCalls } from './pending-calls.js';
 import { ProcessorLifeCycle } from './processor-life-cycle.js';
 import { Punctuations } from './punctuations.js';
 import { RecordQueues, type InputRecord, type RawRecord } from './record-queues.js';
-import { relateNodes, RunningNode } from './running-node.js';
+import { limitsConcurrency, relateNodes, RunningNode } from './running-node.js';
 import { repartitionSink, sinkProcessor } from './sink-processor.js';
 import { SinkWriter } from './sink-writer.js';
 import { Snapshot } from './snapshot.js';
 import { StoreAccess } from './store-access.js';
 import { StreamTime } from './stream-time.js';
 import type { OutputRecord, TaskContext, TaskOptions, TaskProcessor } from './task-options.js';
+import { TimeLimit } from './time-limit.js';
 import { changelogName, topicName } from './topic-names.js';
 
 export type * from './task-options.js';
@@ -43,6 +43,12 @@ export { changelogName, topicName };
 const MEASURED_BYTES = 1_000;
 const SHOWN_KEY_BYTES = 100;
 
+const SERIAL =
+  'a processor with a store takes one record at a time, because a later async function can still fail: give it `concurrency` too if its keys are independent';
+
+const STRAY_FORWARD =
+  'it was called after its record was done, so a crash could lose the result. Return the promise from process(), and use context.schedule() instead of a timer';
+
 /** Sends a change to its changelog, or returns a function that forwards a record. */
 type OutOfTurn = () => (() => void) | undefined;
 
@@ -50,6 +56,7 @@ export class StreamTask {
   readonly stores: Map<string, StateStore> = new Map();
   readonly queues: RecordQueues;
   readonly times: OperatorTimes = new OperatorTimes();
+  readonly timeLimit: TimeLimit;
   readonly #options: TaskOptions;
   readonly #nodes = new Map<string, RunningNode>();
   readonly #sources = new Map<string, RunningNode>();
@@ -65,7 +72,7 @@ export class StreamTask {
   readonly #calls: PendingCalls;
   readonly #aborting = new AbortController();
   #waiters: (() => void)[] = [];
-  /** What suppliers and the timers of processors have written or forwarded. It waits for the next turn, which has a transaction. */
+  /** What suppliers have written or forwarded, and what timers have written. It waits for the next turn, which has a transaction. */
   readonly #outOfTurn: OutOfTurn[] = [];
   readonly #processors: ProcessorLifeCycle;
   readonly #failedReads = new WeakMap<RawRecord, number>();
@@ -85,11 +92,11 @@ export class StreamTask {
     const sources = nodes.filter((node) => node.kind === 'source');
     const topics = sources.flatMap((source) => source.topics.map((topic) => [topicName(topology, applicationId, topic), source] as const));
     const onProgress = (): void => this.#onProgress();
+    this.timeLimit = new TimeLimit(options.timeLimit === undefined ? null : options.systemTimeMs, options.timeLimit === 'watermark');
     this.queues = new RecordQueues(new Map(topics), {
-      // An invalid date gets a dead letter, which needs a turn. A negative time is chosen on purpose.
-      failsAt: (timestamp) => options.requireCompleteRecords === true || (this.#runner.rollback !== null && Number.isNaN(timestamp)),
-      drop: (source, raw) => this.#dropped.incomplete(source.name, 'time', raw),
+      onDropped: options.requireCompleteRecords === true ? null : () => options.onDropped?.(),
       retry: this.#retry,
+      timeLimit: this.timeLimit,
       onProgress,
     });
     this.#time = new StreamTime(this.queues);
@@ -131,7 +138,8 @@ export class StreamTask {
     relateNodes(nodes, topology);
     // Such a processor can rely on the work being done when its `forward` returns.
     if (nodes.some((node) => node.sharesStoresWithFollowers)) this.#runner.stepsAtOnce = Infinity;
-    if (this.#runner.rollback !== null) prepareRollback(nodes, this.#runner, this.#options);
+    if (this.#runner.rollback !== null)
+      for (const { name } of nodes.filter(limitsConcurrency)) warnOfMistake(this.#options, name, 'MLR_SERIAL_PROCESSOR', SERIAL);
     this.#phase = 'running';
   }
 
@@ -142,7 +150,7 @@ export class StreamTask {
 
   /** Whether the collector has got all results and all changes of the stores. Only then may offsets be committed or stores be saved. */
   get isSettled(): boolean {
-    return this.isIdle && !this.hasCachedChanges && !this.#hasLostChanges;
+    return this.isIdle && !this.hasCachedChanges && !this.#hasLostChanges && !this.timeLimit.isAdvancing;
   }
 
   /** The names of the nodes whose promises have not settled. */
@@ -195,12 +203,15 @@ export class StreamTask {
   #isPunctuationDueAt(streamTimeMs: number): boolean {
     const stream = this.#streamTime.next;
     const system = this.#systemTime.next;
-    return (stream !== null && stream <= streamTimeMs) || (system !== null && system <= this.#options.systemTimeMs());
+    return (
+      (stream !== null && stream <= this.timeLimit.limited(streamTimeMs)) || (system !== null && system <= this.#options.systemTimeMs())
+    );
   }
 
   /** Returns true if a punctuator was called. With pending calls, none is. */
   punctuateStreamTime(): boolean {
-    return this.isIdle && this.#phase === 'running' && this.queues.streamTimeMs >= 0 && this.#streamTime.run(this.queues.streamTimeMs);
+    const timeMs = this.timeLimit.limited(this.queues.streamTimeMs);
+    return this.isIdle && this.#phase === 'running' && timeMs >= 0 && this.#streamTime.run(timeMs);
   }
 
   punctuateSystemTime(): boolean {
@@ -228,12 +239,15 @@ export class StreamTask {
   /** Whether `flushOne` may be called. A cache waits for the calls that can still change it, or it would pass on more changes. */
   get canFlush(): boolean {
     const next = this.#caches.find(({ cache }) => cache.hasChanges);
-    return next !== undefined && (this.isIdle || (next.cache === this.#flushing && !this.#runner.isFull));
+    if (next === undefined) return this.isIdle && this.timeLimit.isAdvancing;
+    return this.isIdle || (next.cache === this.#flushing && !this.#runner.isFull);
   }
 
-  /** Passes on the oldest change in a cache. @throws StreamsError */
+  /** Passes on the oldest change in a cache. When all are empty, a new watermark takes its next step. @throws StreamsError */
   flushOne(): void {
-    const { store, cache } = this.#caches.find((one) => one.cache.hasChanges)!;
+    const next = this.#caches.find((one) => one.cache.hasChanges);
+    if (next === undefined) return this.timeLimit.step();
+    const { store, cache } = next;
     this.#flushing = cache;
     this.#runner.run(`changes of store ${store}`, () => cache.flush(1));
   }
@@ -364,6 +378,7 @@ export class StreamTask {
     return {
       changelogTopic,
       cache,
+      timeLimit: this.#options.timeLimit === undefined ? undefined : this.timeLimit,
       get journal() {
         return access.journal;
       },
@@ -378,13 +393,10 @@ export class StreamTask {
         details?.onCache(name, own);
       },
       beforeWrite: (timestamp) => {
-        // A cached write reaches `log` only later, when its writer is not known.
-        if (isLogged && this.#runner.cursor.frame.record === noRecord) this.#processors.checkWriter(name, users);
         if (this.#options.failures === null) return;
         this.#checkTime(name, timestamp ?? access.record.timestamp);
         access.onWrite();
       },
-      onUse: (key, isWrite) => users[0]?.sharedEntries?.onUse(key === null ? null : `${name} ${key}`, isWrite),
       entries: () => openEntries?.(name) ?? new MemoryEntries(),
       log: (key, value, timestamp, headers = []) => {
         // The stores of an application only show their writes here.
@@ -394,7 +406,6 @@ export class StreamTask {
         if (this.isAborted) this.#hasLostChanges = true;
         else if (this.#isOutOfTurn) this.#inNextTurn(() => send(record));
         else send(record);
-        if (this.#runner.cursor.frame.record === noRecord) this.#processors.checkWriter(name, users);
       },
     };
   }
@@ -478,7 +489,8 @@ export class StreamTask {
       commit: () => {
         this.isCommitRequested = true;
       },
-      incomplete: (missing) => this.#dropped.incomplete(node.name, missing),
+      incomplete: (missing, isOnPurpose = missing === 'value' || cursor.frame.isNullKeyChosen) =>
+        this.#dropped.incomplete(node.name, missing, isOnPurpose),
       warn: (code, message, oncePer) => warnOfMistake(this.#options, node.name, code, message, oncePer),
       late: (record, window, graceMs) => this.#dropped.late(node, { ...record, window, streamTimeMs: streamTimeMs() }, graceMs, true),
       noteLate: (record, window, graceMs) => this.#dropped.late(node, { ...record, window, streamTimeMs: streamTimeMs() }, graceMs, false),
@@ -490,7 +502,11 @@ export class StreamTask {
         if (cursor.frame.unit === null) this.#defer(node, work);
         else if (!this.#deferred.has(work)) rollback!.write({ apply: () => this.#defer(node, work) });
       },
-      committedTime: (store) => timeOf(store, this.times.open(store)),
+      committedTime: (store, kind) => timeOf(store, this.times.open(store, kind)),
+      limitTime: (follower) =>
+        follower === undefined
+          ? this.timeLimit
+          : this.timeLimit.follow({ ...follower, emit: () => this.#punctuate(node, systemTimeMs(), () => follower.emit()) }),
       localTime: (store, ms) => timeOf(store, { ms }),
       change,
       get isDetached() {
@@ -518,20 +534,13 @@ export class StreamTask {
     };
   }
 
-  #onStrayRecord(node: RunningNode): void {
-    if (this.isAborted) return;
-    warnOfMistake(
-      this.#options,
-      node.name,
-      'MLR_STRAY_FORWARD',
-      'forward() was called after its record was done, so a crash can lose the result: return the promise from process()',
-      node,
-    );
-  }
-
-  /** The record comes from a supplier, from a timer, or from a cache that a query or an async processor has filled. */
+  /** The record comes from a supplier, from `close`, or from a cache that a query or an async processor has filled. */
   #forwardOutside(node: RunningNode, record: StreamRecord, child: string | undefined): void {
-    if (this.#runner.cursor.frame.record === noRecord && this.#phase !== 'starting') this.#onStrayRecord(node);
+    // The task fails in its next turn, because nothing would catch an error in a timer.
+    if (this.#runner.cursor.frame.record === noRecord && this.#phase === 'running' && !this.isAborted)
+      return this.#runOutside(node, () => {
+        throw new ProgramError(STRAY_FORWARD);
+      });
     const kept = this.#runsAtOnce ? record : new Snapshot(record).keep(record);
     this.#runOutside(node, () => this.#runner.forward(node, kept, child));
   }
@@ -556,7 +565,8 @@ export class StreamTask {
     const call = (timestamp: number): void => punctuate(() => this.#punctuate(node, timestamp, () => punctuator(timestamp)));
     if (type === 'wall-clock-time') return this.#systemTime.schedule(this.#options.systemTimeMs() + intervalMs, intervalMs, call);
     // The previous owner of the task has made the calls up to the committed time.
-    const firstMs = this.#phase === 'starting' ? (Math.floor(this.queues.streamTimeMs / intervalMs) + 1) * intervalMs : 0;
+    const timeMs = this.timeLimit.limited(this.queues.streamTimeMs);
+    const firstMs = this.#phase === 'starting' ? (Math.floor(timeMs / intervalMs) + 1) * intervalMs : 0;
     return this.#streamTime.schedule(firstMs, intervalMs, call);
   }
 

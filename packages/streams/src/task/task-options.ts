@@ -11,6 +11,7 @@ import type { Topology, TopologyNode } from '../topology/topology.js';
 import type { Window } from '../windows.js';
 import type { PassingChange } from './frame.js';
 import type { OperatorTime } from './operator-times.js';
+import type { LimitedTime, TimeFollower } from './time-limit.js';
 
 /** A record that a task writes. */
 export interface OutputRecord {
@@ -74,6 +75,8 @@ export interface TaskOptions {
   readonly systemTimeMs: () => number;
   /** How often joins look for records that stay without a partner, and windows for final results. */
   readonly emitIntervalMs: number;
+  /** What time must not pass; see `TimeLimit`. Default: it follows every timestamp. */
+  readonly timeLimit?: 'wall-clock' | 'watermark';
   /** After how many steps the work for one record is paused. Default 64. */
   readonly stepsAtOnce?: number;
   /** Whether the collector may only be used in the task's turns, because there can be a commit or no transaction in between. */
@@ -82,7 +85,6 @@ export interface TaskOptions {
   readonly failures: FailurePolicy | null;
   readonly onLate?: LateRecordHandler | undefined;
   readonly requireCompleteRecords?: boolean | undefined;
-  readonly reportIncompleteRecords?: boolean | undefined;
   readonly isExactlyOnce?: boolean;
   /** The sentences with the command that resets the application. */
   readonly resetAdvice?: string;
@@ -104,8 +106,11 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
   /** The time before which all windows have passed on their final results, by store. */
   readonly closedMs: Map<string, number>;
   readonly emitIntervalMs: number;
-  /** Reports a record that the operator skips, because it needs this part. @throws TypeError with `requireCompleteRecords` */
-  incomplete(missing: RecordPart): void;
+  /**
+   * Skips a record that lacks a part, if that is on purpose: by default for a tombstone, and for a null from the last key selector.
+   * @throws IncompleteRecordError otherwise
+   */
+  incomplete(missing: RecordPart, isOnPurpose?: boolean): void;
   /** Logs a warning that names the operator. */
   warn(code: WarningCode, message: string, oncePer?: object): void;
   /** Reports a record whose window is closed, with the grace period that would have kept it open. */
@@ -116,8 +121,10 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
   logAfterForward(store: string): void;
   /** Calls `work` once after `emitIntervalMs`, also if no more records come. Until then, further calls with it do nothing. */
   defer(work: () => unknown): void;
-  /** A time that is committed with the offsets. Each call in a supplier returns another one. */
-  committedTime(store: string): OperatorTime;
+  /** A time that is committed with the offsets. Each call in a supplier returns another one of its kind. */
+  committedTime(store: string, kind?: string): OperatorTime;
+  /** Returns the limit of the operator's time. `follower` is called when a watermark raises it. Call it in the supplier. */
+  limitTime(follower?: TimeFollower): LimitedTime;
   /** Opens a store that Java's topology connects to a neighbouring node instead. Call it in the supplier. */
   borrowStore<Store>(name: string): Store;
   /** Whether the task goes on after a failure. */

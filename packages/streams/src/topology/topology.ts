@@ -14,7 +14,7 @@ import { TopologyError } from '../streams-error.js';
 import { describeTopology, type TopologyDescription } from './topology-description.js';
 
 /**
- * Returns the time of a record. A fraction of a millisecond is cut off, and records with a negative time are dropped. `partitionTime` is the
+ * Returns the time of a record. A fraction of a millisecond is cut off, and -1 skips the record. `partitionTime` is the
  * latest time so far, or -1.
  */
 export type TimestampExtractor<K = unknown, V = unknown> = (record: StreamRecord<K, V>, partitionTime: number) => number;

@@ -177,7 +177,7 @@ export class RandomTopology {
         context.forward({ ...record, value: own.get(entry) });
       },
     });
-    return { ...flow, it: flow.it.processValues(supplier, { stores: [name], buffers: this.#pick([false, undefined]) }) };
+    return { ...flow, it: flow.it.processValues(supplier, { stores: [name], buffers: false }) };
   }
 
   #windows(flow: Flow): Flow {
@@ -318,7 +318,7 @@ export class RandomTopology {
   #supplier(open: (context: Loose) => (record: Loose) => (() => void) | void): [Loose, object] {
     const { async } = this.#style;
     const [form, concurrent] = this.#maybeAsync(open);
-    const options = { ...concurrent, buffers: this.#pick([false, undefined]) };
+    const options = { ...concurrent, buffers: false };
     const supplier = (context: unknown) => {
       const begin = open(context);
       if (async === undefined || form === open) return { process: (record: unknown) => void begin(record)?.() };

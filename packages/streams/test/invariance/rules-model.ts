@@ -109,8 +109,7 @@ export class Model {
     } else if (kind === 'reuse') {
       for (const member of membersOf(n ?? 0)) this.#forward(children, member, place);
     } else if (kind === 'sum' && n === null) {
-      // An incomplete record reaches the handler, without a rollback or a dead letter.
-      this.outcome.failures++;
+      // A tombstone is skipped.
     } else if (kind === 'sum') {
       rows[row] = (rows[row] ?? 0) + n!;
       if (operator.isCached) this.#cached.set(operator, rows[row]);
