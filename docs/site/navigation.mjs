@@ -24,6 +24,7 @@ const sections = [
     open: true,
     paths: [
       ...guides('producing', 'consuming', 'retries', 'queues', 'exactly-once', 'recipes-for-consumers'),
+      ...guides('outbox', 'request-reply', 'erasing-data'),
       ...guides('typed-topics', 'schemas', 'schemas-in-ci', 'testing', 'monitoring-clients', 'nestjs', '*'),
     ],
   },
