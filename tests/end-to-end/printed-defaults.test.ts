@@ -92,11 +92,7 @@ const inWords = {
 
 /** These options cannot be set at all beside certain others, or without them. The error names the option, so nothing changes unnoticed. */
 const refused = {
-  consumerOptionTable: [
-    'sessionTimeoutMs with groupProtocol',
-    'heartbeatIntervalMs with groupProtocol',
-    'partitionAssignors with groupProtocol',
-  ],
+  consumerOptionTable: ['heartbeatIntervalMs with groupProtocol', 'partitionAssignors with groupProtocol'],
   runOptionTable: ['partitionsConcurrentlyProcessed with recordsConcurrentlyProcessed', 'readAheadBytes alone'],
   streamsOptionTable: ['autoOffsetReset with consumer', 'numStandbyReplicas with groupProtocol'],
 };

@@ -149,9 +149,9 @@ export class ConsumerCore {
     }
     await this.commits.flush();
     // With KIP-848, a static member that stays must say so, or the coordinator refuses its successor.
-    const isSilent = operation === 'remain_in_group' && this.#settings.groupInstanceId === null;
+    const remains = operation === 'remain_in_group' && this.#settings.groupInstanceId === null;
     await Promise.all([
-      isSilent ? undefined : this.membership?.leave('the consumer is being closed', operation === 'leave_group'),
+      remains ? this.membership?.remain() : this.membership?.leave('the consumer is being closed', operation === 'leave_group'),
       this.fetcher.close(this.#client.settings.retryBackoffMaxMs),
     ]);
   }

@@ -28,7 +28,7 @@ export interface ConsumerOptions extends ClientOptions {
   enableAutoCommit?: boolean | undefined;
   /** Default 5000. */
   autoCommitIntervalMs?: number | undefined;
-  /** Default 45000. Only for the group protocol 'classic'. */
+  /** Default 45000, and about two seconds after a crash on Millrace's brokers. Only for the group protocol 'classic'. */
   sessionTimeoutMs?: number | undefined;
   /** Default 3000. Only for the group protocol 'classic'. */
   heartbeatIntervalMs?: number | undefined;
@@ -88,6 +88,8 @@ export interface ConsumerSettings {
   enableAutoCommit: boolean;
   autoCommitIntervalMs: number;
   sessionTimeoutMs: number;
+  /** The application has set `sessionTimeoutMs`, so the group waits that long even if the process has ended. */
+  hasOwnSessionTimeout: boolean;
   heartbeatIntervalMs: number;
   maxPollIntervalMs: number;
   /** Replaces the warning about `maxPollIntervalMs`, for an API that has neither polls nor that option. */
@@ -137,8 +139,10 @@ export const consumerOptionTable: OptionTable<ConsumerOptions> = {
   sessionTimeoutMs: {
     type: 'number',
     default: 45_000,
+    isAutomatic: true,
     min: 1,
-    about: "The group removes a member that sends no heartbeat for this long. Only with `groupProtocol: 'classic'`.",
+    about:
+      "The group removes a member that sends no heartbeat for this long. If you leave it out, that is 45 seconds, and Millrace's brokers remove a crashed member after two. Only with `groupProtocol: 'classic'`.",
   },
   heartbeatIntervalMs: {
     type: 'number',
@@ -230,6 +234,7 @@ export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
     enableAutoCommit: (options.enableAutoCommit ?? null) === null ? options.groupId !== undefined : boolean('enableAutoCommit'),
     autoCommitIntervalMs: number('autoCommitIntervalMs'),
     sessionTimeoutMs,
+    hasOwnSessionTimeout: (options.sessionTimeoutMs ?? null) !== null,
     heartbeatIntervalMs,
     maxPollIntervalMs: number('maxPollIntervalMs'),
     fetchMinBytes: number('fetchMinBytes'),

@@ -10,7 +10,8 @@ export type { ShareOffsetsRefusal } from './group/share/offsets.js';
 export type { NamedPartitions } from './group/share/share-group.js';
 export type { StreamsGroupHeartbeatResult } from './group/streams/heartbeat.js';
 export { StatusCode as StreamsStatusCode } from './group/streams/topology.js';
-export { GroupCoordinator } from './group/group-coordinator.js';
+export { GroupCoordinator, type MemberKind } from './group/group-coordinator.js';
+export * from './group/member-signs.js';
 export { transactionLogKey, transactionLogValue, type TransactionLogKey, type TransactionLogValue } from './generated/transaction-log.js';
 export {
   defaultTransactionConfig,

@@ -191,6 +191,12 @@ export class ConnectionPool {
     return this.#newest?.finalizedFeatures.get(feature)?.max ?? 0;
   }
 
+  /** After how long an unused connection is closed; Infinity if never. */
+  get maxIdleMs(): number {
+    const maxIdleMs = this.#maxIdleMs ?? this.#settings.connectionsMaxIdleMs ?? -1;
+    return maxIdleMs > 0 ? maxIdleMs : Infinity;
+  }
+
   /** Replaces `connectionsMaxIdleMs` for open and new connections, which keep the process alive. Null restores it. */
   limitIdleTime(maxIdleMs: number | null): void {
     this.#maxIdleMs = maxIdleMs;

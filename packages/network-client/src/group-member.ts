@@ -4,14 +4,15 @@
  */
 import { NetworkError, type Timer } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
-import { sleep } from '@millrace/platform/waiting';
-import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol/internal';
+import { Backoff, sleep } from '@millrace/platform/waiting';
+import { ErrorCode, errorMessage, KafkaError, nextHeartbeatMsOf, type Decoded } from '@millrace/protocol/internal';
 import { heartbeatApi } from '@millrace/protocol/messages/heartbeat';
 import { joinGroupApi, type JoinGroupResponse } from '@millrace/protocol/messages/join-group';
 import { leaveGroupApi } from '@millrace/protocol/messages/leave-group';
 import { syncGroupApi } from '@millrace/protocol/messages/sync-group';
 import { forgetIfMoved, type Committer } from './committed-offsets.js';
 import { leaveGroup } from './leave-group.js';
+import { MemberRequests } from './member-requests.js';
 import type { NetworkClient } from './network-client.js';
 
 const NO_GENERATION = -1;
@@ -19,8 +20,13 @@ const NO_GENERATION = -1;
 const JOIN_MARGIN_MS = 5_000;
 /** A coordinator hands out a member ID at once, so a longer wait for one would only delay a shutdown during an outage. */
 const MEMBER_ID_WAIT_MS = 1_000;
+/** A rebalance of running members is over sooner, also the first one of a group, which waits for more members. */
+export const JOIN_WARNING_MS = 10_000;
 /** A broker reads nothing more from a connection while it holds a JoinGroup, so a member uses another one meanwhile. */
 export const LEAVING_CHANNEL = 'leaving';
+
+/** The data of a tagged field is a view of the response, whose memory the connection would otherwise reuse. */
+const heartbeatWithTags: typeof heartbeatApi = { ...heartbeatApi, keepsBytes: true };
 
 export interface GroupMemberOptions {
   readonly groupId: string;
@@ -31,6 +37,8 @@ export interface GroupMemberOptions {
   readonly sessionTimeoutMs: number;
   readonly rebalanceTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
+  /** Lets the coordinator remove the member before its session ends, if its process has ended. Default false. */
+  readonly wantsFastFailover?: boolean;
   /** Called when the member has to join again. */
   onRejoin(): void;
   /** Called before each heartbeat; if it returns false, the member leaves the group. */
@@ -61,6 +69,8 @@ export type Assign = (joined: Decoded<JoinGroupResponse>) => MemberAssignment[] 
 export class GroupMember {
   readonly #client: NetworkClient;
   readonly #options: GroupMemberOptions;
+  readonly #requests: MemberRequests;
+  readonly #backoff: Backoff;
   #memberId = '';
   #generation = NO_GENERATION;
   #needsJoin = true;
@@ -74,11 +84,19 @@ export class GroupMember {
   #idRequest: AbortController | null = null;
   #timer: Timer | null = null;
   #isBeating = false;
+  #isStopped = false;
+  /** How many requests in a row got no response. */
+  #failures = 0;
+  /** The wait before the next heartbeat that the coordinator has asked for. */
+  #nextHeartbeatMs = Infinity;
+  #joinWarning: Timer | null = null;
   #lastResponseMs: number;
 
   constructor(client: NetworkClient, options: GroupMemberOptions) {
     this.#client = client;
     this.#options = options;
+    this.#requests = new MemberRequests(client, options.groupId, options.wantsFastFailover === true, () => this.#reconnect());
+    this.#backoff = new Backoff(client.platform.random, client.settings.retryBackoffMs, client.settings.retryBackoffMaxMs);
     this.#lastResponseMs = client.platform.clock.monotonic();
   }
 
@@ -165,14 +183,18 @@ export class GroupMember {
       const result = await this.#sync(joined, assign);
       if (result === undefined || departures !== this.#departures) return undefined;
       this.#needsJoin = false;
+      this.#failures = 0;
       this.#lastResponseMs = this.#client.platform.clock.monotonic();
       return result;
     } catch (error) {
       if (!(error instanceof NetworkError) && !(error instanceof KafkaError && error.retriable)) throw error;
+      this.#failures++;
       this.#client.platform.logger.debug('could not join the group, trying again', { group: this.#options.groupId, error: error.message });
       return undefined;
     } finally {
       this.#isJoining = false;
+      this.#joinWarning?.cancel();
+      this.#joinWarning = null;
       this.#idRequest?.abort();
       this.#idRequest = null;
       if (this.#generation !== NO_GENERATION) this.#scheduleHeartbeat();
@@ -211,12 +233,19 @@ export class GroupMember {
     await sleep(this.#client.platform.timers, Math.min(timeoutMs ?? Infinity, MEMBER_ID_WAIT_MS), { signal: this.#idRequest.signal });
   }
 
+  /** Makes the coordinator keep the member for its whole session after the client has closed. Never throws. */
+  async remain(): Promise<void> {
+    this.#requests.withdraw();
+    if (this.#requests.isAnnounced) await this.confirm();
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     await this.leave('the member was disposed of');
   }
 
   /** Ends the heartbeats without leaving. */
   stop(): void {
+    this.#isStopped = true;
     this.#stopHeartbeats();
   }
 
@@ -240,13 +269,14 @@ export class GroupMember {
 
   async #join(protocols: readonly GroupProtocol[], departures: number): Promise<Decoded<JoinGroupResponse> | undefined> {
     const { groupId, protocolType, sessionTimeoutMs, rebalanceTimeoutMs, groupInstanceId } = this.#options;
-    const response = await this.#client.sendToCoordinator(
-      'group',
-      groupId,
+    const response = await this.#requests.send(
       joinGroupApi,
       (version) => {
         if (departures !== this.#departures) throw new NetworkError('ECONNABORTED', 'the member has left while it connected');
         if (version >= 4 && this.#memberId === '' && groupInstanceId === null) this.#idRequest = new AbortController();
+        this.#joinWarning ??= this.#client.platform.timers.schedule(JOIN_WARNING_MS, () => this.#warnOfWait(departures), {
+          keepAlive: false,
+        });
         return {
           groupId,
           sessionTimeoutMs,
@@ -283,9 +313,7 @@ export class GroupMember {
     const { groupId, protocolType, rebalanceTimeoutMs, groupInstanceId } = this.#options;
     const isLeader = joined.leader === joined.memberId;
     const assignments = isLeader ? await assign(joined) : [];
-    const response = await this.#client.sendToCoordinator(
-      'group',
-      groupId,
+    const response = await this.#requests.send(
       syncGroupApi,
       (version) => ({
         groupId,
@@ -321,10 +349,28 @@ export class GroupMember {
     this.requestJoin(reason);
   }
 
+  #warnOfWait(departures: number): void {
+    if (departures !== this.#departures) return;
+    const { groupId, rebalanceTimeoutMs } = this.#options;
+    this.#client.platform.logger.warn(
+      'waiting to join the group: the coordinator waits for the other members to rejoin. One may be busy, or may have crashed and stay in the group until its session times out',
+      { group: groupId, rebalanceTimeoutMs },
+    );
+  }
+
+  #reconnect(): void {
+    if (this.#isStopped) return;
+    // A leader that computes the assignment has no request in flight whose failure would make it connect again.
+    void (this.#isJoining ? this.beatDuringJoin() : this.#sendHeartbeat());
+  }
+
   #scheduleHeartbeat(): void {
     this.#timer?.cancel();
     const { timers } = this.#client.platform;
-    this.#timer = timers.schedule(this.#options.heartbeatIntervalMs, () => void this.#sendHeartbeat(), { keepAlive: false });
+    const retryMs = this.#failures > 0 && this.#requests.isAnnounced ? this.#backoff.afterFailures(this.#failures) : Infinity;
+    const delayMs = Math.min(this.#options.heartbeatIntervalMs, this.#nextHeartbeatMs, retryMs);
+    this.#nextHeartbeatMs = Infinity;
+    this.#timer = timers.schedule(delayMs, () => void this.#sendHeartbeat(), { keepAlive: false });
   }
 
   #stopHeartbeats(): void {
@@ -345,6 +391,7 @@ export class GroupMember {
       const errorCode = await this.#heartbeat();
       if (generation === this.#generation && errorCode !== ErrorCode.NONE) this.onError(errorCode);
     } catch (error) {
+      this.#failures++;
       logFailure(this.#client.platform.logger, 'debug', 'a heartbeat failed', error, { group: groupId });
       if (this.isSessionOver) this.requestJoin('no response from the coordinator for a whole session');
     } finally {
@@ -357,13 +404,14 @@ export class GroupMember {
   async #heartbeat(channel?: string): Promise<number> {
     const { groupId, groupInstanceId, sessionTimeoutMs } = this.#options;
     const generationId = this.#generation;
-    const { errorCode } = await this.#client.sendToCoordinator(
-      'group',
-      groupId,
-      heartbeatApi,
+    const response = await this.#requests.send(
+      heartbeatWithTags,
       (version) => ({ groupId, generationId, memberId: this.#memberId, ...(version >= 3 ? { groupInstanceId } : {}) }),
       { timeoutMs: Math.min(this.#client.settings.requestTimeoutMs, sessionTimeoutMs), ...(channel !== undefined && { channel }) },
     );
+    const { errorCode } = response;
+    this.#failures = 0;
+    this.#nextHeartbeatMs = nextHeartbeatMsOf(response);
     const isMember = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REBALANCE_IN_PROGRESS;
     if (isMember && generationId === this.#generation) this.#lastResponseMs = this.#client.platform.clock.monotonic();
     return errorCode;

@@ -33,6 +33,7 @@ export { FetchSession, type FetchTarget, type SessionRequest } from './fetch-ses
 export { FrameReader, type OnFrame } from './frame-reader.js';
 export {
   GroupMember,
+  JOIN_WARNING_MS,
   LEAVING_CHANNEL,
   type Assign,
   type GroupMemberOptions,
@@ -40,6 +41,7 @@ export {
   type JoinResult,
   type MemberAssignment,
 } from './group-member.js';
+export { MemberRequests } from './member-requests.js';
 export type { Health, HealthCode, HealthOptions } from './health.js';
 export type { SignalOptions } from './signals.js';
 export type { Instrumentation, ProcessingClient, ReceivedRecord, TracedClient, TracedRecord } from './instrumentation.js';

@@ -25,6 +25,8 @@ const OVERDUE_CHECK_MS = 250;
 export interface ChannelOptions extends SendOptions {
   /** Requests on different channels use different connections, and so do not wait for each other. */
   channel?: string;
+  /** Called with the connection on which the request is about to be sent. */
+  onConnection?: (connection: BrokerConnection) => void;
 }
 
 export class NetworkClient {
@@ -108,6 +110,7 @@ export class NetworkClient {
     try {
       const connection = await this.connection(node, options.channel);
       this.#signal?.throwIfAborted();
+      options.onConnection?.(connection);
       return await connection.send(api, message, options);
     } catch (error) {
       if (error instanceof NetworkError && !this.isClosed) this.metadata.refresh().catch(() => {}); // the next attempt reports it

@@ -11,6 +11,7 @@ export * from './external-records.js';
 export * from './frame.js';
 export * from './generated/headers.js';
 export * from './hashes.js';
+export * from './member-tags.js';
 export * from './message-codec.js';
 export * from './protocol-error.js';
 export * from './reader.js';

@@ -9,10 +9,12 @@ export const consumerGroupHeartbeat: AnyHandler = handler(consumerGroupHeartbeat
   permission: maySubscribe,
   async handle(node, request, context): Promise<ConsumerGroupHeartbeatResponse> {
     if (!supportsConsumerGroups(node)) return refusedGroupHeartbeat(ErrorCode.UNSUPPORTED_VERSION);
-    return node.groups.handle<ConsumerGroupHeartbeatResponse>(
-      request.groupId,
+    const response = await node.groups.handleFromMember<ConsumerGroupHeartbeatResponse>(
+      request,
+      context.connection,
       (core, given) => core.consumerGroupHeartbeat(request, groupContext(context, given)),
       refusedGroupHeartbeat,
     );
+    return node.groups.withNextHeartbeat('consumer', request, response);
   },
 });

@@ -1,5 +1,5 @@
 /** Heartbeat of a classic member. */
-import { AclOperation } from '@millrace/protocol/internal';
+import { AclOperation, nextHeartbeatTag } from '@millrace/protocol/internal';
 import { heartbeatApi, type HeartbeatResponse } from '@millrace/protocol/messages/heartbeat';
 import { onGroup } from '../access/guard.js';
 import { groupContext } from './shared/groups.js';
@@ -7,12 +7,15 @@ import { type AnyHandler, handler } from './handler.js';
 
 export const heartbeat: AnyHandler = handler(heartbeatApi, {
   permission: onGroup(AclOperation.READ, refuse),
-  handle(node, request, context): Promise<HeartbeatResponse> {
-    return node.groups.handle<HeartbeatResponse>(
-      request.groupId,
+  async handle(node, request, context): Promise<HeartbeatResponse> {
+    const response = await node.groups.handleFromMember<HeartbeatResponse>(
+      request,
+      context.connection,
       (core, given) => core.heartbeat(request, groupContext(context, given)),
       refuse,
     );
+    const nextMs = node.groups.nextHeartbeatMs(request);
+    return nextMs === Infinity ? response : { ...response, unknownTags: [nextHeartbeatTag(nextMs)] };
   },
 });
 

@@ -12,8 +12,9 @@ const MAX_PROTOCOLS = 100;
 export const joinGroup: AnyHandler = handler(joinGroupApi, {
   permission: onGroup(AclOperation.READ, (errorCode, _, apiVersion) => refuse(errorCode, '', apiVersion)),
   handle(node, request, context): Promise<JoinGroupResponse> {
-    return node.groups.handle<JoinGroupResponse>(
-      request.groupId,
+    return node.groups.handleFromMember<JoinGroupResponse>(
+      request,
+      context.connection,
       (core, given) => core.joinGroup(request, groupContext(context, given)),
       (errorCode) => refuse(errorCode, request.memberId, context.apiVersion),
     );

@@ -12,8 +12,9 @@ export const shareGroupHeartbeat: AnyHandler = handler(shareGroupHeartbeatApi, {
   permission: maySubscribe,
   async handle(node, request, context): Promise<ShareGroupHeartbeatResponse> {
     if (!supportsShareGroups(node)) return failure(ErrorCode.UNSUPPORTED_VERSION).response;
-    const { response, initialize } = await node.groups.handle<ShareGroupHeartbeatResult>(
-      request.groupId,
+    const { response, initialize } = await node.groups.handleFromMember<ShareGroupHeartbeatResult>(
+      request,
+      context.connection,
       (core, given) => core.shareGroupHeartbeat(request, groupContext(context, given)),
       failure,
     );
@@ -23,8 +24,9 @@ export const shareGroupHeartbeat: AnyHandler = handler(shareGroupHeartbeatApi, {
         node.platform.logger.error(`cannot begin the state of share group ${request.groupId}`, { error: String(error) });
       });
     }
-    if (response.errorCode !== ErrorCode.NONE || !requestsShareRules(request)) return response;
-    return { ...response, unknownTags: [...(response.unknownTags ?? []), shareRulesTag(node.shareGroups.rulesOf(request.groupId))] };
+    const timed = node.groups.withNextHeartbeat('share', request, response);
+    if (response.errorCode !== ErrorCode.NONE || !requestsShareRules(request)) return timed;
+    return { ...timed, unknownTags: [...(response.unknownTags ?? []), shareRulesTag(node.shareGroups.rulesOf(request.groupId))] };
   },
 });
 

@@ -24,12 +24,14 @@ export const streamsGroupHeartbeat: AnyHandler = handler(streamsGroupHeartbeatAp
     if (!supportsStreamsGroups(node)) return refusedHeartbeat(ErrorCode.UNSUPPORTED_VERSION);
     const problem = request.topology === null ? null : problemOf(topicsOfTopology(request.topology));
     if (problem !== null) return refusedHeartbeat(ErrorCode.STREAMS_INVALID_TOPOLOGY, problem);
-    const { response, topicsToCreate } = await node.groups.handle<StreamsGroupHeartbeatResult>(
-      request.groupId,
+    const { response, topicsToCreate } = await node.groups.handleFromMember<StreamsGroupHeartbeatResult>(
+      request,
+      context.connection,
       (core, given) => core.streamsGroupHeartbeat(request, groupContext(context, given)),
       (errorCode) => ({ response: refusedHeartbeat(errorCode), topicsToCreate: [] }),
     );
-    return topicsToCreate.length === 0 ? response : withDetail(response, createTopics(node, topicsToCreate, response, context));
+    const detail = topicsToCreate.length === 0 ? null : createTopics(node, topicsToCreate, response, context);
+    return node.groups.withNextHeartbeat('streams', request, withDetail(response, detail));
   },
 });
 

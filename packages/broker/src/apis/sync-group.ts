@@ -14,8 +14,9 @@ export const syncGroup: AnyHandler = handler(syncGroupApi, {
   handle(node, request, context): SyncGroupResponse | Promise<SyncGroupResponse> {
     const saysProtocol = request.protocolType !== null && request.protocolName !== null;
     if (context.apiVersion >= FIRST_VERSION_WITH_PROTOCOL && !saysProtocol) return refuse(ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-    return node.groups.handle<SyncGroupResponse>(
-      request.groupId,
+    return node.groups.handleFromMember<SyncGroupResponse>(
+      request,
+      context.connection,
       (core, given) => core.syncGroup(request, groupContext(context, given)),
       refuse,
     );

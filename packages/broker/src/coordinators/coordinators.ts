@@ -90,13 +90,17 @@ export class Coordinators<Core extends CoordinatorCore<Record, Event, Effect>, R
     for (const { core } of this.#runtimes.values()) if (core !== null) yield core;
   }
 
+  protected runtimeOf(key: string): CoordinatorRuntime<Core, Record, Event, Effect> | undefined {
+    return this.#runtimes.get(this.partitionFor(key));
+  }
+
   /** Sends a request to the coordinator of the key. `failure` builds the response if the coordinator cannot respond. */
   handle<Res>(
     key: string,
     decide: (core: Core, means: RequestMeans) => CoordinatorDecision<Record, Event, Effect>,
     failure: (errorCode: number) => Res,
   ): Promise<Res> {
-    const runtime = this.#runtimes.get(this.partitionFor(key));
+    const runtime = this.runtimeOf(key);
     if (runtime === undefined) return Promise.resolve(failure(ErrorCode.NOT_COORDINATOR));
     return handleIn(runtime, decide, failure);
   }

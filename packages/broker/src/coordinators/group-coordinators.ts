@@ -1,20 +1,39 @@
 /** The group coordinators of this node, and what they do without a request: offsets expire, and go with deleted topics. */
 import {
   type CoordinatorRecord,
+  type Decision,
   decodeCoordinatorRecord,
   encodeCoordinatorRecord,
   GroupCoordinator,
   type GroupEnvironment,
   type GroupEvent,
+  type RequestMeans,
 } from '@millrace/coordinator';
 import type { Platform, Timer } from '@millrace/platform';
+import { hasReconnectsTag } from '@millrace/protocol/internal';
+import type { WatchedConnection } from '../metadata/broker-processes.js';
+import type { Tagged } from '../metadata/tagged-fields.js';
 import { CoordinatorMetrics } from '../metrics/coordinator-metrics.js';
 import { GroupCounts } from '../metrics/group-counts.js';
 import type { CoordinatorType } from './coordinator-runtime.js';
 import { Coordinators } from './coordinators.js';
+import { MemberProcesses } from './member-processes.js';
+
+/** A member learns from a heartbeat that another one was removed, so the default of five seconds would more than double the pause. */
+const FAST_HEARTBEAT_INTERVAL_MS = 3_000;
+
+/** A JoinGroup, a SyncGroup or a heartbeat of any protocol. */
+export interface MemberRequest extends Tagged {
+  readonly groupId: string;
+  readonly memberId: string;
+}
 
 export interface GroupCoordinatorsOptions {
   readonly environment: GroupEnvironment;
+  /** millrace.fast.failover.enable */
+  readonly hasFastFailover: boolean;
+  /** Whether the user has set a setting of a group, such as `share.session.timeout.ms`. */
+  readonly isGiven: (groupId: string, name: string) => boolean;
   /** offsets.commit.timeout.ms */
   readonly commitTimeoutMs: number;
   /** offsets.topic.compression.codec */
@@ -32,6 +51,10 @@ export class GroupCoordinators extends Coordinators<GroupCoordinator, Coordinato
   readonly #platform: Platform;
   readonly #expiryIntervalMs: number;
   readonly #idleOffsetsMaxBytes: number;
+  readonly #hasFastFailover: boolean;
+  readonly #isGiven: GroupCoordinatorsOptions['isGiven'];
+  /** By partition. */
+  readonly #processes = new Map<number, MemberProcesses>();
   #expiry: Timer | null = null;
 
   constructor(platform: Platform, options: GroupCoordinatorsOptions) {
@@ -50,7 +73,55 @@ export class GroupCoordinators extends Coordinators<GroupCoordinator, Coordinato
     this.counts = counts;
     this.#expiryIntervalMs = options.expiryIntervalMs;
     this.#idleOffsetsMaxBytes = options.idleOffsetsMaxBytes;
+    this.#hasFastFailover = options.hasFastFailover;
+    this.#isGiven = options.isGiven;
     this.#scheduleExpiry();
+  }
+
+  /** As `handle`, for a request that shows that a member runs, and on which connection. */
+  handleFromMember<Res>(
+    request: MemberRequest,
+    connection: WatchedConnection,
+    decide: (core: GroupCoordinator, means: RequestMeans) => Decision,
+    failure: (errorCode: number) => Res,
+  ): Promise<Res> {
+    const { groupId, memberId } = request;
+    const response = this.handle(groupId, decide, failure);
+    const runtime = this.runtimeOf(groupId);
+    if (!this.#hasFastFailover || runtime === undefined || runtime.core === null) return response;
+    const index = this.partitionFor(groupId);
+    const processes = this.#processes.get(index) ?? new MemberProcesses(this.#platform, runtime);
+    this.#processes.set(index, processes);
+    if (memberId === '') return response.finally(processes.noteJoining(groupId, connection));
+    const kind = runtime.core.memberKind(groupId, memberId);
+    if (kind === null) return response;
+    // A classic member has its own session timeout, and makes no announcement if the user has set it.
+    const keepsSession = kind.isStatic || (kind.protocol !== 'classic' && this.#isGiven(groupId, `${kind.protocol}.session.timeout.ms`));
+    processes.noteHeartbeat(groupId, memberId, connection, hasReconnectsTag(request) && !keepsSession);
+    return response;
+  }
+
+  /** When a member should send its next heartbeat, to learn at once that another one is removed. Infinity: no sooner than usual. */
+  nextHeartbeatMs(request: MemberRequest): number {
+    if (!hasReconnectsTag(request)) return Infinity;
+    return this.#processes.get(this.partitionFor(request.groupId))?.msUntilVerdict(request.groupId) ?? Infinity;
+  }
+
+  /** Shortens the heartbeat interval in the response to a member that takes part in fast failover. */
+  withNextHeartbeat<Res extends { readonly heartbeatIntervalMs: number }>(
+    protocol: 'consumer' | 'share' | 'streams',
+    request: MemberRequest,
+    response: Res,
+  ): Res {
+    if (!this.#hasFastFailover || !hasReconnectsTag(request)) return response;
+    const usualMs = this.#isGiven(request.groupId, `${protocol}.heartbeat.interval.ms`) ? Infinity : FAST_HEARTBEAT_INTERVAL_MS;
+    return { ...response, heartbeatIntervalMs: Math.min(response.heartbeatIntervalMs, usualMs, this.nextHeartbeatMs(request)) };
+  }
+
+  override closePartition(index: number): void {
+    this.#processes.get(index)?.close();
+    this.#processes.delete(index);
+    super.closePartition(index);
   }
 
   onPartitionsDeleted(partitions: readonly { topic: string; partition: number }[]): void {

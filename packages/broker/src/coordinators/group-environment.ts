@@ -57,6 +57,11 @@ export class GroupSettings {
     this.#broker = broker;
   }
 
+  /** Whether the group or the broker has a value for a setting of groups, even if it equals the default. */
+  isGiven(groupId: string, name: string): boolean {
+    return this.#image().configValues(ConfigResourceType.GROUP, groupId).has(name) || this.#broker().isGiven(`group.${name}`);
+  }
+
   of(groupId: string): SettingsOfGroup {
     const broker = this.#broker();
     if (this.#current?.broker !== broker) this.#current = { broker, byOverrides: new WeakMap() };

@@ -272,6 +272,8 @@ function coordinators(
       topics: () => groupTopics(quorum.image),
       settingsOf: (groupId) => groupSettings.of(groupId),
     },
+    hasFastFailover: config.boolean('millrace.fast.failover.enable'),
+    isGiven: (groupId, name) => groupSettings.isGiven(groupId, name),
     commitTimeoutMs: config.int('offsets.commit.timeout.ms'),
     codec: config.int('offsets.topic.compression.codec'),
     expiryIntervalMs: settings.offsetsRetentionCheckIntervalMs,

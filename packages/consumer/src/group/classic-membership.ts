@@ -84,6 +84,7 @@ export class ClassicMembership implements GroupMembership {
       sessionTimeoutMs,
       heartbeatIntervalMs,
       rebalanceTimeoutMs: maxPollIntervalMs,
+      wantsFastFailover: !settings.hasOwnSessionTimeout,
       onRejoin: () => changed.raise(),
       isAlive: () => this.#isPolled(),
     });
@@ -182,6 +183,10 @@ export class ClassicMembership implements GroupMembership {
 
   leave(reason: string, isForGood?: boolean): Promise<void> {
     return this.#member.leave(reason, undefined, isForGood);
+  }
+
+  remain(): Promise<void> {
+    return this.#member.remain();
   }
 
   stop(): void {

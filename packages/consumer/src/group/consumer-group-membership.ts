@@ -40,6 +40,10 @@ export class ConsumerGroupMembership extends HeartbeatMembership<PartitionAssign
     this.#owned = NOTHING;
   }
 
+  protected isEmpty({ topicPartitions }: PartitionAssignment): boolean {
+    return topicPartitions.every(({ partitions }) => partitions.length === 0);
+  }
+
   protected async follow(): Promise<void> {
     for (;;) {
       const assignment = this.member.assignment?.topicPartitions ?? null;
@@ -72,7 +76,7 @@ export class ConsumerGroupMembership extends HeartbeatMembership<PartitionAssign
       topics === null || epoch < 0 ? known : { topics: topics.toSorted().join('\n'), pattern: this.owner.pattern(), owned: this.#owned };
     // Without a response, the coordinator may or may not have these fields: the next heartbeat has all of them.
     this.#sent = null;
-    const response = await this.client.sendToCoordinator('group', this.groupId, consumerGroupHeartbeatApi, (version) => {
+    const response = await this.member.requests.send(consumerGroupHeartbeatApi, (version) => {
       if (news === null) return plain;
       ensurePattern(news.pattern, version);
       return {

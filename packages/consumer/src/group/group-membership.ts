@@ -40,6 +40,8 @@ export interface GroupMembership {
   release(): Promise<void>;
   /** A static member keeps its partitions until its session ends, unless it leaves for good. */
   leave(reason: string, isForGood?: boolean): Promise<void>;
+  /** Makes the coordinator keep the member for its whole session after the consumer has closed. Never throws. */
+  remain(): Promise<void>;
   /** Ends the heartbeats without leaving. */
   stop(): void;
 }

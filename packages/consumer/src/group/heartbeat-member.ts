@@ -2,7 +2,7 @@
  * A member of a group whose coordinator assigns: a consumer group of KIP-848, a share group (KIP-932) or a streams group (KIP-1071). The
  * member joins with epoch 0. The responses to its heartbeats have its epoch, and its assignment whenever that changes.
  */
-import { forgetIfMoved, type NetworkClient } from '@millrace/network-client';
+import { forgetIfMoved, MemberRequests, type NetworkClient } from '@millrace/network-client';
 import { leaveGroup } from '@millrace/network-client';
 import { NetworkError, type Timer } from '@millrace/platform';
 import { Backoff } from '@millrace/platform/waiting';
@@ -47,6 +47,8 @@ export interface HeartbeatMemberOptions<Assignment> {
 
 export class HeartbeatMember<Assignment> {
   readonly memberId: string;
+  /** `send` must use it for each heartbeat. */
+  readonly requests: MemberRequests;
   readonly #client: NetworkClient;
   readonly #options: HeartbeatMemberOptions<Assignment>;
   readonly #backoff: Backoff;
@@ -73,6 +75,7 @@ export class HeartbeatMember<Assignment> {
     this.#client = client;
     this.#options = options;
     this.#backoff = new Backoff(client.platform.random, client.settings.retryBackoffMs, client.settings.retryBackoffMaxMs);
+    this.requests = new MemberRequests(client, options.groupId, true, () => void this.beat());
     this.memberId = client.platform.random.uuid();
   }
 
@@ -136,6 +139,12 @@ export class HeartbeatMember<Assignment> {
     };
     this.#last = this.#last.then(leave);
     return this.#last;
+  }
+
+  /** Makes the coordinator keep the member for its whole session after the client has closed. Never throws. */
+  async remain(): Promise<void> {
+    this.requests.withdraw();
+    if (this.requests.isAnnounced) await this.beat();
   }
 
   /** Ends the heartbeats without leaving. */

@@ -1,5 +1,5 @@
 /** What consumer groups (KIP-848) and streams groups (KIP-1071) share: the coordinator assigns, and the member epoch fences commits. */
-import type { Committer, NetworkClient } from '@millrace/network-client';
+import { JOIN_WARNING_MS, type Committer, type NetworkClient } from '@millrace/network-client';
 import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { ConsumerSettings } from '../consumer-options.js';
 import type { PartitionState } from '../partition-state.js';
@@ -22,6 +22,8 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
   #joinedEpoch = -1;
   /** The assignment at the end of the last step. */
   #stepped: Assignment | null = null;
+  /** When the member joined, until it gets its first partitions or has logged that it waits for them. */
+  #waitingSinceMs: number | null = null;
 
   constructor({ client, settings, groupId, assigned, changed, owner }: MembershipParts) {
     this.client = client;
@@ -37,6 +39,7 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
       send: async (memberId, epoch) => {
         const response = await this.sendHeartbeat(memberId, epoch).catch(withAdvice);
         if (response.errorCode === ErrorCode.NONE && epoch === 0) this.#joinedEpoch = response.memberEpoch;
+        if (response.errorCode === ErrorCode.NONE && epoch >= 0) this.#noteWait(epoch === 0, response.assignment ?? this.member.assignment);
         return response;
       },
       isFinishing: () => owner.isFinishing(),
@@ -115,11 +118,17 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
     return this.member.leave(isForGood);
   }
 
+  remain(): Promise<void> {
+    return this.member.remain();
+  }
+
   stop(): void {
     this.member.stop();
   }
 
   protected abstract sendHeartbeat(memberId: string, epoch: number): Promise<HeartbeatResponse<Assignment>>;
+
+  protected abstract isEmpty(assignment: Assignment): boolean;
 
   /** Makes the partitions those of the latest assignment. It may change while partitions are given up. */
   protected abstract follow(): Promise<void>;
@@ -132,6 +141,23 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
   protected async revoke(states: readonly PartitionState[]): Promise<void> {
     await this.owner.beforeRevoke(states);
     await this.partitions.revoke(states);
+  }
+
+  #noteWait(hasJoined: boolean, assignment: Assignment | null): void {
+    const { metadata, platform } = this.client;
+    const nowMs = platform.clock.monotonic();
+    if (hasJoined) this.#waitingSinceMs = nowMs;
+    if (assignment !== null && !this.isEmpty(assignment)) this.#waitingSinceMs = null;
+    if (this.#waitingSinceMs === null) return;
+    // A missing topic has its own warning.
+    const hasTopic = this.owner.topics()?.some((topic) => (metadata.view.topics.get(topic)?.partitions.length ?? 0) > 0) === true;
+    if (!hasTopic && this.owner.pattern() === null) this.#waitingSinceMs = nowMs;
+    if (nowMs - this.#waitingSinceMs < JOIN_WARNING_MS) return;
+    this.#waitingSinceMs = null;
+    platform.logger.warn(
+      'waiting for partitions: the group has assigned none to this member. It may have more members than partitions, or one may have crashed and stay in the group until its session times out',
+      { group: this.groupId },
+    );
   }
 }
 

@@ -64,6 +64,10 @@ export class StreamsGroupMembership extends HeartbeatMembership<StreamsGroupTask
     this.#following = noTasks;
   }
 
+  protected isEmpty(tasks: StreamsGroupTasks): boolean {
+    return isSame(tasks, noTasks);
+  }
+
   protected async follow(): Promise<void> {
     for (;;) {
       const { assignment } = this.member;
@@ -90,7 +94,7 @@ export class StreamsGroupMembership extends HeartbeatMembership<StreamsGroupTask
     const endpointInformationEpoch = this.#endpointEpoch;
     // After a failure, another coordinator may respond, which counts this epoch from the start.
     this.#endpointEpoch = NO_ENDPOINT_EPOCH;
-    const response = await this.client.sendToCoordinator('group', this.groupId, streamsGroupHeartbeatApi, (version) => ({
+    const response = await this.member.requests.send(streamsGroupHeartbeatApi, (version) => ({
       groupId: this.groupId,
       memberId,
       memberEpoch: epoch,

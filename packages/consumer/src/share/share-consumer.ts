@@ -568,8 +568,8 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     const topics = this.#topics;
     const known = memberEpoch === 0 ? null : this.#sentTopics;
     this.#sentTopics = null;
-    const response = await this.#client
-      .sendToCoordinator('group', groupId, shareGroupHeartbeatApi, {
+    const response = await this.#member.requests
+      .send(shareGroupHeartbeatApi, {
         groupId,
         memberId,
         memberEpoch,

@@ -7,8 +7,9 @@ export type DeadlineId =
  * - session: the member's session expires.
  * - rebalance: the member must have given up partitions (KIP-848).
  * - rejoin, resync: a member of a consumer group that uses the classic protocol must have sent JoinGroup or SyncGroup.
+ * - process: the member's process has ended. The broker finds that out, so no timer has this type.
  */
-type MemberDeadline = 'session' | 'rebalance' | 'rejoin' | 'resync';
+type MemberDeadline = 'session' | 'rebalance' | 'rejoin' | 'resync' | 'process';
 /**
  * - join: the join phase ends, or a round of the initial delay.
  * - sync: all members of a generation must have sent SyncGroup.

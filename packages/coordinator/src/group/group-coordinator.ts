@@ -31,7 +31,7 @@ import { rebalanceOrComplete } from './classic/rebalance.js';
 import { syncGroup } from './classic/sync-group.js';
 import { consumerGroupDescribe } from './consumer/describe.js';
 import { consumerGroupHeartbeat } from './consumer/heartbeat.js';
-import { sessionDeadline } from './deadline-id.js';
+import { parseDeadline, sessionDeadline } from './deadline-id.js';
 import { type Decision, type GroupContext, type GroupEvent, nothing } from './decision.js';
 import { defaultGroupConfig } from './group-config.js';
 import { type GroupEnvironment, noTopics } from './group-environment.js';
@@ -55,6 +55,12 @@ import {
 import { streamsGroupDescribe } from './streams/describe.js';
 import { streamsGroupHeartbeat } from './streams/heartbeat.js';
 import { txnOffsetCommit } from './offsets/txn-offset-commit.js';
+
+export interface MemberKind {
+  /** The protocol that the member speaks. A consumer group can have classic members. */
+  readonly protocol: 'classic' | 'consumer' | 'share' | 'streams';
+  readonly isStatic: boolean;
+}
 
 /**
  * The groups of one partition of `__consumer_offsets`. Requests return decisions and change nothing. Only `replay`, `replayMarker`
@@ -174,6 +180,24 @@ export class GroupCoordinator implements CoordinatorCore<CoordinatorRecord, Grou
     return members.map(({ memberId, clientId }) => ({ memberId, clientId, isInClassicGroup: logged === null }));
   }
 
+  /** Null if the group has no such member. */
+  memberKind(groupId: string, memberId: string): MemberKind | null {
+    const groups = this.#groups;
+    const consumer = groups.consumer(groupId)?.members.get(memberId);
+    if (consumer !== undefined)
+      return { protocol: consumer.classic === null ? 'consumer' : 'classic', isStatic: consumer.instanceId !== null };
+    const streams = groups.streams(groupId)?.members.get(memberId);
+    if (streams !== undefined) return { protocol: 'streams', isStatic: streams.instanceId !== null };
+    if (groups.share(groupId)?.members.has(memberId) === true) return { protocol: 'share', isStatic: false };
+    const classic = groups.classic(groupId)?.members.get(memberId);
+    return classic === undefined ? null : { protocol: 'classic', isStatic: classic.groupInstanceId !== null };
+  }
+
+  /** Removes a member whose process has ended, even if the coordinator holds a request of it. */
+  removeEndedMember(groupId: string, memberId: string, now: number): Decision {
+    return onDeadline(this.#environment, this.#groups, { type: 'process', groupId, memberId }, now);
+  }
+
   /** Handles the session timeout of a member before it is due, to inject a fault. */
   expireSession(groupId: string, memberId: string, now: number): Decision {
     return this.deadline(sessionDeadline(groupId, memberId), now);
@@ -213,7 +237,8 @@ export class GroupCoordinator implements CoordinatorCore<CoordinatorRecord, Grou
 
   /** Handles a deadline that an earlier decision has set. If it is obsolete, nothing happens. */
   deadline(id: string, now: number): Decision {
-    return onDeadline(this.#environment, this.#groups, id, now);
+    const deadline = parseDeadline(id);
+    return deadline === null ? nothing() : onDeadline(this.#environment, this.#groups, deadline, now);
   }
 
   /**

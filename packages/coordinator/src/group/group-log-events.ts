@@ -9,6 +9,7 @@ export const Reason = {
   JOINED: 'a member joined',
   LEFT: 'a member left',
   SESSION_TIMEOUT: 'a member sent no heartbeat within its session timeout',
+  PROCESS_ENDED: 'the connection of a member closed, and it did not reconnect',
   REBALANCE_TIMEOUT: 'a member did not take part within its rebalance timeout',
   SUBSCRIPTION: 'a member changed its subscription',
   TOPICS: 'the subscribed topics changed',
@@ -16,6 +17,7 @@ export const Reason = {
 
 /** Why a member is removed at a deadline of this type. */
 export function timeoutReason(type: string): string {
+  if (type === 'process') return Reason.PROCESS_ENDED;
   return type === 'session' ? Reason.SESSION_TIMEOUT : Reason.REBALANCE_TIMEOUT;
 }
 

@@ -30,6 +30,7 @@ export function groupSettings(config: ConsumerConfig): ConsumerSettings {
     ...consumerSettings({ groupId, partitionAssignors: ['range'], enableAutoCommit: false, autoOffsetReset: 'latest' }),
     groupProtocol,
     sessionTimeoutMs,
+    hasOwnSessionTimeout: (config.sessionTimeout ?? null) !== null,
     heartbeatIntervalMs,
     maxPollIntervalMs: rebalanceTimeoutMs,
     missedPollWarning: `a handler or a commit has held up a rebalance for longer than rebalanceTimeout=${rebalanceTimeoutMs}: this consumer leaves its group, and joins again afterwards`,

@@ -1,5 +1,5 @@
 /** Handles a deadline that is due. The group may have changed since it was set; then nothing happens. */
-import { parseDeadline } from '../deadline-id.js';
+import type { DeadlineId } from '../deadline-id.js';
 import { type Decision, nothing } from '../decision.js';
 import { onConsumerDeadline } from '../consumer/deadlines.js';
 import type { GroupEnvironment } from '../group-environment.js';
@@ -10,18 +10,18 @@ import { GroupTurn } from './group-turn.js';
 import { dismiss } from './leave-group.js';
 import { allJoined, removeMember } from './members.js';
 import { completeJoinPhase, onJoinDeadline, prepareRebalance, rebalanceOrComplete } from './rebalance.js';
-import { Reason } from '../group-log-events.js';
+import { Reason, timeoutReason } from '../group-log-events.js';
 
-export function onDeadline(environment: GroupEnvironment, groups: Groups, id: string, now: number): Decision {
-  const deadline = parseDeadline(id);
-  const shareGroup = deadline?.type === 'session' ? groups.share(deadline.groupId) : null;
-  if (deadline?.type === 'session' && shareGroup !== null) return shareSessionExpired(environment, shareGroup, deadline.memberId);
-  const consumerGroup = deadline === null ? null : groups.consumer(deadline.groupId);
-  if (deadline !== null && consumerGroup !== null) return onConsumerDeadline(environment, consumerGroup, deadline, now);
-  const streamsGroup = deadline === null ? null : groups.streams(deadline.groupId);
-  if (deadline !== null && streamsGroup !== null) return onStreamsDeadline(environment, streamsGroup, deadline, now);
-  const group = deadline === null ? null : groups.classic(deadline.groupId);
-  if (deadline === null || group === null) return nothing();
+export function onDeadline(environment: GroupEnvironment, groups: Groups, deadline: DeadlineId, now: number): Decision {
+  const shareGroup = groups.share(deadline.groupId);
+  if (shareGroup !== null && (deadline.type === 'session' || deadline.type === 'process'))
+    return shareSessionExpired(environment, shareGroup, deadline.memberId, timeoutReason(deadline.type));
+  const consumerGroup = groups.consumer(deadline.groupId);
+  if (consumerGroup !== null) return onConsumerDeadline(environment, consumerGroup, deadline, now);
+  const streamsGroup = groups.streams(deadline.groupId);
+  if (streamsGroup !== null) return onStreamsDeadline(environment, streamsGroup, deadline, now);
+  const group = groups.classic(deadline.groupId);
+  if (group === null) return nothing();
   const turn = new GroupTurn(environment, group, now);
   switch (deadline.type) {
     case 'join':
@@ -31,7 +31,8 @@ export function onDeadline(environment: GroupEnvironment, groups: Groups, id: st
       onSyncDeadline(turn);
       break;
     case 'session':
-      onSessionTimeout(turn, deadline.memberId);
+    case 'process':
+      onSessionEnd(turn, deadline.memberId, deadline.type);
   }
   return turn.end();
 }
@@ -44,7 +45,7 @@ function onSyncDeadline(turn: GroupTurn): void {
   prepareRebalance(turn, Reason.REBALANCE_TIMEOUT);
 }
 
-function onSessionTimeout(turn: GroupTurn, memberId: string): void {
+function onSessionEnd(turn: GroupTurn, memberId: string, type: 'session' | 'process'): void {
   const { group } = turn;
   const member = group.members.get(memberId);
   if (group.pendingJoin.has(memberId)) {
@@ -53,9 +54,9 @@ function onSessionTimeout(turn: GroupTurn, memberId: string): void {
     return;
   } else {
     // A member that waits for a response sends no heartbeats. Only a new member expires, because its client may be gone.
-    if (!member.isNew && (member.awaitingJoin !== null || member.awaitingSync !== null)) return;
-    dismiss(turn, memberId, Reason.SESSION_TIMEOUT);
-    if (group.state === 'Stable' || group.state === 'CompletingRebalance') rebalanceOrComplete(turn, Reason.SESSION_TIMEOUT);
+    if (type === 'session' && !member.isNew && (member.awaitingJoin !== null || member.awaitingSync !== null)) return;
+    dismiss(turn, memberId, timeoutReason(type));
+    if (group.state === 'Stable' || group.state === 'CompletingRebalance') rebalanceOrComplete(turn, timeoutReason(type));
   }
   if (group.state === 'PreparingRebalance' && allJoined(group)) completeJoinPhase(turn);
 }

@@ -194,12 +194,12 @@ function leave(environment: GroupEnvironment, group: ShareGroup, memberId: strin
 }
 
 /** Removes a member that sends no heartbeats any more. */
-export function shareSessionExpired(environment: GroupEnvironment, group: ShareGroup, memberId: string): Decision {
+export function shareSessionExpired(environment: GroupEnvironment, group: ShareGroup, memberId: string, reason: string): Decision {
   if (!group.members.has(memberId)) return nothing();
   return {
     ...nothing(),
     records: withoutMember(environment, group, memberId),
-    logEvents: removalEvents(group, memberId, Reason.SESSION_TIMEOUT),
+    logEvents: removalEvents(group, memberId, reason),
   };
 }
 
