@@ -4,7 +4,6 @@ import { startRegistry } from '@millrace/schema-registry';
 import * as serdes from '@millrace/serde';
 import { JoinWindows, json, StreamsBuilder, text, TopologyTestDriver, type Serde } from '@millrace/streams';
 import { afterAll, describe, expect, test } from 'vitest';
-import { knownBug } from '../settings/known-bug.js';
 import { seeds } from '../settings/seeds.js';
 import { patiently, streamsSetup } from './streams-setup.js';
 
@@ -61,7 +60,7 @@ describe.each(formats)('%s', (format) => {
     await admin.ensureTopics(topics.map((topic) => ({ topic, partitions: 2 })));
     const isLatest = seed % 2 === 1;
     const writing = isLatest ? latest : { schema: schemas[format](none) };
-    const reading = seed % 4 < 2 || (format === 'protobuf' && !isLatest) ? {} : writing;
+    const reading = seed % 4 < 2 || format === 'protobuf' ? {} : writing;
     const options = { cacheMaxBytes: pick([0, 1_000_000]), ...pick([{}, { deadLetterTopic: dead }]) };
     const buildOptions = { topologyOptimization: pick(['none', 'all']) };
     const program = (builder: Loose) => {
@@ -148,25 +147,16 @@ test.each(['avro', 'json'] as const)('%s with useLatestVersion stops if the chan
   await expect(piped).rejects.toThrow(/Register the record's schema in subject app\d+-own-changelog-value/);
 });
 
-knownBug('the functions of a table see an added Protobuf field that its store keeps', 'to deeply equal', async () => {
+test('a table stops before it stores an added Protobuf field that its functions would not see', async () => {
   const notes: unknown[] = [];
   const program = (rows: Loose) =>
     rows
       .toTable({ store: 'own' })
       .toStream()
       .peek((_key: string, row: Loose) => notes.push(row.note));
-  await pipeAdded('protobuf', serdeOf('protobuf', latest, latest), program);
-  expect(notes).toEqual(['x']);
-});
-
-test.each([
-  [latest, [expect.stringMatching(/records of version 2 of subject .* reads them with version 1 until a restart/)]],
-  [{}, []],
-])('a table whose Protobuf deserializer has %o warns only if it hides an added field', async (reading, expected) => {
-  const warnings: string[] = [];
-  const value = serdeOf('protobuf', latest, { ...reading, onWarning: (warning: string) => warnings.push(warning) });
-  await pipeAdded('protobuf', value, (rows) => rows.toTable({ store: 'own' }));
-  expect(warnings).toEqual(expected);
+  const piped = pipeAdded('protobuf', serdeOf('protobuf', latest, latest), program, { deadLetterTopic: 'dead' });
+  await expect(piped).rejects.toThrow('Set useLatestVersion only in the serializer');
+  expect(notes).toEqual([]);
 });
 
 test('a stream that stores none of its input keeps what it reads', async () => {

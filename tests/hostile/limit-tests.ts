@@ -142,6 +142,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Serializers: nesting of Protobuf messages', 'packages/serde/test/protobuf.test.ts > messages nested too deep are refused, as by other libraries'],
   ['Serializers: nesting of JSON that `json()` writes', 'packages/serialization/test/limits.test.ts > refuses JSON that is nested more than 2,000 deep'],
   ['Serializers: validations that search for stripped members', 'packages/serde/test/record-search.long.test.ts > writes no member that the schema strips beyond the limit of trials, and warns of the cost'],
+  ['Serializers: names in JSON keys whose order is checked', 'packages/serialization/test/key-order.test.ts > remembers 65,536 characters of names, and still checks those'],
   ['Serializers: schema text in each cache of a serializer or registry client', 'packages/serde/test/cache-limits.test.ts > a deserializer keeps 64 MiB of schemas for all topics together'],
   ['Serializers: Avro items that take no bytes, such as nulls', 'packages/serde/test/avro.test.ts > of items without content are refused beyond a limit'],
 ];

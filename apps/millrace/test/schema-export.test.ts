@@ -92,7 +92,7 @@ describe('with a subject', () => {
 
   /** Millrace 0.4 registers what the library prints. */
   async function subjectOf04(source, level) {
-    const subject = `users${count++}`;
+    const subject = `users${count++}-value`;
     const printed = schemaOf(source)['~standard'].jsonSchema.output({ target: 'draft-2020-12' });
     await registry.register(subject, { schemaType: 'JSON', schema: JSON.stringify(printed) });
     await registry.updateConfig({ compatibility: level }, subject);
@@ -123,20 +123,28 @@ describe('with a subject', () => {
     },
   );
 
-  test.each(cases)('exports a compatible change, and rejects another one: $library, $level', async ({ library, level }) => {
+  test.each(cases)('exports a change once the subject has the plain form: $library, $level', async ({ library, level }) => {
     const subject = await subjectOf04(users[library](), level);
-    const rejection = await exportedFor(subject, users[library]('string')).catch((error) => error.message);
-    expect(rejection).toMatch(/not compatible with subject users.*TYPE_CHANGED/s);
-    expect(rejection).not.toContain('PATTERN_ADDED');
     const source = `${users[library]()}.describe('A user')`;
+    await expect(exportedFor(subject, source)).rejects.toThrow(`not compatible with subject ${subject}`);
+    await registry.updateConfig({ compatibility: 'NONE' }, subject);
+    await run('register', subject, await exported(`exports.user = ${users[library]()};`));
+    await registry.updateConfig({ compatibility: level }, subject);
+    await expect(exportedFor(subject, users[library]('string'))).rejects.toThrow(/not compatible with subject users.*TYPE_CHANGED/s);
     const file = await exportedFor(subject, source);
     expect(file.description).toBe('A user');
-    expect(await registry.versions(subject)).toEqual([1]);
-    expect((await run('register', subject, file)).printed).toContain('version 2,');
+    expect(await registry.versions(subject)).toEqual([1, 2]);
+    expect((await run('register', subject, file)).printed).toContain('version 3,');
     expect(await exportedFor(subject, source)).toEqual(file);
-    const serializer = jsonSerializer({ registry, schema: schemaOf(source), autoRegister: false, subjectName: () => subject });
+    const serializer = jsonSerializer({
+      registry,
+      schema: schemaOf(source),
+      autoRegister: false,
+      subjectName: () => subject,
+      part: 'value',
+    });
     const bytes = await serializer.serialize('t', { email: 'ann@example.com', age: 1 });
-    expect(bytes.readInt32BE(1)).toBe((await registry.version(subject, 2)).id);
+    expect(bytes.readInt32BE(1)).toBe((await registry.version(subject, 3)).id);
   });
 
   async function versionAfterUpdate(subject, ...flags) {
@@ -214,7 +222,8 @@ describe('with a subject', () => {
   });
 
   test('exports the plain form for a new subject, and registers nothing', async () => {
-    expect(await exportedFor('new', 'z.email()')).toEqual(await exported('exports.user = z.email();'));
+    await expect(exportedFor('new', 'z.email()')).rejects.toThrow('Give --part key or --part value');
+    expect(await exportedFor('new', 'z.email()', '--part', 'value')).toEqual(await exported('exports.user = z.email();'));
     expect(await registry.subjects()).not.toContain('new');
   });
 });

@@ -19,6 +19,7 @@ import {
 } from '@millrace/serde';
 import { Ajv } from 'ajv';
 import avsc from 'avsc';
+import { z } from 'zod';
 import { avroSchema, avroText, jsonText, order, PROTO_TEXT, type Order } from './order.js';
 
 export interface Subject {
@@ -36,6 +37,17 @@ export interface Work {
 }
 
 const TOPIC = 'orders';
+
+/** The default makes the output differ from the input, so the serializer has to check that a reader gets the output back. */
+const zodOrder = z.object({
+  id: z.string(),
+  customer: z.string(),
+  placedAt: z.int(),
+  paid: z.boolean(),
+  note: z.string().nullable(),
+  currency: z.string().default('EUR'),
+  lines: z.array(z.object({ product: z.string(), quantity: z.int(), price: z.number() })),
+});
 
 export const subjects: readonly Subject[] = [
   { name: 'avsc alone', of: null, make: bareAvsc },
@@ -60,6 +72,12 @@ export const subjects: readonly Subject[] = [
     name: 'kafkajs JSON Schema, awaited',
     of: 'ajv and JSON alone',
     make: () => kafkajs(SchemaType.JSON, new kafkajsJson.default({ type: SchemaType.JSON, schema: jsonText })),
+  },
+  { name: 'zod and JSON alone', of: null, make: bareZod },
+  {
+    name: 'millrace zod, default options',
+    of: 'zod and JSON alone',
+    make: () => atOnce(jsonSerializer({ registry, schema: zodOrder }), jsonDeserializer({ registry, schema: zodOrder })),
   },
   { name: '@bufbuild/protobuf alone', of: null, make: bareProtobuf },
   {
@@ -93,6 +111,13 @@ async function bareJson(): Promise<Work> {
   return repeated(
     () => Buffer.from(JSON.stringify(valid(order))),
     (bytes) => valid(JSON.parse(bytes.toString())),
+  );
+}
+
+async function bareZod(): Promise<Work> {
+  return repeated(
+    () => Buffer.from(JSON.stringify(zodOrder.parse(order))),
+    (bytes) => zodOrder.parse(JSON.parse(bytes.toString())),
   );
 }
 

@@ -1,13 +1,13 @@
 /** Turns the keys and values of records into bytes, with the serializers that the producer was given. */
 import { serialized } from '@millrace/network-client';
 import { isPromise } from '@millrace/platform/value-kinds';
-import type { Serde, Serializer } from '@millrace/serialization';
+import type { KeySerializer, Serde, Serializer } from '@millrace/serialization';
 import { ensureData, headerEntries, isHeaderMap, type Data, type ProducerRecord } from './producer-record.js';
 
 type AnySerializer = Serializer<unknown> | Serde<unknown>;
 
 export class RecordSerializer {
-  readonly #key: Serializer<unknown> | null;
+  readonly #key: KeySerializer<unknown> | null;
   readonly #value: Serializer<unknown> | null;
 
   /** @throws TypeError for an object without `serialize` */
@@ -27,6 +27,7 @@ export class RecordSerializer {
     const { topic, key = null, value } = record;
     // Serializers may add headers, such as the id of a schema.
     const headers = headerEntries(record.headers ?? []).map(([name, content]): [string, Data] => [name, content]);
+    this.#key?.checkKey?.(topic, key);
     const keyBytes = this.#key === null ? key : this.#key.serialize(topic, key, headers);
     // Nobody awaits the key if the value's serializer throws.
     if (isPromise(keyBytes)) keyBytes.then(undefined, () => {});

@@ -1,6 +1,6 @@
 /** The interface of the three formats: a registered schema is compiled into a codec. */
 import type { AnySchema, SchemaType } from '@millrace/schema';
-import type { FieldVisitor } from './rules/field-visitor.js';
+import type { FieldVisitor, SchemaRecord } from './rules/field-visitor.js';
 import type { Warn } from './warnings.js';
 
 export interface Codec<T> {
@@ -56,6 +56,10 @@ export interface SchemaFormat<T> {
   readonly schemaType: SchemaType;
   /** Takes a schema of `schemaType`. @throws SchemaError */
   compile(schema: AnySchema): Codec<T>;
+  /** The records, messages or objects that a value can be. */
+  recordsOf(schema: AnySchema): readonly SchemaRecord[];
+  /** A string that is equal for two schemas if they give the values of `recordName` the same bytes and the same meaning. */
+  encodingOf(schema: AnySchema, recordName: string | undefined): string;
   /**
    * Returns a check that throws a ValueError if writing a value of the application's schema with the registered one would drop or
    * change a part of it. Undefined if that cannot happen.

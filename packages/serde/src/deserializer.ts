@@ -3,7 +3,7 @@
  * returns the value directly, without a promise, unless the schema has rules.
  */
 import type { Rule } from '@millrace/schema';
-import { SerdeError, type HeadersToRead, type SerdeErrorReason } from '@millrace/serialization';
+import { markedAsRead, SerdeError, type HeadersToRead, type SerdeErrorReason } from '@millrace/serialization';
 import type { InputDeserializer, InputSerializer } from '@millrace/serialization';
 import { BoundedMap } from './bounded-map.js';
 import type { Codec, Decode, SchemaFormat } from './codec.js';
@@ -164,11 +164,9 @@ export class RegistryDeserializer<T> implements InputDeserializer<T> {
     if (version === undefined || version <= atStart.version) return false;
     if (this.#format.schemaType !== 'PROTOBUF' || this.#options.useLatestVersion !== true) return true;
     // A Protobuf message keeps the bytes of fields that its reader does not know. Output topics would refuse them as named fields.
-    this.#settings.warn(
-      'MLR_UNSEEN_FIELDS',
-      `topic ${topic} has records of version ${version} of subject ${subject}, but useLatestVersion reads them with version ${atStart.version} until a restart. Stores keep the added fields, so a total that uses one is wrong afterwards. Set useLatestVersion only in the serializer, or pass generated code as messages`,
+    throw new TypeError(
+      `the record has version ${version} of subject ${subject}, but useLatestVersion reads with version ${atStart.version} until a restart. Stores would keep added fields that your functions do not see. Set useLatestVersion only in the serializer`,
     );
-    return false;
   }
 
   /** Avro and Protobuf pass over the fields of a version that is later than the cached one, but a closed JSON Schema refuses them. */
@@ -180,6 +178,7 @@ export class RegistryDeserializer<T> implements InputDeserializer<T> {
   }
 
   #noted(reader: Reader<T>, value: T): T {
+    if (this.#format.schemaType === 'JSON') markedAsRead(value);
     if (!this.#notesOrigins || reader.target.id === this.#storing?.ownSchemaId) return value;
     if (reader.isNewer || reader.targetCodec.project !== undefined) noteOrigin(value, reader);
     return value;
@@ -302,7 +301,7 @@ export class RegistryDeserializer<T> implements InputDeserializer<T> {
     const { decryptionRules, domainRules } = readingRules(writer, target);
     const encodingRules = selectRules(writer.ruleSet, 'encoding', 'READ');
     const isPlain = decryptionRules.length + domainRules.length + encodingRules.length + migrations.length === 0;
-    const own = await this.#ownSchema?.conversion(writer, target);
+    const own = await this.#ownSchema?.conversion(target);
     // Rules need the value in the form of the registered schema, which has their tags.
     const readAsOwn = domainRules.length + migrations.length === 0 ? own?.readerOf?.(writerCodec) : undefined;
     const finish = readAsOwn === undefined ? own?.from(targetCodec) : undefined;

@@ -4,12 +4,14 @@ import { equivalenceKey } from '@millrace/schema/internal';
 import type { FindOptions, OwnSchema } from './own-schema.js';
 import { parseRegistered } from './references.js';
 import type { RegisteredSchema, SchemaRegistry, SchemaToRegister, SubjectVersion } from './registry/registry-api.js';
+import type { ListingRegistry } from './registry/registry-client.js';
 import { RegistryError, undefinedIfNotFound } from './registry/registry-error.js';
 import { contentOf } from './registry/schema-content.js';
 
 /** Each version costs a request. An older one is found only by its exact text. */
 export const MAX_SEARCHED_VERSIONS = 100;
 export const INCOMPATIBLE = 409;
+const SUBJECT_NOT_FOUND = 40401;
 
 export async function findSchema(
   registry: SchemaRegistry,
@@ -21,52 +23,33 @@ export async function findSchema(
   const respelled = own.isPrinted ? await inOtherSpelling(registry, subject, own, options) : undefined;
   if (respelled !== undefined) return respelled;
   const schema = await own.toRegister(subject);
-  const alternative = await own.alternative?.toRegister(subject);
-  const known = alternative && (await registry.lookup(subject, alternative, { normalize }).catch(undefinedIfUnusable));
+  const send = (content: SchemaToRegister): Promise<RegisteredSchema> =>
+    isRegistering ? register(registry, subject, content, options) : registry.lookup(subject, content, { normalize });
+  const has = async (content: SchemaToRegister): Promise<boolean> =>
+    (await registry.lookup(subject, content, { normalize }).catch(undefinedIfUnusable)) !== undefined;
   // Reading a subject may find it in another context, but registering never does.
-  if (alternative !== undefined && known !== undefined)
-    return isRegistering ? registry.register(subject, alternative, { normalize }) : known;
-  if (isRegistering && own.keepsSpellingIn?.(subject) === true) {
-    const exact = await registry.lookup(subject, schema, { normalize }).catch(undefinedIfUnusable);
-    const kept = exact === undefined ? await inOtherSpelling(registry, subject, own, options) : undefined;
-    if (kept !== undefined) return kept;
-  }
-  const warn = isRegistering ? own.spellingWarningIn?.(subject) : undefined;
-  const isNew = warn !== undefined && (await registry.lookup(subject, schema, { normalize }).catch(undefinedIfUnusable)) === undefined;
-  const replaced = isNew ? await inOtherSpelling(registry, subject, own, { ...options, isRegistering: false }) : undefined;
+  for (const text of own.earlierTexts ?? []) if (await has({ ...schema, schema: text })) return send({ ...schema, schema: text });
+  const kept = options.keepsSpelling === true && !(await has(schema)) ? await inOtherSpelling(registry, subject, own, options) : undefined;
+  if (kept !== undefined) return kept;
   try {
-    const found = await (isRegistering
-      ? registry.register(subject, schema, { normalize })
-      : registry.lookup(subject, schema, { normalize }));
-    if (replaced !== undefined) warn!(replaced.version);
-    return found;
+    return await send(schema);
   } catch (error) {
     if (own.isPrinted || !(error instanceof RegistryError)) throw error;
     const mayHaveSpelling = isRegistering ? error.status === INCOMPATIBLE && own.isSameAs !== undefined : error.isNotFound;
-    if (!mayHaveSpelling) throw error;
-    let found = await inOtherSpelling(registry, subject, own, options);
-    if (isRegistering) found ??= await registerAfterLatest(registry, subject, own, options);
+    const found = mayHaveSpelling ? await inOtherSpelling(registry, subject, own, options) : undefined;
     if (found === undefined) throw error;
     return found;
   }
 }
 
-async function registerAfterLatest(
+export async function register(
   registry: SchemaRegistry,
   subject: string,
-  own: OwnSchema,
-  { normalize }: FindOptions,
-): Promise<RegisteredSchema | undefined> {
-  if (own.textsAfter === undefined) return undefined;
-  const latest = await newestVersion(registry, subject).catch(undefinedIfUnusable);
-  const rejected = await own.toRegister(subject);
-  // A client that may not read the subject has only its own text to go by.
-  const texts = own.textsAfter(latest?.schemaType === own.parsed.schemaType ? latest.schema : rejected.schema);
-  for (const schema of new Set(texts)) {
-    const registered = await registry.register(subject, { ...rejected, schema }, { normalize }).catch(undefinedIfUnusable);
-    if (registered !== undefined) return registered;
-  }
-  return undefined;
+  content: SchemaToRegister,
+  { checkNew, normalize }: Pick<FindOptions, 'checkNew' | 'normalize'>,
+): Promise<RegisteredSchema> {
+  await checkNew?.(content);
+  return registry.register(subject, content, { normalize });
 }
 
 async function inOtherSpelling(
@@ -77,6 +60,8 @@ async function inOtherSpelling(
 ): Promise<RegisteredSchema | undefined> {
   let key: string | undefined;
   const { isSameAs = async (other: AnySchema) => equivalenceKey(other) === (key ??= equivalenceKey(own.parsed)) } = own;
+  // A normalized text would be another spelling again.
+  const asItIs = { ...options, normalize: false };
   let newestSpelling: SchemaToRegister | undefined;
   const ifSame = async (candidate: SubjectVersion): Promise<RegisteredSchema | undefined> => {
     const { schema, schemaType, references } = candidate;
@@ -87,7 +72,7 @@ async function inOtherSpelling(
     const spelling = contentOf({ ...options, schema, schemaType, ...(references && { references }) });
     newestSpelling ??= spelling;
     const found = await registry.lookup(subject, spelling);
-    return options.isRegistering ? registry.register(subject, spelling) : found;
+    return options.isRegistering ? register(registry, subject, spelling, asItIs) : found;
   };
   const latest = await newestVersion(registry, subject).catch(undefinedIfUnusable);
   if (latest === undefined) return undefined;
@@ -98,7 +83,7 @@ async function inOtherSpelling(
   }
   if (!options.isRegistering || newestSpelling === undefined) return undefined;
   // Only the metadata or the rules are new. The registered text has tags that the printed one may lack.
-  return registry.register(subject, newestSpelling).catch(undefinedIfUnusable);
+  return register(registry, subject, newestSpelling, asItIs).catch(undefinedIfUnusable);
 }
 
 /** The latest version may come from a cache, so later ones count too. */
@@ -110,6 +95,26 @@ async function newestVersion(registry: SchemaRegistry, subject: string): Promise
     newest = next;
   }
   return newest;
+}
+
+/** The versions that are not deleted, never from a cache. Undefined if the registry cannot list them. */
+export async function liveVersions(registry: ListingRegistry, subject: string): Promise<number[] | undefined> {
+  const versions = await registry.versions?.(subject).catch((error: unknown) => {
+    // The client may come from another copy of this package.
+    if ((error as Partial<RegistryError> | undefined)?.errorCode === SUBJECT_NOT_FOUND) return [];
+    throw error;
+  });
+  return Array.isArray(versions) ? versions : undefined;
+}
+
+/** The latest version that is not deleted; undefined if the subject has none. */
+export async function currentVersion(registry: ListingRegistry, subject: string): Promise<SubjectVersion | undefined> {
+  const versions = await liveVersions(registry, subject);
+  if (versions !== undefined) return versions.length === 0 ? undefined : registry.version(subject, versions.at(-1)!);
+  // An application's own registry can report an unknown subject with any error.
+  return registry
+    .latestVersion(subject)
+    .catch((error: unknown) => (error instanceof RegistryError ? undefinedIfNotFound(error) : undefined));
 }
 
 /** A client may be allowed to register but not to read, and an old version may be invalid. The exact text can still work then. */

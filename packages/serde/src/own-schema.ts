@@ -10,6 +10,10 @@ import { contextPrefixOf, topicNameStrategy } from './subject-name.js';
 export interface FindOptions extends Pick<SchemaContract, 'metadata' | 'ruleSet'> {
   readonly isRegistering: boolean;
   readonly normalize: boolean;
+  /** Use a version that has another spelling, although the subject would accept this text as a new one. */
+  readonly keepsSpelling?: boolean;
+  /** Gets each text before it is registered, and throws to prevent that. */
+  readonly checkNew?: (content: SchemaToRegister) => Promise<void>;
 }
 
 export interface OwnSchema {
@@ -19,14 +23,10 @@ export interface OwnSchema {
   readonly isPrinted: boolean;
   /** Whether a registered schema is a spelling of this one. Default: their normalized forms are equal. */
   readonly isSameAs?: (registered: AnySchema) => Promise<boolean>;
-  /** Another text of the same schema. It is used if the subject has it, but never added to a subject. */
-  readonly alternative?: OwnSchema;
-  /** Whether the subject keeps a version that has another spelling, although it would accept this text as a new one. */
-  readonly keepsSpellingIn?: (subject: string) => boolean;
-  /** Returns what to call if the subject gets this text although it has another spelling; undefined if that cannot move keys. */
-  readonly spellingWarningIn?: (subject: string) => ((version: number | undefined) => void) | undefined;
-  /** The texts to try in turn if the subject rejects this one. It gets the text of the latest version. */
-  readonly textsAfter?: (latest: string) => readonly string[];
+  /** Whether a registered schema gives keys the same bytes, where the format's `encodingOf` does not show it. */
+  readonly hasEncodingOf?: (registered: AnySchema) => boolean;
+  /** Other texts of the same schema. The first one that the subject has is used, but none is added to a subject. */
+  readonly earlierTexts?: readonly string[];
   /** Whether a registered schema can read this one's data although their texts are not compatible. */
   readonly isReadableBy?: (registered: AnySchema) => boolean;
   /** Takes the place of `findSchema` for a serializer that registers its schema. */
@@ -45,7 +45,7 @@ export interface OwnSchemas<T> {
   /** Set if a library has encoded the values, so that the serializer gets bytes. */
   readonly encoded?: {
     /** Whether the bytes are valid data of the registered schema as they are. */
-    fits(registered: RegisteredSchema, parsed: AnySchema): boolean;
+    fits(registered: AnySchema): boolean;
     decode(bytes: Uint8Array): T;
   };
 }

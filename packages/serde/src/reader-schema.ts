@@ -2,7 +2,7 @@
 import { SchemaError, type AnySchema, type SchemaReference } from '@millrace/schema';
 import { BoundedMap } from './bounded-map.js';
 import type { Codec, Decode } from './codec.js';
-import { parseRegistered, qualifiedReferences, schemaBytes, schemaKey } from './references.js';
+import { parseRegistered, schemaBytes, schemaKey } from './references.js';
 import type { RegisteredSchema, SchemaInContext } from './registry/registry-api.js';
 import { RegistryError } from './registry/registry-error.js';
 import { messageOf } from './serde-error.js';
@@ -32,32 +32,16 @@ export class ReaderSchema<T> {
     this.#conversions = new BoundedMap(settings.cacheSize);
   }
 
-  /** `target` is the latest version if the deserializer follows it, and otherwise the writer's schema. */
-  async conversion(writer: RegisteredSchema, target: RegisteredSchema): Promise<Conversion<T> | undefined> {
+  /** References are resolved in the context of `target`, the registered schema that a record is read with. */
+  async conversion(target: RegisteredSchema): Promise<Conversion<T>> {
     const { text, references } = this.#options;
-    const candidates = references === undefined ? [[], qualifiedReferences(target), qualifiedReferences(writer)] : [references];
-    let failure: unknown;
-    for (const candidate of candidates) {
-      try {
-        const conversion = await this.#compiled({ ...target, schema: text, references: candidate });
-        if (references === undefined && candidate.length > 0)
-          this.#settings.warn(
-            'MLR_NO_REFERENCES',
-            "the deserializer's schema uses types of other subjects, whose versions may differ from record to record; pass references",
-            { oncePer: this },
-          );
-        return conversion;
-      } catch (error) {
-        if (error instanceof RegistryError) throw error;
-        failure = error;
-      }
+    try {
+      return await this.#compiled({ ...target, schema: text, references: references ?? [] });
+    } catch (error) {
+      if (error instanceof RegistryError) throw error;
+      const hint = references === undefined && error instanceof SchemaError ? '; if it uses types of other subjects, pass references' : '';
+      throw new TypeError(`schema of the deserializer cannot be used: ${messageOf(error)}${hint}`, { cause: error });
     }
-    const hint = references === undefined && failure instanceof SchemaError ? '; if it uses types of other subjects, pass references' : '';
-    const message = `schema of the deserializer cannot be used: ${messageOf(failure)}${hint}`;
-    // JSON is readable without the schema, and applications pass one just for its TypeScript type.
-    if (writer.schemaType !== 'JSON' || references !== undefined) throw new TypeError(message, { cause: failure });
-    this.#settings.warn('MLR_UNUSABLE_SCHEMA', `defaults are not filled in, because the ${message}`, { oncePer: this });
-    return undefined;
   }
 
   async #compiled(schema: SchemaInContext): Promise<Conversion<T>> {

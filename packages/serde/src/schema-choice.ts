@@ -1,21 +1,35 @@
 /** Chooses the registered schema that a value is written with. */
 import { checkCompatibility, type AnySchema } from '@millrace/schema';
+import type { SchemaFormat } from './codec.js';
 import { findSchema } from './find-schema.js';
-import type { OwnSchema } from './own-schema.js';
+import { existingKeySchema } from './key-schema.js';
+import type { FindOptions, OwnSchema } from './own-schema.js';
 import { RegistryError } from './registry/registry-error.js';
-import type { RegisteredSchema, SchemaRegistry } from './registry/registry-api.js';
-import type { SchemaChoiceOptions, SchemaContract } from './serde-options.js';
+import type { RegisteredSchema } from './registry/registry-api.js';
+import type { SchemaChoiceOptions, SchemaContract, SerializerOptions } from './serde-options.js';
 
 /** @throws RegistryError; TypeError if the options require a schema that was not given */
 export async function chooseSchema(
-  registry: SchemaRegistry,
   subject: string,
   own: OwnSchema | undefined,
-  options: SchemaChoiceOptions & SchemaContract,
+  format: SchemaFormat<unknown>,
+  options: SerializerOptions & SchemaContract,
+  checkNew: NonNullable<FindOptions['checkNew']>,
 ): Promise<RegisteredSchema> {
-  const { normalize = false, metadata, ruleSet } = options;
-  const find = { normalize, isRegistering: isAutoRegistering(options), ...(metadata && { metadata }), ...(ruleSet && { ruleSet }) };
-  if (find.isRegistering) return own?.registerIn?.(subject, find) ?? findSchema(registry, subject, needOwn(own, 'autoRegister'), find);
+  const { registry, normalize = false, metadata, ruleSet } = options;
+  const find = {
+    normalize,
+    isRegistering: isAutoRegistering(options),
+    checkNew,
+    ...(metadata && { metadata }),
+    ...(ruleSet && { ruleSet }),
+  };
+  if (find.isRegistering) {
+    const needed = needOwn(own, 'autoRegister');
+    const keepsId = options.autoRegister === undefined && (options.part === undefined ? subject.endsWith('-key') : options.part === 'key');
+    const kept = keepsId ? await existingKeySchema(registry, subject, needed, format, find) : undefined;
+    return kept ?? needed.registerIn?.(subject, find) ?? findSchema(registry, subject, needed, find);
+  }
   if (options.useSchemaId !== undefined) return registry.schemaById(options.useSchemaId, subject);
   if (options.useLatestWithMetadata !== undefined) return existing(registry.latestWithMetadata(subject, options.useLatestWithMetadata));
   if (options.useLatestVersion === true) return existing(registry.latestVersion(subject));

@@ -27,7 +27,10 @@ export interface SerdeOptions {
 
 /** Determines the registered schema that a serializer writes with. The first option that is set wins, as in Confluent's serializers. */
 export interface SchemaChoiceOptions {
-  /** Register the serializer's schema. Default: true, unless one of the next three options is set. */
+  /**
+   * Register the serializer's schema. By default it is registered unless one of the next three options is set, but for keys only as
+   * the first version of a subject, because another schema ID moves them to other partitions.
+   */
   autoRegister?: boolean;
   useSchemaId?: number;
   useLatestWithMetadata?: Readonly<Record<string, string>>;

@@ -4,9 +4,10 @@
  */
 import type { AnySchema, Rule } from '@millrace/schema';
 import { SerdeError, type HeadersToWrite, type SerdeErrorReason } from '@millrace/serialization';
-import type { InputSerializer } from '@millrace/serialization';
+import type { InputSerializer, KeyOrder } from '@millrace/serialization';
 import { captured, namesIn, type Reads } from './captured.js';
 import type { Codec, SchemaFormat } from './codec.js';
+import { EncryptionGuard } from './encryption/encryption-guard.js';
 import type { OwnSchema, OwnSchemas } from './own-schema.js';
 import { PreparedSchemas } from './prepared-schemas.js';
 import { parseRegistered, schemaBytes } from './references.js';
@@ -50,6 +51,7 @@ export class RegistrySerializer<T> implements InputSerializer<T> {
   readonly #settings: SerdeSettings;
   readonly #format: SchemaFormat<T>;
   readonly #own: OwnSchemas<T>;
+  readonly #keyOrder: KeyOrder | undefined;
   readonly #isInHeader: boolean;
   readonly #reads: Reads;
   readonly #targets: PreparedSchemas<string, Target<T>>;
@@ -59,12 +61,13 @@ export class RegistrySerializer<T> implements InputSerializer<T> {
   readonly usesLatestVersion: boolean;
   #ownSchemaId: number | undefined;
 
-  constructor(options: SerializerOptions & SchemaContract, format: SchemaFormat<T>, own: OwnSchemas<T>) {
+  constructor(options: SerializerOptions & SchemaContract, format: SchemaFormat<T>, own: OwnSchemas<T>, keyOrder?: KeyOrder) {
     this.#options = options;
     this.#settings = serdeSettings(options);
     this.part = options.subjectName === undefined ? this.#settings.part : undefined;
     this.#format = format;
     this.#own = own;
+    this.#keyOrder = keyOrder;
     this.#isInHeader = options.idIn === 'header';
     const known = writesOwnSchema(options) ? { schema: own.text, references: options.references } : {};
     this.#reads = format.schemaType === 'JSON' ? 'json' : namesIn(known);
@@ -80,7 +83,8 @@ export class RegistrySerializer<T> implements InputSerializer<T> {
 
   serialize(topic: string, value: T, headers?: HeadersToWrite): Uint8Array | Promise<Uint8Array>;
   serialize(topic: string, value: T | null, headers?: HeadersToWrite): Uint8Array | null | Promise<Uint8Array | null>;
-  serialize(topic: string, value: T | null, headers?: HeadersToWrite): Uint8Array | null | Promise<Uint8Array | null> {
+  serialize(topic: string, given: T | null, headers?: HeadersToWrite): Uint8Array | null | Promise<Uint8Array | null> {
+    const value = this.#keyOrder === undefined ? given : this.#keyOrder.checked(topic, given);
     if (value === null) return null;
     // Undefined usually is a mistake. Written as null, it would delete the key.
     if (value === undefined) throw this.#failure(topic, new ValueError([], 'expected a value, got undefined; to delete a key, pass null'));
@@ -233,12 +237,16 @@ export class RegistrySerializer<T> implements InputSerializer<T> {
     const { registry, part, subjectName } = this.#settings;
     const own = await this.#own.schemaFor(kind, topic);
     const subject = await subjectName({ topic, part, recordName: own?.recordName });
-    const schema = { subject, ...(await chooseSchema(registry, subject, own, this.#options)) };
+    const isOwn = writesOwnSchema(this.#options);
+    // Schemas are chosen and compared without values, so their type does not matter.
+    const format = this.#format as SchemaFormat<unknown>;
+    const guard = new EncryptionGuard(registry, subject, format, isOwn ? this.#options.ruleSet : undefined);
+    const schema = { subject, ...(await chooseSchema(subject, own, format, this.#options, (content) => guard.checkNew(content))) };
     if (before?.schema.id === schema.id && before.schema.subject === schema.subject) return { ...before, schema };
     if (schema.schemaType !== this.#format.schemaType)
       throw new TypeError(`subject ${subject} has the type ${schema.schemaType}, but this serializer writes ${this.#format.schemaType}`);
     const parsed = await parseRegistered(registry, schema);
-    const isOwn = writesOwnSchema(this.#options);
+    if (!this.usesLatestVersion) await guard.checkChosen(schema, parsed, format.schemaType === 'PROTOBUF' ? own?.parsed : undefined);
     if (isOwn) this.#ownSchemaId = schema.id;
     const isStrict = this.#options.compatibilityStrict ?? true;
     if (!isOwn && own !== undefined && isStrict) checkChosen(own, parsed, schema);
@@ -256,7 +264,7 @@ export class RegistrySerializer<T> implements InputSerializer<T> {
       reads: this.#reads === 'json' ? 'json' : namesIn({ schema: [schema.schema, ...parsed.referenced.values()].join(' ') }),
       checkLoss: lossCheck,
       isDirect: this.#own.encoded === undefined && lossCheck === undefined,
-      isEncoded: this.#own.encoded?.fits(schema, parsed) === true && lossCheck === undefined,
+      isEncoded: this.#own.encoded?.fits(parsed) === true && lossCheck === undefined,
     };
   }
 

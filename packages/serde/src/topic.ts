@@ -9,6 +9,7 @@ import {
   text,
   type Deserializer,
   type HeadersToRead,
+  type KeySerializer,
   type Part,
   type RecordHeaders,
   type Serde,
@@ -16,6 +17,7 @@ import {
 } from '@millrace/serialization';
 import { headerEntries, memberProblem } from '@millrace/serialization';
 import {
+  AS_STORED,
   isStandardSchema,
   standardDeserializer,
   standardSerializer,
@@ -103,6 +105,16 @@ type Read<P> = P extends StandardSchema
       : T
     : never;
 
+type Side = NonNullable<StandardOptions['writes']>;
+
+interface TopicWrites {
+  /**
+   * The side of a Standard Schema that records hold, for each part or for both. Values hold the `output` by default. A key needs this
+   * option, which sorts its members, unless it is a string, number or boolean that its schema leaves unchanged.
+   */
+  readonly writes?: Side | { readonly key?: Side; readonly value?: Side };
+}
+
 /** `K` and `V` are the types that are written. */
 export class Topic<K, V, ReadKey = K, ReadValue = V> {
   readonly name: string;
@@ -124,7 +136,11 @@ export class Topic<K, V, ReadKey = K, ReadValue = V> {
     // A copy, because serializers may add the schema ID to the headers.
     const written = headers === undefined ? receivedHeaders(this.name, given.record) : pairsOf(this.name, headers);
     const [keyBytes, valueBytes] = await both(
-      () => this.#key.serializer.serialize(this.name, key, written),
+      () => {
+        const serializer: KeySerializer<K> = this.#key.serializer;
+        serializer.checkKey?.(this.name, key);
+        return serializer.serialize(this.name, key, written);
+      },
       () => this.#value.serializer.serialize(this.name, value, written),
     );
     return { ...rest, topic: this.name, key: keyBytes, value: valueBytes, headers: written };
@@ -157,29 +173,33 @@ export class Topic<K, V, ReadKey = K, ReadValue = V> {
  */
 export function defineTopic<V extends StandardPart>(
   name: string,
-  serdes: { readonly key?: undefined; readonly value: V } & StandardOptions,
+  serdes: { readonly key?: undefined; readonly value: V } & TopicWrites,
 ): Topic<string, Written<V>, string, Read<V>>;
 export function defineTopic<K extends AnyPart, V extends StandardPart>(
   name: string,
-  serdes: { readonly key: K; readonly value: V } & StandardOptions,
+  serdes: { readonly key: K; readonly value: V } & TopicWrites,
 ): Topic<Written<K>, Written<V>, Read<K>, Read<V>>;
 export function defineTopic<K extends StandardPart, V>(
   name: string,
-  serdes: { readonly key: K; readonly value: Serde<V> } & StandardOptions,
+  serdes: { readonly key: K; readonly value: Serde<V> } & TopicWrites,
 ): Topic<Written<K>, V, Read<K>, V>;
 export function defineTopic<V>(name: string, serdes: { readonly key?: undefined; readonly value: Serde<V> }): Topic<string, V>;
 export function defineTopic<K, V>(name: string, serdes: { readonly key: Serde<K>; readonly value: Serde<V> }): Topic<K, V>;
 export function defineTopic(
   name: string,
-  serdes: { readonly key?: unknown; readonly value: unknown } & StandardOptions,
+  serdes: { readonly key?: unknown; readonly value: unknown } & TopicWrites,
 ): Topic<unknown, unknown> {
   if (typeof name !== 'string' || name === '') throw new TypeError(`defineTopic(): expected the name of a topic, got ${valueText(name)}`);
   const caller = `defineTopic('${name}')`;
   checkOptionNames(caller, serdes, { key: {}, value: {}, writes: {} }, '{ value: json() }');
   const { key = text(), value, writes } = serdes;
-  if (writes !== undefined && !isStandardSchema(key) && !isStandardSchema(value))
+  const isForEach = typeof writes === 'object' && writes !== null;
+  if (isForEach) checkOptionNames(`${caller}: writes`, writes, { key: {}, value: {} }, "{ key: 'output' }");
+  const sides = isForEach ? writes : { key: writes, value: writes };
+  const isUsed = [sides.key === undefined || isStandardSchema(key), sides.value === undefined || isStandardSchema(value)];
+  if (isForEach ? isUsed.includes(false) : !isUsed.includes(true))
     throw new TypeError(`${caller}: writes needs a Standard Schema as key or value; with a registry, pass it to jsonSerializer()`);
-  return new Topic(name, { key: serdeOf(caller, 'key', key, writes), value: serdeOf(caller, 'value', value, writes) });
+  return new Topic(name, { key: serdeOf(caller, 'key', key, sides.key), value: serdeOf(caller, 'value', value, sides.value) });
 }
 
 function pairsOf(topic: string, headers: RecordHeaders): EncodedTopicRecord['headers'] {
@@ -215,8 +235,11 @@ function serdeOf(caller: string, part: Part, given: unknown, writes: StandardOpt
   }
   const { serializer, deserializer } = json();
   const warn: Warn = (code, message, once) => warnTo()(code, `${caller}: ${message}`, once);
+  const keyRecipe = part === 'key' ? `To keep the keys of an existing topic, set key: json(), ${AS_STORED}` : undefined;
+  // A `writes` for both parts would also sort the keys.
+  const optionText = (side: Side): string => `writes: { ${part}: '${side}' }`;
   return {
-    serializer: standardSerializer(given, serializer, part, { writes, warn }),
+    serializer: standardSerializer(given, serializer, part, { writes, warn, keyRecipe, optionText }),
     deserializer: standardDeserializer(given, deserializer, part),
   };
 }

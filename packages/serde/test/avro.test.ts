@@ -29,7 +29,7 @@ describe('the bytes of Avro', () => {
     const bytes = await serializer.serialize('orders', { id: 'a7', total: -3, note: 'hi', lines: [{ price: 1.5 }] });
     //                                      id           "a7"          -3    1: "hi"         one line, 1.5, end
     expect([...bytes]).toEqual([0, 0, 0, 0, 1, 4, 0x61, 0x37, 5, 2, 4, 0x68, 0x69, 2, 0, 0, 0, 0, 0, 0, 0xf8, 0x3f, 0]);
-    expect(registry.requests).toEqual(['POST /subjects/orders-value/versions']);
+    expect(registry.requests).toEqual(['GET /subjects/orders-value/versions', 'POST /subjects/orders-value/versions']);
   });
 
   test('are returned without a promise once the topic is known', async () => {

@@ -1,5 +1,5 @@
 import avsc from 'avsc';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { avroDeserializer, avroSerializer, fieldEncryption, localKms } from '@millrace/serde';
 import { FakeRegistry } from './fake-registry.js';
 
@@ -107,8 +107,13 @@ test.each([{ ruleSet }, { ruleSet, autoRegister: false }, { useLatestVersion: tr
     const bytes = await avroSerializer({ ...options, ...choice }).serialize('t', { page: url, day: 3 });
     expect([fake.stored.length, String(bytes).includes('secret')]).toEqual([1, false]);
     expect(await avroDeserializer(options).deserialize('t', bytes)).toEqual({ page: url, day: 3 });
-    const onWarning = vi.fn();
-    await avroSerializer({ ...options, ruleSet, onWarning }).prepare('unregistered');
-    expect(onWarning.mock.calls).toEqual([[expect.stringContaining('an avsc type has no tags')]]);
+    await expect(avroSerializer({ ...options, ruleSet }).prepare('unregistered')).rejects.toThrow('rule hide encrypts nothing');
   },
 );
+
+test('rejects a decimal type that does not export its scale', () => {
+  class Decimal extends avsc.types.LogicalType {}
+  const decimal = { type: 'bytes', logicalType: 'decimal', precision: 9, scale: 2 };
+  const options = { registry: new FakeRegistry().client(), schema: avsc.Type.forSchema(decimal, { logicalTypes: { decimal: Decimal } }) };
+  for (const create of [avroSerializer, avroDeserializer]) expect(() => create(options)).toThrow("Implement the logical type's _export");
+});

@@ -123,7 +123,16 @@ test.each<['avro' | 'json' | 'protobuf', unknown, unknown, string]>([
     { x: { city: 'Oslo' } },
     'R.x is tagged, but A.city inside of it is not',
   ],
-  ['avro', record([{ name: 'x', type: { type: 'string', ...pii } }]), { x: 'a' }, 'the tag is on the type or the items of R.x'],
+  ['avro', record([{ name: 'x', type: { type: 'string', ...pii } }]), { x: 'a' }, 'Put the tag on the field'],
+  [
+    'avro',
+    record([
+      { name: 'x', type: { type: 'string', ...pii } },
+      { name: 'y', type: 'string', ...pii },
+    ]),
+    { x: 'a', y: 'b' },
+    'the tag is on the type or the items of R.x',
+  ],
   ['protobuf', proto('message M { E e = 1 PII; } enum E { A = 0; }'), {}, 'field M.e has the type ENUM'],
   [
     'protobuf',
@@ -132,8 +141,8 @@ test.each<['avro' | 'json' | 'protobuf', unknown, unknown, string]>([
     'M.s is tagged, but google.protobuf.StringValue.value',
   ],
   ['json', { properties: { a: { type: 'object', ...pii } } }, { a: { b: 'x' } }, '$.a is tagged, but $.a.b inside of it is not'],
-  ['json', { properties: { a: { items: pii } } }, { a: ['x'] }, 'the tag is on the type or the items of $.a'],
-  ['json', { type: 'string', ...pii }, 'x', 'the tag is on the type or the items of $'],
+  ['json', { properties: { a: { items: pii }, b: pii } }, { a: ['x'] }, 'the tag is on the type or the items of $.a'],
+  ['json', { type: 'string', ...pii }, 'x', 'Put the tag on the field'],
   ['json', { properties: { a: pii } }, { a: 'half \ud83d' }, 'field $.a: the string has half of a surrogate pair'],
 ])('%s refuses what would stay in clear text or change (%#)', async (format, schema, value, message) => {
   await expect(setUp(format).write(schema, value)).rejects.toThrow(message);

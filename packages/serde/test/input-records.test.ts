@@ -27,18 +27,14 @@ class Account {
   }
 }
 
-describe.each([undefined, 'input'])('with writes: %s', (writes) => {
+describe("with writes: 'input'", () => {
+  const writes = 'input';
+
   test.each([
     [daily, new Account(), { at: '2026-01-31' }],
     [z.object({ all: daily.array() }), { all: [new Account()] }, { all: [{ at: '2026-01-31' }] }],
   ])('a value with only private fields loses the members that the schema strips (%#)', async (schema, value, expected) => {
     expect((await writeTwice(schema, value, { writes })).record).toEqual(expected);
-  });
-
-  test('a key with only private fields keeps its bytes, with a warning', async () => {
-    const { record, warnings } = await writeTwice(dated, new Account(), { writes, part: 'key' });
-    expect(record).toEqual(new Account().toJSON());
-    expect(warnings.filter((text) => text.includes('toJSON'))).toHaveLength(1);
   });
 
   test.each([
@@ -56,7 +52,11 @@ describe.each([undefined, 'input'])('with writes: %s', (writes) => {
   });
 });
 
-test('an instance that the schema passes on keeps all its members', async () => {
-  const { record } = await writeTwice(daily.extend({ any: z.any() }), { at: '2026-01-01', any: new Account(), other: 1 }, {});
+test('an object that the schema passes on keeps all its members', async () => {
+  const { record } = await writeTwice(
+    daily.extend({ any: z.any() }),
+    { at: '2026-01-01', any: new Account().toJSON(), other: 1 },
+    { writes: 'input' },
+  );
   expect(record).toEqual({ at: '2026-01-01', any: new Account().toJSON() });
 });

@@ -99,13 +99,19 @@ describe('JSON with a schema', () => {
     expect(await jsonDeserializer({ registry: registry.client() }).deserialize('t', bytes)).toEqual([{ price: 1 }]);
   });
 
-  test('runs patterns in linear time, and skips look-around unless patterns are native', async () => {
+  test('runs patterns in linear time, and needs native patterns to write with lookaround', async () => {
     const hang = jsonSerializer({ registry: new FakeRegistry().client(), schema: '{"pattern":"^(a+)+$"}' });
     await expect(hang.serialize('t', `${'a'.repeat(50_000)}!`)).rejects.toThrow('expected a match of the pattern');
     const ahead = { registry: new FakeRegistry().client(), schema: '{"pattern":"^(?=.*b)a"}' };
     const warnings: string[] = [];
-    const linear = jsonSerializer({ ...ahead, onWarning: (message) => warnings.push(message) });
-    for (const value of ['b', 'c']) expect(await linear.serialize('t', value)).toBeDefined();
+    const linear = jsonSerializer(ahead);
+    for (const value of ['b', 'ab'])
+      await expect((async () => linear.serialize('t', value))()).rejects.toMatchObject({
+        message: expect.stringContaining("set patterns: 'native'"),
+        isBadRecord: false,
+      });
+    const reader = jsonDeserializer({ registry: ahead.registry, onWarning: (message) => warnings.push(message) });
+    expect(await reader.deserialize('t', await jsonSerializer({ ...ahead, validate: false }).serialize('t', 'b'))).toBe('b');
     expect(warnings).toEqual([expect.stringContaining('not checked against the pattern "^(?=.*b)a"')]);
     const native = jsonSerializer({ ...ahead, patterns: 'native' });
     expect(await native.serialize('t', 'ab')).toBeDefined();

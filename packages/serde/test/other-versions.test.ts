@@ -51,12 +51,19 @@ test("reads with the references of the reader's schema, in the context of the wr
   for (const fields of [[id], [id, discount]]) fake.register(':.shop:line', { schema: JSON.stringify(record('Line', fields)) });
   const at = (version) => [{ name: 'Line', subject: 'line', version }];
   const schema = record('Order', [{ name: 'line', type: 'Line' }]);
-  const onWarning = vi.fn();
-  const options = { registry: fake.client(), schema, subjectName: () => ':.shop:t-value', onWarning };
+  const options = { registry: fake.client(), schema, subjectName: () => ':.shop:t-value' };
   const bytes = await avroSerializer({ ...options, references: at(1) }).serialize('t', { line: { id: 7 } });
   expect(await avroDeserializer({ ...options, references: at(2) }).deserialize('t', bytes)).toEqual({ line: { id: 7, discount: 0 } });
-  expect(await avroDeserializer(options).deserialize('t', bytes)).toEqual({ line: { id: 7 } });
-  expect(onWarning.mock.calls).toEqual([[expect.stringContaining('pass references')]]);
+  await expect(avroDeserializer(options).deserialize('t', bytes)).rejects.toThrow('pass references');
+});
+
+test("rejects a reader's JSON Schema that cannot be used", async () => {
+  const registry = new FakeRegistry().client();
+  const bytes = await jsonSerializer({ registry, schema: {} }).serialize('t', {});
+  await expect(jsonDeserializer({ registry, schema: { type: 7 } }).deserialize('t', bytes)).rejects.toMatchObject({
+    message: expect.stringContaining('schema of the deserializer cannot be used'),
+    isBadRecord: false,
+  });
 });
 
 test('looks up a schema that is registered in another spelling', async () => {

@@ -9,7 +9,7 @@ test('writes no member that the schema strips beyond the limit of trials, and wa
   const value = Array.from({ length: 1_001 }, () => ({ count: 1, pin: 'SECRET' }));
   const warn = vi.spyOn(process, 'emitWarning').mockImplementation(() => {});
   onTestFinished(() => warn.mockRestore());
-  const record = await defineTopic('t', { value: schema }).encode({ value });
+  const record = await defineTopic('t', { value: schema, writes: 'input' }).encode({ value });
   expect(Buffer.from(record.value).toString()).toBe(JSON.stringify(value.map(({ count }) => ({ count }))));
   expect(warn.mock.calls.filter(([message]) => /2000 validations.*set writes: 'output'/.test(message))).toHaveLength(1);
 });
@@ -29,12 +29,6 @@ test.each([
     prices.map(String),
   ],
 ])('writes more transformed items than the limit under %s, without stripped members', async (_name, schema, given) => {
-  const { value } = await defineTopic('t', { value: schema }).encode({ value: { pin: 'SECRET', prices: given } });
+  const { value } = await defineTopic('t', { value: schema, writes: 'input' }).encode({ value: { pin: 'SECRET', prices: given } });
   expect(Buffer.from(value).toString()).toBe(JSON.stringify({ prices: given }));
-});
-
-test('masks a string beyond the limit of trials', async () => {
-  const schema = z.object({ pin: z.string().transform(() => '***'), prices: cents }).refine(addsUp);
-  const { value } = await defineTopic('t', { value: schema }).encode({ value: { pin: 'SECRET', prices } });
-  expect(Buffer.from(value).toString()).toBe(JSON.stringify({ pin: '***', prices }));
 });

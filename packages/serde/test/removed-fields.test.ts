@@ -41,11 +41,10 @@ test('a serializer drops a null that has no default', async () => {
   expect(await written([customer()], schema, { id: 1, fax: null })).toEqual({ read: { id: 1 }, warnings: [] });
 });
 
-test('an avsc type warns once if a field that is probably misspelled gets its default', async () => {
+test('an avsc type rejects a field that is probably misspelled', async () => {
   const type = avsc.Type.forSchema({ type: 'array', items: customer(fax) });
-  expect(await written([], type, [{ id: 1, fxa: '555' }], {})).toEqual({
-    read: [{ id: 1, fax: '' }],
-    warnings: ['record Customer has no field fxa, and fax is missing and gets its default; check the spelling'],
-  });
+  await expect(written([], type, [{ id: 1, fxa: '555' }], {})).rejects.toThrow('record Customer has no field fxa, and fax is missing');
+  const wrapped = avsc.Type.forSchema(['null', customer(fax)], { wrapUnions: true });
+  await expect(written([], wrapped, { Customer: { id: 1, fxa: '555' } }, {})).rejects.toThrow('record Customer has no field fxa');
   expect((await written([], type, [{ id: 1 }, { id: 2, fax: '555', extra: 1 }], {})).warnings).toEqual([]);
 });

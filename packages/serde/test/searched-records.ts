@@ -8,20 +8,19 @@ export async function searchedRecords({ defineTopic, jsonSerializer }, newRegist
       const random = new RandomStandardSchema(library, seed);
       const schema = random.build();
       const given = random.shuffled(random.sample().given);
-      for (const writes of [undefined, 'input']) {
-        const { key, value } = await defineTopic('t', { key: schema, value: schema, writes }).encode({ key: given, value: given });
-        const records = [key, value];
-        for (const part of ['key', 'value']) {
-          const serializer = jsonSerializer({ registry: newRegistry(), schema, part, writes, onWarning() {} });
-          records.push(
-            await serializer.serialize('t', given).then(
-              (bytes) => bytes.subarray(5),
-              ({ reason }) => reason,
-            ),
-          );
-        }
-        texts[`${library}, seed ${seed}, writes ${writes}`] = records.map((bytes) => Buffer.from(bytes).toString());
+      const writes = 'input';
+      const { key, value } = await defineTopic('t', { key: schema, value: schema, writes }).encode({ key: given, value: given });
+      const records = [key, value];
+      for (const part of ['key', 'value']) {
+        const serializer = jsonSerializer({ registry: newRegistry(), schema, part, writes, onWarning() {} });
+        records.push(
+          await serializer.serialize('t', given).then(
+            (bytes) => bytes.subarray(5),
+            ({ reason }) => reason,
+          ),
+        );
       }
+      texts[`${library}, seed ${seed}, writes ${writes}`] = records.map((bytes) => Buffer.from(bytes).toString());
     }
   }
   return texts;

@@ -97,14 +97,24 @@ describe('a subject with the text that the library prints', () => {
     const { email, note } = ofOlderZod.properties;
     fake.register(subject, { schemaType: 'JSON', schema: JSON.stringify({ ...z.toJSONSchema(own), properties: { email, note } }) });
     fake.level = 'BACKWARD';
-    expect((await write(fake, own, options))[4]).toBe(1);
+    for (const autoRegister of [undefined, true])
+      expect((await write(fake, own, { ...options, writes: 'output', autoRegister }))[4]).toBe(1);
     expect(fake.stored).toHaveLength(1);
-    expect((await write(fake, own.extend({ added: z.string().optional() }), options))[4]).toBe(2);
+    const extended = own.extend({ added: z.string().optional() });
+    await expect(write(fake, extended, { ...options, writes: 'output' })).rejects.toThrow('would move keys');
+    expect((await write(fake, extended, { ...options, writes: 'output', autoRegister: true }))[4]).toBe(2);
   });
 
-  test('takes a new property although an older zod printed its tuple without a length', async () => {
-    expect((await write(subjectWith(ofOlderZod, 'BACKWARD'), schema.extend({ added: z.string().optional() })))[4]).toBe(2);
-  });
+  test.each([{}, { autoRegister: true }, { autoRegister: false }])(
+    'keeps the schema ID of keys that have this text, although a later version has the registered form, with %j',
+    async (options) => {
+      const fake = new FakeRegistry();
+      for (const text of [z.toJSONSchema(z.email()), await registered(z.email())])
+        fake.register('t-key', { schemaType: 'JSON', schema: JSON.stringify(text) });
+      const serializer = jsonSerializer({ registry: fake.client(), schema: z.email(), part: 'key', ...options });
+      expect((await serializer.serialize('t', value.email))[4]).toBe(1);
+    },
+  );
 
   test('keeps the schema ID of keys that have the current spelling, although a later version has another', async () => {
     const own = z.object({ note: fields.note });
@@ -112,20 +122,17 @@ describe('a subject with the text that the library prints', () => {
     const fake = new FakeRegistry();
     for (const text of [current, { ...current, properties: { note: ofOlderZod.properties.note } }])
       fake.register('t-key', { schemaType: 'JSON', schema: JSON.stringify(text) });
-    expect((await write(fake, own, { part: 'key' }))[4]).toBe(1);
+    expect((await write(fake, own, { part: 'key', writes: 'output' }))[4]).toBe(1);
   });
 
-  test.each([
-    [{}, 1],
-    [{ part: 'value' }, 0],
-  ])('warns if a subject that may be for keys gets another spelling: %j', async (options, count) => {
+  test('needs the part if the name of the subject does not show it', async () => {
     const fake = new FakeRegistry();
-    fake.register('ids', { schemaType: 'JSON', schema: JSON.stringify({ ...z.toJSONSchema(z.email()), pattern: '^.+@.+$' }) });
-    const warnings = [];
-    const onWarning = (message) => warnings.push(message);
-    const serializer = jsonSerializer({ registry: fake.client(), schema: z.email(), subjectName: () => 'ids', onWarning, ...options });
-    await serializer.serialize('t', 'ann@example.com');
-    expect(warnings).toEqual(Array(count).fill(expect.stringContaining('subject ids has this schema in another spelling as version 1')));
+    const prepare = (options) =>
+      jsonSerializer({ registry: fake.client(), schema: z.email(), subjectName: () => 'ids', ...options }).prepare('t');
+    await expect(prepare({})).rejects.toThrow("Set part: 'key' or part: 'value'");
+    expect(fake.stored).toEqual([]);
+    await prepare({ part: 'value' });
+    expect(fake.stored).toHaveLength(1);
   });
 
   test('gets a new version for values if a format accepts more', async () => {
@@ -141,28 +148,22 @@ describe('a subject with the text that the library prints', () => {
     expect((await write(fake, own.extend({ pid: z.number().default(process.pid) }), { writes }))[4]).toBe(2);
   });
 
-  test('can evolve at a level that forbids removing a pattern', async () => {
-    const fake = subjectWith(z.toJSONSchema(z.object(fields)), 'FULL');
-    expect((await write(fake, z.object(fields).describe('A user')))[4]).toBe(2);
+  test.each([
+    ['BACKWARD', ofOlderZod],
+    ['FORWARD', z.toJSONSchema(schema)],
+    ['FULL', z.toJSONSchema(schema)],
+  ])('refuses a change at level %s until the exported schema is registered', async (level, text) => {
+    const fake = subjectWith(text, level);
+    const changed = schema.describe('A user');
+    await expect(write(fake, changed)).rejects.toThrow('incompatible with an earlier schema');
+    fake.register('t-value', { schemaType: 'JSON', schema: JSON.stringify(await registered(schema)) });
+    expect((await write(fake, changed))[4]).toBe(3);
   });
 
-  test('can evolve at level FULL after the library has changed a pattern', async () => {
-    const text = JSON.parse(JSON.stringify(z.toJSONSchema(z.object(fields))));
-    text.properties.email.pattern = '^.+@.+$';
-    expect((await write(subjectWith(text, 'FULL'), z.object(fields).describe('A user')))[4]).toBe(2);
-    const changed = z.object({ ...fields, code: z.string().regex(/a$/) });
-    await expect(write(subjectWith(text, 'FULL'), changed)).rejects.toMatchObject({ reason: 'REGISTRY' });
-  });
-
-  test.each(['FULL', 'FORWARD'])('gets no default in a new version at level %s', async (level) => {
-    const first = z.object({ ...fields, id: z.string().default(randomUUID), host: z.string() });
-    const next = () => first.extend({ host: z.string().default(randomUUID()) }).describe('A user');
-    for (const text of [z.toJSONSchema(first), await registered(first)]) {
-      const fake = subjectWith(text, level);
-      for (const options of [{}, {}, { autoRegister: false }, { useLatestVersion: true }])
-        expect((await write(fake, next(), options))[4]).toBe(2);
-      expect(fake.stored[1].schema).not.toContain('default');
-    }
+  test('finds a version that kept a property required when it got a default', async () => {
+    const fake = subjectWith(await registered(z.object({ ...fields, host: z.string() })), 'FULL');
+    const own = z.object({ ...fields, host: z.string().default(randomUUID()) });
+    for (const options of [{}, { autoRegister: false }, { useLatestVersion: true }]) expect((await write(fake, own, options))[4]).toBe(1);
   });
 
   test.each([{}, { autoRegister: false }])(

@@ -7,6 +7,7 @@ import { FakeRegistry } from './fake-registry.js';
 
 const mask = (card) => `****${card.slice(-4)}`;
 const cents = z.number().transform((euros) => euros * 100);
+const ofInput = { writes: 'input' };
 
 async function withRegistry(schema, value, options: object = { onWarning() {} }) {
   const bytes = await jsonSerializer({ registry: new FakeRegistry().client(), schema, ...options }).serialize('t', value);
@@ -45,24 +46,10 @@ test.each([
   ['an instance with getters', renamed, new Row(), { user_id: 'u1' }],
   ['an asynchronous schema', user.transform(async (one) => [one.user_id]), { user_id: 'u1', secret: 'x' }, { user_id: 'u1' }],
   [
-    'an idempotent mask next to a conversion',
-    z.object({ card: z.string().transform(mask), price: cents }),
-    { card: '4111111111111234', price: 2 },
-    { card: '****1234', price: 2 },
-  ],
-  [
     'a coercion next to a conversion',
     z.object({ count: z.coerce.number(), code: z.string().trim().max(3), price: cents }),
+    { count: '12', code: ' abc ', price: 2, secret: 'x' },
     { count: '12', code: ' abc ', price: 2 },
-    { count: 12, code: 'abc', price: 2 },
-  ],
-  [
-    'a result that differs each time',
-    z
-      .object({ card: z.string().transform(mask), note: z.string().optional() })
-      .transform(({ card, note }) => ({ card, text: `${note}${Math.random()}` })),
-    { card: '4111111111111234', note: 'n', secret: 'x' },
-    { card: '****1234', note: 'n' },
   ],
   [
     'private fields',
@@ -72,44 +59,9 @@ test.each([
   ],
   ['keys without values', z.object({ free: z.any().transform(Object.keys) }), { free: { a: 1 }, secret: 'x' }, { free: { a: 1 } }],
   ['an output of null', z.string().transform(() => null), 'a', 'a'],
-])('writes only what the schema keeps: %s', async (_name, schema, value, expected) => {
-  expect(await withRegistry(schema, value)).toEqual(expected);
-  expect(await withoutRegistry(schema, value)).toEqual(expected);
-});
-
-describe('a key without writes has the bytes of Millrace 0.4', () => {
-  const lower = z.string().transform((text) => text.toLowerCase());
-  const day = z.string().transform((text) => new Date(text));
-  const tags = z.array(z.string()).transform((items) => new Set(items));
-  const unit = z.string().default('kg');
-  const flag = z.object({ id: z.string(), kind: z.string().optional() }).transform(({ id, kind }) => [id, kind === 'b']);
-  const wrapped = z.union([user.extend({ pin: z.number() }), user]).transform((one) => [one.user_id]);
-
-  test.each([
-    ['a lower-cased string', lower, 'Ab', '"Ab"', '"ab"'],
-    ['a string that keeps its type', z.string().toLowerCase(), 'Ab', '"ab"'],
-    ['a Date', z.object({ day }), { day: '1970-01-01' }, '{"day":"1970-01-01"}', '{"day":"1970-01-01T00:00:00.000Z"}'],
-    ['the order of the schema', z.object({ unit, lower, cents }), { cents: 2, lower: 'A' }, '{"unit":"kg","lower":"A","cents":2}'],
-    ['a Set', z.object({ unit, id: z.string(), tags }), { tags: ['a'], id: 'b' }, '{"tags":["a"],"id":"b"}'],
-    ['a computed member', z.object({ cents }).transform((one) => ({ ...one, n: 1 })), { cents: 2 }, '{"cents":2,"n":1}'],
-    ['a member without effect', flag, { id: 'a', kind: 'a' }, '{"id":"a","kind":"a"}'],
-    ['but not a stripped member', renamed, { secret: 'x', user_id: 'u1' }, '{"user_id":"u1"}'],
-    ['nor one of another branch', wrapped, { user_id: 'u1', pin: 'x' }, '{"user_id":"u1"}'],
-  ])('%s', async (_name, schema, key, registered, plain = registered) => {
-    const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema, part: 'key', onWarning() {} });
-    expect(String((await serializer.serialize('t', key)).subarray(5))).toBe(registered);
-    const record = await defineTopic('t', { key: schema, value: json() }).encode({ key, value: null });
-    expect(Buffer.from(record.key).toString()).toBe(plain);
-  });
-
-  test('with one warning if that is not the output', async () => {
-    const onWarning = vi.fn();
-    const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema: z.object({ unit, lower }), part: 'key', onWarning });
-    await serializer.serialize('t', { lower: 'a' });
-    expect(onWarning).not.toHaveBeenCalled();
-    for (const text of ['A', 'B']) await serializer.serialize('t', { lower: text });
-    expect(onWarning.mock.calls).toEqual([[expect.stringMatching(/keys hold the input .*\$\.lower.*another partition/)]]);
-  });
+])('the input has only what the schema keeps: %s', async (_name, schema, value, expected) => {
+  expect(await withRegistry(schema, value, ofInput)).toEqual(expected);
+  expect(await withoutRegistry(schema, value, ofInput)).toEqual(expected);
 });
 
 test('needs no JSON Schema to find the members that are stripped', async () => {
@@ -117,14 +69,14 @@ test('needs no JSON Schema to find the members that are stripped', async () => {
     v.object({ id: v.string() }),
     v.transform(({ id }) => ({ userId: id })),
   );
-  expect(await withoutRegistry(schema, { id: 'u1', secret: 'x' })).toEqual({ id: 'u1' });
+  expect(await withoutRegistry(schema, { id: 'u1', secret: 'x' }, ofInput)).toEqual({ id: 'u1' });
   const picked = type({ id: 'string' }).pipe(({ id }) => ({ userId: id }));
-  expect(await withoutRegistry(picked, { id: 'u1', secret: 'x' })).toEqual({ id: 'u1' });
+  expect(await withoutRegistry(picked, { id: 'u1', secret: 'x' }, ofInput)).toEqual({ id: 'u1' });
 });
 
 test('keeps to the registered type of a field', async () => {
   const schema = z.object({ count: z.coerce.string().transform(Number), day: z.string().transform((text) => new Date(text)) });
-  expect(await withRegistry(schema, { count: '12', day: '1970-01-01' })).toEqual({ count: '12', day: '1970-01-01' });
+  expect(await withRegistry(schema, { count: '12', day: '1970-01-01' }, ofInput)).toEqual({ count: '12', day: '1970-01-01' });
   await expect(withRegistry(schema, { count: '12', day: '1970-01-01' }, { writes: 'output' })).rejects.toThrow('back at $.count');
 });
 
@@ -161,7 +113,7 @@ describe.each([withRegistry, withoutRegistry])('a declared side (%#)', (write) =
     const schema = z.object({ box: z.object({ note: z.string().optional() }).transform((one) => new Hidden(one)) });
     const value = { box: { note: 'n' } };
     await expect(write(schema, value, { writes: 'output' })).rejects.toThrow('back at $.box;');
-    expect([await asInput(schema, value), await write(schema, value)]).toEqual([value, value]);
+    expect(await asInput(schema, value)).toEqual(value);
   });
 
   test('the output of a Date is its JSON', async () => {
@@ -186,37 +138,29 @@ test('writes the current value of a renamed default inside a list', async () => 
 
 test('validates a long list a few times, not once for each item', async () => {
   const calls = vi.fn((value) => value);
-  const schema = z.preprocess(calls, z.array(z.object({ card: z.string().transform(mask), price: cents, user: renamed })));
+  const schema = z.preprocess(calls, z.array(z.object({ card: z.string(), price: cents, user: renamed })));
   const items = Array.from({ length: 300 }, () => ({ card: '41111234', price: 2, user: { user_id: 'u1', secret: 'x' } }));
-  expect(await withoutRegistry(schema, items)).toEqual(items.map(() => ({ card: '****1234', price: 2, user: { user_id: 'u1' } })));
+  expect(await withoutRegistry(schema, items, ofInput)).toEqual(items.map(() => ({ card: '41111234', price: 2, user: { user_id: 'u1' } })));
   expect(calls.mock.calls.length).toBeLessThan(8);
 });
 
 test('handles values that contain themselves', async () => {
   const linked = (node) => Object.assign(node, { left: node, right: node });
-  expect(await withoutRegistry(user.transform(linked), { user_id: 'u1', secret: linked({}) })).toEqual({ user_id: 'u1' });
-  await expect(withoutRegistry(z.object({ price: cents, free: z.any() }), { price: 2, free: linked({}) })).rejects.toMatchObject({
+  expect(await withoutRegistry(renamed, { user_id: 'u1', secret: linked({}) }, ofInput)).toEqual({ user_id: 'u1' });
+  for (const options of [{}, ofInput])
+    await expect(withoutRegistry(user.transform(linked), { user_id: 'u1' }, options)).rejects.toThrow('a reader would');
+  await expect(withoutRegistry(z.object({ price: cents, free: z.any() }), { price: 2, free: linked({}) }, ofInput)).rejects.toMatchObject({
     reason: 'VALUE',
   });
 });
 
-test('warns once about a field that holds its input, unless writes is set', async () => {
-  const schema = z.object({ price: cents });
-  const onWarning = vi.fn();
-  const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema, onWarning });
-  for (const price of [0, 2, 3]) await serializer.serialize('t', { price });
-  await withRegistry(schema, { price: 2 }, { writes: 'input', onWarning });
-  expect(onWarning.mock.calls).toEqual([[expect.stringMatching(/back at \$\.price, .* Set writes: 'input'/)]]);
-});
-
-test('rejects an output that a reader would not get back', async () => {
-  const options = { writes: 'output' } as const;
+test.each([{}, { writes: 'output' }])('rejects an output that a reader would not get back, with %j', async (options) => {
   expect(await withRegistry(z.string().transform(mask), '41111234', options)).toBe('****1234');
   await expect(withRegistry(z.object({ price: cents }), { price: 2 }, options)).rejects.toMatchObject({
     message: expect.stringContaining('back at $.price; transform the value before you write it'),
     isBadRecord: false,
   });
-  await expect(defineTopic('t', { value: cents, ...options }).encode({ value: 2 })).rejects.toThrow("set writes: 'input'");
+  await expect(defineTopic('t', { value: cents, ...options }).encode({ value: 2 })).rejects.toThrow("set writes: { value: 'input' }");
 });
 
 test('refuses options that cannot work', async () => {
@@ -250,19 +194,7 @@ test('sorts what may be a key, but no value', async () => {
   const schema = z.object({ b: z.int(), a: z.int() }).refine(async () => true);
   const namesWith = async (options) => Object.keys(await withRegistry(schema, { b: 1, a: 2 }, { writes: 'output', ...options }));
   expect(await namesWith({ part: 'key' })).toEqual(['a', 'b']);
-  expect(await namesWith({ subjectName: () => 's' })).toEqual(['a', 'b']);
+  expect(await namesWith({ subjectName: () => 's-value' })).toEqual(['a', 'b']);
   expect(await namesWith({ subjectName: () => 's', part: 'value' })).toEqual(['b', 'a']);
   expect(await namesWith({})).toEqual(['b', 'a']);
-});
-
-test('warns once about keys in two orders without writes, and keeps their bytes', async () => {
-  const onWarning = vi.fn();
-  const schema = z.record(z.string(), z.unknown());
-  const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema, part: 'key', onWarning });
-  const write = async (key) => expect(String((await serializer.serialize('t', key)).subarray(5))).toBe(JSON.stringify(key));
-  for (const x of [1, 2]) await write({ from: { x, y: 2 }, to: { y: 2, x } });
-  for (let count = 0; count < 200; count++) await write({ [`name${count}`]: 1 });
-  expect(onWarning).not.toHaveBeenCalled();
-  for (const x of [1, 2]) await write({ from: { y: 2, x }, to: { y: 2, x } });
-  expect(onWarning.mock.calls).toEqual([[expect.stringMatching(/different orders.*Setting writes can move existing keys/)]]);
 });

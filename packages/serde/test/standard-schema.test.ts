@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { toStandardJsonSchema } from '@valibot/to-json-schema';
 import { type } from 'arktype';
 import * as v from 'valibot';
@@ -9,8 +10,8 @@ import { FakeRegistry } from './fake-registry.js';
 const valibot = v.object({ total: v.number(), currency: v.optional(v.string(), 'EUR') });
 const zod = z.object({ total: z.number(), currency: z.string().default('EUR') });
 
-function serdeOf(schema, registry = new FakeRegistry().client()) {
-  return { serializer: jsonSerializer({ registry, schema }), deserializer: jsonDeserializer({ registry, schema }) };
+function serdeOf(schema, registry = new FakeRegistry().client(), writes?) {
+  return { serializer: jsonSerializer({ registry, schema, writes }), deserializer: jsonDeserializer({ registry, schema }) };
 }
 
 test.each([
@@ -33,8 +34,8 @@ test.each([
 });
 
 describe.each([
-  ['with a registry', (schema) => defineTopic('t', { value: serdeOf(schema) })],
-  ['without a registry', (schema) => defineTopic('t', { value: schema })],
+  ['with a registry', (schema, writes) => defineTopic('t', { value: serdeOf(schema, undefined, writes) })],
+  ['without a registry', (schema, writes) => defineTopic('t', { value: schema, writes })],
 ])('a topic %s', (_name, topicOf) => {
   test.each([
     [z.number().transform((euros) => euros * 100), 2, 200],
@@ -43,13 +44,32 @@ describe.each([
     [z.iso.date().transform((text) => new Date(text)), '1970-01-01', new Date(0)],
     [type('string.numeric.parse'), '2', 2],
   ])('transforms a value once (%#)', async (schema, value, expected) => {
-    const topic = topicOf(schema);
+    const topic = topicOf(schema, 'input');
     expect((await topic.decode(await topic.encode({ value }))).value).toEqual(expected);
   });
 
-  test.each([z.number(), z.number().transform(String)])('writes defaults, and no member that the schema strips (%#)', async (n) => {
+  test.each([
+    ['a hash', z.string().transform((text) => createHash('sha256').update(text).digest('hex'))],
+    [
+      'a mask that its own result does not pass',
+      z
+        .string()
+        .length(16)
+        .transform((card) => card.slice(-4)),
+    ],
+  ])('rejects %s instead of writing the original', async (_name, card) => {
+    await expect(topicOf(z.object({ card })).encode({ value: { card: '4111111111111111' } })).rejects.toMatchObject({
+      message: expect.stringMatching(/back at \$\.card; .* Only if the schema hashes or masks nothing/),
+      isBadRecord: false,
+    });
+  });
+
+  test.each([
+    [z.number(), undefined],
+    [z.number().transform(String), 'input'],
+  ])('writes defaults, and no member that the schema strips (%#)', async (n, writes) => {
     let calls = 0;
-    const topic = topicOf(z.object({ n, id: z.number().default(() => ++calls) }));
+    const topic = topicOf(z.object({ n, id: z.number().default(() => ++calls) }), writes);
     const record = await topic.encode({ value: { n: 1, password: 'secret' } });
     expect(String(record.value)).not.toContain('secret');
     expect((await topic.decode(record)).value).toEqual((await topic.decode(record)).value);
@@ -70,7 +90,9 @@ describe.each([
 });
 
 test('rejects a value that could not be read back', async () => {
-  await expect(defineTopic('t', { value: z.date() }).encode({ value: new Date(0) })).rejects.toThrow('would reject the JSON of the value');
+  await expect(defineTopic('t', { value: z.date(), writes: 'input' }).encode({ value: new Date(0) })).rejects.toThrow(
+    'would reject the JSON of the value',
+  );
   expect(() => serdeOf(z.date())).toThrow('zod cannot convert it to JSON Schema');
 });
 

@@ -23,10 +23,10 @@ describe.each(cases)('$library with writes: $writes', ({ library, writes }) => {
       const { given, written, input, read } = random.sample();
       const before = structuredClone(given);
       // A declared side is the same for each field of each record.
-      const expected = writes === undefined ? written : { input, output: read }[writes];
+      const expected = writes === 'input' ? input : read;
       for (const { prefixLength, topic } of ways) {
-        if (writes === 'output' && !isDeepStrictEqual(written, read)) {
-          await expect(topic.encode({ value: given })).rejects.toThrow(/back at \$.*set writes: 'input'/);
+        if (writes !== 'input' && !isDeepStrictEqual(written, read)) {
+          await expect(topic.encode({ value: given })).rejects.toThrow(/back at \$.*set writes: .*'input'/);
           continue;
         }
         const record = await topic.encode({ value: given });
@@ -42,22 +42,6 @@ describe.each(cases)('$library with writes: $writes', ({ library, writes }) => {
   });
 });
 
-describe.each(libraries)('%s without writes', (library) => {
-  test.each(seeds({ short: 40, full: 2000 }))('a key holds one side in all of its fields, seed %i', async (seed) => {
-    const random = new RandomStandardSchema(library, seed);
-    const topic = defineTopic('t', { key: random.build(), value: json() });
-    // A key may lack the default `unit`, which its reader adds.
-    const parsed = (text: string) => JSON.parse(text, (name, member) => (name === 'unit' ? undefined : member));
-    for (let count = 0; count < 6; count++) {
-      const { given, input, read } = random.sample();
-      const record = await topic.encode({ key: given, value: null });
-      const sides = [input, read].map((side) => parsed(JSON.stringify(side)));
-      expect(sides).toContainEqual(parsed(Buffer.from(record.key).toString()));
-      expect((await topic.decode(record)).key).toEqual(read);
-    }
-  });
-});
-
 describe.each(cases.filter(({ writes }) => writes !== undefined))('$library with writes: $writes', ({ library, writes }) => {
   test.each(seeds({ short: 30, full: 2000 }))('the bytes of a key depend only on its content, seed %i', async (seed) => {
     const random = new RandomStandardSchema(library, seed);
@@ -70,7 +54,7 @@ describe.each(cases.filter(({ writes }) => writes !== undefined))('$library with
       for (const topic of topics) {
         const encoded = (key) => topic.encode({ key, value: null });
         if (writes === 'output' && !isDeepStrictEqual(written, read)) {
-          await expect(encoded(given)).rejects.toThrow("set writes: 'input'");
+          await expect(encoded(given)).rejects.toThrow(/set writes: .*'input'/);
           continue;
         }
         const record = await encoded(given);

@@ -32,6 +32,12 @@ test('leaves a new subject open at level FULL, where a closed one would lock out
   expect([closings(), onWarning.mock.calls]).toEqual([[false, false], []]);
 });
 
+test('adds a nullable field whose default is inside of the union', async () => {
+  const { fake, deploy } = subjectAt('BACKWARD');
+  for (const more of [{}, { unit: z.string().default('kg').nullable() }]) await deploy(z.object({ id: z.int(), ...more }));
+  expect(fake.stored.map(({ schema }) => JSON.parse(schema).required)).toEqual([['id'], ['id']]);
+});
+
 test('keeps a subject closed whose level becomes FULL', async () => {
   const { fake, deploy, closings } = subjectAt('BACKWARD');
   await deploy(dated);
@@ -174,8 +180,8 @@ const hiding = z.object({ a: z.string().transform((text) => new Hidden(text)), b
 test.each([
   ['a member that overwrite adds', lower.overwrite((one) => ({ ...one, n: 1 })), { a: 'X' }, { a: 'x', n: 1 }],
   ['one that it adds deeper', z.array(lower).overwrite(([one]) => [{ ...one, n: 1 }]), [{ a: 'X' }], [{ a: 'x', n: 1 }]],
-  ['only unknown members beside a private field', hiding, { a: 'x', b: { q: 1 } }, { a: 'x', b: { q: 1 } }],
-])('a new subject takes %s', async (_name, schema, value, expected) => {
-  const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema, onWarning: () => {} });
+  ['only unknown members beside a private field', hiding, { a: 'x', b: { q: 1 } }, { a: 'x', b: { q: 1 } }, 'input'],
+])('a new subject takes %s', async (_name, schema, value, expected, writes) => {
+  const serializer = jsonSerializer({ registry: new FakeRegistry().client(), schema, writes, onWarning: () => {} });
   expect(JSON.parse(String((await serializer.serialize('t', value)).subarray(5)))).toEqual(expected);
 });

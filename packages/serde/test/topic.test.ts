@@ -44,7 +44,7 @@ describe('a topic', () => {
     const orders = ordersOf(fake);
     const encoded = await orders.encode({ ...sent, headers: [['trace', 't1']], partition: 2, timestamp: 5 });
     expect(encoded).toMatchObject({ topic: 'orders', headers: [['trace', 't1']], partition: 2, timestamp: 5 });
-    expect(fake.stored.map(({ subject }) => subject)).toEqual(['orders-key', 'orders-value']);
+    expect(fake.stored.map(({ subject }) => subject).toSorted()).toEqual(['orders-key', 'orders-value']);
     const read = { topic: 'orders', key: encoded.key, value: encoded.value, offset: 9 };
     expect(await orders.decode(read)).toEqual({ ...sent, record: read });
   });
@@ -98,7 +98,7 @@ describe('a topic', () => {
     const orders = ordersOf(new FakeRegistry(), 'header');
     const headers: [string, string][] = [['trace', 't1']];
     const encoded = await orders.encode({ ...sent, headers });
-    expect(encoded.headers.map(([name]) => name)).toEqual(['trace', '__key_schema_id', '__value_schema_id']);
+    expect(encoded.headers.map(([name]) => name).toSorted()).toEqual(['__key_schema_id', '__value_schema_id', 'trace']);
     expect(headers).toHaveLength(1);
     expect(await orders.decode(encoded)).toMatchObject(sent);
   });

@@ -3,23 +3,22 @@ import { z } from 'zod';
 import { defineTopic, jsonSerializer, silenceWarnings } from '../src/index.js';
 import { FakeRegistry } from './fake-registry.js';
 
-const schema = z.object({ price: z.number().transform((euros) => euros * 100) });
+const schema = z.string().transform((text) => new Date(text));
+const LOCAL = '2026-07-01T10:00:00';
 
 test('the process gets a warning with its code, once for each topic', async () => {
   const emit = vi.spyOn(process, 'emitWarning').mockReturnValue();
   onTestFinished(() => emit.mockRestore());
-  const first = defineTopic('first', { value: schema });
-  for (const topic of [first, first, defineTopic('second', { value: schema })]) await topic.encode({ value: { price: 2 } });
-  expect(emit.mock.calls).toEqual(
-    ['first', 'second'].map((name) => [expect.stringContaining(name), 'MillraceWarning', 'MLR_WRITES_INPUT']),
-  );
+  const first = defineTopic('first', { value: schema, writes: 'input' });
+  for (const topic of [first, first, defineTopic('second', { value: schema, writes: 'input' })]) await topic.encode({ value: LOCAL });
+  expect(emit.mock.calls).toEqual(['first', 'second'].map((name) => [expect.stringContaining(name), 'MillraceWarning', 'MLR_LOCAL_TIME']));
 });
 
 test('a silenced warning does not reach onWarning, and the record is the same', async () => {
   const onWarning = vi.fn();
-  const write = () => jsonSerializer({ registry: new FakeRegistry().client(), schema, onWarning }).serialize('t', { price: 2 });
+  const write = () => jsonSerializer({ registry: new FakeRegistry().client(), schema, writes: 'input', onWarning }).serialize('t', LOCAL);
   const record = await write();
-  onTestFinished(silenceWarnings('MLR_WRITES_INPUT'));
+  onTestFinished(silenceWarnings('MLR_LOCAL_TIME'));
   expect(await write()).toEqual(record);
-  expect(onWarning.mock.calls).toEqual([[expect.stringContaining('records hold the input there')]]);
+  expect(onWarning.mock.calls).toEqual([[expect.stringContaining('a time without an offset')]]);
 });

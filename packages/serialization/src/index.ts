@@ -5,6 +5,7 @@ export { SerdeError, type Part, type SerdeErrorPlace, type SerdeErrorReason } fr
 export type { Deserializer, HeadersToRead, HeadersToWrite, Serde, Serializer } from './serializer.js';
 export { inexactNumber, mayHaveInexactNumber } from './inexact-numbers.js';
 export { jsonProblem } from './json-problem.js';
+export { KeyOrder, markedAsRead, markedLike, type KeySerializer } from './key-order.js';
 export { headerEntries, isHeaderMap } from './record-headers.js';
 export { memberProblem } from './record-members.js';
 export type { InputDeserializer, InputSerializer } from './stored-input.js';

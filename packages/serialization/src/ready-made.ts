@@ -1,6 +1,7 @@
 /** Serdes that need neither a schema nor a registry. */
 import { inexactNumber, parseWithInexactStrings } from './inexact-numbers.js';
 import { jsonProblem } from './json-problem.js';
+import { KeyOrder, markedAsRead, type KeySerializer } from './key-order.js';
 import { SerdeError } from './serde-error.js';
 import type { Deserializer, Serde, Serializer } from './serializer.js';
 import { isWellFormed, pathText, type ValueProblem } from './values.js';
@@ -11,18 +12,26 @@ export interface JsonOptions {
    * `round` returns the nearest number. Default: refuse.
    */
   inexactNumbers?: 'refuse' | 'string' | 'round';
+  /** For keys: the order in which the members of each object are written. Members that it does not name follow in the order that they have. */
+  keyOrder?: readonly string[];
 }
 
 /** JSON in UTF-8. `T` is only a type: values are not checked against it. */
 export function json<T = unknown>(options: JsonOptions = {}): Serde<T> {
-  const { inexactNumbers = 'refuse' } = options;
-  const unknown = Object.keys(options).find((name) => name !== 'inexactNumbers');
-  if (unknown !== undefined) throw new TypeError(`json(): unknown option ${unknown}; the only option is inexactNumbers`);
+  const { inexactNumbers = 'refuse', keyOrder } = options;
+  const unknown = Object.keys(options).find((name) => name !== 'inexactNumbers' && name !== 'keyOrder');
+  if (unknown !== undefined) throw new TypeError(`json(): unknown option ${unknown}; the options are inexactNumbers and keyOrder`);
   if (inexactNumbers !== 'refuse' && inexactNumbers !== 'string' && inexactNumbers !== 'round')
     throw new TypeError(`json(): inexactNumbers: expected refuse, string or round, got ${String(inexactNumbers)}`);
-  const serde = serdeOf<T>(jsonBytes, (content) => jsonValue(utf8.decode(content), inexactNumbers) as T);
-  jsonDeserializers.add(serde.deserializer);
-  return serde;
+  const plain = serdeOf<T>(jsonBytes, (content) => markedAsRead(jsonValue(utf8.decode(content), inexactNumbers) as T));
+  jsonDeserializers.add(plain.deserializer);
+  const order = new KeyOrder(keyOrder);
+  const serializeKey = (topic: string, key: T | null): unknown => plain.serializer.serialize(topic, order.checked(topic, key));
+  const serializer: KeySerializer<T> =
+    keyOrder === undefined
+      ? { ...plain.serializer, checkKey: (topic, key) => void order.checked(topic, key) }
+      : { serialize: serializeKey as Serializer<T>['serialize'] };
+  return { ...plain, serializer };
 }
 
 const jsonDeserializers = new WeakSet<object>();

@@ -42,7 +42,22 @@ export const runEnds: Changes<RunEndProgram, RunEndResult> = { steps: [], correc
 
 export const serializers: Changes<SerializerProgram, SerializerResult> = { steps: [], corrections: [] };
 
-export const zod: Changes<ZodProgram, ZodResult> = { steps: [], corrections: [] };
+export const zod: Changes<ZodProgram, ZodResult> = {
+  steps: [],
+  corrections: [
+    {
+      entry: 'Values hold the output of their schema.',
+      covers: ({ side, writes }) => side === 'value' && writes === null,
+      expected: (program, _earlier, runEarlier) => runEarlier({ ...program, writes: 'output' }),
+    },
+    {
+      // The step depends on the keys that a topic has. `packages/serde/test/released-keys.test.ts` follows it.
+      entry: 'Keys of a Standard Schema need a choice.',
+      covers: ({ side, writes }) => side === 'key' && writes === null,
+      expected: () => 'rejected',
+    },
+  ],
+};
 
 export const streams: Changes<StreamsProgram, StreamsResult> = { steps: [], corrections: [] };
 

@@ -7,9 +7,10 @@ import { messageOf, ValueError } from '../serde-error.js';
 import { asBuffer } from '../wire/as-buffer.js';
 import { AvroInput, AvroOutput } from './avro-bytes.js';
 import { avroFromCel, avroToCel } from './avro-cel.js';
+import { avroEncoding } from './avro-encoding.js';
 import { avroFieldsOf, avroLossCheck } from './avro-loss.js';
 import { avroTypeOptions, type AvroTypeOptions, type AvroValueOptions } from './avro-options.js';
-import { mapAvroFields } from './map-avro-fields.js';
+import { avroRecordsOf, mapAvroFields } from './map-avro-fields.js';
 import { avroReader } from './read-avro.js';
 import type { Read, Write } from './record-functions.js';
 import { AvroDefaults } from './with-defaults.js';
@@ -23,6 +24,8 @@ export function avroFormat(options: AvroValueOptions): SchemaFormat<unknown> {
   return {
     schemaType: 'AVRO',
     compile: (schema: AvroSchema) => new AvroCodec(schema, typeOptions),
+    recordsOf: (schema: AvroSchema) => avroRecordsOf(schema.type),
+    encodingOf: (schema: AvroSchema) => JSON.stringify(avroEncoding(schema.type)),
     lossCheck: (registered: AvroSchema, own: AvroSchema | undefined, policy) =>
       own && avroLossCheck(registered.type, own.type, typeOptions, policy),
     fieldsOf: (schema: AvroSchema) => avroFieldsOf(schema.type),

@@ -9,11 +9,8 @@ import { RegistryDeserializer } from '../deserializer.js';
 import { mappedSerializer } from '../mapped-serde.js';
 import { ownText } from '../own-schema.js';
 import type { Conversion } from '../reader-schema.js';
-import type { RegisteredSchema } from '../registry/registry-api.js';
-import { selectRules } from '../rules/select-rules.js';
-import { writesOwnSchema } from '../schema-choice.js';
 import { messageOf, ValueError } from '../serde-error.js';
-import { warnOf, type DeserializerOptions, type SchemaContract, type SerdeOptions, type SerializerOptions } from '../serde-options.js';
+import type { DeserializerOptions, SchemaContract, SerializerOptions } from '../serde-options.js';
 import { RegistrySerializer } from '../serializer.js';
 import { asBuffer } from '../wire/as-buffer.js';
 import { AvroInput } from './avro-bytes.js';
@@ -24,7 +21,7 @@ import { avscEncoder, hasOwnValues, LOWEST_EXACT_LONG, schemaTextOf, type AvscTy
 const underlying = { logicalTypes: 'none', long: 'auto' } as const;
 
 export function avscSerializer(type: AvscType, options: SerializerOptions & SchemaContract): Serializer<unknown> {
-  const { text, schema, codec } = compiled(type, options);
+  const { text, schema, codec } = compiled(type);
   const own = ownText('AVRO', text, options);
   const serializer = new RegistrySerializer(options, avroFormat(underlying), {
     ...own,
@@ -33,18 +30,11 @@ export function avscSerializer(type: AvscType, options: SerializerOptions & Sche
       return found && { ...found, isPrinted: true, isSameAs: (registered) => isSourceOf(schema, registered) };
     },
     encoded: {
-      fits: (registered, parsed) => {
-        if (writesOwnSchema(options) && lacksTags(registered, parsed))
-          warnOf(options)(
-            'MLR_AVSC_NO_TAGS',
-            `rules of subject ${registered.subject} apply to no field, because an avsc type has no tags; register the schema file first, or pass metadata.tags`,
-          );
-        return isPartOf(resolved(schema), resolved(parsed));
-      },
+      fits: (parsed) => isPartOf(resolved(schema), resolved(parsed)),
       decode: (bytes) => codec.decode(bytes, 0),
     },
   });
-  const encode = avscEncoder(type, warnOf(options));
+  const encode = avscEncoder(type);
   // Confluent's serializers write a top-level `bytes` without its length.
   const toPayload = schema.type.kind === 'bytes' ? (value: unknown) => withoutLength(encode(value)) : encode;
   const plain = plainCodec(type, schema);
@@ -59,7 +49,7 @@ export function avscSerializer(type: AvscType, options: SerializerOptions & Sche
 }
 
 export function avscDeserializer(type: AvscType, options: DeserializerOptions): Deserializer<unknown> {
-  const { text, schema, codec } = compiled(type, options);
+  const { text, schema, codec } = compiled(type);
   const plain = plainCodec(type, schema);
   const fromPayload = (payload: Uint8Array, checked: unknown): unknown => {
     try {
@@ -96,12 +86,11 @@ function plainCodec(type: AvscType, schema: AvroSchema): AvroCodec | undefined {
   return hasOwnValues(type) ? undefined : new AvroCodec(schema, avroTypeOptions({}));
 }
 
-function compiled(type: AvscType, options: SerdeOptions): { text: string; schema: AvroSchema; codec: AvroCodec } {
+function compiled(type: AvscType): { text: string; schema: AvroSchema; codec: AvroCodec } {
   const text = schemaTextOf(type);
   if (text.includes('"logicalType":"decimal"}'))
-    warnOf(options)(
-      'MLR_AVSC_DECIMAL',
-      "the avsc type has a decimal without precision and scale, so its scale is neither registered nor compared; implement the logical type's _export",
+    throw new TypeError(
+      "schema: the avsc type has a decimal without precision and scale, so readers could take 12.30 for 1230. Implement the logical type's _export, which adds them to the schema",
     );
   const schema = parseSchema('AVRO', { schema: text });
   return { text, schema, codec: new AvroCodec(schema, avroTypeOptions(underlying)) };
@@ -130,11 +119,6 @@ function isPartOf(part: unknown, whole: unknown): boolean {
   if (typeof part !== 'object' || part === null) return part === Reflect.get(whole, 'type');
   if (Array.isArray(whole) && !(Array.isArray(part) && part.length === whole.length)) return false;
   return Object.entries(part).every(([name, member]) => isPartOf(member, Reflect.get(whole, name)));
-}
-
-function lacksTags({ ruleSet, metadata }: RegisteredSchema, parsed: AnySchema): boolean {
-  const hasTags = Object.keys(metadata?.tags ?? {}).length > 0 || parsed.formattedString('resolved').includes('"confluent:tags"');
-  return !hasTags && selectRules(ruleSet, 'domain', 'WRITE').some(({ tags }) => (tags?.length ?? 0) > 0);
 }
 
 function mayBeMisread(value: unknown): boolean {

@@ -1,8 +1,6 @@
 /** The schema and the values of a `Type` of avsc. The application may have another copy of avsc, so `instanceof` is never used. */
-import { hasWarned } from '@millrace/platform/warnings';
 import { hasMembers, isWellFormed } from '@millrace/serialization';
 import { fitsFloat, illFormedString, messageOf, mismatch, shown, ValueError } from '../serde-error.js';
-import type { Warn } from '../warnings.js';
 import { checkAt, eachMember, type ValueCheck } from './value-checks.js';
 
 /** The methods of avsc's `Type` that the serializers call. */
@@ -60,8 +58,8 @@ export function schemaTextOf(root: AvscType): string {
 }
 
 /** The returned function throws a ValueError with the place of a value that avsc rejects, or would change without an error. */
-export function avscEncoder(type: AvscType, warn: Warn): (value: unknown) => Uint8Array {
-  const check = exactnessCheck(type, { records: new Map(), warn });
+export function avscEncoder(type: AvscType): (value: unknown) => Uint8Array {
+  const check = exactnessCheck(type, { records: new Map() });
   return (value) => {
     let bytes: Uint8Array;
     try {
@@ -89,7 +87,6 @@ function placed(type: AvscType, value: unknown): ValueError | undefined {
 
 interface CheckContext {
   readonly records: Map<TypeNode, ValueCheck>;
-  readonly warn: Warn;
 }
 
 /** Each check ignores values of other kinds, so that a union without wrappers can run the checks of all its branches. */
@@ -136,7 +133,7 @@ function mapCheck(checkValues: ValueCheck | undefined): ValueCheck {
 
 function recordCheck(type: TypeNode, context: CheckContext): ValueCheck {
   const checks: [string, ValueCheck][] = [];
-  const checkSpelling = spellingCheck(type, context.warn);
+  const checkSpelling = spellingCheck(type);
   const check: ValueCheck = (value) => {
     if (!isObject(value)) return;
     // If all fields have defaults, avsc would write those.
@@ -152,23 +149,18 @@ function recordCheck(type: TypeNode, context: CheckContext): ValueCheck {
   return check;
 }
 
-/** avsc gives a misspelled field its default. An application may also mean that, so this warns where a plain schema rejects. */
-function spellingCheck(
-  { name: record, fields = [] }: TypeNode,
-  warn: Warn,
-): ((value: Readonly<Record<string, unknown>>) => void) | undefined {
+/** avsc gives a misspelled field its default. A plain schema rejects such a value too. */
+function spellingCheck({ name: record, fields = [] }: TypeNode): ((value: Readonly<Record<string, unknown>>) => void) | undefined {
   const names = new Set(fields.map(({ name }) => name));
   const optional = fields.filter((field) => field.defaultValue() !== undefined).map(({ name }) => name);
   if (optional.length === 0) return undefined;
   return (value) => {
-    if (hasWarned(names, 'MLR_AVSC_UNKNOWN_FIELD')) return;
     const missing = optional.find((name) => value[name] === undefined);
     const unknown = missing === undefined ? undefined : Object.keys(value).find((name) => !names.has(name));
     if (unknown === undefined) return;
-    warn(
-      'MLR_AVSC_UNKNOWN_FIELD',
-      `record ${record} has no field ${unknown}, and ${missing} is missing and gets its default; check the spelling`,
-      { oncePer: names },
+    throw new ValueError(
+      [],
+      `record ${record} has no field ${unknown}, and ${missing} is missing and would get its default; correct the name, or set ${missing}`,
     );
   };
 }

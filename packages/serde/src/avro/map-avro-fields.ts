@@ -1,7 +1,7 @@
 /** Applies field rules to a copy of an Avro value. It fails for a wrong container, because the fields in it would be missed. */
 import type { AvroRecord, AvroTypeNode } from '@millrace/schema';
 import { hasMembers } from '@millrace/serialization';
-import type { FieldType, FieldVisitor, PlacedField } from '../rules/field-visitor.js';
+import { declaredRecord, type FieldType, type FieldVisitor, type PlacedField, type SchemaRecord } from '../rules/field-visitor.js';
 import { mismatch, refusePromise } from '../serde-error.js';
 import type { AvroTypeOptions } from './avro-options.js';
 import type { AvroBase } from './logical-types/logical-types.js';
@@ -88,6 +88,20 @@ async function mapUnion(
   return name === undefined ? mapped : { [name]: mapped };
 }
 
+export function avroRecordsOf(type: AvroTypeNode): SchemaRecord[] {
+  if (type.kind === 'union') return type.branches.flatMap(avroRecordsOf);
+  if (type.kind === 'array' || type.kind === 'map') return avroRecordsOf(type.kind === 'array' ? type.items : type.values);
+  if (type.kind !== 'record') return [];
+  const fields = type.fields.map(({ name, aliases, props, type: inner }) => ({
+    name,
+    fullName: `${type.name.full}.${name}`,
+    aliases,
+    tags: tagsOf(props),
+    records: () => avroRecordsOf(inner),
+  }));
+  return [declaredRecord(type.name.full, type, () => fields)];
+}
+
 /** The type of a nullable field is the type of its other branch. */
 function fieldTypeOf(type: AvroTypeNode): FieldType {
   if (type.kind === 'union') {
@@ -98,7 +112,7 @@ function fieldTypeOf(type: AvroTypeNode): FieldType {
   return type.kind.toUpperCase() as FieldType;
 }
 
-function tagsOf(props: AvroRecord['props']): readonly string[] {
+export function tagsOf(props: AvroRecord['props']): readonly string[] {
   const tags = props.get('confluent:tags');
   return Array.isArray(tags) ? tags.filter((tag): tag is string => typeof tag === 'string') : [];
 }

@@ -4,7 +4,7 @@
  */
 import type { Message } from '@bufbuild/protobuf';
 import { jsonDataCheck, registryOf, type AnySchema, type JsonSchema, type SchemaType } from '@millrace/schema';
-import type { Deserializer, HeadersToRead, Part } from '@millrace/serialization';
+import { markedAsRead, type Deserializer, type HeadersToRead, type Part } from '@millrace/serialization';
 import { formatJson, JsonNumber, plainJson, readJson, writeJson, type Json } from '@millrace/text';
 import { avroDeserializer, avroSerializer } from '../avro/avro-serde.js';
 import { BoundedMap } from '../bounded-map.js';
@@ -133,7 +133,8 @@ function encoderOf(parsed: AnySchema, schema: RegisteredSchema, topic: string, o
 /** The text itself is the payload, so no number is converted. */
 function jsonEncoder(parsed: JsonSchema, schema: RegisteredSchema, topic: string, options: SerializerOptions): Encode {
   const check = jsonDataCheck(parsed);
-  const serializer = jsonSerializer<unknown>(options);
+  // It only runs the rules. `framed` checks the result, and the order of a key's members is that of its text.
+  const serializer = jsonSerializer<unknown>({ ...options, validate: false });
   const framed = (text: string): Uint8Array => {
     const bytes = Buffer.concat([Buffer.alloc(PREFIX_LENGTH), Buffer.from(text)]);
     writePrefix(bytes, schema.id);
@@ -144,7 +145,7 @@ function jsonEncoder(parsed: JsonSchema, schema: RegisteredSchema, topic: string
   if (!hasRules(schema)) return (_json, text) => framed(formatJson(text, 0));
   return async (json) => {
     const doubles = plainJson(json, ({ text }) => Number(text));
-    const ruled = jsonIn((await serializer.serialize(topic, doubles)).subarray(PREFIX_LENGTH));
+    const ruled = jsonIn((await serializer.serialize(topic, markedAsRead(doubles))).subarray(PREFIX_LENGTH));
     if (ruled === null) throw new ValueError([], 'the rules of the schema encode the whole JSON text, so its numbers cannot be kept exact');
     return framed(writeJson(withNumbersOf(json, readJson(ruled))));
   };

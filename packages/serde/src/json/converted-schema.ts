@@ -5,7 +5,15 @@ import { messageOf } from '../serde-error.js';
 import { closedObjects } from './closed-objects.js';
 import { inputOptions, LENIENT, lenientOptions, LibraryHooks, strippingOptions } from './library-hooks.js';
 import { CONVERTERS } from './schema-text.js';
-import { mapped, memberOf, stableSchema, withoutDefaultsAfter, withoutLibraryPatterns, type IsOwnPattern } from './stable-schema.js';
+import {
+  mapped,
+  memberOf,
+  stableSchema,
+  withDefaultOfBranch,
+  withoutDefaultsAfter,
+  withoutLibraryPatterns,
+  type IsOwnPattern,
+} from './stable-schema.js';
 import type { StandardOptions, StandardSchema } from './standard-schema.js';
 
 export type JsonSchemaDraft = '7' | '2020-12';
@@ -13,10 +21,13 @@ export type JsonSchemaDraft = '7' | '2020-12';
 export interface ConvertedSchema {
   /** Has nothing that varies between versions of the library, or between starts of the program. */
   readonly text: string;
-  /** As the library prints it. Subjects that Millrace 0.4 registered have this form. @compat 0.4 */
-  readonly libraryText: string;
-  /** For a subject that rejects `text`: the forms without defaults that require what its version does, without and with the library's patterns. */
-  readonly textsAfter: (registered: string) => string[];
+  /**
+   * The forms in which subjects may have this schema: as the library prints it, and with a required property for a default inside of a
+   * union. They are never registered, but existing keys have the ID of such a version. @compat 0.9
+   */
+  readonly earlierTexts: readonly string[];
+  /** The texts that a registered version has if it stands for this schema. They are only compared. @compat 0.9 */
+  readonly spellingsLike: (registered: string) => string[];
   /** One of these texts with its stripping objects closed, as far as the subject's `earlier` version allows. */
   readonly closed: (form: string, earlier?: string) => string;
   /** One of these texts without the formats that the library does not check. It is for comparisons, and is never registered. */
@@ -61,11 +72,13 @@ export function convertedSchema(schema: StandardSchema, draft?: JsonSchemaDraft,
   const hooks = new LibraryHooks(vendor, writes === 'input');
   const hooked = convert(hooks.options).json;
   const { isOwnPattern } = hooks;
-  const textsAfter = (registered: string): string[] =>
+  const textsLike = (registered: string): string[] =>
     [withoutLibraryPatterns(hooked, isOwnPattern), json].map((form) =>
       JSON.stringify(withoutDefaultsAfter(form, JSON.parse(registered), isOwnPattern)),
     );
-  const text = JSON.stringify(stableSchema(hooked, isOwnPattern));
+  const text = JSON.stringify(stableSchema(mapped(hooked, withDefaultOfBranch), isOwnPattern));
+  const earlierTexts = [json, stableSchema(hooked, isOwnPattern)].map((form) => JSON.stringify(form)).filter((form) => form !== text);
+  const spellingsLike = (registered: string): string[] => [text, ...earlierTexts, ...textsLike(registered)];
   let stripping: unknown;
   const closed = (form: string, earlier?: string): string => {
     stripping ??= sideOf(jsonSchema, 'output', tried, strippingOptions(vendor));
@@ -77,7 +90,7 @@ export function convertedSchema(schema: StandardSchema, draft?: JsonSchemaDraft,
     const marked = sideOf(jsonSchema, describesInput ? 'input' : 'output', tried, lenientOptions(vendor));
     return JSON.stringify(withoutLenientFormats(JSON.parse(form), marked));
   };
-  return { text, libraryText: JSON.stringify(json), textsAfter, closed, enforced, describesInput, isOwnPattern };
+  return { text, earlierTexts, spellingsLike, closed, enforced, describesInput, isOwnPattern };
 }
 
 function withoutLenientFormats(schema: unknown, marked: unknown): unknown {

@@ -13,17 +13,18 @@ import type { Codec, Decode, SchemaFormat } from '../codec.js';
 import type { Conversion } from '../reader-schema.js';
 import { plainToCel } from '../rules/cel-values.js';
 import type { FieldVisitor } from '../rules/field-visitor.js';
-import { messageOf, ValueError } from '../serde-error.js';
+import { messageOf, shown, ValueError } from '../serde-error.js';
 import { skippedPatternText, warnTo, type Warn } from '../warnings.js';
 import { checkWritten, parsedJson, valueToValidate, writtenJson, type InexactNumbers } from './exact-numbers.js';
 import { JsonFields } from './map-json-fields.js';
+import { withoutAnnotations } from './stable-schema.js';
 
 export interface JsonValueOptions {
   /** Check values against the schema when they are written and read. If it is not set, they are checked too, but a reader only warns about a `format`. */
   validate?: boolean;
   /**
-   * `linear` skips patterns with look-around or back references, and warns. `native` runs them as RegExp, which may take exponential
-   * time. Default: linear.
+   * With `linear`, a serializer rejects a value that needs a pattern with lookaround or backreferences, and a deserializer skips it with a
+   * warning. `native` runs them as RegExp, which may take exponential time. Default: linear.
    */
   patterns?: 'linear' | 'native';
   /**
@@ -36,13 +37,25 @@ export interface JsonValueOptions {
 const noIndexes: Uint8Array = new Uint8Array(0);
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: false });
 
+/** A serializer that skipped a pattern would write values that violate it. */
+export function jsonWritingFormat(options: JsonValueOptions): SchemaFormat<unknown> {
+  const advice = options.patterns === 'native' ? 'Correct it' : "Rewrite it, or set patterns: 'native' to run it as a RegExp";
+  return jsonFormat(options, undefined, (pattern) => {
+    throw new TypeError(
+      `values cannot be checked against the pattern ${shown(pattern)}, because it is invalid or cannot run in linear time. ${advice}`,
+    );
+  });
+}
+
 export function jsonFormat(
   { validate, patterns = 'linear', inexactNumbers = 'refuse' }: JsonValueOptions,
   warn: Warn = warnTo(() => {}),
+  rejectPattern?: (pattern: string) => never,
 ): SchemaFormat<unknown> {
   if (inexactNumbers !== 'refuse' && inexactNumbers !== 'keep' && inexactNumbers !== 'round')
     throw new TypeError(`inexactNumbers: expected refuse, keep or round, got ${JSON.stringify(inexactNumbers)}`);
   const onSkippedPattern = (pattern: string): void =>
+    rejectPattern?.(pattern) ??
     warn(
       'MLR_SKIPPED_PATTERN',
       `${skippedPatternText(pattern)}${patterns === 'native' ? '' : "; to run it as a RegExp, set patterns: 'native'"}`,
@@ -55,6 +68,9 @@ export function jsonFormat(
       const checks = strict && { write: check, read: validate ? strict : withAnyFormat(strict, schema, patterns, warn) };
       return new JsonCodec(schema, checks, { patterns, inexactNumbers });
     },
+    recordsOf: (schema: JsonSchema) => new JsonFields(schema).records(),
+    encodingOf: ({ canonicalString, referenced }: JsonSchema) =>
+      JSON.stringify([canonicalString, ...referenced.values()].map(withoutAnnotations)),
   };
 }
 

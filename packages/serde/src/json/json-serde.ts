@@ -1,6 +1,6 @@
 /** Serializers for JSON Schema. If the schema is a literal with `as const`, the type of the values follows from it. */
 import { checkOptionNames, type OptionNames } from '@millrace/config/options';
-import type { Deserializer, Serializer } from '@millrace/serialization';
+import { KeyOrder, SerdeError, type Deserializer, type KeySerializer, type Serializer } from '@millrace/serialization';
 import type { JsonSchema, SchemaReference } from '@millrace/schema';
 import { RegistryDeserializer } from '../deserializer.js';
 import { ownText } from '../own-schema.js';
@@ -17,10 +17,11 @@ import { RegistrySerializer } from '../serializer.js';
 import type { JsonSchemaLiteral, JsonType } from '../types/json-type.js';
 import { checkDraft, convertedSchema, type ConvertedSchema, type JsonSchemaDraft } from './converted-schema.js';
 import { checkWritten, parsedJson, writtenJson } from './exact-numbers.js';
-import { jsonConversion, jsonFormat, type JsonValueOptions } from './json-codec.js';
+import { jsonConversion, jsonFormat, jsonWritingFormat, type JsonValueOptions } from './json-codec.js';
 import { jsonSchemaText } from './schema-text.js';
 import { inputCheckOf, ownConverted } from './standard-contract.js';
 import {
+  AS_STORED,
   isStandardSchema,
   standardDeserializer,
   standardSerializer,
@@ -35,6 +36,8 @@ export interface JsonSerializerOptions extends SerializerOptions, SchemaContract
   schema?: JsonSchemaLiteral | string | StandardSchema;
   /** The draft of JSON Schema that a Standard Schema is registered in. Default: 2020-12, or 7 if the library has only that. */
   draft?: JsonSchemaDraft;
+  /** For keys: the order in which the members of each object are written. Members that it does not name follow in the order that they have. */
+  keyOrder?: readonly string[];
 }
 
 export interface JsonDeserializerOptions extends DeserializerOptions, JsonValueOptions {
@@ -47,6 +50,8 @@ export interface JsonDeserializerOptions extends DeserializerOptions, JsonValueO
   references?: readonly SchemaReference[];
 }
 
+const KEY_RECIPE = `To keep the keys of an existing topic, replace the options schema and writes with useSchemaId and the ID that those keys have, ${AS_STORED}`;
+
 const valueNames: OptionNames<JsonValueOptions> = { validate: {}, patterns: {}, inexactNumbers: {} };
 const serializerNames: OptionNames<JsonSerializerOptions> = {
   ...serializerOptionNames,
@@ -54,6 +59,7 @@ const serializerNames: OptionNames<JsonSerializerOptions> = {
   schema: {},
   draft: {},
   writes: {},
+  keyOrder: {},
 };
 const deserializerNames: OptionNames<JsonDeserializerOptions> = { ...deserializerOptionNames, ...valueNames, schema: {}, references: {} };
 
@@ -70,10 +76,18 @@ export function jsonSerializer(options: JsonSerializerOptions): Serializer<unkno
   for (const name of ['draft', 'writes'] as const)
     if (options[name] !== undefined && !isStandardSchema(schema))
       throw new TypeError(`${name}: it needs a Standard Schema, such as one of zod, in the option schema`);
-  const serializer = isStandardSchema(schema)
-    ? serializerOfStandard(schema, options)
-    : new RegistrySerializer(options, jsonFormat(options, warnOf(options)), ownText('JSON', jsonSchemaText(schema), options));
+  if (options.keyOrder !== undefined && (options.part !== 'key' || isStandardSchema(schema)))
+    throw new TypeError("keyOrder: it needs part: 'key' and no Standard Schema, whose keys are sorted by the option writes");
+  const serializer = isStandardSchema(schema) ? serializerOfStandard(schema, options) : serializerOfText(jsonSchemaText(schema), options);
   return Object.assign(serializer, { schema });
+}
+
+function serializerOfText(text: string | undefined, options: JsonSerializerOptions): KeySerializer<unknown> {
+  const order = new KeyOrder(options.keyOrder);
+  const isForKeys = options.part === 'key';
+  const own = ownText('JSON', text, options);
+  const serializer = new RegistrySerializer(options, jsonWritingFormat(options), own, isForKeys ? order : undefined);
+  return isForKeys ? serializer : Object.assign(serializer, { checkKey: (topic: string, key: unknown) => void order.checked(topic, key) });
 }
 
 function serializerOfStandard(schema: StandardSchema, options: JsonSerializerOptions): Serializer<unknown> {
@@ -88,7 +102,7 @@ function serializerOfStandard(schema: StandardSchema, options: JsonSerializerOpt
     if (isOwn) throw error;
   }
   // The library checks all patterns of its own schema, so none is skipped.
-  const format = jsonFormat(options, isOwn ? undefined : warnOf(options));
+  const format = isOwn ? jsonFormat(options) : jsonWritingFormat(options);
   const serializer = new RegistrySerializer(options, format, ownConverted(converted, options));
   const throughJson = (value: unknown): unknown => {
     checkWritten(value, inexactNumbers);
@@ -96,8 +110,23 @@ function serializerOfStandard(schema: StandardSchema, options: JsonSerializerOpt
   };
   const misfitOf = converted?.describesInput === true ? inputCheckOf(converted) : undefined;
   // A serializer with its own subject name strategy is accepted for keys without the option `part`.
-  const mayWriteKeys = (options.part ?? serializer.part) !== 'value';
-  return standardSerializer(schema, serializer, part, { writes, warn: warnOf(options), throughJson, misfitOf, mayWriteKeys });
+  const ifForValues = options.part === undefined ? "If this serializer writes values, set part: 'value'. " : '';
+  const keyRecipe = (options.part ?? serializer.part) === 'value' ? undefined : ifForValues + KEY_RECIPE;
+  const optionText = (side: string): string => `writes: '${side}'`;
+  const standard = standardSerializer(schema, serializer, part, {
+    writes,
+    warn: warnOf(options),
+    throughJson,
+    misfitOf,
+    keyRecipe,
+    optionText,
+  });
+  // A producer accepts any serializer for its keys, but the default of `writes` is only for values.
+  const checkKey = (topic: string): never => {
+    const detail = `a serializer of keys needs part: 'key'. ${KEY_RECIPE}`;
+    throw new SerdeError('SCHEMA', detail, { topic, part: 'key' });
+  };
+  return keyRecipe === undefined && writes === undefined ? Object.assign(standard, { checkKey }) : standard;
 }
 
 export function jsonDeserializer<S extends StandardSchema>(

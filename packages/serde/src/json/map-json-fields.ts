@@ -1,7 +1,7 @@
 /** Applies field rules to a copy of a parsed JSON value. Finds the schemas that apply to each member, because they contain its tags. */
 import type { JsonObject, JsonSchema, JsonValue } from '@millrace/schema';
 import { patternFinds, schemaDocuments, type SchemaDocument, type SchemaDocuments } from '@millrace/schema/internal';
-import type { FieldType, FieldVisitor, PlacedField } from '../rules/field-visitor.js';
+import type { FieldType, FieldVisitor, PlacedField, SchemaField, SchemaRecord } from '../rules/field-visitor.js';
 import { isKept } from './exact-numbers.js';
 
 /** A schema and its document, which its references are resolved against. */
@@ -14,6 +14,8 @@ const referenceKeywords = ['$ref', '$dynamicRef', '$recursiveRef'];
 const lists = ['allOf', 'anyOf', 'oneOf'];
 const branches = ['then', 'else'];
 const byName = ['dependentSchemas', 'dependencies'];
+/** The tags in the metadata depend on the path, so a shared definition counts once for each path. Recursive ones need this limit. */
+const MAX_PATHS = 1_000;
 
 export class JsonFields {
   readonly #documents: SchemaDocuments;
@@ -34,6 +36,37 @@ export class JsonFields {
       { containing: value, fullName: '$', name: '', type: typeOf(value), tags: [], isWhole: true },
       visit,
     );
+  }
+
+  records(): SchemaRecord[] {
+    const numbers = new Map<JsonObject, number>();
+    const numberOf = ({ json }: Schema): number => numbers.get(json) ?? numbers.set(json, numbers.size).size - 1;
+    let paths = 0;
+    const recordAt = (path: string, schemas: readonly Schema[]): SchemaRecord => {
+      const applied = this.#resolved(schemas, true);
+      const objects = applied.filter(({ json }) => json.has('properties'));
+      const fieldOf = (name: string, members: readonly Schema[]): SchemaField => {
+        const [fullName, own] = [`${path}.${name}`, this.#resolved(members)];
+        return { name, fullName, aliases: [], tags: tagsOf(own), records: () => [recordAt(fullName, own)] };
+      };
+      const membersOf = (name: string): Schema[] => applied.flatMap((schema) => memberSchemas(schema, name));
+      // One field stands for all members that have no name of their own.
+      const unnamed = applied.flatMap(unnamedSchemas);
+      const isClosed = objects.length > 0 && objects.every(({ json }) => json.get('additionalProperties') === false);
+      return {
+        name: '',
+        id: paths++ < MAX_PATHS ? path : applied.map(numberOf).join(),
+        fields: () => [
+          ...[...new Set(objects.flatMap(propertyNames))].map((name) => fieldOf(name, membersOf(name))),
+          ...(unnamed.length === 0 ? [] : [fieldOf('*', unnamed)]),
+        ],
+        fieldLike: ({ name }) => {
+          const members = name === '*' ? unnamed : membersOf(name);
+          return isClosed && members.length === 0 && !objects.flatMap(propertyNames).includes(name) ? undefined : fieldOf(name, members);
+        },
+      };
+    };
+    return [recordAt('$', this.#root)];
   }
 
   /** @param schemas all schemas that apply to the value */
@@ -71,10 +104,12 @@ export class JsonFields {
   }
 
   /** The schemas with all their subschemas. Branches that do not match count too: it is safer to encrypt a field too often. */
-  #resolved(schemas: readonly Schema[]): Schema[] {
+  #resolved(schemas: readonly Schema[], withItems: boolean = false): Schema[] {
     const found = new Map(schemas.map((schema) => [schema.json, schema]));
     // The loop also visits schemas that are added to the map while it runs.
-    for (const schema of found.values()) for (const part of this.#parts(schema)) if (!found.has(part.json)) found.set(part.json, part);
+    for (const schema of found.values())
+      for (const part of [...this.#parts(schema), ...(withItems ? allItemSchemas(schema) : [])])
+        if (!found.has(part.json)) found.set(part.json, part);
     return [...found.values()];
   }
 
@@ -105,6 +140,20 @@ function memberSchemas({ json, document }: Schema, name: string): Schema[] {
   const named = own === undefined ? matching : [own, ...matching];
   const others = json.get('additionalProperties') ?? json.get('unevaluatedProperties');
   return (named.length > 0 ? named : [others]).flatMap((schema) => schemasAt(schema, document));
+}
+
+function propertyNames({ json, document }: Schema): string[] {
+  return schemasAt(json.get('properties'), document).flatMap((properties) => [...properties.json.keys()]);
+}
+
+function unnamedSchemas({ json, document }: Schema): Schema[] {
+  const patterns = schemasAt(json.get('patternProperties'), document).flatMap((map) => [...map.json.values()]);
+  return [...patterns, json.get('additionalProperties'), json.get('unevaluatedProperties')].flatMap((one) => schemasAt(one, document));
+}
+
+function allItemSchemas({ json, document }: Schema): Schema[] {
+  const items = ['items', 'prefixItems', 'additionalItems', 'unevaluatedItems'].flatMap((word) => json.get(word));
+  return items.flatMap((one) => schemasAt(one, document));
 }
 
 function itemSchemas({ json, document }: Schema, index: number): Schema[] {

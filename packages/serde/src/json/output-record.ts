@@ -3,26 +3,17 @@ import { pathText } from '@millrace/serialization';
 import { hasToJson, mayHideData, partsOf, type Path } from './output-differences.js';
 import { asJson, failuresOf, type RecordRules, type Steps } from './read-back.js';
 
-/** Gets the place at which a reader would not get the output back. It throws, or returns another record. */
-export type OnUnreadable = (place: string) => Steps<unknown>;
-
-/** `spelling` is written in place of the output, and must read back as the output. */
-export function* outputRecord(
-  input: unknown,
-  output: unknown,
-  rules: RecordRules,
-  onUnreadable: OnUnreadable,
-  spelling: unknown = output,
-): Steps<unknown> {
+/** `reject` gets the place at which a reader would not get the output back. */
+export function* outputRecord(input: unknown, output: unknown, rules: RecordRules, reject: (place: string) => never): Steps<unknown> {
   // A record of null would delete the key.
-  if (output === null || output === undefined) return yield* onUnreadable(pathText([]));
-  const { places } = yield* failuresOf(spelling, output, rules);
-  if (places[0] !== undefined) return yield* onUnreadable(pathText(places[0]));
-  const record = asJson(spelling, rules);
-  const hidden = record === spelling ? undefined : hiddenPlace(output, partsOf(input), []);
-  if (hidden !== undefined) return yield* onUnreadable(pathText(hidden));
+  if (output === null || output === undefined) return reject(pathText([]));
+  const { places } = yield* failuresOf(output, output, rules);
+  if (places[0] !== undefined) return reject(pathText(places[0]));
+  const record = asJson(output, rules);
+  const hidden = record === output ? undefined : hiddenPlace(output, partsOf(input), []);
+  if (hidden !== undefined) return reject(pathText(hidden));
   const misfit = rules.misfitOf?.(record);
-  return misfit === undefined ? record : yield* onUnreadable(misfit);
+  return misfit === undefined ? record : reject(misfit);
 }
 
 /** The place of an instance that the schema made. Its JSON lacks its private fields, and no comparison shows that. */

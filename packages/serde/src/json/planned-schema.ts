@@ -1,11 +1,10 @@
 /** The text that a serializer would write with in a subject. The serializer's own search finds it, in a dry run. */
 import { INCOMPATIBLE } from '../find-schema.js';
 import type { RegisteredSchema, SchemaToRegister } from '../registry/registry-api.js';
-import type { SchemaRegistryClient } from '../registry/registry-client.js';
+import type { ListingRegistry, SchemaRegistryClient } from '../registry/registry-client.js';
 import { RegistryError, undefinedIfNotFound } from '../registry/registry-error.js';
 import type { ConvertedSchema } from './converted-schema.js';
 import { ownConverted } from './standard-contract.js';
-import type { ListingRegistry } from './standard-version.js';
 
 export type PlannedSchema = { readonly text: string } | { readonly reasons: readonly string[] };
 

@@ -15,8 +15,8 @@ export interface RecordRules {
   /** Returns the place at which a record violates the registered schema, if that describes the input. */
   readonly misfitOf: ((record: unknown) => string | undefined) | undefined;
   readonly warn: Warn;
-  /** The bytes of a key decide its partition, so no correction may change them. */
-  readonly mayWriteKeys: boolean;
+  /** How a program keeps the bytes of a topic's keys without the schema. Undefined if the serializer writes only values. */
+  readonly keyRecipe: string | undefined;
 }
 
 export type Steps<T> = Generator<StandardResult | Promise<StandardResult>, T, StandardResult>;

@@ -59,9 +59,20 @@ export function looseKey(schema: unknown, isOwnPattern: IsOwnPattern): string {
     if (Array.isArray(copy['required'])) copy['required'] = (copy['required'] as string[]).toSorted();
     return copy;
   });
-  const sorted = (_name: string, part: unknown): unknown =>
-    hasMembers(part) ? Object.fromEntries(Object.entries(part).toSorted(([one], [other]) => (one < other ? -1 : 1))) : part;
   return JSON.stringify(loose, sorted);
+}
+
+/** The text of a schema without the keywords that only describe it, and with sorted members. */
+export function withoutAnnotations(text: string): string {
+  const isKept = ([keyword]: [string, unknown]): boolean => !/^(?:title|description|\$comment|examples|deprecated)$/.test(keyword);
+  return JSON.stringify(
+    mapped(JSON.parse(text), (node) => Object.fromEntries(Object.entries(node).filter(isKept))),
+    sorted,
+  );
+}
+
+function sorted(_name: string, part: unknown): unknown {
+  return hasMembers(part) ? Object.fromEntries(Object.entries(part).toSorted(([one], [other]) => (one < other ? -1 : 1))) : part;
 }
 
 export function withoutLibraryPatterns(schema: unknown, isOwnPattern: IsOwnPattern): unknown {
@@ -108,7 +119,7 @@ function withoutDefaults(schema: unknown): unknown {
 }
 
 /** zod prints the default of `.default('x').nullable()` inside of the union, although the whole property may be missing. */
-function withDefaultOfBranch(node: SchemaObject): SchemaObject {
+export function withDefaultOfBranch(node: SchemaObject): SchemaObject {
   return listOf(node['anyOf']).some((branch) => memberOf(branch, 'default') !== undefined) ? { default: null, ...node } : node;
 }
 

@@ -1,45 +1,31 @@
 /** Finds the converted form of a Standard Schema in a subject, also if another version of the library or of Millrace registered it. */
 import { checkCompatibility, jsonValueCheck, parseSchema, type AnySchema, type JsonCheck } from '@millrace/schema';
 import { ownText, type OwnSchema, type OwnSchemas } from '../own-schema.js';
-import { warnOf, type SchemaContract, type SerializerOptions } from '../serde-options.js';
+import type { SchemaContract, SerializerOptions } from '../serde-options.js';
 import type { ConvertedSchema } from './converted-schema.js';
-import { looseKey, withoutLibraryPatterns } from './stable-schema.js';
+import { looseKey, withoutAnnotations, withoutLibraryPatterns } from './stable-schema.js';
 import { StandardVersion } from './standard-version.js';
 
 export function ownConverted(converted: ConvertedSchema | undefined, options: SerializerOptions & SchemaContract): OwnSchemas<unknown> {
   const stable = ownText('JSON', converted?.text, options);
   if (converted === undefined) return stable;
-  const { text, libraryText, textsAfter, closed, isOwnPattern } = converted;
-  const printed = ownText('JSON', libraryText === text ? undefined : libraryText, options);
+  const { text, earlierTexts, spellingsLike, closed, isOwnPattern } = converted;
   const keyOf = (schema: string): string => looseKey(JSON.parse(schema), isOwnPattern);
   // The key ignores this format beside a pattern, but no version of zod prints it less often than `text` has it.
   const dateTimesIn = (schema: string): number => schema.split('"format":"date-time"').length;
-  const isSame = ({ canonicalString }: AnySchema): boolean =>
+  const isSame = ({ canonicalString }: AnySchema, compared = (schema: string): string => schema): boolean =>
     dateTimesIn(canonicalString) >= dateTimesIn(text) &&
-    [text, libraryText, ...textsAfter(canonicalString)]
+    spellingsLike(canonicalString)
       .flatMap((form) => (options.part === 'key' ? [form] : [form, closed(form, canonicalString)]))
-      .map(keyOf)
-      .includes(keyOf(canonicalString));
-  // The schema ID is a part of a key's bytes, so a new version would move keys to other partitions. Values get a new version, because
-  // another pattern may also mean that the application has widened a format.
-  const keepsSpellingIn = (subject: string): boolean => options.part === 'key' || subject.endsWith('-key');
-  const spellingWarningIn: OwnSchema['spellingWarningIn'] = (subject) => {
-    if (options.part !== undefined || /-(?:key|value)$/.test(subject)) return undefined;
-    return (version) =>
-      warnOf(options)(
-        'MLR_UNDECLARED_PART',
-        `subject ${subject} has this schema in another spelling as version ${version}. If it is for keys, a new version moves them to ` +
-          "other partitions: delete that version, or do not register it, and set part: 'key' on the serializer, or --part key on `schema export`. For values, set part: 'value'",
-      );
-  };
+      .map((form) => keyOf(compared(form)))
+      .includes(keyOf(compared(canonicalString)));
   return {
     ...stable,
     schemaFor: async (kind, topic) => {
       const own = (await stable.schemaFor(kind, topic))!;
-      const alternative = await printed.schemaFor(kind, topic);
       const isReadableBy = (registered: AnySchema): boolean => {
         if (registered.schemaType !== 'JSON') return false;
-        if (isSame(registered) || (alternative !== undefined && canRead(registered, alternative.parsed))) return true;
+        if (isSame(registered)) return true;
         if (registered.referenced.size > 0) return false;
         // Each value is still checked against the patterns of the registered schema.
         const schema = JSON.stringify(withoutLibraryPatterns(JSON.parse(registered.canonicalString), isOwnPattern));
@@ -48,12 +34,10 @@ export function ownConverted(converted: ConvertedSchema | undefined, options: Se
       };
       const found: OwnSchema = {
         ...own,
-        ...(alternative && { alternative }),
-        textsAfter,
-        keepsSpellingIn,
-        spellingWarningIn,
+        earlierTexts,
         isReadableBy,
         isSameAs: async (registered) => isSame(registered),
+        hasEncodingOf: (registered) => isSame(registered, withoutAnnotations),
         registerIn: (subject, find) => new StandardVersion(subject, found, converted, options, find).register(),
       };
       return found;

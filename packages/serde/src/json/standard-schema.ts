@@ -6,17 +6,14 @@ import { jsonProblem } from '@millrace/serialization';
 import { captured } from '../captured.js';
 import { andThen, mappedDeserializer, mappedSerializer } from '../mapped-serde.js';
 import { refusePromise, ValueError } from '../serde-error.js';
-import type { Warn } from '../warnings.js';
 import { DeclaredDefaults } from './record-search/declared-defaults.js';
 import { inputRecords } from './record-search/input-record.js';
-import { orderWatcher, sortedKey } from './key-order.js';
 import { warnOfLocalTime } from './local-times.js';
 import { isSameJson } from './output-differences.js';
 import { outputRecord } from './output-record.js';
-import { resultOf, type RecordRules, type Steps } from './read-back.js';
+import { resultOf, type RecordRules } from './read-back.js';
+import { sortedKey } from './sorted-key.js';
 import { outputOf, type StandardResult } from './standard-result.js';
-import { undeclaredKeys } from './record-search/undeclared-key.js';
-import { undeclaredRecords } from './record-search/undeclared-record.js';
 
 /** The part of Standard Schema version 1 that validates values and gives their types. */
 export interface StandardSchema<Input = unknown, Output = Input> {
@@ -49,35 +46,34 @@ export function isStandardSchema(schema: unknown): schema is StandardSchema {
 export interface StandardOptions {
   /**
    * The side of a Standard Schema that records hold. `output` rejects a value whose output a reader would not get back, as after
-   * `euros => euros * 100`. `input` writes the value as it was given, with defaults and without the members that the schema strips.
-   * Both sort the members of a key. Default: the output, but with one warning instead of a rejection, and keys have the bytes that
-   * Millrace 0.4 writes.
+   * `euros => euros * 100`. `input` writes the value as it was given, even a field that the schema masks, with defaults and without the
+   * members that the schema strips. Both sort the members of a key. Default: `output` for values. A key needs this option, unless it
+   * is a string, number or boolean that the schema leaves unchanged.
    */
   writes?: 'input' | 'output';
 }
 
-export interface StandardWriting extends Partial<Pick<RecordRules, 'throughJson' | 'misfitOf'>> {
+export interface StandardWriting extends Partial<Pick<RecordRules, 'throughJson' | 'misfitOf'>>, Pick<RecordRules, 'warn' | 'keyRecipe'> {
   readonly writes: StandardOptions['writes'];
-  readonly warn: Warn;
-  /** Default: whether the part is `key`. */
-  readonly mayWriteKeys?: boolean;
+  /** How the program sets `writes` for this part alone, for error messages. */
+  readonly optionText: (side: 'input' | 'output') => string;
 }
+
+/** The end of each recipe for the keys of an existing topic. */
+export const AS_STORED: string =
+  'and pass each key as the topic stores it, with the same members in the same order, including the defaults and changes of the schema';
 
 /** Validates values, and writes the side that `writes` names. */
 export function standardSerializer(
   schema: StandardSchema,
   inner: Serializer<unknown>,
   part: Part,
-  { writes, warn, misfitOf, throughJson = throughPlainJson, mayWriteKeys = part === 'key' }: StandardWriting,
+  writing: StandardWriting,
 ): Serializer<unknown> {
   const standard = schema['~standard'];
-  const rules: RecordRules = { validate: (value) => standard.validate(value), throughJson, misfitOf, warn, mayWriteKeys };
-  const stepsOf = writes === 'input' ? inputRecords(rules, new DeclaredDefaults(standard)) : recordSteps(writes, part, rules);
-  const recordOf = (input: unknown, output: unknown): unknown => {
-    if (isSameJson(input, output)) return input;
-    const result = resultOf(stepsOf(input, output));
-    return writes === 'output' ? result : andThen(result, (record) => warnOfLocalTime(record, output, rules));
-  };
+  const { writes, warn, misfitOf, throughJson = throughPlainJson, keyRecipe } = writing;
+  const rules: RecordRules = { validate: (value) => standard.validate(value), throughJson, misfitOf, warn, keyRecipe };
+  const recordOf = recordMaker(writing, rules, standard);
   let isAsync = false;
   const convert = (given: unknown): unknown => {
     refusePromise(given);
@@ -89,11 +85,8 @@ export function standardSerializer(
     Promise.resolve(result).catch(() => {});
     return convert(given);
   };
-  if (writes !== undefined && mayWriteKeys)
-    return mappedSerializer(inner, part, (given) => andThen(convert(given), (key) => sortedKey(key, rules)));
-  if (part !== 'key') return mappedSerializer(inner, part, convert);
-  const watched = orderWatcher(warn);
-  return mappedSerializer(inner, part, (given) => andThen(convert(given), watched));
+  if (writes === undefined || keyRecipe === undefined) return mappedSerializer(inner, part, convert);
+  return mappedSerializer(inner, part, (given) => andThen(convert(given), (key) => sortedKey(key, rules)));
 }
 
 export function standardDeserializer(schema: StandardSchema, inner: Deserializer<unknown>, part: Part): Deserializer<unknown> {
@@ -101,17 +94,32 @@ export function standardDeserializer(schema: StandardSchema, inner: Deserializer
   return mappedDeserializer(inner, part, (value) => andThen(standard.validate(value), outputOf));
 }
 
-function recordSteps(writes: unknown, part: Part, rules: RecordRules): (input: unknown, output: unknown) => Steps<unknown> {
-  if (writes === 'output') return (input, output) => outputRecord(input, output, rules, rejectOutput);
-  if (writes === undefined) return part === 'key' ? undeclaredKeys(rules) : undeclaredRecords(rules);
-  throw new TypeError(`writes: expected 'input' or 'output', got ${valueText(writes)}`);
-}
-
-/** The schema is at fault, and not the record. */
-function rejectOutput(place: string): never {
-  throw new TypeError(
-    `a reader would not get the output of the schema back at ${place}; transform the value before you write it, or set writes: 'input'`,
-  );
+/** Its errors are TypeErrors, because the program is at fault, and not the record. */
+function recordMaker(
+  { writes, keyRecipe, optionText }: StandardWriting,
+  rules: RecordRules,
+  standard: object,
+): (input: unknown, output: unknown) => unknown {
+  if (writes === 'input') {
+    const stepsOf = inputRecords(rules, new DeclaredDefaults(standard));
+    return (input, output) =>
+      isSameJson(input, output) ? input : andThen(resultOf(stepsOf(input, output)), (record) => warnOfLocalTime(record, output, rules));
+  }
+  if (writes !== undefined && writes !== 'output') throw new TypeError(`writes: expected 'input' or 'output', got ${valueText(writes)}`);
+  // Either side can have other bytes than the keys that a topic already has, so the program must choose.
+  if (writes === undefined && keyRecipe !== undefined)
+    return (input, output) => {
+      if (input === output && typeof input !== 'object') return input;
+      const what = typeof input === 'object' ? 'that is an object or an array' : 'that its schema changes';
+      throw new TypeError(`a key ${what} needs the option writes. ${keyRecipe}. For a new topic, set ${optionText('output')}`);
+    };
+  const reject = (place: string): never => {
+    throw new TypeError(
+      `a reader would not get the output of the schema back at ${place}; transform the value before you write it. ` +
+        `Only if the schema hashes or masks nothing, you can set ${optionText('input')}, which stores the value as you gave it`,
+    );
+  };
+  return (input, output) => (isSameJson(input, output) ? input : resultOf(outputRecord(input, output, rules, reject)));
 }
 
 function throughPlainJson(value: unknown): unknown {

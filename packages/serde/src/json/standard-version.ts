@@ -4,22 +4,17 @@
  */
 import type { AnySchema, CompatibilityLevel } from '@millrace/schema';
 import { compatibilityLevel } from '@millrace/schema/internal';
-import { findSchema, INCOMPATIBLE, undefinedIfUnusable } from '../find-schema.js';
+import { findSchema, INCOMPATIBLE, liveVersions, register, undefinedIfUnusable } from '../find-schema.js';
 import type { FindOptions, OwnSchema } from '../own-schema.js';
 import { parseRegistered } from '../references.js';
-import type { RegisteredSchema, SchemaRegistry } from '../registry/registry-api.js';
-import type { SchemaRegistryClient } from '../registry/registry-client.js';
+import type { RegisteredSchema } from '../registry/registry-api.js';
+import type { ListingRegistry } from '../registry/registry-client.js';
 import { RegistryError } from '../registry/registry-error.js';
 import { warnOf, type SerializerOptions } from '../serde-options.js';
 import type { Warn } from '../warnings.js';
 import { openObjectCount } from './closed-objects.js';
 import type { ConvertedSchema } from './converted-schema.js';
 import { formatChanges, keyChanges } from './format-changes.js';
-
-/** An application's own implementation of a registry may lack these methods. */
-export type ListingRegistry = SchemaRegistry & Partial<Pick<SchemaRegistryClient, 'config' | 'versions'>>;
-
-const SUBJECT_NOT_FOUND = 40401;
 
 export class StandardVersion {
   readonly #subject: string;
@@ -28,7 +23,7 @@ export class StandardVersion {
   readonly #find: FindOptions;
   readonly #registry: ListingRegistry;
   readonly #warn: Warn;
-  readonly #part: string | undefined;
+  readonly #part: string;
 
   constructor(subject: string, own: OwnSchema, converted: ConvertedSchema, options: SerializerOptions, find: FindOptions) {
     this.#subject = subject;
@@ -37,14 +32,20 @@ export class StandardVersion {
     this.#find = find;
     this.#registry = options.registry;
     this.#warn = warnOf(options);
-    this.#part = options.part ?? /-(key|value)$/.exec(subject)?.[1];
+    const part = options.part ?? /-(key|value)$/.exec(subject)?.[1];
+    if (part === undefined)
+      throw new TypeError(
+        `the name of subject ${subject} does not show whether it is for keys, which a new version would move to other partitions. ` +
+          "Set part: 'key' or part: 'value'",
+      );
+    this.#part = part;
   }
 
   async register(): Promise<RegisteredSchema> {
-    const versions = await liveVersions(this.#registry, this.#subject);
+    const versions = await liveVersions(this.#registry, this.#subject).catch(undefinedIfUnusable);
     if (versions === undefined) return this.#registerAsPrinted();
-    const { text, libraryText } = this.#converted;
-    for (const form of versions.length === 0 ? [] : new Set([libraryText, text, this.#closed(text)]))
+    const { text, earlierTexts } = this.#converted;
+    for (const form of versions.length === 0 ? [] : new Set([...earlierTexts, text, this.#closed(text)]))
       if ((await this.#send('lookup', form).catch(undefinedIfUnusable)) !== undefined) return this.#send('register', form);
 
     const config = await this.#registry.config?.(this.#subject, { defaultToGlobal: true }).catch(undefinedIfUnusable);
@@ -73,14 +74,12 @@ export class StandardVersion {
     const schema = this.#closed(this.#converted.text);
     const registered = await this.#send('register', schema);
     if (this.#converted.describesInput && level !== 'NONE' && openObjectCount(schema) > 0)
-      this.#warnOfOpenObject(
-        `${this.#part === undefined ? "set part: 'value', or " : ''}use a strict object such as z.strictObject() from the first version on`,
-      );
+      this.#warnOfOpenObject('use a strict object such as z.strictObject() from the first version on');
     return registered;
   }
 
   async #registerAfter(version: number, level: CompatibilityLevel | undefined): Promise<RegisteredSchema> {
-    const { text, textsAfter } = this.#converted;
+    const { text } = this.#converted;
     const latest = await this.#registry.version(this.#subject, version).catch(undefinedIfUnusable);
     if (latest?.schemaType !== 'JSON') return this.#registerAsPrinted();
     const checked = (registered: RegisteredSchema): RegisteredSchema => {
@@ -89,10 +88,8 @@ export class StandardVersion {
       return registered;
     };
     if (this.#closed(text, latest.schema) === text) return checked(await this.#registerAsPrinted());
-    for (const form of new Set([text, ...textsAfter(latest.schema)])) {
-      const registered = await this.#send('register', this.#closed(form, latest.schema)).catch(undefinedIfUnusable);
-      if (registered !== undefined) return checked(registered);
-    }
+    const closed = await this.#send('register', this.#closed(text, latest.schema)).catch(undefinedIfUnusable);
+    if (closed !== undefined) return checked(closed);
     const registered = await this.#registerAsPrinted();
     if (openObjectCount(registered.schema) > 0)
       this.#warnOfOpenObject('delete this version, and keep a removed property as an optional one');
@@ -100,11 +97,13 @@ export class StandardVersion {
   }
 
   #registerAsPrinted(): Promise<RegisteredSchema> {
-    return findSchema(this.#registry, this.#subject, this.#own, this.#find).catch(explainRequired);
+    return findSchema(this.#registry, this.#subject, this.#own, { ...this.#find, keepsSpelling: this.#part === 'key' }).catch(
+      explainRequired,
+    );
   }
 
   /**
-   * Compares each text that the registry might accept. Only the latest version counts, even at a transitive level, because the subject's
+   * Compares the open and the closed text. Only the latest version counts, even at a transitive level, because the subject's
    * owner has accepted its differences from older ones.
    */
   async #changeAfter(
@@ -114,12 +113,12 @@ export class StandardVersion {
   ): Promise<string | undefined> {
     const stored = version === undefined ? undefined : await this.#registry.version(this.#subject, version);
     if (stored?.schemaType !== 'JSON') return undefined;
-    const { text, textsAfter, enforced } = this.#converted;
+    const { text, enforced } = this.#converted;
     const content = await this.#own.toRegister(this.#subject);
     const earlier = await parseRegistered(this.#registry, stored);
     const parse = (schema: string): Promise<AnySchema> =>
       parseRegistered(this.#registry, { ...content, schema, schemaType: 'JSON', subject: this.#subject });
-    for (const schema of new Set([text, ...textsAfter(stored.schema)].flatMap((form) => [form, this.#closed(form, stored.schema)]))) {
+    for (const schema of new Set([text, this.#closed(text, stored.schema)])) {
       const declared = compare(await parse(schema), earlier, level);
       if (declared.length === 0) continue;
       const changes = compare(await parse(enforced(schema)), earlier, level).filter((change) => declared.includes(change));
@@ -134,8 +133,9 @@ export class StandardVersion {
   }
 
   async #send(method: 'lookup' | 'register', schema: string): Promise<RegisteredSchema> {
-    const content = await this.#own.toRegister(this.#subject);
-    return this.#registry[method](this.#subject, { ...content, schema }, { normalize: this.#find.normalize });
+    const content = { ...(await this.#own.toRegister(this.#subject)), schema };
+    if (method === 'register') return register(this.#registry, this.#subject, content, this.#find);
+    return this.#registry.lookup(this.#subject, content, { normalize: this.#find.normalize });
   }
 
   #warnOfOpenObject(advice: string): void {
@@ -144,14 +144,6 @@ export class StandardVersion {
       `subject ${this.#subject} gets an open object, to which no later version can add a property. To avoid that, ${advice}`,
     );
   }
-}
-
-/** Undefined if the client may not read the subject. */
-async function liveVersions(registry: ListingRegistry, subject: string): Promise<number[] | undefined> {
-  const versions = await registry
-    .versions?.(subject)
-    .catch((error: unknown) => (error instanceof RegistryError && error.errorCode === SUBJECT_NOT_FOUND ? [] : undefinedIfUnusable(error)));
-  return Array.isArray(versions) ? versions : undefined;
 }
 
 function explainRequired(error: unknown): never {

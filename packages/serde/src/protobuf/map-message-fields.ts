@@ -53,7 +53,7 @@ function mapElement(
 }
 
 /** Tags are in the option `(confluent.field_meta).tags`. */
-function tagsOf(field: DescField | undefined, registry: Registry): readonly string[] {
+export function tagsOf(field: DescField | undefined, registry: Registry): readonly string[] {
   const extension = registry.getExtension('confluent.field_meta');
   if (extension === undefined || field === undefined || !hasOption(field, extension)) return [];
   const { tags } = getOption(field, extension) as { tags?: unknown };

@@ -19,6 +19,7 @@ import type { FieldVisitor } from '../rules/field-visitor.js';
 import { messageOf, shown, ValueError } from '../serde-error.js';
 import type { Warn } from '../warnings.js';
 import { checkChangedTypes, hasChangedTypes, unknownFields } from './changed-types.js';
+import { protobufEncoding, protobufRecordsOf } from './declared-messages.js';
 import { mapMessageFields } from './map-message-fields.js';
 import { messageFrom } from './plain-message.js';
 import { checkUnregisteredFields } from './unregistered-fields.js';
@@ -34,6 +35,8 @@ export interface ProtobufFormatOptions {
 export function protobufFormat(options: ProtobufFormatOptions): SchemaFormat<object> {
   return {
     schemaType: 'PROTOBUF',
+    recordsOf: protobufRecordsOf,
+    encodingOf: protobufEncoding,
     compile: (schema: ProtobufSchema) => new ProtobufCodec(schema, options),
     lossCheck: (registered: ProtobufSchema) => generatedCodeCheck(registryOf(registered), options),
   };

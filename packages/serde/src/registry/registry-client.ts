@@ -287,3 +287,6 @@ function toSubjectVersion(json: unknown, sent?: SchemaToRegister): SubjectVersio
     throw new TypeError(`the registry's response has no subject or version: ${JSON.stringify(json)}`);
   return { ...schema, subject, version };
 }
+
+/** An application's own implementation of a registry may lack these methods. */
+export type ListingRegistry = SchemaRegistry & Partial<Pick<SchemaRegistryClient, 'config' | 'versions'>>;

@@ -42,6 +42,31 @@ export interface PlacedField extends Field {
   readonly stored?: { readonly logicalType: string; base(): unknown; valueFor(base: unknown): unknown };
 }
 
+/** A record, message or object as a schema declares it. */
+export interface SchemaRecord {
+  readonly name: string;
+  /** Equal for all uses of one type, which ends the walk through a type that contains itself. */
+  readonly id: unknown;
+  fields(): readonly SchemaField[];
+  /** The field that holds the data of another version's field; undefined if this record cannot hold it. */
+  fieldLike(other: SchemaField): SchemaField | undefined;
+}
+
+export interface SchemaField extends Pick<Field, 'fullName' | 'name' | 'tags'> {
+  /** What identifies it after a renaming: its aliases in Avro, or its number in Protobuf. */
+  readonly aliases: readonly (string | number)[];
+  /** The records in it, also through unions, arrays and maps. */
+  records(): readonly SchemaRecord[];
+}
+
+export function declaredRecord(name: string, id: unknown, fields: () => readonly SchemaField[]): SchemaRecord {
+  const namesOf = (field: SchemaField): (string | number)[] => [field.name, ...field.aliases];
+  const fieldLike = (other: SchemaField): SchemaField | undefined =>
+    fields().find((field) => field.name === other.name) ??
+    fields().find((field) => namesOf(field).some((one) => namesOf(other).includes(one)));
+  return { name, id, fields, fieldLike };
+}
+
 /** Called for each primitive value of a field, including the elements of arrays and maps. Not called for null. */
 export type FieldVisitor = (field: Field, value: unknown) => Promise<unknown>;
 

@@ -36,13 +36,15 @@ export function mapFields(
   return codec.mapFields(value, visit);
 }
 
+type TagContext = Pick<RuleContext, 'rule' | 'schema'>;
+
 export interface FieldTags {
   /** The tags in the schema and those in its metadata. */
-  readonly tagsOf: (field: Field) => readonly string[];
+  readonly tagsOf: (field: Pick<Field, 'fullName' | 'tags'>) => readonly string[];
   readonly isWanted: (tags: readonly string[]) => boolean;
 }
 
-export function fieldTags(context: RuleContext): FieldTags {
+export function fieldTags(context: TagContext): FieldTags {
   const wanted = new Set(context.rule.tags ?? []);
   const ofMetadata = metadataTags(context);
   return {
@@ -52,7 +54,7 @@ export function fieldTags(context: RuleContext): FieldTags {
 }
 
 /** The schema's metadata assigns tags to fields by patterns for their full names. */
-function metadataTags(context: RuleContext): (fullName: string) => readonly string[] {
+function metadataTags(context: TagContext): (fullName: string) => readonly string[] {
   const patterns = Object.entries(context.schema.metadata?.tags ?? {}).map(([pattern, tags]) => ({ matches: wildcard(pattern), tags }));
   return (fullName) => patterns.filter(({ matches }) => matches(fullName)).flatMap(({ tags }) => tags);
 }

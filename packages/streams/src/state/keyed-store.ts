@@ -1,5 +1,5 @@
 /** What the stores for keys, versions, windows and sessions have in common: how they write keys and values, and where they keep them. */
-import type { Serde } from '@millrace/serialization';
+import type { KeySerializer, Serde } from '@millrace/serialization';
 import { writeNow } from '../serdes.js';
 import type { Entry } from './entries.js';
 import type { EntryFormat } from './key-value-store.js';
@@ -42,6 +42,7 @@ export abstract class KeyedStore<K, V> {
 
   protected keyText(key: K): string {
     if (key === this.#lastKey) return this.#lastText;
+    (this.#key.serializer as KeySerializer<K>).checkKey?.(this.#changelogTopic, key);
     const text = keyText(writeNow(this.#key, this.#changelogTopic, key));
     if (typeof key === 'string') {
       this.#lastKey = key;

@@ -2,7 +2,7 @@
 import { valueText } from '@millrace/config/options';
 import { isPromise } from '@millrace/platform/value-kinds';
 import type { RecordHeader } from '@millrace/protocol';
-import type { InputSerializer } from '@millrace/serialization';
+import type { InputSerializer, KeySerializer } from '@millrace/serialization';
 import { serdeFailure, type Retry } from '../failures/failed-record.js';
 import type { StreamRecord } from '../processor.js';
 import { immediate } from '../promises.js';
@@ -100,7 +100,9 @@ export class SinkWriter {
       if (typeof chosen !== 'object' || chosen === null) return { topic, partition: chosen ?? undefined, key, value, timestamp, headers };
       return chosen.map((partition) => ({ topic, partition, key, value, timestamp, headers }));
     };
-    const key = sink.key.serializer.serialize(topic, record.key, pairs);
+    const keys: KeySerializer<unknown> = sink.key.serializer;
+    keys.checkKey?.(topic, record.key);
+    const key = keys.serialize(topic, record.key, pairs);
     if (isPromise(key))
       return this.#after<Bytes>(key, record, async (kept, bytes) => complete(bytes, await this.#valueBytes(topic, kept.value, pairs)));
     const value = this.#valueBytes(topic, record.value, pairs);

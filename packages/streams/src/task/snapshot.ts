@@ -1,6 +1,7 @@
 /** Copies what a processor forwards or an aggregate emits, because they may go on changing it while the record waits. */
 import { EventEmitter } from 'node:events';
 import { isDeepStrictEqual, types } from 'node:util';
+import { markedLike } from '@millrace/serialization';
 
 type Fields = Record<string, unknown>;
 
@@ -33,7 +34,7 @@ export class Snapshot {
   #copyAll(originals: Iterable<object>, known: ReadonlyMap<object, object>): Map<object, object> {
     const copies = new Map<object, object>();
     for (const original of originals)
-      if (isData(original)) copies.set(original, shallowCopy(original));
+      if (isData(original)) copies.set(original, markedLike(original, shallowCopy(original)));
       else this.isIncomplete = true;
     const copyOf = (part: unknown): unknown => copies.get(part as object) ?? known.get(part as object) ?? part;
     for (const [original, copy] of copies) fill(original, copy, copyOf);

@@ -8,7 +8,7 @@ const lostInExport: RegExp = /\b(?:PATTERN_ADDED|REQUIRED_ATTRIBUTE_ADDED)\b/;
 
 export function exportAdvice(subject: string, reasons: readonly string[]): string | undefined {
   if (!reasons.some((reason) => lostInExport.test(reason))) return undefined;
-  return `If \`schema export\` wrote the file, export it with --subject ${subject}, to keep the patterns and required properties that the subject has.`;
+  return `If \`schema export\` wrote the file and the schema is unchanged, export it with --subject ${subject}, to get the version that the subject has.`;
 }
 
 /** The schema ID is a part of a key's bytes, so a version that only respells the previous one can move keys to other partitions. */

@@ -33,6 +33,8 @@ async function textInSubject(
   converted: ConvertedSchema,
   path: string,
 ): Promise<string> {
+  if (flags.part === undefined && !/-(?:key|value)$/.test(subject))
+    throw new ToolError(`The name of subject ${subject} ends in neither -key nor -value. Give --part key or --part value.`);
   const planned = await plannedSchema(client, subject, converted, (message) => io.err(`Warning: ${message}`), flags.part);
   if ('text' in planned) return planned.text;
   throw new ToolError(`${path}: the schema is not compatible with subject ${subject}: ${planned.reasons.join('; ')}`);

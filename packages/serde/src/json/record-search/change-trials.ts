@@ -3,24 +3,21 @@ import { hasSameMembers, pathKey, suspectsOf, withChanges, type FieldChange } fr
 import { failuresOf, type RecordRules, type Steps } from '../read-back.js';
 import type { KeptInput } from './stripped-input.js';
 
-export interface ChangeLimits {
-  /** Such a change is not tried, but the removals inside of its field are. */
-  readonly isBarred?: (change: FieldChange) => boolean;
-  readonly fits?: (record: unknown) => boolean;
-}
-
 /** Each trial validates the whole value. Usually there are one or two, because one trial settles all fields that a failure names. */
 const MAX_TRIALS = 200;
 const SLOW_TRIALS = 2_000;
-const SLOW_SEARCH = `a value needs over ${SLOW_TRIALS} validations to show what the schema strips or masks, which is slow. Transform the value before you write it, and set writes: 'output'`;
+const SLOW_SEARCH = `a value needs over ${SLOW_TRIALS} validations to show what the schema strips, which is slow. Transform the value before you write it, and set writes: 'output'`;
 
-/** Beyond `MAX_TRIALS`, it tries only the changes that may strip or mask a secret, or fix a random value. */
+/**
+ * Beyond `MAX_TRIALS`, it tries only the changes that may strip a secret or fix a random value. A barred change is not tried, but the
+ * removals inside of its field are.
+ */
 export function* withReadableChanges(
   { kept, varying }: KeptInput,
   wanted: readonly FieldChange[],
   output: unknown,
   rules: RecordRules,
-  { isBarred = () => false, fits = () => true }: ChangeLimits = {},
+  isBarred: (change: FieldChange) => boolean = () => false,
 ): Steps<unknown> {
   const accepted: FieldChange[] = [];
   const trials: FieldChange[][] = [];
@@ -42,11 +39,10 @@ export function* withReadableChanges(
     const record = withChanges(kept, [...accepted, ...trial]);
     const { places, isRejected } = yield* failuresOf(record, output, rules);
     const groups = suspectsOf(trial, places, isRejected ? new Set() : varying);
-    if (groups.length === 0 && fits(record)) {
+    if (groups.length === 0) {
       for (const change of trial) accepted.push(change);
       continue;
     }
-    if (groups.length === 0) groups.push(trial);
     reject(groups.filter(({ length }) => length === 1).flat());
     // The groups fail in different places, so one trial can test a change of each.
     const rounds: FieldChange[][] = [];
@@ -58,9 +54,8 @@ export function* withReadableChanges(
   return withChanges(kept, accepted);
 }
 
-/** A record may hold the input in place of a change that strips no member, rewrites no string and fixes no random value. */
+/** A record may hold the input in place of a change that strips no member and fixes no random value. */
 function isDispensable({ path, output }: FieldChange, kept: unknown, varying: ReadonlySet<string>): boolean {
   const given = path.reduce<unknown>((parent, step) => Reflect.get(parent as object, step), kept);
-  const mayMask = typeof given === 'string' && typeof output === 'string';
-  return hasSameMembers(given, output) && !mayMask && !varying.has(pathKey(path));
+  return hasSameMembers(given, output) && !varying.has(pathKey(path));
 }

@@ -1,5 +1,5 @@
 /** The steps that lead from the input of a validation to its output, one for each field, and which of them a failed reading points to. */
-import { isPlainObject, isSameJson, MAX_DEPTH, partsOf, type Path } from '../output-differences.js';
+import { isPlainObject, MAX_DEPTH, partsOf, type Path } from '../output-differences.js';
 
 export interface FieldChange {
   readonly path: Path;
@@ -72,10 +72,6 @@ export function hasSameMembers(input: unknown, output: unknown, depth: number = 
     );
   if (!isPlainObject(input) || !isPlainObject(output)) return false;
   return Object.keys(input).every((name) => Object.hasOwn(output, name) && hasSameMembers(input[name], output[name], depth + 1));
-}
-
-export function hasJsonOutput({ output }: FieldChange): boolean {
-  return isSameJson(output, output);
 }
 
 /** Copies only the objects on the paths of the changes. */

@@ -42,9 +42,9 @@ function* inputRecord(input: unknown, output: unknown, rules: RecordRules, decla
 }
 
 /** A union also reads members for the branches that do not match. Only a trial shows that the output does not need them. */
-export function neededInput(start: KeptInput, output: unknown, rules: RecordRules): Steps<unknown> {
+function neededInput(start: KeptInput, output: unknown, rules: RecordRules): Steps<unknown> {
   const isBarred = (change: FieldChange): boolean => change.output !== undefined || start.isOpaque;
-  return withReadableChanges(start, fieldChanges(start.kept, output, start.varying), output, rules, { isBarred });
+  return withReadableChanges(start, fieldChanges(start.kept, output, start.varying), output, rules, isBarred);
 }
 
 /** The members that only the output has, and that the schema looks for in the input. It does not look for those that it computes. */

@@ -24,7 +24,7 @@ function* startingFrom(kept: unknown, output: unknown, rules: RecordRules, isOpa
 export function* strippedInput(input: unknown, output: unknown, rules: RecordRules): Steps<KeptInput> {
   if (hasSameMembers(input, output)) return yield* startingFrom(input, output, rules);
   const isOpaque = [...partsOf(output)].some(mayHideData);
-  const watched = new WatchedInput(input, () => opensPrivate(rules));
+  const watched = new WatchedInput(input, () => checkPrivate(rules));
   const again = outputOf(yield rules.validate(watched.copy), NOT_AS_JSON);
   const passedOn = partsOf(again, watchedObjects);
   const expected = new Set(differences(again, output).map(pathKey));
@@ -39,14 +39,10 @@ export function* strippedInput(input: unknown, output: unknown, rules: RecordRul
   return yield* startingFrom(keptWith(true), output, rules, isOpaque);
 }
 
-/** Fewer members would move a key to another partition. @compat 0.6 */
-function opensPrivate(rules: RecordRules): boolean {
-  if (!rules.mayWriteKeys) return true;
-  rules.warn(
-    'MLR_KEY_NOT_STRIPPED',
-    'a key has an instance with only private fields, and holds all that toJSON returns, even members that the schema strips. ' +
-      "Pass a plain object, which can move the key to another partition. If this serializer writes values, set part: 'value'",
-    { oncePer: rules },
+/** Topics have such keys with all that `toJSON` returns, so fewer members would move a key to another partition. */
+function checkPrivate({ keyRecipe }: RecordRules): void {
+  if (keyRecipe === undefined) return;
+  throw new TypeError(
+    `the key has an instance with only private fields, so it would hold members that the schema strips. ${keyRecipe}. For a new topic, pass a plain object`,
   );
-  return false;
 }

@@ -16,20 +16,21 @@ export class WatchedInput {
   readonly #items: readonly WatchedInput[] | undefined;
   readonly #read: Map<string, WatchedInput> | undefined;
 
-  /** `opensPrivate` decides about an instance that shows its members only through `toJSON`. */
-  constructor(original: unknown, opensPrivate: () => boolean, depth: number = 0) {
+  /** `checkPrivate` may reject an instance that shows its members only through `toJSON`. */
+  constructor(original: unknown, checkPrivate: () => void, depth: number = 0) {
     const json = hasToJson(original) ? original.toJSON() : original;
     this.#original = original;
     this.copy = json;
     if (depth > MAX_DEPTH || typeof json !== 'object') return;
     if (Array.isArray(original)) {
-      this.#items = original.map((item) => new WatchedInput(item, opensPrivate, depth + 1));
+      this.#items = original.map((item) => new WatchedInput(item, checkPrivate, depth + 1));
       this.copy = this.#items.map(({ copy }) => copy);
-    } else if (hasMembers(json) && (hasMembers(original) || opensPrivate())) {
+    } else if (hasMembers(json)) {
+      if (!hasMembers(original)) checkPrivate();
       const members = hasMembers(original) ? original : json;
       this.#members = members;
       this.#read = new Map();
-      this.copy = withGetters(members, this.#read, (member) => new WatchedInput(member, opensPrivate, depth + 1));
+      this.copy = withGetters(members, this.#read, (member) => new WatchedInput(member, checkPrivate, depth + 1));
     }
   }
 

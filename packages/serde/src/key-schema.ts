@@ -1,0 +1,91 @@
+/** The schema ID is a part of a key's bytes. So keys get a new version only if the program or the subject's owner asks for one. */
+import type { SchemaFormat } from './codec.js';
+import { currentVersion, findSchema, MAX_SEARCHED_VERSIONS, undefinedIfUnusable } from './find-schema.js';
+import type { FindOptions, OwnSchema } from './own-schema.js';
+import { parseRegistered } from './references.js';
+import type { RegisteredSchema, SchemaRegistry, SubjectVersion } from './registry/registry-api.js';
+import { RegistryError, undefinedIfNotFound } from './registry/registry-error.js';
+import { contentOf } from './registry/schema-content.js';
+
+class NewVersion extends Error {}
+
+/**
+ * The existing version that keys are written with; undefined if the subject has no version yet.
+ *
+ * @throws TypeError if no version has the encoding of the serializer's schema
+ */
+export async function existingKeySchema(
+  registry: SchemaRegistry,
+  subject: string,
+  own: OwnSchema,
+  format: SchemaFormat<unknown>,
+  options: FindOptions,
+): Promise<RegisteredSchema | undefined> {
+  const latest = await currentVersion(registry, subject).catch(explainDenied);
+  if (latest === undefined) return undefined;
+  const found = (await ownVersion(registry, subject, own, options)) ?? (await withSameEncoding(registry, latest, own, format, options));
+  if (found !== undefined) return found;
+  throw new TypeError(
+    `the schema of the keys differs from every version of subject ${subject}, and a new schema ID would move keys to other partitions. ` +
+      `To keep the existing keys, restore their schema, or set useSchemaId to their ID, which is ${latest.id} for the latest version. ` +
+      'To move them, register the new version yourself, or set autoRegister: true',
+  );
+}
+
+function explainDenied(error: unknown): never {
+  if (!(error instanceof RegistryError) || error.status !== 403) throw error;
+  const { message, status, errorCode, url } = error;
+  const advice = 'A serializer of keys reads its subject to keep their schema ID. Give it that permission, or set autoRegister: true';
+  throw new RegistryError(`${message.replace(/\.$/, '')}. ${advice}`, { status, errorCode, url, cause: error });
+}
+
+/** Runs the usual search, which decides between several versions of one schema, and stops it before it adds a version. */
+async function ownVersion(
+  registry: SchemaRegistry,
+  subject: string,
+  own: OwnSchema,
+  options: FindOptions,
+): Promise<RegisteredSchema | undefined> {
+  const checkNew: FindOptions['checkNew'] = async (content) => {
+    // A deleted version gets its ID back when it is registered again.
+    const lookup = (normalize: boolean) => registry.lookup(subject, content, { normalize, deleted: true }).catch(undefinedIfNotFound);
+    if (((await lookup(false)) ?? (options.normalize ? await lookup(true) : undefined)) === undefined) throw new NewVersion();
+    await options.checkNew?.(content);
+  };
+  try {
+    return await findSchema(registry, subject, own, { ...options, checkNew, keepsSpelling: own.isSameAs !== undefined && !own.isPrinted });
+  } catch (error) {
+    if (error instanceof NewVersion) return undefined;
+    throw error;
+  }
+}
+
+async function withSameEncoding(
+  registry: SchemaRegistry,
+  latest: SubjectVersion,
+  own: OwnSchema,
+  format: SchemaFormat<unknown>,
+  { metadata, ruleSet }: FindOptions,
+): Promise<RegisteredSchema | undefined> {
+  const { subject } = latest;
+  const encoding = format.encodingOf(own.parsed, own.recordName);
+  const ifSame = async (candidate: SubjectVersion): Promise<RegisteredSchema | undefined> => {
+    if (candidate.schemaType !== format.schemaType) return undefined;
+    const parsed = await parseRegistered(registry, candidate);
+    if (!(own.hasEncodingOf?.(parsed) ?? format.encodingOf(parsed, own.recordName) === encoding)) return undefined;
+    // Rules and their tags can change the bytes, so the version must have those of the program. The lookup also skips a deleted version.
+    const found = await registry.lookup(
+      subject,
+      contentOf({ ...candidate, ...(metadata?.tags && { metadata }), ...(ruleSet && { ruleSet }) }),
+    );
+    if (format.schemaType !== 'AVRO') return found;
+    // The program's defaults fill in the fields that a key lacks.
+    const { schema, references = [] } = await own.toRegister(subject);
+    return { ...found, schema, references };
+  };
+  for (let version = latest.version; version > Math.max(0, latest.version - MAX_SEARCHED_VERSIONS); version--) {
+    const found = await registry.version(subject, version).then(ifSame).catch(undefinedIfUnusable);
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}

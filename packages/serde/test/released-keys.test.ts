@@ -1,0 +1,132 @@
+/** A key keeps the bytes that a release wrote, or is rejected with a recipe that keeps them. */
+import { readFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { z } from 'zod';
+import { avroSerializer, defineTopic, json, jsonSerializer, protobufSerializer } from '@millrace/serde';
+import { FakeRegistry } from './fake-registry.js';
+import { avroKey, hex, jsonKey, keptKeys, PROTO_KEY, standardKeys } from './released-keys.js';
+
+const released = JSON.parse(readFileSync(new URL('released/keys.json', import.meta.url), 'utf8'));
+
+function topicOf(name) {
+  const fake = new FakeRegistry();
+  fake.stored.push(...released[name].versions);
+  const write = async (create, options, key) => hex(await create({ registry: fake.client(), part: 'key', ...options }).serialize('t', key));
+  return { fake, write, id: fake.stored.at(-1).id, ...released[name] };
+}
+
+const plainKey = async (options, key) => hex((await defineTopic('t', { value: json(), ...options }).encode({ key, value: null })).key);
+
+describe.each(Object.entries(standardKeys))('a zod key with %s', (name, { schema, key, writes, stored = key, storedPlain = stored }) => {
+  test('is rejected without a registry, and json() keeps its bytes', async () => {
+    await expect(plainKey({ key: schema, writes }, key)).rejects.toMatchObject({
+      message: expect.stringMatching(/existing topic, set key: json\(\).*new topic/),
+      isBadRecord: false,
+    });
+    expect(await plainKey({ key: json() }, storedPlain)).toBe(released[name].plain);
+  });
+
+  test('is rejected with a registry, and useSchemaId keeps its bytes', async () => {
+    const { write, id, registered } = topicOf(name);
+    await expect(write(jsonSerializer, { schema, writes }, key)).rejects.toThrow(/existing topic.*useSchemaId.*new topic/);
+    expect(await write(jsonSerializer, { useSchemaId: id }, stored)).toBe(registered);
+  });
+});
+
+test.each(Object.entries(keptKeys))('a zod key keeps its bytes, also with a description: %s', async (name, { schema, key, writes }) => {
+  const { fake, write, registered, plain } = topicOf(name);
+  expect(await plainKey({ key: schema, writes }, key)).toBe(plain);
+  expect(await plainKey({ key: schema, writes: { key: writes } }, key)).toBe(plain);
+  for (const own of [schema, schema.describe('A key')]) expect(await write(jsonSerializer, { schema: own, writes }, key)).toBe(registered);
+  expect(fake.stored).toHaveLength(2);
+});
+
+test('a choice for the values of a topic does not apply to its keys', async () => {
+  const { schema, key } = standardKeys['an object'];
+  const value = z.number().transform((euros) => euros * 100);
+  await expect(defineTopic('t', { value }).encode({ value: 2 })).rejects.toThrow("writes: { value: 'input' }");
+  await expect(plainKey({ key: schema, value, writes: { value: 'input' } }, key)).rejects.toThrow("writes: { key: 'output' }");
+  expect(() => defineTopic('t', { value, writes: { key: 'input' } })).toThrow('writes needs a Standard Schema');
+  expect(() => defineTopic('t', { value, writes: { values: 'input' } })).toThrow('values');
+});
+
+test('the default for values does not apply to a serializer that may write keys', async () => {
+  const { schema, key } = standardKeys['an object'];
+  const { write, fake } = topicOf('an object');
+  await expect(write(jsonSerializer, { schema, part: undefined, subjectName: () => 't-key' }, key)).rejects.toThrow("set part: 'value'");
+  const serializer = jsonSerializer({ registry: fake.client(), schema });
+  expect(() => serializer.checkKey('t', key)).toThrow("a serializer of keys needs part: 'key'");
+});
+
+const withField = (more) => ({ ...avroKey, fields: [{ ...avroKey.fields[0], ...more }] });
+const withProperty = (id) => ({ ...jsonKey, properties: { ...jsonKey.properties, id } });
+const formats = {
+  avro: { create: avroSerializer, key: { id: 7 } },
+  json: { create: jsonSerializer, key: { shop: 'a', id: 7 } },
+  protobuf: { create: protobufSerializer, key: { id: 7 } },
+};
+
+test.each([
+  ['avro', 'nothing', { schema: avroKey }],
+  ['avro', 'a comment', { schema: withField({ doc: 'The customer' }) }],
+  ['avro', 'an alias and an attribute', { schema: { ...withField({ aliases: ['number'], owner: 'shop' }), doc: 'A key' } }],
+  ['avro', 'metadata', { schema: avroKey, metadata: { properties: { owner: 'shop' } } }],
+  ['avro', 'a subject that only ends in -key', { schema: withField({ doc: 'A' }), part: undefined, subjectName: () => 't-key' }],
+  ['json', 'a description', { schema: withProperty({ description: 'The item', type: 'integer' }) }],
+  ['protobuf', 'another message of the file', { schema: PROTO_KEY.replace('name = 1;', 'name = 1; int32 age = 2;') }],
+])('%s keys keep their schema ID if %s changes', async (format, _change, options) => {
+  const { fake, write, registered } = topicOf(format);
+  expect(await write(formats[format].create, options, formats[format].key)).toBe(registered);
+  expect(fake.stored).toHaveLength(2);
+});
+
+test("an Avro key gets the program's default under the existing schema ID", async () => {
+  const { write, registered } = topicOf('avro');
+  expect(await write(avroSerializer, { schema: withField({ default: 7 }) }, {})).toBe(registered);
+});
+
+const rule = { name: 'positive', kind: 'CONDITION', type: 'CEL', mode: 'WRITE', expr: 'true' };
+
+test.each([
+  ['avro', 'a type', { schema: withField({ type: 'double' }) }],
+  ['avro', 'a field', { schema: { ...avroKey, fields: [...avroKey.fields, { name: 'shop', type: 'string', default: '' }] } }],
+  ['avro', 'a logical type', { schema: withField({ type: { type: 'long', logicalType: 'time-micros' } }), logicalTypes: 'none' }],
+  ['avro', 'a tag', { schema: withField({ 'confluent:tags': ['PII'] }) }],
+  ['avro', 'a rule', { schema: avroKey, ruleSet: { domainRules: [rule] } }],
+  ['json', 'a type', { schema: withProperty({ type: 'number' }) }],
+  ['json', 'its library', { schema: z.object({ shop: z.string(), id: z.number() }), writes: 'output' }],
+  ['protobuf', 'a field number', { schema: PROTO_KEY.replace('id = 1', 'id = 2') }],
+])('%s keys need an explicit registration if %s changes', async (format, _change, options) => {
+  const { fake, write, id, registered } = topicOf(format);
+  const { create, key } = formats[format];
+  await expect(write(create, options, key)).rejects.toMatchObject({
+    message: expect.stringMatching(/To keep the existing keys.*useSchemaId.* 2 .*autoRegister: true/),
+    isBadRecord: false,
+  });
+  expect(fake.stored).toHaveLength(2);
+  expect(await write(create, { useSchemaId: id }, key)).toBe(registered);
+  const moved = await write(create, { ...options, autoRegister: true }, key);
+  expect([moved.slice(0, 10), await write(create, options, key)]).toEqual(['0000000003', moved]);
+});
+
+test('keys keep their exact version, although a later one has the same encoding', async () => {
+  const { write, registered } = topicOf('avro');
+  const later = await write(avroSerializer, { schema: withField({ doc: 'A' }), autoRegister: true }, { id: 7 });
+  expect(later).not.toBe(registered);
+  expect(await write(avroSerializer, { schema: avroKey }, { id: 7 })).toBe(registered);
+  expect(await write(avroSerializer, { schema: withField({ doc: 'B' }) }, { id: 7 })).toBe(later);
+});
+
+test('keys get no new version if the client may not read their subject', async () => {
+  const { fake, write } = topicOf('avro');
+  fake.failures.push({ status: 403, body: '{"error_code":40301,"message":"denied"}' });
+  await expect(write(avroSerializer, { schema: withField({ doc: 'A' }) }, { id: 7 })).rejects.toThrow(/denied.*autoRegister: true/);
+  expect(fake.stored).toHaveLength(2);
+});
+
+test('keyOrder keeps the bytes of keys that are built in two orders', async () => {
+  const keyOrder = ['shop', 'id'];
+  const { write, registered } = topicOf('json');
+  expect(await write(jsonSerializer, { schema: jsonKey, keyOrder }, { id: 7, shop: 'a' })).toBe(registered);
+  expect(await plainKey({ key: json({ keyOrder }) }, { id: 1, shop: 'a' })).toBe(released['an object'].plain);
+});
