@@ -23,7 +23,7 @@ const sections = [
     text: 'Build a service',
     open: true,
     paths: [
-      ...guides('producing', 'consuming', 'retries', 'queues', 'exactly-once', 'recipes-for-consumers'),
+      ...guides('producing', 'consuming', 'retries', 'queues', 'scheduling', 'exactly-once', 'recipes-for-consumers'),
       ...guides('outbox', 'request-reply', 'erasing-data'),
       ...guides('typed-topics', 'schemas', 'schemas-in-ci', 'testing', 'monitoring-clients', 'nestjs', '*'),
     ],

@@ -58,4 +58,5 @@ export const slowFiles: readonly string[] = [
   'tests/connect/secured-brokers.test.ts',
   'tests/connect/undelivered.test.ts',
   'tests/monitoring/streams-mbeans.test.ts',
+  'tests/simulation/scheduler.test.ts',
 ];

@@ -150,6 +150,8 @@ export {
   type ProducerRecord,
   type RecordHeaders,
   type RecordMetadata,
+  type ScheduledRecord,
+  type ScheduleOptions,
   type TopicRecord,
   Transaction,
   TransactionError,

@@ -16,6 +16,7 @@ export type HealthCode =
   | 'NO_POSITION'
   | 'RUN_ENDED'
   | 'RECORD_STUCK'
+  | 'RECORDS_OVERDUE'
   | 'OPEN_TRANSACTION'
   | 'PRODUCER_FAILED';
 

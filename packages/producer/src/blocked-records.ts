@@ -154,9 +154,10 @@ export class BlockedRecords {
     for (const blocked of [...this.#queues.values()].flat().toReversed()) if (!blocked.isServed) await whenServed(blocked);
   }
 
-  /** Fails every record that waits. */
-  drop(failure: Error): void {
-    for (const blocked of [...this.#queues.values()].flat()) this.#drop(blocked, failure);
+  /** Fails every record that waits, or those of one topic. */
+  drop(failure: Error, topic?: string): void {
+    for (const blocked of [...this.#queues.values()].flat())
+      if (topic === undefined || blocked.topic === topic) this.#drop(blocked, failure);
   }
 
   #drop(blocked: BlockedRecord, failure: Error): void {

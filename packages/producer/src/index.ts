@@ -2,6 +2,7 @@
 export { Producer } from './producer.js';
 export type { ProducerOptions } from './producer-options.js';
 export type { Data, ProducerRecord, RecordHeaders, RecordMetadata, TopicRecord } from './producer-record.js';
+export type { ScheduledRecord, ScheduleOptions } from './schedule-requests.js';
 export { Transaction, type OffsetSource } from './transaction.js';
 export { TransactionError } from './transaction-error.js';
 export type { ConsumerGroupMetadata } from './transaction-requests.js';

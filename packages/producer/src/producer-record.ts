@@ -38,8 +38,7 @@ export interface RecordMetadata {
  * Checks the argument of `send`, before any of it is in a batch that other records share.
  * @throws TypeError or RangeError naming what is wrong and what was expected
  */
-export function ensureRecord(record: ProducerRecord<unknown, unknown>): void {
-  const where = 'send';
+export function ensureRecord(record: ProducerRecord<unknown, unknown>, where: string = 'send'): void {
   if (typeof record !== 'object' || record === null)
     throw new TypeError(`${where}: expected a record such as { topic: 'orders', value: 'text' }, but got ${valueText(record)}`);
   const { topic } = record;

@@ -25,6 +25,9 @@ import { ensureBatch, ensureRecord, type Data, type ProducerRecord, type RecordM
 import type { RecordAccumulator, TopicQueues } from './record-accumulator.js';
 import { PendingRecord, PromiseOnDemand, WaitingRecord, type Appended } from './record-promise.js';
 import { captured, RecordSerializer } from './record-serializer.js';
+import { RequestSerializer } from './request-serializer.js';
+import { checkedId, requestOf, scheduledOf, type ScheduledRecord, type ScheduleOptions } from './schedule-requests.js';
+import { isScheduleTopic } from './schedule-topic.js';
 import { isTraced, traceSend, withTraceHeaders } from './send-trace.js';
 import type { Sender } from './sender.js';
 import { SentRecords, type Taken } from './sent-records.js';
@@ -50,6 +53,7 @@ export class Producer<K = Data, V = Data> {
   readonly #blocked: BlockedRecords;
   readonly #failures: UnawaitedFailures;
   readonly #serializer: RecordSerializer;
+  readonly #requests: RequestSerializer;
   readonly #partitioner: Partitioner | undefined;
   readonly #core: ProducerCore;
   readonly #transactions: TransactionQueue;
@@ -85,13 +89,15 @@ export class Producer<K = Data, V = Data> {
       onIdle: () => this.#failures.updateExitCheck(),
     });
     ({ accumulator: this.#accumulator, sender: this.#sender, blocked: this.#blocked } = this.#core);
+    this.#requests = new RequestSerializer(this.#client, this.#core, this.#serializer, this.#settings.maxBlockMs);
     this.#partitioner = options.partitioner;
     this.#transactions = new TransactionQueue(platform, this.#settings.maxBlockMs);
     metadata.allowAutoTopicCreation = true;
-    metadata.createOnly((topic) => this.#core.hasRecords(topic));
+    metadata.createOnly((topic) => this.#core.hasRecords(topic) && !isScheduleTopic(topic));
     metadata.isUnused = (topic) => {
       const isUnused = this.#core.isUnused(topic);
       if (isUnused) this.#metrics.forget(topic);
+      if (isUnused) this.#requests.checks.delete(topic);
       return isUnused;
     };
   }
@@ -119,6 +125,19 @@ export class Producer<K = Data, V = Data> {
     return this.#core.requests === null
       ? this.#sendBatch(topic, records, null, options)
       : this.#refuseBatch(topic, this.#needsTransaction('sendBatch'), null);
+  }
+
+  /**
+   * Schedules a record. A `Scheduler` of `@millrace/streams` writes it to its topic when it is due. Resolves when the broker has
+   * acknowledged the request. Failures are reported as for `send`.
+   */
+  schedule(record: ProducerRecord<K, V>, options: ScheduleOptions): Promise<ScheduledRecord> {
+    return this.#schedule(record, null, options);
+  }
+
+  /** Cancels the scheduled record of this topic that has this ID. It has no effect if none is pending. */
+  cancelScheduled(topic: string, id: string, options?: SignalOptions): Promise<void> {
+    return this.#cancelScheduled(topic, id, null, options);
   }
 
   /**
@@ -163,6 +182,8 @@ export class Producer<K = Data, V = Data> {
     return new Transaction<K, V>(open, {
       send: (record, given) => this.#send(record, open, given),
       sendBatch: (topic, records, given) => this.#sendBatch(topic, records, open, given),
+      schedule: (record, given) => this.#schedule(record, open, given),
+      cancelScheduled: (topic, id, given) => this.#cancelScheduled(topic, id, open, given),
     });
   }
 
@@ -296,6 +317,43 @@ export class Producer<K = Data, V = Data> {
     return new PromiseOnDemand(() => abortable(signal, sent.outcome()));
   }
 
+  #schedule(record: ProducerRecord<K, V>, transaction: OpenTransaction | null, options: ScheduleOptions): Promise<ScheduledRecord> {
+    const { clock, random } = this.#client.platform;
+    try {
+      const scheduled = scheduledOf(record, options, clock.now(), random);
+      const { topic, partition } = record;
+      if (partition === undefined && this.#partitioner !== undefined)
+        throw new TypeError("schedule: the scheduler cannot call this producer's partitioner. Set the partition of the record");
+      const request = requestOf(topic, { type: 'schedule', ...scheduled, partition }, record);
+      return this.#request('schedule', request, transaction, { signal: options.signal }, scheduled);
+    } catch (error) {
+      return this.#refuse(record, error, transaction) as Promise<unknown> as Promise<never>;
+    }
+  }
+
+  #cancelScheduled(topic: string, id: string, transaction: OpenTransaction | null, options: SignalOptions | undefined): Promise<void> {
+    try {
+      const request = requestOf(topic, { type: 'cancel', id: checkedId('cancelScheduled', id) });
+      return this.#request('cancelScheduled', request, transaction, options, undefined);
+    } catch (error) {
+      return this.#refuse({ topic, value: null }, error, transaction) as Promise<unknown> as Promise<never>;
+    }
+  }
+
+  /** A request takes the way of any record, so it keeps its order, and `flush` and `commit` wait for it. */
+  #request<Result>(
+    caller: string,
+    request: ProducerRecord<unknown, unknown>,
+    transaction: OpenTransaction | null,
+    options: SignalOptions | undefined,
+    result: Result,
+  ): Promise<Result> {
+    if (transaction === null && this.#core.requests !== null) throw this.#needsTransaction(caller);
+    const signal = signalOf(caller, options);
+    const sent = abortableOutcome(signal, this.#take(request, transaction, signal, this.#requests));
+    return new PromiseOnDemand(() => sent.then(() => result));
+  }
+
   #refuse(record: ProducerRecord<unknown, unknown>, error: unknown, transaction: OpenTransaction | null): WaitingRecord {
     // What is reported must have the form of a record, even if nothing like one was given.
     let given = typeof record === 'object' && record !== null ? record : { topic: '', value: record };
@@ -321,14 +379,19 @@ export class Producer<K = Data, V = Data> {
   }
 
   /** Adds a record to its batch, or to those that must wait. */
-  #take(record: ProducerRecord<unknown, unknown>, transaction: OpenTransaction | null, signal: AbortSignal | undefined): Taken {
+  #take(
+    record: ProducerRecord<unknown, unknown>,
+    transaction: OpenTransaction | null,
+    signal: AbortSignal | undefined,
+    serializer: Pick<RecordSerializer, 'serialize'> = this.#serializer,
+  ): Taken {
     const traced = traceSend(record, this.#client.settings);
-    if (traced === null || traced.headers.length === 0) return this.#takeTraced(record, transaction, traced, signal);
+    if (traced === null || traced.headers.length === 0) return this.#takeTraced(record, transaction, traced, signal, serializer);
     const headers = withTraceHeaders(record.headers ?? [], traced);
     // A spread would lose the key and value of a consumed record, which are getters.
     const { topic, partition, key, value, timestamp } = record;
     const copy = { topic, partition, key, value, headers, timestamp, ...(serialized in record && { [serialized]: true }) };
-    return this.#takeTraced(copy, transaction, traced, signal);
+    return this.#takeTraced(copy, transaction, traced, signal, serializer);
   }
 
   #takeTraced(
@@ -336,6 +399,7 @@ export class Producer<K = Data, V = Data> {
     transaction: OpenTransaction | null,
     traced: TracedRecord | null,
     signal: AbortSignal | undefined,
+    serializer: Pick<RecordSerializer, 'serialize'>,
   ): Taken {
     const refusal =
       this.#closing === null ? (transaction?.refusal ?? null) : new KafkaError(ErrorCode.INVALID_REQUEST, 'send: the producer is closed');
@@ -346,7 +410,7 @@ export class Producer<K = Data, V = Data> {
     try {
       // A tracer may have added headers.
       if (traced !== null) ensureRecord(record);
-      const written = this.#serializer.serialize(record);
+      const written = serializer.serialize(record);
       const batch = written instanceof Promise || this.#blocked.hasBefore(written) ? null : this.#append(written);
       if (batch === null) return this.#block(record, written, transaction, traced, signal);
       if (traced !== null) PendingRecord.lastOf(batch).observe(traced);
@@ -450,7 +514,7 @@ export class Producer<K = Data, V = Data> {
   }
 }
 
-function abortableOutcome(signal: AbortSignal, taken: Taken): Promise<RecordMetadata> {
+function abortableOutcome(signal: AbortSignal | undefined, taken: Taken): Promise<RecordMetadata> {
   const outcome = taken instanceof WaitingRecord ? taken : PendingRecord.lastOf(taken);
   return new PromiseOnDemand(() => abortable(signal, outcome));
 }

@@ -4,6 +4,7 @@ import { checkOffsets, partitionKey, type OffsetToCommit, type SignalOptions } f
 import { abortable, signalOf } from '@millrace/network-client';
 import type { AsMember, OpenTransaction } from './open-transaction.js';
 import type { Data, ProducerRecord, RecordMetadata, TopicRecord } from './producer-record.js';
+import type { ScheduledRecord, ScheduleOptions } from './schedule-requests.js';
 import type { ConsumerGroupMetadata } from './transaction-requests.js';
 
 /** What `sendOffsets` needs of a consumer. The consumer of `@millrace/consumer` has it. */
@@ -19,6 +20,8 @@ export interface OffsetSource {
 export interface RecordPort<K, V> {
   send(record: ProducerRecord<K, V>, options?: SignalOptions): Promise<RecordMetadata>;
   sendBatch(topic: string, records: readonly TopicRecord<K, V>[], options?: SignalOptions): Promise<RecordMetadata[]>;
+  schedule(record: ProducerRecord<K, V>, options: ScheduleOptions): Promise<ScheduledRecord>;
+  cancelScheduled(topic: string, id: string, options?: SignalOptions): Promise<void>;
 }
 
 export class Transaction<K = Data, V = Data> {
@@ -52,6 +55,16 @@ export class Transaction<K = Data, V = Data> {
   /** Sends several records of one topic, as `producer.sendBatch` does. */
   sendBatch(topic: string, records: readonly TopicRecord<K, V>[], options?: SignalOptions): Promise<RecordMetadata[]> {
     return this.#records.sendBatch(topic, records, options);
+  }
+
+  /** Schedules a record, as `producer.schedule` does, if this transaction commits. */
+  schedule(record: ProducerRecord<K, V>, options: ScheduleOptions): Promise<ScheduledRecord> {
+    return this.#records.schedule(record, options);
+  }
+
+  /** Cancels a scheduled record, as `producer.cancelScheduled` does, if this transaction commits. */
+  cancelScheduled(topic: string, id: string, options?: SignalOptions): Promise<void> {
+    return this.#records.cancelScheduled(topic, id, options);
   }
 
   /**

@@ -78,6 +78,7 @@ export type {
   LateRecord,
   LateRecordHandler,
 } from './failures/failed-record.js';
+export { Scheduler, type SchedulerOptions } from './scheduler/scheduler.js';
 export { StreamsError, TopologyError } from './streams-error.js';
 export { Topology } from './topology/topology.js';
 export type {

@@ -22,6 +22,8 @@ export interface RunTransaction {
   readonly timeoutMs?: number;
   send(record: never, options?: SignalOptions): Promise<unknown>;
   sendBatch(topic: string, records: never, options?: SignalOptions): Promise<unknown>;
+  schedule?(record: never, options: never): Promise<unknown>;
+  cancelScheduled?(topic: string, id: string, options?: SignalOptions): Promise<void>;
   sendOffsets(source: never): Promise<void>;
   commit(): Promise<void>;
   /** @internal Lets the producer continue if this transaction expires. */
@@ -34,7 +36,10 @@ export interface TransactionalProducer<Transaction extends RunTransaction = RunT
 }
 
 /** A handler only adds records. If it could commit, its results would be committed without the offsets. */
-export type HandlerTransaction<Transaction extends RunTransaction = RunTransaction> = Pick<Transaction, 'send' | 'sendBatch'>;
+export type HandlerTransaction<Transaction extends RunTransaction = RunTransaction> = Pick<
+  Transaction,
+  'send' | 'sendBatch' | 'schedule' | 'cancelScheduled'
+>;
 
 /** A short `stopTimeoutMs` must still leave time for the requests of a commit. */
 const MIN_COMMIT_WAIT_MS = 3_000;
@@ -112,7 +117,12 @@ export class RunTransactions {
       const transact = async (transaction: RunTransaction): Promise<void> => {
         const status = transaction.supervise?.();
         begun = { atMs: clock.monotonic(), timeoutMs: transaction.timeoutMs ?? Infinity, status };
-        const given = { send: transaction.send.bind(transaction), sendBatch: transaction.sendBatch.bind(transaction) };
+        const given = {
+          send: transaction.send.bind(transaction),
+          sendBatch: transaction.sendBatch.bind(transaction),
+          ...(transaction.schedule && { schedule: transaction.schedule.bind(transaction) }),
+          ...(transaction.cancelScheduled && { cancelScheduled: transaction.cancelScheduled.bind(transaction) }),
+        };
         await fill(async (call, records, work) => {
           // A send of an earlier call has failed, so this call would be in vain.
           if (status?.failure) throw status.failure;
