@@ -108,6 +108,24 @@ test('a join by foreign key follows corrected rows, also after restarts', async 
   }
 }, 600_000);
 
+test.each([
+  ['goes on if nothing needs its old values', (joined: Loose) => joined.toStream().to('out'), false],
+  ['stops if a later table needs them', (joined: Loose) => joined.groupBy(() => ['all', 1]).count(), true],
+])('a join that fails twice for the bad row of another table %s', (_name, follow, stops) => {
+  const builder: Loose = new StreamsBuilder();
+  follow(builder.table('in').leftJoin(builder.table('other'), (n: number, other: Loose) => (check('joiner', other), n)));
+  const { pipe, written } = runTask(builder.build(), { failures: skipping() });
+  const run = () => {
+    pipe('in', 'k', 1, 0);
+    pipe('other', 'k', { failsIn: 'joiner' }, 1);
+    pipe('in', 'k', 2, 2);
+    pipe('other', 'k', {}, 3);
+    return written('out').map(([n]) => n);
+  };
+  if (stops) expect(run).toThrow('a row fails with its previous and its new value');
+  else expect(run()).toEqual([1, 2]);
+});
+
 describe('after a restart, the update of a row whose value was skipped', () => {
   const restarted = (failsIn: string, program: (rows: Loose) => unknown) => {
     const builder = new StreamsBuilder();

@@ -158,11 +158,14 @@ export function generateStreams(random: Random): StreamsProgram {
     return { topic, key: pick(random, ['a', 'b', 'c']), value: isTombstone ? null : { n: random.below(20) }, timestamp: index * 7 };
   });
   const skipping = pick(random, ['none', 'onFailedRecord', 'deadLetterTopic'] as const);
+  // If such a joiner fails twice for a row, the last release goes on with wrong tables. Today it stops, as regrouped-tables.test.ts checks.
+  const passesOnOldValues = ({ name, operator }: Step): boolean =>
+    operator === 'joinTables' && steps.some((next) => operators[next.operator].gives === 'table' && next.inputs.includes(name));
   const mayFail = skipping !== 'none' || random.below(4) === 0;
   return {
     skipping,
     hasCache: random.below(2) === 0,
-    steps: mayFail ? steps : steps.map((step) => ({ ...step, failsEvery: null })),
+    steps: steps.map((step) => (mayFail && !passesOnOldValues(step) ? step : { ...step, failsEvery: null })),
     records,
   };
 }

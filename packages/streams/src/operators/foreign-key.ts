@@ -130,7 +130,7 @@ export function subscribe<K, V, KForeign, VForeign, VOut>(
         }
       },
     };
-    return skippingChanges<K, V>(context, (key, old) => bytesOf(keyOf(old, key)), processor, withoutOld);
+    return skippingChanges<K, V>(context, (key, old) => bytesOf(keyOf(old, key)), processor, { withoutOld });
   };
 }
 

@@ -30,12 +30,19 @@ interface Replaced<V> {
   readonly bytes: number;
 }
 
-/** `useOld` calls the application's function as `processor` does for an old value. `withoutOld` is for an operator that can do without it. */
+export interface SkippingOptions<K, V> {
+  /** For an operator that can do without an old value that fails. */
+  readonly withoutOld?: ((record: StreamRecord<K, Values<V>>) => void) | undefined;
+  /** Whether anything depends on the value that the operator has last used for a row. Default true. */
+  readonly usesOldValues?: boolean;
+}
+
+/** `useOld` calls the application's function as `processor` does for an old value. */
 export function skippingChanges<K, V>(
   context: ProcessorContext<never, never>,
   useOld: (key: K, old: V) => unknown,
   processor: TaskProcessor<K, Values<V>>,
-  withoutOld?: (record: StreamRecord<K, Values<V>>) => void,
+  { withoutOld, usesOldValues = true }: SkippingOptions<K, V> = {},
 ): TaskProcessor<K, Values<V>> {
   const taskContext = context as TaskContext<never, never>;
   if (!taskContext.canSkip) return processor;
@@ -83,7 +90,10 @@ export function skippingChanges<K, V>(
   };
   /** The value that the operator has used for the row is unknown, so it cannot take that value back. */
   const onBadOldValue = (key: K, { newValue }: Values<V>, error: unknown): void => {
-    throw new NeedsReset(`${failsFor(key, newValue) ? BAD_ROW : BAD_OLD_VALUE}. Key ${textOf(key)}: ${errorOf(error).message}`, {
+    const failsTwice = failsFor(key, newValue);
+    // The bad row of another table can cause both failures of a join. Its next result then simply replaces the last one.
+    if (failsTwice && !usesOldValues) return;
+    throw new NeedsReset(`${failsTwice ? BAD_ROW : BAD_OLD_VALUE}. Key ${textOf(key)}: ${errorOf(error).message}`, {
       cause: error,
     });
   };

@@ -120,7 +120,7 @@ export class TableJoin<K, VLeft, VRight, VOut> implements TableOperator<K, VOut>
       };
       const useOld = (key: K, old: unknown): unknown => this.#joined(pairs.last(key) ?? pairOf(old, reader.passedOn(key)));
       // The row of the other table can be the cause of a failure, and its correction needs this one.
-      return skippingChanges(context, useOld, { keepsWrites: true, process });
+      return skippingChanges(context, useOld, { keepsWrites: true, process }, { usesOldValues: this.#sendsOldValues });
     };
   }
 

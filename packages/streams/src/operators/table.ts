@@ -220,7 +220,7 @@ export class TableMap<K, VIn, V> implements TableOperator<K, V> {
     if (!this.#sendsOldValues || this.#store !== null) return processor;
     const withoutOld = (record: StreamRecord<K, Change<VIn>>): void =>
       table.update(record, compute(record.key, record.value.newValue), null);
-    return skippingChanges(context, compute, processor, this.#hasReadersOfOldValues ? undefined : withoutOld);
+    return skippingChanges(context, compute, processor, { withoutOld: this.#hasReadersOfOldValues ? undefined : withoutOld });
   };
 
   sendOldValues(force: boolean): boolean {
