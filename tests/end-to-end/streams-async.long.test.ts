@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { freePort } from '../processes/free-port.js';
 import { headerText, patiently, streamsSetup, upTo } from './streams-setup.js';
 
-const { scene, read, values } = await streamsSetup();
+const { faults, scene, read, values } = await streamsSetup();
 const turn = () => new Promise(setImmediate);
 
 describe.each(['at_least_once', 'exactly_once_v2'] as const)('with %s', (processingGuarantee) => {
@@ -74,19 +74,20 @@ describe.each(['at_least_once', 'exactly_once_v2'] as const)('with %s', (process
   });
 });
 
-test('a transaction that cannot end in time is repeated with fewer records', async () => {
+test('start waits for a coordinator of transactions that is unavailable', async () => {
   const { input, output, send, application, untilCommitted } = await scene();
-  await send(upTo(4));
-  let isSlow = true;
-  const lookUp = async (n: number, _key: string, { signal }: { signal: AbortSignal }) => {
-    if (n === 2 && isSlow) await once(signal, 'abort');
-    if (signal.aborted) isSlow = false;
-    return n;
-  };
-  const options = { processingGuarantee: 'exactly_once_v2', commitIntervalMs: 500, producer: { transactionTimeoutMs: 1_000 } } as const;
-  await application((b) => b.stream<string, number>(input).mapValues(lookUp).to(output), options).start();
-  await untilCommitted(4);
-  await expect.poll(() => values(output), patiently).toEqual(upTo(4));
+  await send([1]);
+  const options = { processingGuarantee: 'exactly_once_v2', producer: { maxBlockMs: 300 } } as const;
+  const program = (b: StreamsBuilder) => b.stream(input).to(output);
+  // This creates the topic of the coordinator.
+  const first = application(program, { processingGuarantee: 'exactly_once_v2' });
+  await first.start();
+  await first.close();
+  const fault = faults.inject({ api: 'InitProducerId', error: 'COORDINATOR_NOT_AVAILABLE' });
+  const logger = { debug() {}, info() {}, error() {}, warn: (message: string) => void (message.includes('begin again') && fault.clear()) };
+  await application(program, { ...options, logger, logLevel: undefined }).start();
+  await untilCommitted(1);
+  await expect.poll(() => values(output), patiently).toEqual([1]);
 });
 
 test('slow synchronous functions leave turns to the event loop, also when a cache is flushed', async () => {

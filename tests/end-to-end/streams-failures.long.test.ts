@@ -278,8 +278,8 @@ test.each(['at_least_once', 'exactly_once_v2'] as const)("with %s, 'retry' outla
   expect([isDown, await values(dead)]).toEqual([false, []]);
 });
 
-// Each program has written something when the call fails, so the transaction times out during the backoff and the task restarts.
-test.each(['an input record', 'a row from a cache'])('the attempts for %s go on after a transaction has timed out', async (kind) => {
+// Each program has written something when the call fails, and the backoff takes longer than a transaction may.
+test.each(['an input record', 'a row from a cache'])('the attempts for %s go on beyond the timeout of a transaction', async (kind) => {
   const { input, output, send, application, untilCommitted } = await scene();
   await send([1]);
   const seen: number[] = [];

@@ -63,7 +63,7 @@ test.each([
     processingGuarantee: 'exactly_once_v2',
     groupProtocol,
   };
-  const app = new KafkaStreams(builder.build(), { ...options, producer: { transactionTimeoutMs: 300_000 } });
+  const app = new KafkaStreams(builder.build(), options);
   await simulation.complete(app.start());
   await simulation.run({ maxTimeMs: 200_000 });
   expect(app.keyValueStore('counts').get('all')).toBe(70);

@@ -8,7 +8,7 @@ import { partitionKey, type OffsetToCommit } from '@millrace/network-client';
 import { sleep } from '@millrace/platform/waiting';
 import { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
-import { TasksLost } from '../streams-error.js';
+import { StreamsError, TasksLost } from '../streams-error.js';
 import { AssignedTasks } from './assigned-tasks.js';
 import { isMadeFor, reasonToWait } from './assignment-check.js';
 import { warningOfExpiredChanges } from './expired-changes.js';
@@ -25,6 +25,7 @@ import { TaskOutput } from './task-output.js';
 import { TaskTurns, type TurnMode } from './task-turns.js';
 import { watchTopics } from './topic-watch.js';
 import { Watermarks } from './watermarks.js';
+import { transactionFailure } from './transaction-support.js';
 import type { WorkerOptions } from './worker-options.js';
 
 const LONGEST_POLL_MS = 100;
@@ -53,6 +54,7 @@ export class StreamsWorker {
   readonly #turns: TaskTurns;
   readonly #watermarks: Watermarks;
   readonly #surroundings: TaskSurroundings;
+  readonly #stopping = new AbortController();
   #plan: TaskPlan = { standby: [], instances: [], taskCounts: {} };
   #committedAtMs: number;
   #purgedAtMs: number;
@@ -167,6 +169,7 @@ export class StreamsWorker {
   /** Ends `run` after a last commit. `deadlineMs` is the monotonic time at which `giveUp` follows. */
   stop(deadlineMs: number = Infinity): void {
     this.#isStopping = true;
+    this.#stopping.abort();
     this.#stopDeadlineMs = Math.min(this.#stopDeadlineMs, deadlineMs);
     this.#onProgress();
   }
@@ -187,8 +190,10 @@ export class StreamsWorker {
     this.#watermarks.start();
     try {
       const topics = [...this.#tasks.sources.keys()].filter((topic) => this.#tasks.reads(topic));
-      if (topics.length > 0) this.#consumer.subscribe(topics);
-      else {
+      if (topics.length > 0) {
+        await this.#ensureTransactions();
+        if (!this.#isStopping) this.#consumer.subscribe(topics);
+      } else {
         // An application with only global tables needs no group.
         this.#consumer.assign([]);
         this.#reportState();
@@ -213,6 +218,16 @@ export class StreamsWorker {
       await this.#tasks.close();
     }
     if (this.#failure !== null) throw this.#failure;
+  }
+
+  /** An instance that cannot commit must neither take tasks from others, nor count as started. */
+  async #ensureTransactions(): Promise<void> {
+    const { settings } = this.#options;
+    try {
+      if (settings.isExactlyOnce) await this.#output.begin(this.#stopping.signal);
+    } catch (error) {
+      if (!this.#isStopping) throw await transactionFailure(error as Error, this.#admin, settings);
+    }
   }
 
   /** Others wait for an open transaction, so it ends before the partitions go to them. */
@@ -253,6 +268,7 @@ export class StreamsWorker {
     this.#throwFailure();
     this.#hasProcessed = true;
     this.#turns.run(tasks, mode);
+    this.#output.endTurn(() => tasks.some(({ task }) => task.hasAsyncCalls));
     // Timers and the network have their turn, also while there is always something to process.
     await new Promise<void>((resolve) => this.#options.platform.timers.soon(resolve));
     return true;
@@ -276,7 +292,7 @@ export class StreamsWorker {
   }
 
   #isCommitDue(running: readonly TaskInstance[]): boolean {
-    if (this.#toCommitMs() <= 0 || this.#turns.isAtLimit) return true;
+    if (this.#toCommitMs() <= 0 || this.#turns.isAtLimit || this.#output.isCommitDue) return true;
     return running.some(({ task, state }) => task.isCommitRequested || (state !== null && state.unwrittenBytes > MAX_UNCOMMITTED_BYTES));
   }
 
@@ -286,6 +302,11 @@ export class StreamsWorker {
     const operators = [...new Set(running.flatMap(({ task }) => task.awaitedNodes))].join();
     if (operators === '' && !this.#output.isFull) return;
     if (settings.isExactlyOnce && this.#output.transactionAgeMs > transactionTimeoutMs - (transactionTimeoutMs - commitIntervalMs) / 5) {
+      // A full output waits for the brokers, which may come back. Otherwise each attempt would repeat the calls, and end here.
+      if (this.#output.hasOverflowed && !this.#output.isFull && this.#options.commitLimit.records === 1)
+        throw new StreamsError(
+          `one record has more output than can wait in memory, and the calls of ${operators} do not end within producer.transactionTimeoutMs=${transactionTimeoutMs}. Raise that option, which keeps the state`,
+        );
       this.#shrinkTransactions(this.#turns.taken, { operators });
       await this.#abandon(running, []);
     } else if (waitedMs >= SLOW_COMMIT_MS && !this.#hasWarned) {

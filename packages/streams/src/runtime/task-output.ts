@@ -3,10 +3,12 @@ import type { Admin } from '@millrace/admin';
 import type { Consumer } from '@millrace/consumer';
 import { ErrorCode, KafkaError, type ClientOptions, type OffsetToCommit } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
-import { Producer, type RecordMetadata, type Transaction } from '@millrace/producer';
+import { Producer, type Transaction } from '@millrace/producer';
+import { sizeOf } from '../failures/held-bytes.js';
 import { StreamsError } from '../streams-error.js';
 import type { OutputRecord } from '../task/stream-task.js';
 import type { Topology } from '../topology/topology.js';
+import { HeldOutput, type Sent } from './held-output.js';
 import { recordCodes } from './record-failures.js';
 import type { StreamsSettings } from './streams-options.js';
 import { TopicRules } from './topic-rules.js';
@@ -48,6 +50,10 @@ export class TaskOutput {
   /** Since the last flush began, and in flushes that have not ended. */
   #unflushedBytes = 0;
   #flushingBytes = 0;
+  readonly #held = new HeldOutput();
+  /** Whether the tasks make async calls. A function shows that only when it returns a promise, so the first output is held too. */
+  #calls: 'unknown' | 'sync' | 'async' = 'unknown';
+  #hasOverflowed = false;
 
   constructor(options: OutputOptions) {
     const { client, settings, transactionalId } = options;
@@ -83,14 +89,46 @@ export class TaskOutput {
     return this.#firstSentMs === null ? 0 : this.#options.platform.clock.monotonic() - this.#firstSentMs;
   }
 
+  /** Whether the output since the last commit was too large to be held, so that the transaction is open during calls. */
+  get hasOverflowed(): boolean {
+    return this.#hasOverflowed;
+  }
+
+  /** The other half of the room is for the records that are in progress. */
+  get isCommitDue(): boolean {
+    return this.#calls === 'async' && (this.#hasOverflowed || 2 * this.#held.bytes >= this.#maxUnwrittenBytes);
+  }
+
   /** Must be awaited before tasks run. */
-  async begin(): Promise<void> {
+  async begin(signal?: AbortSignal): Promise<void> {
     await this.rules.refresh();
-    if (this.#options.transactionalId !== null) this.#transaction ??= await this.#producer.beginTransaction();
+    if (this.#options.transactionalId !== null) this.#transaction ??= await this.#producer.beginTransaction({ signal });
+  }
+
+  /** Call it after each turn. Without async calls, output is written while the tasks go on, which is faster. */
+  endTurn(hasAsyncCalls: () => boolean): void {
+    if (this.#transaction === null || this.#calls === 'async') return;
+    if (hasAsyncCalls()) this.#calls = 'async';
+    else if (this.#held.bytes > 0) {
+      this.#calls = 'sync';
+      this.#release();
+    }
   }
 
   /** A failure prevents the commit, unless `onRefused` returns true. */
-  send(record: OutputRecord, onRefused?: (error: Error) => boolean): Promise<RecordMetadata> {
+  send(record: OutputRecord, onRefused?: (error: Error) => boolean): Sent {
+    if (this.#calls === 'sync' || this.#transaction === null || this.#firstSentMs !== null) return this.#write(record, onRefused);
+    const held = this.#held.add(record, RECORD_OVERHEAD_BYTES + sizeOf(record));
+    this.#hasOverflowed = this.#held.bytes >= this.#maxUnwrittenBytes;
+    if (this.#hasOverflowed) this.#release();
+    return held;
+  }
+
+  #release(): void {
+    this.#held.release((record) => this.#write(record));
+  }
+
+  #write(record: OutputRecord, onRefused?: (error: Error) => boolean): Sent {
     const { topic, partition, key, value, timestamp, headers } = record;
     if (this.#transaction !== null) this.#firstSentMs ??= this.#options.platform.clock.monotonic();
     const written = { topic, partition, key, value, headers, timestamp: timestamp < 0 ? undefined : timestamp };
@@ -109,13 +147,12 @@ export class TaskOutput {
       // All changes of state must be in the changelogs before the offsets are: another instance that reads the offsets restores up to here.
       const { clock } = this.#options.platform;
       const startMs = clock.monotonic();
+      this.#release();
       await this.#flush();
       this.flushMs = clock.monotonic() - startMs;
       await this.#transaction.sendOffsets(consumer, offsets);
       await this.#transaction.commit();
-      this.#transaction = null;
-      this.#firstSentMs = null;
-      return;
+      return this.#endTransaction();
     }
     const { timers } = this.#options.platform;
     // A record that is refused leads to a dead letter, which must be written before the offsets too.
@@ -132,8 +169,14 @@ export class TaskOutput {
   /** Takes back the output since the last commit, if it is in a transaction. @throws TransactionError */
   async abort(): Promise<void> {
     await this.#transaction?.abort();
+    this.#endTransaction();
+  }
+
+  #endTransaction(): void {
     this.#transaction = null;
     this.#firstSentMs = null;
+    this.#hasOverflowed = false;
+    this.#held.clear();
   }
 
   /** Aborts an open transaction. */

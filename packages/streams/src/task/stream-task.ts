@@ -158,6 +158,11 @@ export class StreamTask {
     return [...this.#calls.busy].flatMap(({ name, running }) => (running > 0 ? [name] : []));
   }
 
+  /** Whether a node is declared as async, or waits for a promise. */
+  get hasAsyncCalls(): boolean {
+    return [...this.#nodes.values()].some(({ isAsync }) => isAsync) || this.awaitedNodes.length > 0;
+  }
+
   /** Whether `process` may be called. A punctuator runs after all earlier records, and before all later ones. */
   get canTake(): boolean {
     if (this.queues.isReading) return false;

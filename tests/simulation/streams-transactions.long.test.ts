@@ -1,0 +1,133 @@
+/** Exactly-once processing finishes slow calls, and does not start on a cluster that cannot run its transactions. */
+import { Admin } from '@millrace/admin';
+import { Consumer } from '@millrace/consumer';
+import { Producer } from '@millrace/producer';
+import { KafkaStreams, StreamsBuilder } from '@millrace/streams';
+import { describe, expect, test } from 'vitest';
+import { bootstrapServers, simulatedBroker } from './connect-broker.js';
+import { pause } from './world.js';
+
+async function scene(values: readonly unknown[], properties = {}) {
+  const simulation = await simulatedBroker(1, { properties });
+  const operator = { bootstrapServers, platform: simulation.node('operator').platform };
+  const [admin, producer] = [new Admin(operator), new Producer(operator)];
+  await simulation.complete(admin.createTopics(['in', 'archive', 'out'].map((topic) => ({ topic, partitions: 1 }))));
+  const send = async (more: readonly unknown[]) => {
+    for (const value of more) await simulation.complete(producer.send({ topic: 'in', key: 'k', value: JSON.stringify(value) }));
+  };
+  await send(values);
+  const node = simulation.node('app');
+  const errors: string[] = [];
+  /** Each record is archived before its call. */
+  const application = (call, options = {}, copies = 1) => {
+    const builder = new StreamsBuilder();
+    const input = builder.stream('in');
+    input.flatMapValues((value) => Array.from({ length: copies }, () => value)).to('archive');
+    input.mapValues(call).to('out');
+    const onError = ({ message }: Error) => void errors.push(message);
+    const common = { applicationId: 'app', bootstrapServers, platform: node.platform, processingGuarantee: 'exactly_once_v2', onError };
+    return new KafkaStreams(builder.build(), { ...common, ...options });
+  };
+  const read = async (topic: string) => {
+    const consumer = new Consumer(operator);
+    const [place, found] = [{ topic, partition: 0 }, [] as unknown[]];
+    consumer.assign([place]);
+    do for (const { valueText } of await consumer.poll({ timeoutMs: 100 })) found.push(JSON.parse(valueText!));
+    while (consumer.lag(place) !== 0);
+    await consumer.close();
+    return found;
+  };
+  const slowly = (value: unknown) => pause(node.platform, 25_000).then(() => value);
+  return { simulation, admin, node, errors, send, application, slowly, read: (topic: string) => simulation.complete(read(topic)) };
+}
+
+describe('a call that takes longer than a transaction may', () => {
+  test.each(['is declared as async', 'only returns a promise'])('is made once if its function %s', async (kind) => {
+    const { simulation, admin, node, application, slowly, read } = await scene([1, 2]);
+    const calls: unknown[] = [];
+    const call = (value: unknown) => (calls.push(value), slowly(value));
+    await simulation.complete(application(kind === 'is declared as async' ? async (value) => call(value) : call).start());
+    await simulation.run({ maxTimeMs: 5_000 });
+    const transactions = await simulation.complete(admin.listTransactions());
+    expect(transactions.map(({ state }) => state)).toEqual(['Empty']);
+    await simulation.run({ maxTimeMs: 60_000 });
+    expect([calls, await read('archive'), await read('out')]).toEqual(Array.from({ length: 3 }, () => [1, 2]));
+    expect(node.logger.lines.filter((line) => line.includes('fewer records'))).toEqual([]);
+  });
+
+  test('is repeated once if its function has not returned a promise before', async () => {
+    const { simulation, application, send, slowly, read } = await scene([1]);
+    const calls: unknown[] = [];
+    await simulation.complete(application((value) => (calls.push(value), value === 1 ? value : slowly(value))).start());
+    await simulation.run({ maxTimeMs: 5_000 });
+    await send([2, 3]);
+    await simulation.run({ maxTimeMs: 90_000 });
+    expect(calls).toEqual([1, 2, 2, 3]);
+    expect([await read('archive'), await read('out')]).toEqual(Array.from({ length: 2 }, () => [1, 2, 3]));
+  });
+});
+
+test('held output is committed early at half of its limit', async () => {
+  const values = Array.from({ length: 40 }, () => 'x'.repeat(200_000));
+  const { simulation, node, application, read } = await scene(values);
+  const call = async () => pause(node.platform, 100).then(() => 1);
+  await simulation.complete(application(call, { commitIntervalMs: 600_000 }).start());
+  await simulation.run({ maxTimeMs: 30_000 });
+  expect(await read('out')).toHaveLength(Math.ceil(2 ** 22 / 200_000));
+});
+
+test('a slow call after more output than can be held stops the application, and a longer timeout lets it finish', async () => {
+  const { simulation, application, errors, slowly, read } = await scene(['x'.repeat(500_000)]);
+  const call = async () => slowly(1);
+  const run = async (options) => {
+    await simulation.complete(application(call, options, 17).start());
+    await simulation.run({ maxTimeMs: 60_000 });
+  };
+  await run({});
+  expect(errors).toEqual([expect.stringContaining('producer.transactionTimeoutMs=10000. Raise that option')]);
+  await run({ producer: { transactionTimeoutMs: 40_000 } });
+  expect([errors.length, await read('out')]).toEqual([1, [1]]);
+});
+
+describe('start', () => {
+  const authorized = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': 'true',
+  };
+  const acl = { resourceType: 'transactional-id', resourceName: 'app-', patternType: 'prefixed', host: '*', operation: 'write' };
+  const allow = (principal: string) => [{ ...acl, principal, permission: 'allow' }];
+
+  test.each([
+    [{ 'transaction.state.log.replication.factor': '3' }, 'Set transaction.state.log.replication.factor and transaction.state.log.min.isr'],
+    [{ 'transaction.max.timeout.ms': '5000' }, 'exceeds transaction.max.timeout.ms'],
+  ])('rejects on a cluster with %j, and at-least-once runs there', async (properties, remedy) => {
+    const { simulation, application, read } = await scene([1], properties);
+    const app = application((value) => value);
+    await expect(simulation.complete(app.start())).rejects.toThrow(new RegExp(`${remedy}.*processingGuarantee: 'at_least_once'`));
+    expect(app.state).toBe('ERROR');
+    await simulation.complete(application((value) => value, { processingGuarantee: 'at_least_once' }).start());
+    await simulation.run({ maxTimeMs: 5_000 });
+    expect(await read('out')).toEqual([1]);
+  });
+
+  test('rejects without the ACL for transactions, and resolves with it', async () => {
+    const { simulation, admin, application, read } = await scene([1], authorized);
+    await simulation.complete(admin.createAcls(allow('User:other')));
+    await expect(simulation.complete(application((value) => value).start())).rejects.toThrow("transactional IDs with the prefix 'app-'");
+    await simulation.complete(admin.createAcls(allow('User:ANONYMOUS')));
+    await simulation.complete(application((value) => value).start());
+    await simulation.run({ maxTimeMs: 5_000 });
+    expect(await read('out')).toEqual([1]);
+  });
+
+  test('ends with close while it waits for the coordinator', async () => {
+    const { simulation, application } = await scene([], { 'transaction.state.log.replication.factor': '3' });
+    const app = application((value) => value);
+    const started = app.start();
+    await simulation.run({ maxTimeMs: 5_000 });
+    expect(app.state).toBe('REBALANCING');
+    const closedAtMs = simulation.timeMs;
+    expect(await simulation.complete(Promise.all([app.close({}), started]))).toEqual([true, undefined]);
+    expect(simulation.timeMs - closedAtMs).toBeLessThan(5_000);
+  });
+});
