@@ -33,7 +33,6 @@ builder
 const processor = new KafkaStreams(builder.build(), {
   applicationId: 'offers',
   bootstrapServers,
-  processingGuarantee: 'exactly_once_v2',
   cacheMaxBytes: 0,
 });
 await processor.start();

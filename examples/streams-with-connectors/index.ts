@@ -88,7 +88,7 @@ builder
   )
   .toStream()
   .to('spending');
-const app = new KafkaStreams(builder.build(), { applicationId: 'report', bootstrapServers, processingGuarantee: 'exactly_once_v2' });
+const app = new KafkaStreams(builder.build(), { applicationId: 'report', bootstrapServers });
 await app.start();
 
 // 4. The report, in SQL.

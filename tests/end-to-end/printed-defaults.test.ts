@@ -27,6 +27,7 @@ import { shareConsumerSettings } from '../../packages/consumer/src/share/share-c
 import { shareRunSettings } from '../../packages/consumer/src/share/share-run-options.js';
 // @boundaries-ignore No other package needs these settings, so they are not exported.
 import { streamsSettings } from '../../packages/streams/src/runtime/streams-options.js';
+import { Topology } from '../../packages/streams/src/topology/topology.js';
 
 const ignore = (): void => {};
 const address = { bootstrapServers: 'localhost:9092' };
@@ -74,7 +75,7 @@ const tables = {
   adminOptionTable: { rows: ownOptions(adminOptionTable), settingsOf: adminSettings, required: address },
   streamsOptionTable: {
     rows: streamsOptionTable,
-    settingsOf: streamsSettings,
+    settingsOf: (options) => streamsSettings(options, new Topology().addSource('in', 'in').addSink('out', 'out', {}, 'in')),
     required: { ...address, applicationId: 'a' },
     more: [{ consumer: { autoOffsetReset: 'latest' } }],
   },
@@ -85,7 +86,7 @@ const inWords = {
   'clientOptionTable.securityProtocol': ({ sasl }) => (sasl === undefined ? 'PLAINTEXT' : 'SASL_PLAINTEXT'),
   'consumerOptionTable.enableAutoCommit': ({ groupId }) => groupId !== undefined,
   'consumerOptionTable.partitionAssignors': () => ['range', 'cooperative-sticky'],
-  'streamsOptionTable.commitIntervalMs': ({ processingGuarantee }) => (processingGuarantee === 'exactly_once_v2' ? 100 : 30_000),
+  'streamsOptionTable.commitIntervalMs': ({ processingGuarantee }) => (processingGuarantee === 'at_least_once' ? 30_000 : 100),
   // This is the result of a function, so nobody can write it as the option's value.
   'streamsOptionTable.onFailedRecord': () => undefined,
 };

@@ -91,7 +91,7 @@ test.each([
 });
 
 test('a second instance does not warn before the first commit', async () => {
-  const { input, send, start, codes } = await watchedScene({ commitIntervalMs: 600_000, cacheMaxBytes: 0, producer: { lingerMs: 0 } });
+  const { input, send, start, codes } = await watchedScene({ processingGuarantee: 'at_least_once', commitIntervalMs: 600_000, cacheMaxBytes: 0, producer: { lingerMs: 0 } });
   const program = (b: Loose) => counted(b.stream(input));
   await send(upTo(3));
   await total(await start(program)).toBe(3);

@@ -28,7 +28,15 @@ export async function streamsSetup(properties = {}) {
       { topic: dead, partitions: 1 },
     ];
     for (const { error } of await admin.createTopics(topics)) expect(error).toBeNull();
-    const committed = async () => (await admin.listConsumerGroupOffsets(applicationId)).reduce((sum, { offset }) => sum + offset, 0);
+    /** The number of processed records. In a repartition topic, the markers of transactions have offsets too. */
+    const committed = async () => {
+      let sum = 0;
+      for (const { topic, partition, offset } of await admin.listConsumerGroupOffsets(applicationId)) {
+        if (!topic.startsWith(`${applicationId}-`)) sum += offset;
+        else sum += (await read(topic)).filter((record) => record.partition === partition && record.offset < offset).length;
+      }
+      return sum;
+    };
     return {
       input,
       output,

@@ -41,7 +41,7 @@ public final class StreamsSubject {
     config.put("application.id", "bench-java-" + program + "-" + ProcessHandle.current().pid());
     config.put("bootstrap.servers", arguments[0]);
     config.put("state.dir", arguments[3]);
-    config.put("commit.interval.ms", "1000");
+    config.put("processing.guarantee", "exactly_once_v2");
     config.put("auto.offset.reset", "earliest");
     config.put("default.key.serde", Serdes.StringSerde.class.getName());
     config.put("default.value.serde", Serdes.StringSerde.class.getName());

@@ -1,5 +1,5 @@
 /**
- * Compares Kafka Streams with Apache's: the same programs on the same broker in turns, with state in memory. The rates are records in a
+ * Compares Kafka Streams with Apache's: the same programs on the same broker in turns, exactly-once and with state in memory. The rates are records in a
  * second of processor time, garbage collection and compilers included. It needs Java and the jars that `.ci/install` fetches.
  */
 import { rmSync } from 'node:fs';
@@ -72,7 +72,7 @@ async function measureDisk(): Promise<void> {
 }
 
 async function compareWithJava(java: readonly string[]): Promise<void> {
-  console.log('\n| program | Millrace | Apache Kafka | ratio |\n| --- | --- | --- | --- |');
+  console.log('\n| program | Millrace, default | Apache Kafka, exactly-once | ratio |\n| --- | --- | --- | --- |');
   for (const program of compared) {
     const [ours, apache]: [number[], number[]] = [[], []];
     for (let round = 0; round < rounds; round++) {

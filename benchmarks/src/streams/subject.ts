@@ -1,4 +1,4 @@
-/** Runs one program of the benchmark with `@millrace/streams`, and prints how many records it processed in a second of processor time. The same as StreamsSubject.java. */
+/** Runs one program of the benchmark with `@millrace/streams` and its default, exactly-once, and prints how many records it processed in a second of processor time. The same as StreamsSubject.java. */
 import { KafkaStreams, StreamsBuilder, text, TimeWindows, type KStream } from '@millrace/streams';
 
 const [bootstrapServers = '', program = '', countText = ''] = process.argv.slice(2);
@@ -31,5 +31,5 @@ else
   events.join(builder.table('users', { value: text() }), (event, user) => event + user, { value: text() }).to('results', { value: text() });
 
 const applicationId = `bench-${program}-${process.pid}`;
-const app = new KafkaStreams(builder.build(), { applicationId, bootstrapServers, commitIntervalMs: 1_000 });
+const app = new KafkaStreams(builder.build(), { applicationId, bootstrapServers });
 await app.start();

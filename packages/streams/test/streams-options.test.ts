@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { KafkaStreams, StreamsBuilder, type StreamsOptions, type TopicPattern } from '../src/index.js';
-import { endpointOf } from '../src/runtime/streams-options.js';
+import { endpointOf, streamsSettings } from '../src/runtime/streams-options.js';
 
 function create(options: Partial<StreamsOptions>, input: string | TopicPattern = 'in'): KafkaStreams {
   const builder = new StreamsBuilder();
@@ -24,4 +24,27 @@ test('a streams group refuses a pattern', () => {
 
 test('an application server can have an IPv6 address', () => {
   expect(endpointOf('[::1]:7070')).toEqual({ host: '::1', port: 7_070 });
+});
+
+test.each<[string, boolean, (builder: StreamsBuilder) => unknown]>([
+  ['a sink', true, (builder) => builder.stream('in').to('out')],
+  ['a repartition topic', true, (builder) => builder.stream('in').repartition()],
+  ['a changelog', true, (builder) => builder.table('in', { store: 'rows' })],
+  ['a store without a changelog', false, (builder) => builder.stream('in').groupByKey().count({ logging: false })],
+  ['a global table', false, (builder) => builder.globalTable('in', { store: 'rows' })],
+  ['only side effects', false, (builder) => builder.stream('in').foreach(() => {})],
+])('a topology with %s is exactly-once by default: %s', (_title, isExactlyOnce, describe) => {
+  const builder = new StreamsBuilder();
+  describe(builder);
+  const committed = { isolationLevel: 'read_committed' };
+  expect(streamsSettings({ applicationId: 'app' }, builder.build())).toMatchObject({ isExactlyOnce, consumer: committed, reader: committed });
+});
+
+test.each<Partial<StreamsOptions>>([
+  { consumer: { isolationLevel: 'read_uncommitted' } },
+  { producer: { acks: 1 } },
+  { producer: { enableIdempotence: false } },
+])('%j needs at-least-once, and the error says so', (options) => {
+  expect(() => create(options)).toThrow("set processingGuarantee: 'at_least_once'");
+  expect(create({ ...options, processingGuarantee: 'at_least_once' }).state).toBe('CREATED');
 });

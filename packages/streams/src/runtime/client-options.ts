@@ -7,6 +7,7 @@ import type { StreamsOptions } from './streams-options.js';
 
 /** Others wait for an open transaction after a crash, so this is shorter than the producer's default. */
 const TRANSACTION_TIMEOUT_MS = 10_000;
+const NOT_EXACTLY_ONCE = "exactly-once processing does not allow it. Remove it, or set processingGuarantee: 'at_least_once'";
 
 export interface ClientSettings {
   readonly autoOffsetReset: AutoOffsetReset;
@@ -34,19 +35,22 @@ const groupOptions: ReadonlySet<string> = new Set<keyof ConsumerOptions>([
 export function clientSettingsOf(options: StreamsOptions, isExactlyOnce: boolean, commitIntervalMs: number): ClientSettings {
   const { consumer = {}, producer = {} } = options;
   const autoOffsetReset = options.autoOffsetReset ?? consumer.autoOffsetReset ?? 'earliest';
-  const isolationLevel = isExactlyOnce ? 'read_committed' : (consumer.isolationLevel ?? 'read_uncommitted');
+  const isolationLevel = isExactlyOnce ? 'read_committed' : (consumer.isolationLevel ?? 'read_committed');
+  const { acks = 'all', enableIdempotence } = isExactlyOnce ? producer : {};
   const fixed: readonly (readonly [name: string, given: unknown, needed: unknown, reason: string])[] = [
     ['consumer.groupId', consumer.groupId, options.applicationId, 'the group is the applicationId'],
     ['consumer.enableAutoCommit', consumer.enableAutoCommit, false, 'only processed records are committed'],
     ['consumer.autoCommitIntervalMs', consumer.autoCommitIntervalMs, undefined, 'set commitIntervalMs'],
     ['consumer.allowAutoCreateTopics', consumer.allowAutoCreateTopics, false, 'a deleted input topic must not come back empty'],
-    ['consumer.isolationLevel', consumer.isolationLevel, isolationLevel, "exactly_once_v2 needs 'read_committed'"],
+    ['consumer.isolationLevel', consumer.isolationLevel, isolationLevel, NOT_EXACTLY_ONCE],
     ['consumer.autoOffsetReset', consumer.autoOffsetReset, autoOffsetReset, 'the option autoOffsetReset says something else'],
     ['consumer.groupProtocol', consumer.groupProtocol, 'classic', 'set the option groupProtocol'],
     ['consumer.groupRemoteAssignor', consumer.groupRemoteAssignor, undefined, 'Streams assigns tasks, not partitions'],
     ['consumer.partitionAssignors', consumer.partitionAssignors, undefined, 'Streams assigns tasks, not partitions'],
     ['consumer.streamsGroup', consumer.streamsGroup, undefined, "set groupProtocol: 'streams'"],
-    ['producer.transactionalId', producer.transactionalId, undefined, "set processingGuarantee: 'exactly_once_v2'"],
+    ['producer.transactionalId', producer.transactionalId, undefined, 'each instance has its own, which begins with the applicationId'],
+    ['producer.acks', acks === -1 ? 'all' : acks, 'all', NOT_EXACTLY_ONCE],
+    ['producer.enableIdempotence', enableIdempotence, true, NOT_EXACTLY_ONCE],
     ['producer.keySerializer', producer.keySerializer, undefined, 'pass { key: serde } to to()'],
     ['producer.valueSerializer', producer.valueSerializer, undefined, 'pass { value: serde } to to()'],
   ];

@@ -5,7 +5,7 @@ import { changelogTopics } from './internal-topics.js';
 import type { WorkerOptions } from './worker-options.js';
 
 const EXPIRED =
-  "a store writes records that are older than the retention of its changelog, so a restart or a rebalance can lose open windows. Use exactly_once_v2, or set 'retention.ms' in the store's logConfig to more than the age of the input";
+  "a store writes records that are older than the retention of its changelog, so a restart or a rebalance can lose open windows. Remove processingGuarantee: 'at_least_once', or set 'retention.ms' in the store's logConfig to more than the age of the input";
 
 /** Returns `send` with a check that warns once for each changelog. */
 export function warningOfExpiredChanges(

@@ -119,7 +119,7 @@ export class KafkaStreams {
   constructor(topology: Topology, options: StreamsOptions) {
     this.topology = topology;
     this.#options = options;
-    this.#settings = streamsSettings(options);
+    this.#settings = streamsSettings(options, topology);
     checkTopology(topology, this.#settings.deadLetterTopic !== null);
     if (this.#settings.groupProtocol === 'streams' && topology.hasPatterns)
       throw new TypeError("groupProtocol='streams': streams groups do not support patterns. Name the input topics, or use 'classic'");

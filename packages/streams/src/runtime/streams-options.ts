@@ -1,4 +1,4 @@
-/** The options of an application. Names and defaults are Kafka's, in camelCase. */
+/** The options of an application. Names are Kafka's, in camelCase. */
 import { booleanOption, checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/options';
 import type { AutoOffsetReset, ConsumerOptions, TopicPartition } from '@millrace/consumer';
 import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
@@ -6,7 +6,7 @@ import type { ProducerOptions } from '@millrace/producer';
 import { remoteAddressOf } from '@millrace/text/address';
 import { DEFAULT_CACHE_MAX_BYTES } from '../state/record-cache.js';
 import type { FailedAttemptHandler, LateRecordHandler } from '../failures/failed-record.js';
-import { checkOffsetReset } from '../topology/topology.js';
+import { checkOffsetReset, type Topology } from '../topology/topology.js';
 import { clientSettingsOf, type ClientSettings } from './client-options.js';
 
 export type StreamsState = 'CREATED' | 'REBALANCING' | 'RUNNING' | 'PENDING_SHUTDOWN' | 'NOT_RUNNING' | 'ERROR';
@@ -66,8 +66,8 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
   },
   processingGuarantee: {
     type: "'at_least_once' | 'exactly_once_v2'",
-    default: 'at_least_once',
-    about: "'exactly_once_v2': results, state and offsets are committed in one transaction.",
+    about:
+      "With 'exactly_once_v2', results, state and offsets are committed in one transaction. That is the default if the topology writes a topic, also an internal one. With 'at_least_once', a crash can count records twice or lose results.",
   },
   groupProtocol: {
     type: "'classic' | 'streams'",
@@ -77,7 +77,7 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
   commitIntervalMs: {
     type: 'number',
     min: 1,
-    about: 'The time between commits. Default: 30000, or 100 with `exactly_once_v2`, because readers with `read_committed` wait for it.',
+    about: 'The time between commits. Default: 100 with exactly-once, because readers wait for the commit, and otherwise 30000.',
   },
   cacheMaxBytes: {
     type: 'number',
@@ -123,7 +123,7 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
   consumer: {
     type: 'Partial<ConsumerOptions>',
     kafka: 'consumer.*',
-    about: 'Further options of the consumers. Those that Streams must set itself, such as `enableAutoCommit`, are refused.',
+    about: 'Further options of the consumers, which read only committed records by default. Those that Streams must set itself, such as `enableAutoCommit`, are refused.',
   },
   producer: {
     type: 'Partial<ProducerOptions>',
@@ -187,6 +187,8 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
 export interface StreamsSettings extends ClientSettings {
   readonly applicationId: string;
   readonly isExactlyOnce: boolean;
+  /** Whether the program has left the guarantee to the default. */
+  readonly isDefaultGuarantee: boolean;
   readonly groupProtocol: StreamsGroupProtocol;
   readonly commitIntervalMs: number;
   readonly cacheMaxBytes: number;
@@ -206,9 +208,10 @@ export interface StreamsSettings extends ClientSettings {
 }
 
 /** Checks the options and fills in the defaults. @throws TypeError or RangeError naming the option */
-export function streamsSettings(options: StreamsOptions): StreamsSettings {
+export function streamsSettings(options: StreamsOptions, topology: Topology): StreamsSettings {
   checkOptions('new KafkaStreams()', options, streamsOptionTable);
-  const { applicationId, processingGuarantee = 'at_least_once', replicationFactor, stateDir } = options;
+  const { applicationId, replicationFactor, stateDir } = options;
+  const { processingGuarantee = writesTopics(topology) ? 'exactly_once_v2' : 'at_least_once' } = options;
   if (typeof applicationId !== 'string' || !/^[a-zA-Z0-9._-]+$/.test(applicationId))
     throw new TypeError(
       `applicationId=${valueText(applicationId)}: expected letters, digits, '.', '_' and '-', because topics are named after it`,
@@ -232,6 +235,7 @@ export function streamsSettings(options: StreamsOptions): StreamsSettings {
     ...clients,
     applicationId,
     isExactlyOnce,
+    isDefaultGuarantee: options.processingGuarantee === undefined,
     groupProtocol: checkedProtocol(options),
     commitIntervalMs,
     cacheMaxBytes: numberOption(streamsOptionTable, options, 'cacheMaxBytes'),
@@ -249,6 +253,13 @@ export function streamsSettings(options: StreamsOptions): StreamsSettings {
     recordingLevel,
     metadataMaxAgeMs: numberOption(streamsOptionTable, options, 'metadataMaxAgeMs'),
   };
+}
+
+/** A transaction covers only topics, so a topology that writes none would gain nothing from it. */
+function writesTopics({ nodes, stores }: Topology): boolean {
+  return [...nodes.values()].some(
+    (node) => node.kind === 'sink' || (node.kind === 'processor' && [...node.stores].some((store) => stores.get(store)!.logging)),
+  );
 }
 
 /** @throws TypeError for an option that the protocol would ignore */

@@ -81,7 +81,7 @@ export class StreamsWorker {
     this.#partitionCounts = new PartitionCounts(options.client, options.partitionCounts);
     const { topology, settings, client, platform } = options;
     const { applicationId, isExactlyOnce } = settings;
-    this.#layout = taskLayout(topology, applicationId);
+    this.#layout = taskLayout(topology, settings);
     const listener = settings.consumer.rebalanceListener;
     this.#consumer = new Consumer({
       ...client,

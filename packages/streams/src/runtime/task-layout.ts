@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { topicName } from '../task/stream-task.js';
 import type { Subtopology, Topology } from '../topology/topology.js';
 import { sourceTopics } from './internal-topics.js';
+import type { StreamsSettings } from './streams-options.js';
 
 /** What the tasks of a subtopology read. */
 export interface TaskGroup {
@@ -23,12 +24,14 @@ export interface TaskLayout {
 
 const NAMED_PARTS = 4;
 
-export function taskLayout(topology: Topology, applicationId: string): TaskLayout {
+export function taskLayout(topology: Topology, { applicationId, isExactlyOnce, isDefaultGuarantee }: StreamsSettings): TaskLayout {
   const subtopologies = topology.subtopologies().filter(({ isGlobal }) => !isGlobal);
   const groups = subtopologies.map((subtopology): TaskGroup => {
     return { id: subtopology.id, topics: sourceTopics(topology, applicationId, subtopology), hasState: storesOf(subtopology).length > 0 };
   });
   const parts = subtopologies.flatMap((subtopology) => partsOf(topology, applicationId, subtopology));
+  // @compat 0.9: its instances of the same program read aborted records, also from changelogs, so they must not share tasks with this one.
+  if (isExactlyOnce && isDefaultGuarantee) parts.push('exactly-once as the default');
   return { groups, parts: [...new Set(parts)].toSorted() };
 }
 

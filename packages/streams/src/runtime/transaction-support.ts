@@ -23,6 +23,8 @@ async function remedyFor(cause: Error, admin: Admin, { applicationId, transactio
   if (cause.code === ErrorCode.INVALID_TRANSACTION_TIMEOUT)
     return `producer.transactionTimeoutMs=${transactionTimeoutMs} exceeds transaction.max.timeout.ms of the brokers. Lower that option and commitIntervalMs`;
   if (!isRetriableFailure(cause)) return 'the cluster refuses them. Use a cluster that supports transactions';
+  // After an outage of the whole cluster, the topic can be missing because no request has arrived yet.
+  if (!(cause.cause instanceof KafkaError) || cause.cause.code !== ErrorCode.COORDINATOR_NOT_AVAILABLE) return null;
   const { error } = (await admin.describeTopics([STATE_TOPIC]))[0]!;
   if (error?.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return null;
   return `the cluster has not created the topic ${STATE_TOPIC}. Set transaction.state.log.replication.factor and transaction.state.log.min.isr of the brokers to at most the number of brokers`;
