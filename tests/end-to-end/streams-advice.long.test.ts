@@ -11,7 +11,7 @@ import { patiently, streamsSetup, upTo } from './streams-setup.js';
 // oxlint-disable-next-line no-explicit-any -- these programs are written as in JavaScript
 type Loose = any;
 
-const { admin, faults, producer, scene } = await streamsSetup({
+const { admin, faults, scene } = await streamsSetup({
   'group.streams.heartbeat.interval.ms': 100,
   'group.streams.min.heartbeat.interval.ms': 100,
   'group.streams.initial.rebalance.delay.ms': 0,
@@ -39,10 +39,10 @@ const changes: [string, string, (names: { input: string; applicationId: string }
   ['a deleted changelog', 'MLR_EMPTY_STORE', ({ applicationId }) => admin.deleteTopics([`${applicationId}-totals-changelog`])],
   [
     'a rewound input',
-    'MLR_STATE_WITHOUT_OFFSETS',
+    'error',
     ({ input, applicationId }) => admin.alterConsumerGroupOffsets(applicationId, [{ topic: input, partition: 0, offset: 0 }]),
   ],
-  ['a deleted group', 'MLR_STATE_WITHOUT_OFFSETS', ({ applicationId }) => admin.deleteConsumerGroups([applicationId])],
+  ['a deleted group', 'error', ({ applicationId }) => admin.deleteConsumerGroups([applicationId])],
 ];
 
 for (const groupProtocol of ['classic', 'streams'] as const)
@@ -91,7 +91,12 @@ test.each([
 });
 
 test('a second instance does not warn before the first commit', async () => {
-  const { input, send, start, codes } = await watchedScene({ processingGuarantee: 'at_least_once', commitIntervalMs: 600_000, cacheMaxBytes: 0, producer: { lingerMs: 0 } });
+  const { input, send, start, codes } = await watchedScene({
+    processingGuarantee: 'at_least_once',
+    commitIntervalMs: 600_000,
+    cacheMaxBytes: 0,
+    producer: { lingerMs: 0 },
+  });
   const program = (b: Loose) => counted(b.stream(input));
   await send(upTo(3));
   await total(await start(program)).toBe(3);
@@ -122,31 +127,10 @@ test('a corrected row stops each start, and reaches its total after the advice',
   await total(await start(programWith({ store: 'checked' }))).toBe(1_001);
 });
 
-test('a join warns of another partitioner, and finds all rows after a repartition', async () => {
-  for (const isAdvised of [false, true]) {
-    const { input, output: orders, start, codes } = await watchedScene({}, 2);
-    // One of these is in the wrong partition.
-    for (const partition of [0, 1]) await producer.send({ topic: input, partition, key: 'both', value: '1' });
-    for (const n of upTo(8)) await producer.send({ topic: input, partition: 0, key: `c${n}`, value: '1' });
-    for (const n of upTo(8)) await producer.send({ topic: orders, key: `o${n}`, value: `"c${n}"` });
-    const app = await start((b) => {
-      const customers = isAdvised ? b.stream(input).repartition().toTable() : b.table(input);
-      b.table(orders).join(
-        customers,
-        (id: string) => id,
-        () => 1,
-        { store: 'joined' },
-      );
-    });
-    if (isAdvised) await expect.poll(() => [...app.keyValueStore('joined').all()], patiently).toHaveLength(8);
-    await expect.poll(codes, patiently).toEqual(isAdvised ? [] : ['MLR_OTHER_PARTITIONER']);
-  }
-});
-
 test.each([
-  [{}, {}, ['MLR_EXPIRED_STATE']],
-  [{}, { 'retention.ms': '-1' }, []],
-  [{ processingGuarantee: 'exactly_once_v2' as const }, {}, []],
+  [{ processingGuarantee: 'at_least_once' as const }, {}, ['MLR_EXPIRED_STATE']],
+  [{ processingGuarantee: 'at_least_once' as const }, { 'retention.ms': '-1' }, []],
+  [{}, {}, []],
 ])('windows of an old backlog with %j and %j give the warnings %j', async (options, logConfig, expected) => {
   const { input, send, start, codes, untilCommitted } = await watchedScene(options);
   await send(upTo(3));

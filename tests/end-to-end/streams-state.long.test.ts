@@ -93,25 +93,6 @@ test.each(['memory', 'disk'])('a shorter grace period loses no final result of w
   expect(minutes).toEqual(upTo(30));
 });
 
-test('warns once if the size of stored windows has changed', async () => {
-  const { run } = await runs();
-  const warnings = [];
-  const logger = {
-    level: 'warn',
-    debug() {},
-    info() {},
-    error() {},
-    warn: (_message, fields) => warnings.push(fields),
-    child: () => logger,
-  };
-  for (const size of ['1m', '2m', '2m'])
-    await run((stream) => stream.groupByKey().windowedBy(TimeWindows.ofSize(size).withGrace(0)).count({ store: 'store' }), [0], {
-      logger,
-      logLevel: 'warn',
-    });
-  expect(warnings).toEqual([{ taskId: '0_0', store: 'store', sizeMs: 120_000, storedSizeMs: 60_000, code: 'MLR_WINDOW_RESIZED' }]);
-});
-
 test('changes the settings of a changelog that would lose state, and no others', async () => {
   const { run, changelog } = await runs();
   const kept = { 'delete.retention.ms': '999999999' };

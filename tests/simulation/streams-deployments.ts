@@ -76,8 +76,9 @@ interface Plan {
 
 interface Instance {
   readonly node: SimulatedNode;
-  readonly app: KafkaStreams;
+  app: KafkaStreams;
   readonly version: number;
+  isStopped: boolean;
 }
 
 const addressOf = ({ name }: SimulatedNode): string => `${name}:7070`;
@@ -124,6 +125,8 @@ class DeploymentStory {
   readonly #subjects: Subjects = new Map();
   /** The latest value of each depot. */
   readonly #revisions = new Map<string, number>();
+  /** The orders that the operator has dropped from repartition topics. */
+  readonly #dropped = new Set<number>();
   #committed: readonly { topic: string; partition: number; offset: number }[] = [];
   #phase = 'the topics are being created';
   #isDeployed = false;
@@ -249,7 +252,9 @@ class DeploymentStory {
     }
   }
 
-  async #stop({ node, app }: Instance): Promise<void> {
+  async #stop(instance: Instance): Promise<void> {
+    const { node, app } = instance;
+    instance.isStopped = true;
     this.#phase = `${node.name} is closing`;
     if (this.plan.stopsCleanly || this.#random.below(4) > 0) return app.close();
     node.crash({ powerLost: false });
@@ -281,15 +286,35 @@ class DeploymentStory {
       },
       producer: { transactionTimeoutMs: 3_000 },
       onError: (error) => {
-        if (!node.crashed) this.#fail(error);
+        if (!node.crashed) restartAfter(error).catch((failure: Error) => this.#fail(failure));
       },
     };
     const addMore = (builder: StreamsBuilder): void => {
       if (tableChange !== null) addTables(builder, this.#subjects, version === 0 ? null : tableChange);
     };
-    const app = new KafkaStreams(buildTopology(programs[version]!, version, addMore), options);
-    await app.start();
-    return { node, app, version };
+    const create = (): KafkaStreams => new KafkaStreams(buildTopology(programs[version]!, version, addMore), options);
+    const instance: Instance = { node, app: create(), version, isStopped: false };
+    const restartAfter = async (error: Error): Promise<void> => {
+      const topic = /^the repartition topic (\S+) has unprocessed records/.exec(error.message)?.[1];
+      if (topic === undefined) throw error;
+      await instance.app.close();
+      await this.#dropRecords(topic);
+      if (instance.isStopped) return;
+      instance.app = create();
+      await instance.app.start().catch(restartAfter);
+    };
+    await instance.app.start().catch(restartAfter);
+    return instance;
+  }
+
+  /** Gives up the unprocessed orders of a repartition topic. Its other instances can have found them at the same time. */
+  async #dropRecords(topic: string): Promise<void> {
+    const admin = new Admin({ bootstrapServers: bootstrapServersOf(oneNode), platform: this.#operator });
+    const places = Array.from({ length: this.plan.partitions }, (_, partition) => ({ topic, partition, at: 'latest' as const }));
+    const ends = await admin.listOffsets(places);
+    for (const id of this.#unprocessed(topic, await admin.listConsumerGroupOffsets(APPLICATION))) this.#dropped.add(id);
+    await admin.deleteRecords(ends.map(({ partition, offset }) => ({ topic, partition, beforeOffset: offset })));
+    await admin.close();
   }
 
   /** What the last program has yet to write, or null. @throws Error for a wrong result */
@@ -344,15 +369,18 @@ class DeploymentStory {
     return this.plan.stopsCleanly || this.plan.processingGuarantee === 'exactly_once_v2';
   }
 
-  /** Only the other program can read its repartition topic. Orders may stay there uncommitted, if an instance has warned about that topic. */
+  /** Only the other program can read its repartition topic. Orders may stay there if the operator has dropped them, or after a warning. */
   #stranded({ input, isRepartitioned }: Pipeline): Set<number> {
     const topic = `${APPLICATION}-${input}-repartition`;
-    const hasWarned = this.logLines().some((line) => line.includes('unprocessed records') && line.includes(topic));
-    if (isRepartitioned || !hasWarned) return new Set();
+    const hasWarned = this.logLines().some((line) => line.includes('MLR_UNREAD_REPARTITION') && line.includes(topic));
+    return new Set([...this.#dropped, ...(isRepartitioned || !hasWarned ? [] : this.#unprocessed(topic, this.#committed))]);
+  }
+
+  #unprocessed(topic: string, committed: readonly { topic: string; partition: number; offset: number }[]): number[] {
     const committedIn = (partition: number): number =>
-      this.#committed.find((one) => one.topic === topic && one.partition === partition)?.offset ?? 0;
+      committed.find((one) => one.topic === topic && one.partition === partition)?.offset ?? 0;
     const left = this.#read(topic).filter(({ partition, offset }) => offset >= committedIn(partition));
-    return new Set(left.map(({ value }) => (JSON.parse(value) as Order).id));
+    return left.map(({ value }) => (JSON.parse(value) as Order).id);
   }
 
   #resultsById(): Map<number, Result[]> {

@@ -44,7 +44,6 @@ export const warningCodes = [
   'MLR_JOINER_FAILED_AGAIN',
   'MLR_LATE_RECORD',
   'MLR_NO_FOREIGN_KEY',
-  'MLR_OTHER_PARTITIONER',
   'MLR_PURGE_REFUSED',
   'MLR_REUSED_VALUE',
   'MLR_REUSED_YIELD',
@@ -53,7 +52,6 @@ export const warningCodes = [
   'MLR_UNREAD_REPARTITION',
   'MLR_UNUSED_CHANGELOG',
   'MLR_UNUSED_STORE',
-  'MLR_WINDOW_RESIZED',
 ] as const;
 
 export type WarningCode = (typeof warningCodes)[number];

@@ -19,14 +19,15 @@ function prepare(refused: string, code: number) {
       }));
     },
   };
-  return { requests, prepared: prepareTopics(admin, builder.build(), 'app', undefined, { info() {} }, '') };
+  return { requests, prepared: prepareTopics(admin, builder.build(), 'app', undefined, { info() {} }, '', async () => {}) };
 }
 
 test.each([ErrorCode.INVALID_CONFIG, ErrorCode.POLICY_VIOLATION, ErrorCode.INVALID_REQUEST])(
   'creates a repartition topic without segment.bytes after the error %i',
   async (code) => {
     const { requests, prepared } = prepare('segment.bytes', code);
-    expect((await prepared).created).toEqual(['app-moved-repartition', 'app-history-changelog']);
+    await prepared;
+    expect(Object.keys(requests[0])).toEqual(['app-moved-repartition', 'app-history-changelog']);
     expect(requests.slice(1)).toEqual([
       { 'app-moved-repartition': { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'message.timestamp.type': 'CreateTime' } },
     ]);

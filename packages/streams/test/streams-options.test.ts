@@ -37,7 +37,11 @@ test.each<[string, boolean, (builder: StreamsBuilder) => unknown]>([
   const builder = new StreamsBuilder();
   describe(builder);
   const committed = { isolationLevel: 'read_committed' };
-  expect(streamsSettings({ applicationId: 'app' }, builder.build())).toMatchObject({ isExactlyOnce, consumer: committed, reader: committed });
+  expect(streamsSettings({ applicationId: 'app' }, builder.build())).toMatchObject({
+    isExactlyOnce,
+    consumer: committed,
+    reader: committed,
+  });
 });
 
 test.each<Partial<StreamsOptions>>([

@@ -119,7 +119,7 @@ export function byKey<K, V, VOut>(
   options: Materialized<K, VOut>,
 ): AggregateParts<K, V, K, VOut> {
   refuseOptions(`store ${store.name}`, options, { retention: 'only windows expire' });
-  return { operator: new StreamAggregate(store.name, aggregation), store: tableStore(store), key: store.key };
+  return { operator: new StreamAggregate(store.name, aggregation), store: { ...tableStore(store), mirrorsInput: false }, key: store.key };
 }
 
 export function timeWindowParts<K, V, VOut>(

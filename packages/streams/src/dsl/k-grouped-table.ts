@@ -93,7 +93,9 @@ export class KGroupedTable<K, V> {
       refusingDates(store, synchronous(`${what}: the adder`, functions.add)),
       synchronous(`${what}: the subtractor`, functions.subtract),
     );
-    const added = addProcessor({ ...this.#flow, node: this.#repartition }, name, operator.supplier, {}, [tableStore(store)]);
+    const added = addProcessor({ ...this.#flow, node: this.#repartition }, name, operator.supplier, {}, [
+      { ...tableStore(store), mirrorsInput: false },
+    ]);
     const flow = { graph, name, node: added, key: store.key, value: store.value, sources: new Set([source]) };
     return new graph.classes.KTable<K, VOut>(flow, operator, options);
   }

@@ -290,6 +290,7 @@ export function suppressBuffer<K, V>(
     ...commonParts({ ...options, key, value }),
     name,
     retentionMs: null,
+    mirrorsInput: true,
     build: (context) => new SuppressBuffer(name, context, key, value),
   };
 }

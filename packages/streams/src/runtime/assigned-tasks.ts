@@ -1,12 +1,10 @@
 /** The active and standby tasks of a worker, and which partitions go to which of them. */
 import type { Consumer, ConsumerRecords, TopicPartition } from '@millrace/consumer';
 import { partitionKey } from '@millrace/network-client';
-import { warn } from '@millrace/platform/warnings';
 import { partitionForKey } from '@millrace/protocol/internal';
 import type { StateStore } from '../state/state-store.js';
 import { topicName } from '../task/stream-task.js';
 import type { SourceNode, Subtopology } from '../topology/topology.js';
-import { joinedWithInternal } from './internal-topics.js';
 import type { ChangelogPosition } from './restore.js';
 import { parseTaskId } from './task-assignor.js';
 import { TaskInstance, type TaskSurroundings } from './task-instance.js';
@@ -14,8 +12,8 @@ import type { TaskLayout } from './task-layout.js';
 import type { TaskOffsets } from './task-offsets.js';
 import type { WorkerOptions } from './worker-options.js';
 
-const OTHER_PARTITIONER =
-  "a joined topic has a key in another partition than Kafka's partitioner chooses, so the join misses rows. Read it with stream(topic).repartition(), followed by toTable() for a table";
+/** One partitioner usually places all records, so the first ones of each partition in a poll are enough to check a join. */
+const CHECKED_RECORDS = 20;
 
 export interface TaskListener {
   /** A task has restored its stores. */
@@ -42,7 +40,6 @@ export class AssignedTasks {
   readonly #listener: TaskListener;
   readonly #subtopologies: readonly Subtopology[];
   readonly #subtopologyOf = new Map<string, Subtopology>();
-  readonly #joinedWithInternal: ReadonlySet<string>;
   readonly #tasks = new Map<string, TaskInstance>();
   readonly #standbys = new Map<string, TaskInstance>();
 
@@ -55,7 +52,6 @@ export class AssignedTasks {
     this.#offsets = offsets;
     this.#surroundings = surroundings;
     this.#listener = listener;
-    this.#joinedWithInternal = joinedWithInternal(topology, applicationId);
     this.#subtopologies = topology.subtopologies().filter(({ isGlobal }) => !isGlobal);
     for (const [index, { topics }] of layout.groups.entries())
       for (const topic of topics) this.#subtopologyOf.set(topic, this.#subtopologies[index]!);
@@ -94,7 +90,10 @@ export class AssignedTasks {
     return [...this.#tasks.values()].filter(({ isRunning }) => isRunning);
   }
 
+  /** @throws StreamsError if a join would miss rows */
   enqueue(records: ConsumerRecords): void {
+    const { joinedKeys, otherwisePartitioned } = this.#options;
+    let toCheck = 0;
     let task: TaskInstance | undefined;
     let source: SourceNode | undefined;
     let topic = '';
@@ -108,23 +107,14 @@ export class AssignedTasks {
         this.#offsets.onPolled(record, record.offset);
         const count = this.#options.partitionCounts.get(topic);
         if (task !== undefined && count !== undefined && record.key !== null && partitionForKey(record.key, count) !== partition)
-          this.#onMisplacedKey(record, record.offset);
+          otherwisePartitioned.add(this.#subtopologyOf.get(topic)!.id);
+        toCheck = joinedKeys.watches(topic) ? CHECKED_RECORDS : 0;
       }
       if (task === undefined || source === undefined) continue;
+      if (toCheck-- > 0) joinedKeys.check(record);
       task.metrics.nodes.get(source.name)?.transferred(record);
       task.task.queues.add(record);
     }
-  }
-
-  #onMisplacedKey({ topic, partition }: TopicPartition, offset: number): void {
-    const { otherwisePartitioned, platform } = this.#options;
-    otherwisePartitioned.add(this.#subtopologyOf.get(topic)!.id);
-    if (this.#joinedWithInternal.has(topic))
-      warn(platform.logger, 'MLR_OTHER_PARTITIONER', OTHER_PARTITIONER, {
-        oncePer: this,
-        name: topic,
-        fields: { topic, partition, offset },
-      });
   }
 
   /** Partitions with many waiting records are not read until the others have caught up. */

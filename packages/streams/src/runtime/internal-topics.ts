@@ -163,6 +163,7 @@ function copartition(topics: readonly string[], planned: ReadonlyMap<string, num
 
 /**
  * Creates the internal topics that are missing, updates the others, and returns the numbers of partitions of input topics and internal ones.
+ * `beforeChanges` gets the missing ones, and can refuse them.
  * @throws StreamsError if an input topic is missing, or an internal one has another number of partitions
  */
 export async function prepareTopics(
@@ -172,7 +173,8 @@ export async function prepareTopics(
   replicationFactor: number | undefined,
   logger: Logger,
   resetAdvice: string,
-): Promise<{ counts: Map<string, number>; created: string[] }> {
+  beforeChanges: (missing: readonly string[]) => Promise<void>,
+): Promise<Map<string, number>> {
   const inputs = topology.subtopologies().flatMap((subtopology) => sourceTopics(topology, applicationId, subtopology));
   const countsOf = async (topics: readonly string[]): Promise<Map<string, number>> => {
     const found = await admin.describeTopics([...new Set(topics)]);
@@ -188,7 +190,7 @@ export async function prepareTopics(
   const counts = await countsOf(inputs);
   const planned = planInternalTopics(topology, applicationId, counts);
   for (const { topic, partitions } of planned) counts.set(topic, partitions!);
-  if (planned.length === 0) return { counts, created: [] };
+  if (planned.length === 0) return counts;
   const present = await countsOf(planned.map(({ topic }) => topic));
   for (const { topic, partitions } of planned) {
     const count = present.get(topic);
@@ -197,15 +199,15 @@ export async function prepareTopics(
         `internal topic '${topic}' has ${count} partitions, and the topology needs ${partitions}. If an input has got more partitions, its keys have moved, but its earlier records have not, and a reset alone gives wrong joins and totals. First copy its records by key to a new topic, and read that one. ${resetAdvice}`,
       );
   }
+  const missing = planned.filter(({ topic }) => !present.has(topic)).map((topic) => ({ ...topic, replicationFactor }));
+  await beforeChanges(missing.map(({ topic }) => topic));
   await updateSettings(
     admin,
     planned.filter(({ topic }) => present.has(topic)),
     logger,
   );
-  const missing = planned.filter(({ topic }) => !present.has(topic)).map((topic) => ({ ...topic, replicationFactor }));
-  if (missing.length === 0) return { counts, created: [] };
-  await createTopics(admin, missing, logger);
-  return { counts, created: missing.map(({ topic }) => topic) };
+  if (missing.length > 0) await createTopics(admin, missing, logger);
+  return counts;
 }
 
 /**

@@ -18,29 +18,26 @@ import { errorOf } from '../failures/failed-record.js';
 import { changelogName } from '../task/stream-task.js';
 import { checkTopology } from '../topology/check-topology.js';
 import type { Subtopology, Topology } from '../topology/topology.js';
+import { refuseUnreadRepartitions } from './changed-topology.js';
 import { GlobalStores } from './global-stores.js';
 import { groupTopology } from './group-topology.js';
 import { findTopics, prepareTopics } from './internal-topics.js';
+import { JoinedKeys } from './joined-keys.js';
 import { LocalStore, type StorePartitions } from './local-store.js';
 import { deleteOldState } from './old-state.js';
 import { prepareSerdes } from './prepare-serdes.js';
 import { recordCodes } from './record-failures.js';
 import { isTopologyRefused, replaceTopology } from './replace-topology.js';
 import { resetAdvice } from './reset-advice.js';
-import { warnOfPartedState } from './state-and-offsets.js';
+import { checkState } from './state-and-offsets.js';
 import { keyValueView, sessionView, storeKind, versionedView, windowView, type StoreKind, type ViewedStore } from './store-views.js';
 import { StreamsMetrics, type WorkerMetrics } from './streams-metrics.js';
 import { clientOptionsOf, streamsSettings, type StreamsOptions, type StreamsSettings, type StreamsState } from './streams-options.js';
 import { StreamsWorker } from './streams-worker.js';
 import type { WorkerOptions } from './worker-options.js';
 import type { InstanceMetadata } from './task-assignor.js';
-import {
-  warnOfDeadLetterInput,
-  warnOfMissingDeadLetterTopic,
-  warnOfUnreadRepartitions,
-  warnOfUnusedChangelogs,
-  type TopicCheck,
-} from './topic-warnings.js';
+import type { StateCheck, TopicCheck } from './topic-records.js';
+import { warnOfDeadLetterInput, warnOfMissingDeadLetterTopic, warnOfUnusedChangelogs } from './topic-warnings.js';
 import { nodeStatuses, type TopologyStatus } from './topology-status.js';
 
 export type { StreamsState };
@@ -62,7 +59,7 @@ export interface QueryOptions {
 
 const CLOSE_TIMEOUT_MS = 30_000;
 
-type PreparedTopology = Pick<WorkerOptions, 'topology' | 'partitionCounts' | 'resetAdvice'>;
+type PreparedTopology = Pick<WorkerOptions, 'topology' | 'partitionCounts' | 'joinedKeys'>;
 
 /** The group has gone on without this instance, or has members of another program, such as a Java one that has ended a moment ago. */
 const groupCodes: ReadonlySet<number> = new Set([
@@ -136,7 +133,7 @@ export class KafkaStreams {
   /**
    * Creates the internal topics and joins the group. Resolves when the first tasks run, with their state restored. It also
    * resolves if the instance must wait for those of another topology, because a rolling deployment stops them only then.
-   * @throws StreamsError if an input topic is missing or the topology does not fit the topics
+   * @throws StreamsError if an input topic is missing, the topology does not fit the topics or the stored state, or transactions are refused
    */
   async start(): Promise<void> {
     if (this.#state !== 'CREATED') throw new StreamsError(`start: the application is ${this.#state}; create another one to start again`);
@@ -377,12 +374,28 @@ export class KafkaStreams {
   async #prepareTopics(admin: Admin): Promise<PreparedTopology> {
     const { applicationId, replicationFactor } = this.#settings;
     const topology = await findTopics(admin, this.topology, applicationId);
-    const { logger } = this.#platform;
-    const advice = resetAdvice(topology, applicationId, this.#client);
-    const { counts, created } = await prepareTopics(admin, topology, applicationId, replicationFactor, logger, advice);
-    if (this.#worker === null || created.length > 0)
-      await this.#advise(warnOfPartedState({ admin, topology, applicationId, logger }, created, advice));
-    return { topology, partitionCounts: counts, resetAdvice: advice };
+    const check = this.#stateCheck(admin, topology);
+    const counts = await prepareTopics(
+      admin,
+      topology,
+      applicationId,
+      replicationFactor,
+      check.logger,
+      check.resetAdvice,
+      async (missing) => {
+        if (this.#worker === null || missing.length > 0) await this.#insist(() => checkState(check, missing));
+      },
+    );
+    const joinedKeys = new JoinedKeys(topology, applicationId, counts, check.resetAdvice);
+    await this.#advise(joinedKeys.sample(check));
+    return { topology, partitionCounts: counts, joinedKeys };
+  }
+
+  #stateCheck(admin: Admin, topology: Topology): StateCheck {
+    const [settings, client, platform] = [this.#settings, this.#client, this.#platform];
+    const { applicationId } = settings;
+    const own = { settings, client, platform, logger: platform.logger, signal: this.#stopping.signal };
+    return { ...own, admin, topology, applicationId, resetAdvice: resetAdvice(topology, applicationId, client) };
   }
 
   /** Gets ready what all workers share. */
@@ -410,13 +423,24 @@ export class KafkaStreams {
     return prepared;
   }
 
-  /** The application works without these checks, so their failure does not stop it. */
-  async #advise(check: Promise<void>): Promise<void> {
+  /** A check that cannot be made does not stop the application. Resolves with whether another attempt can succeed. @throws what the check refuses */
+  async #advise(check: Promise<void>): Promise<boolean> {
     try {
       await check;
+      return false;
     } catch (error) {
-      if (!this.#stopping.signal.aborted) logFailure(this.#platform.logger, 'warn', 'cannot check the topics of the application', error);
+      if (error instanceof StreamsError) throw error;
+      if (this.#stopping.signal.aborted) return false;
+      logFailure(this.#platform.logger, 'warn', 'cannot check the topics of the application', error);
+      return isRetriableFailure(error);
     }
+  }
+
+  /** Repeats a check during an outage, because what follows it would hide what it looks for. */
+  async #insist(check: () => Promise<void>): Promise<void> {
+    const { signal } = this.#stopping;
+    while (await this.#advise(check())) await sleep(this.#platform.timers, 1_000, { signal });
+    signal.throwIfAborted();
   }
 
   /** Replaces the worker after errors of the cluster, and when other topics match a pattern. Its tasks begin again from what was committed. */
@@ -491,9 +515,12 @@ export class KafkaStreams {
       isPaused: () => this.#isPaused,
       onState: (state) => this.#onWorkerState(state, onRunning),
       onWait: (reason) => this.#onWait(reason),
-      onTakeover: () => {
-        const check = { topology: prepared.topology, applicationId: this.#settings.applicationId, logger: this.#platform.logger };
-        void this.#advise(this.#withAdmin((admin) => warnOfUnreadRepartitions({ ...check, admin })));
+      onTakeover: async () => {
+        try {
+          await this.#withAdmin((admin) => this.#insist(() => refuseUnreadRepartitions(this.#stateCheck(admin, prepared.topology))));
+        } catch (error) {
+          if (!this.#stopping.signal.aborted) throw error;
+        }
       },
     });
   }

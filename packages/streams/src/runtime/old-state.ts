@@ -6,7 +6,7 @@ import { changelogTopics } from './internal-topics.js';
 import { parseTaskId } from './task-assignor.js';
 import { storesOf } from './task-layout.js';
 import { describeSettings, maxAgeMsOf } from './topic-settings.js';
-import type { TopicCheck } from './topic-warnings.js';
+import type { TopicCheck } from './topic-records.js';
 
 export async function deleteOldState(check: TopicCheck, directory: StateDirectory): Promise<void> {
   const { admin, topology, applicationId, logger } = check;

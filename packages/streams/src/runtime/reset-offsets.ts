@@ -1,8 +1,14 @@
 import type { AutoOffsetReset, Consumer, TopicPartition } from '@millrace/consumer';
 import { partitionKey } from '@millrace/network-client';
 import { StreamsError } from '../streams-error.js';
-import type { SourceNode } from '../topology/topology.js';
+import type { SourceNode, Topology } from '../topology/topology.js';
+import type { StreamsSettings } from './streams-options.js';
 import type { TaskSurroundings } from './task-instance.js';
+
+/** Where a source begins without a committed offset. Everything in its own topics is for the application. */
+export function offsetResetOf({ offsetReset, topics }: SourceNode, topology: Topology, settings: StreamsSettings): AutoOffsetReset {
+  return offsetReset ?? (topology.internalTopics.has(topics[0]!) ? 'earliest' : settings.autoOffsetReset);
+}
 
 /** Moves new partitions without a committed offset, if their source begins elsewhere than the consumer does. `sources` are by topic. */
 export async function resetOffsets(
@@ -12,11 +18,7 @@ export async function resetOffsets(
   partitions: readonly TopicPartition[],
 ): Promise<void> {
   const { autoOffsetReset } = settings;
-  const resetOf = ({ topic }: TopicPartition): AutoOffsetReset => {
-    const { offsetReset, topics } = sources.get(topic)!;
-    // Everything in its own topics is for the application.
-    return offsetReset ?? (topology.internalTopics.has(topics[0]!) ? 'earliest' : autoOffsetReset);
-  };
+  const resetOf = ({ topic }: TopicPartition): AutoOffsetReset => offsetResetOf(sources.get(topic)!, topology, settings);
   const others = partitions.filter((place) => resetOf(place) !== autoOffsetReset);
   if (others.length === 0) return;
   const committed = new Set((await consumer.committed(others)).map(({ topic, partition }) => partitionKey(topic, partition)));

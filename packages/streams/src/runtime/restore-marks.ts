@@ -12,7 +12,7 @@ export const MARK_PREFIX = '<';
 export class RestoreMarks {
   readonly #names = new Map<StateStore, string>();
   readonly #changelogIds = new Map<string, [name: string, id: number]>();
-  readonly #sizes: { readonly name: string; readonly store: string; readonly sizeMs: number }[] = [];
+  readonly #sizes: { readonly name: string; readonly sizeMs: number }[] = [];
 
   constructor(stores: Iterable<StateStore>, builders: ReadonlyMap<string, StoreBuilder>) {
     for (const store of stores) {
@@ -20,8 +20,7 @@ export class RestoreMarks {
       if (builder?.logging !== true || store.restoreMarkMs === undefined) continue;
       // A mark holds for one retention only.
       this.#names.set(store, shortName(`${store.name} ${builder.retentionMs}`));
-      if (Number.isSafeInteger(store.windowSizeMs))
-        this.#sizes.push({ name: shortName(store.name), store: store.name, sizeMs: store.windowSizeMs! });
+      if (Number.isSafeInteger(builder.windowSizeMs)) this.#sizes.push({ name: shortName(store.name), sizeMs: builder.windowSizeMs! });
     }
   }
 
@@ -46,15 +45,14 @@ export class RestoreMarks {
     return [...marks, ...this.#sizes.map(({ name, sizeMs }): [string, number] => [name, sizeMs])];
   }
 
-  /** The stores whose windows had another size at the last commit. */
-  resized(committed: ReadonlyMap<string, number>): { store: string; sizeMs: number; storedSizeMs: number }[] {
-    const sizes = this.#sizes.map(({ name, store, sizeMs }) => ({ store, sizeMs, storedSizeMs: committed.get(name) ?? sizeMs }));
-    return sizes.filter(({ sizeMs, storedSizeMs }) => sizeMs !== storedSizeMs);
-  }
-
   of(store: StateStore, committed: ReadonlyMap<string, number>): number | undefined {
     return committed.get(this.#names.get(store) ?? '');
   }
+}
+
+/** The size of the store's windows at the last commit, if that commit says. */
+export function storedWindowSize(store: string, committed: ReadonlyMap<string, number>): number | undefined {
+  return committed.get(shortName(store));
 }
 
 /** The metadata has little room. */

@@ -1,64 +1,112 @@
-/** A store holds what its inputs had before their committed offsets. If only one of the two is deleted, results are wrong without an error. */
-import { partitionKey } from '@millrace/network-client';
+/** A store holds what its inputs had before their committed offsets. If only one of the two is deleted, results are wrong. */
+import type { CommittedOffset } from '@millrace/network-client';
 import { warn } from '@millrace/platform/warnings';
-import { changelogName } from '../task/stream-task.js';
-import type { Topology, TopologyNode } from '../topology/topology.js';
-import { recordCounts, recordsLeft, type TopicCheck } from './topic-warnings.js';
+import { StreamsError } from '../streams-error.js';
+import { changelogName, topicName } from '../task/stream-task.js';
+import type { SourceNode, Topology, TopologyNode } from '../topology/topology.js';
+import { refuseRenumberedStores, refuseResizedWindows } from './changed-topology.js';
+import { sourceTopics } from './internal-topics.js';
+import { offsetResetOf } from './reset-offsets.js';
+import { hasCommittedRecord, offsetLookup, offsetRanges, stableOffsets, type StateCheck } from './topic-records.js';
 
 const EMPTY_STORE = 'a store begins empty although its input has committed offsets, so results lack the earlier records';
 const STATE_WITHOUT_OFFSETS = 'a store has state although its input is read from the beginning, so records can count twice';
 
-/** `created` are the internal topics that this start has created. */
-export async function warnOfPartedState(check: TopicCheck, created: readonly string[], advice: string): Promise<void> {
+interface LoggedStore {
+  readonly store: string;
+  readonly topic: string;
+  readonly sources: readonly SourceNode[];
+}
+
+/**
+ * `missing` are the internal topics that do not exist. Call it before they are created, or a second start would find nothing wrong.
+ * @throws StreamsError
+ */
+export async function checkState(check: StateCheck, missing: readonly string[]): Promise<void> {
   const { admin, topology, applicationId, logger } = check;
   const stores = [...topology.stores.values()]
     .filter(({ logging }) => logging)
-    .map(({ name }) => ({ store: name, topic: changelogName(topology, applicationId, name), inputs: inputsOf(topology, name) }));
+    .map(({ name }) => ({ store: name, topic: changelogName(topology, applicationId, name), sources: sourcesOf(topology, name) }));
   if (stores.length === 0) return;
-  const { read, unread } = await progressOf(check, [...new Set(stores.flatMap(({ inputs }) => inputs))]);
-  for (const { store, topic, inputs } of stores) {
-    const isRead = inputs.some((input) => read.has(input));
-    const fields = { store, topic, inputs: inputs.join() };
-    if (isRead && created.includes(topic)) warn(logger, 'MLR_EMPTY_STORE', `${EMPTY_STORE}. ${advice}`, { fields });
-    if (isRead || created.includes(topic) || !inputs.some((input) => unread.has(input))) continue;
-    const hasState = (await recordsLeft(admin, [topic], new Map())).size > 0;
-    // A running instance writes its changelogs before its first commit.
-    if (hasState && !(await hasMembers(check)))
-      warn(logger, 'MLR_STATE_WITHOUT_OFFSETS', `${STATE_WITHOUT_OFFSETS}. ${advice}`, { fields });
-  }
-}
-
-/** An input without records can be in neither set. */
-async function progressOf(
-  { admin, applicationId }: TopicCheck,
-  inputs: readonly string[],
-): Promise<Record<'read' | 'unread', Set<string>>> {
   const offsets = await admin.listConsumerGroupOffsets(applicationId);
-  // A task commits metadata, and a tool that resets offsets does not.
-  const read = new Set(offsets.filter(({ offset, metadata }) => offset > 0 && Boolean(metadata)).map(({ topic }) => topic));
-  const unread = new Set<string>();
-  const others = inputs.filter((topic) => !read.has(topic));
-  const committed = new Map(offsets.map(({ topic, partition, offset }) => [partitionKey(topic, partition), offset]));
-  for (const [topic, { all, left }] of await recordCounts(admin, others, committed)) {
-    if (left < all) read.add(topic);
-    else if (all > 0) unread.add(topic);
+  refuseResizedWindows(check, offsets, missing);
+  const empty: LoggedStore[] = [];
+  for (const one of stores) {
+    if (!missing.includes(one.topic)) await checkStateHasOffsets(check, one, offsets);
+    else if (await isRead(check, inputsOf(topology, one), offsets)) empty.push(one);
   }
-  return { read, unread };
+  await refuseRenumberedStores(
+    check,
+    empty.map(({ store }) => store),
+  );
+  for (const one of empty) {
+    const fields = { store: one.store, topic: one.topic, inputs: inputsOf(topology, one).join() };
+    warn(logger, 'MLR_EMPTY_STORE', `${EMPTY_STORE}. ${check.resetAdvice}`, { fields });
+  }
 }
 
-async function hasMembers({ admin, applicationId }: TopicCheck): Promise<boolean> {
+async function checkStateHasOffsets(check: StateCheck, logged: LoggedStore, offsets: readonly CommittedOffset[]): Promise<void> {
+  const { admin, topology, applicationId, settings, logger } = check;
+  const { store, topic, sources } = logged;
+  const namesOf = ({ topics }: SourceNode): string[] => topics.map((name) => topicName(topology, applicationId, name));
+  const topics = sources.flatMap(namesOf);
+  const hasOwnCommit = (all: readonly CommittedOffset[]): boolean => all.some((one) => topics.includes(one.topic) && isOfTask(one));
+  if (topology.stores.get(store)!.mirrorsInput === true || hasOwnCommit(offsets) || (await isRead(check, topics, offsets))) return;
+  const repeated = sources.flatMap((source) => {
+    const isSkipped = offsetResetOf(source, topology, settings) === 'latest';
+    return namesOf(source).filter((name) => !isSkipped || offsets.some((offset) => offset.topic === name));
+  });
+  const ranges = await offsetRanges(admin, repeated);
+  if (ranges.every(({ start, end }) => start === end)) return;
+  if (!(await hasCommittedRecord(check, await offsetRanges(admin, [topic])))) return;
+  // Another instance can have begun meanwhile. With at-least-once, it writes its changelogs before its first commit.
+  if ((await hasMembers(check)) || hasOwnCommit(await stableOffsets(check, ranges))) return;
+  const inputs = inputsOf(topology, logged).join();
+  // With at-least-once, a crash before the first commit looks the same. And an input that replaces another can have only new records.
+  if (!settings.isExactlyOnce || hasFormerInput(check, offsets))
+    return warn(logger, 'MLR_STATE_WITHOUT_OFFSETS', `${STATE_WITHOUT_OFFSETS}. ${check.resetAdvice}`, {
+      fields: { store, topic, inputs },
+    });
+  throw new StreamsError(
+    `the store ${store} has state, but the group ${applicationId} has no offsets in its input ${inputs}, or they were reset, so records would count twice. To keep the state, move the offsets behind the processed records with millrace consumer-groups --reset-offsets. If the input has none of those any more, run once with processingGuarantee: 'at_least_once'. ${check.resetAdvice}`,
+  );
+}
+
+/** A task commits metadata, and a tool that resets offsets does not. */
+function isOfTask({ metadata }: CommittedOffset): boolean {
+  return Boolean(metadata);
+}
+
+/** Whether the group has got past a record of these topics. */
+async function isRead({ admin }: StateCheck, topics: readonly string[], offsets: readonly CommittedOffset[]): Promise<boolean> {
+  const advanced = offsets.filter(({ topic, offset }) => topics.includes(topic) && offset > 0);
+  if (advanced.some(isOfTask)) return true;
+  const committedIn = offsetLookup(advanced);
+  const ranges = await offsetRanges(admin, [...new Set(advanced.map(({ topic }) => topic))]);
+  return ranges.some((range) => (committedIn(range) ?? 0) > range.start);
+}
+
+function hasFormerInput({ topology, applicationId }: StateCheck, offsets: readonly CommittedOffset[]): boolean {
+  const read = topology.subtopologies().flatMap((subtopology) => sourceTopics(topology, applicationId, subtopology));
+  return offsets.some((offset) => isOfTask(offset) && !read.includes(offset.topic));
+}
+
+async function hasMembers({ admin, applicationId }: StateCheck): Promise<boolean> {
   return (await admin.listGroups()).some(({ groupId, state }) => groupId === applicationId && state !== 'Empty');
 }
 
-/** The input topics before the first node that uses the store. Later ones, such as joins, usually only read it. */
-function inputsOf(topology: Topology, store: string): string[] {
+function inputsOf({ internalTopics }: Topology, { sources }: LoggedStore): string[] {
+  return sources.flatMap(({ topics }) => topics.filter((topic) => !internalTopics.has(topic)));
+}
+
+/** The sources before the first node that uses the store, also beyond repartitions. Later nodes, such as joins, usually only read it. */
+function sourcesOf(topology: Topology, store: string): SourceNode[] {
   const nodes = [...topology.nodes.values()];
   const reached = new Set<TopologyNode>(nodes.filter((node) => node.kind === 'processor' && node.stores.has(store)).slice(0, 1));
-  const inputs: string[] = [];
   for (const node of reached) {
     if (node.kind !== 'source') for (const parent of node.parents) reached.add(topology.nodes.get(parent)!);
-    else if (!topology.internalTopics.has(node.topics[0]!)) inputs.push(...node.topics);
-    else for (const sink of nodes) if (sink.kind === 'sink' && sink.topic === node.topics[0]) reached.add(sink);
+    else if (topology.internalTopics.has(node.topics[0]!))
+      for (const sink of nodes) if (sink.kind === 'sink' && sink.topic === node.topics[0]) reached.add(sink);
   }
-  return inputs;
+  return [...reached].filter((node) => node.kind === 'source');
 }

@@ -123,7 +123,8 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
   consumer: {
     type: 'Partial<ConsumerOptions>',
     kafka: 'consumer.*',
-    about: 'Further options of the consumers, which read only committed records by default. Those that Streams must set itself, such as `enableAutoCommit`, are refused.',
+    about:
+      'Further options of the consumers, which read only committed records by default. Those that Streams must set itself, such as `enableAutoCommit`, are refused.',
   },
   producer: {
     type: 'Partial<ProducerOptions>',

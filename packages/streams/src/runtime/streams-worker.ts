@@ -19,7 +19,7 @@ import type { InstanceData } from './running-layout.js';
 import { StreamsGroup } from './streams-group.js';
 import { taskAssignor, type TaskPlan } from './task-assignor.js';
 import type { TaskInstance, TaskSurroundings } from './task-instance.js';
-import { layoutId, taskLayout, type TaskLayout } from './task-layout.js';
+import { taskLayout, type TaskLayout } from './task-layout.js';
 import { TaskOffsets } from './task-offsets.js';
 import { TaskOutput } from './task-output.js';
 import { TaskTurns, type TurnMode } from './task-turns.js';
@@ -421,18 +421,18 @@ export class StreamsWorker {
     const known = partitions.filter(({ topic }) => this.#tasks.reads(topic));
     await resetOffsets(this.#surroundings, this.#consumer, this.#tasks.sources, known);
     this.#waitReason = reasonToWait(this.#layout, this.#plan, this.#consumer.assignment(), partitionCounts);
+    const hasTakenOver = this.#waitReason === null;
+    if (hasTakenOver && !this.#hasTakenOver) await this.#options.onTakeover();
+    if (this.#isStopping) return;
+    this.#hasTakenOver = hasTakenOver;
     if (this.#waitReason === null) this.#tasks.begin();
     await this.#tasks.changeStandbys(this.#waitReason === null ? this.#plan.standby : []);
-    const isOwnPlan = this.#plan.layoutId === layoutId(this.#layout);
     // A static member joins without a rebalance, so the leader has not seen what it announces.
     const mayBeInherited =
       !this.#hasAssignment && settings.groupProtocol === 'classic' && typeof settings.consumer.groupInstanceId === 'string';
     const member = { layout: this.#layout, server: settings.applicationServer, active: this.#tasks.active().map(({ id }) => id) };
     if (mayBeInherited && !isMadeFor(member, this.#plan))
       this.#consumer.enforceRebalance('a static member has another topology or address');
-    const hasTakenOver = isOwnPlan && this.#waitReason === null;
-    if (hasTakenOver && !this.#hasTakenOver) this.#options.onTakeover();
-    this.#hasTakenOver = hasTakenOver;
     this.#options.onWait(this.#waitReason);
     this.#reportState();
   }

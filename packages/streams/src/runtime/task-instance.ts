@@ -5,7 +5,6 @@ import type { ClientOptions } from '@millrace/network-client';
 import { TimeSlice } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { sleep } from '@millrace/platform/waiting';
-import { warn } from '@millrace/platform/warnings';
 import type { StateDirectory, TaskState } from '../state/disk-state.js';
 import type { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
@@ -41,7 +40,6 @@ export interface TaskSurroundings {
   readonly collector: RecordCollector;
   readonly failures: RecordFailures;
   readonly admin: Admin;
-  readonly resetAdvice: string;
   /** Called when a task that has waited for a promise may have work again. */
   readonly onProgress: () => void;
   committed(partitions: readonly TopicPartition[]): Promise<CommittedOffset[]>;
@@ -229,13 +227,6 @@ export class TaskInstance {
     const committed = (await this.#surroundings.committed(this.partitions)).filter(({ metadata }) => metadata !== '');
     const [closedMs, marks] = [new Map<string, number>(), new Map<string, number>()];
     for (const { metadata } of committed) readOffsetMetadata(metadata, closedMs, marks);
-    for (const fields of this.marks.resized(marks))
-      warn(
-        this.#surroundings.platform.logger,
-        'MLR_WINDOW_RESIZED',
-        `the window size has changed, so stored windows can give wrong results: rename the store, or reset the application. ${this.#surroundings.resetAdvice}`,
-        { fields: { taskId: this.id, ...fields } },
-      );
     // A reset clears the metadata of its inputs only. A copy of the cluster has new changelogs too, but clears none, and keeps its times.
     const isPartlyReset = closedMs.size > 0 && committed.length < this.partitions.length;
     const reset = isPartlyReset ? await this.#emptiedStores(changelogs, marks) : [];

@@ -4,12 +4,13 @@ import type { Platform } from '@millrace/platform';
 import type { StateDirectory } from '../state/disk-state.js';
 import type { StateStore } from '../state/state-store.js';
 import type { Topology } from '../topology/topology.js';
+import type { JoinedKeys } from './joined-keys.js';
 import type { WorkerMetrics } from './streams-metrics.js';
 import type { RestoreProgress, StreamsSettings } from './streams-options.js';
 
 export interface WorkerOptions {
   readonly topology: Topology;
-  readonly resetAdvice: string;
+  readonly joinedKeys: JoinedKeys;
   readonly settings: StreamsSettings;
   readonly client: ClientOptions;
   readonly platform: Platform;
@@ -29,6 +30,6 @@ export interface WorkerOptions {
   readonly onState: (state: 'REBALANCING' | 'RUNNING') => void;
   /** Called after each assignment: why the instance begins no tasks, or null. */
   readonly onWait: (reason: string | null) => void;
-  /** Called when the group has given its tasks to this topology, so that no other one runs. */
-  readonly onTakeover: () => void;
+  /** Called when the group has given its tasks to this topology, so that no other one runs. The tasks begin only if it resolves. */
+  readonly onTakeover: () => Promise<void>;
 }

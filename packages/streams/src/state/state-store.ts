@@ -51,8 +51,6 @@ export interface StateStore {
    * and a record that it has already.
    */
   readonly restoresPlainly?: boolean;
-  /** The size that the store gives its windows, whose keys have only their start. */
-  readonly windowSizeMs?: number | undefined;
 }
 
 /** Gets the changes of a store with a cache when the cache is flushed. The old value is null if it is not needed. */
@@ -66,6 +64,10 @@ export interface StoreBuilder<Store extends StateStore = StateStore> {
   readonly logConfig: Readonly<Record<string, string>>;
   /** For windows and sessions: how long after its start or end an entry is kept. Null for other stores. */
   readonly retentionMs: number | null;
+  /** @internal The size on which the meaning of its windows depends. */
+  readonly windowSizeMs?: number | undefined;
+  /** @internal Whether each record replaces an entry, so that the store ends up the same if its input is read twice. */
+  readonly mirrorsInput?: boolean;
   /** For versioned stores: how long earlier values are kept. */
   readonly historyRetentionMs?: number;
   /** For queries: how keys are written. */

@@ -117,11 +117,6 @@ class SegmentedWindowStore<K, V> extends KeyedStore<K, V> implements WindowStore
     return this.#segments.drops(start, latestStart);
   }
 
-  get windowSizeMs(): number | undefined {
-    // Joins store single records, which do not depend on the size.
-    return this.#retainDuplicates ? undefined : this.#windowSizeMs;
-  }
-
   get restoreMarkMs(): number {
     return this.#segments.restoreMarkMs;
   }
@@ -153,7 +148,7 @@ export function windowStore<K, V>(options: WindowStoreOptions<K, V>): StoreBuild
   checkStoreOptions(options, 'retentionMs', 'windowSizeMs');
   const { name, value, retentionMs } = options;
   const build = (context: StoreContext): WindowStore<K, V> => new SegmentedWindowStore(options, context, plain(value, context), 0);
-  return { ...commonParts(options), name, retentionMs, build };
+  return { ...commonParts(options), name, retentionMs, windowSizeMs: storedSizeOf(options), build };
 }
 
 /** A window store that remembers the timestamp of each value, as windowed tables do. */
@@ -172,8 +167,14 @@ export function windowTableStore<K, V>(
     hasTimestamps: true,
     name,
     retentionMs,
+    windowSizeMs: storedSizeOf(options),
     build(context) {
       return new SegmentedWindowStore(options, context, timestamped(value, context), TIMESTAMP_BYTES, readers, this?.isFinal);
     },
   };
+}
+
+/** Joins store single records, which do not depend on the size. */
+function storedSizeOf({ retainDuplicates, windowSizeMs }: { retainDuplicates?: boolean; windowSizeMs: number }): number | undefined {
+  return retainDuplicates === true ? undefined : windowSizeMs;
 }

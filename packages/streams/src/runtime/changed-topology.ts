@@ -1,0 +1,75 @@
+/** Refuses changes of a topology that would lose its state, misread it, or leave records unprocessed. */
+import type { CommittedOffset } from '@millrace/network-client';
+import { warn } from '@millrace/platform/warnings';
+import { StreamsError } from '../streams-error.js';
+import { changelogName } from '../task/stream-task.js';
+import { sourceTopics } from './internal-topics.js';
+import { readOffsetMetadata } from './offset-metadata.js';
+import { storedWindowSize } from './restore-marks.js';
+import { storesOf } from './task-layout.js';
+import { hasCommittedRecord, offsetLookup, offsetRanges, stableOffsets, type StateCheck } from './topic-records.js';
+import { storeOfChangelog, unusedChangelogs, unusedRepartitions } from './topic-warnings.js';
+
+const generatedName = /STATE-STORE-\d{10}$|^KSTREAM-[A-Z]+-\d{10}-store$/;
+/** These operators add a suffix to the name that they are given, so no option brings a generated name back. */
+const suffixedName = /^KTABLE-(SUPPRESS|FK-JOIN-SUBSCRIPTION)-|-store$/;
+
+/** `emptyStores` would get a new changelog although their input has committed offsets. @throws StreamsError */
+export async function refuseRenumberedStores(check: StateCheck, emptyStores: readonly string[]): Promise<void> {
+  const generated = emptyStores.filter((store) => generatedName.test(store));
+  if (generated.length === 0) return;
+  const lost: string[] = [];
+  for (const topic of (await unusedChangelogs(check)).toSorted()) {
+    const store = storeOfChangelog(check.applicationId, topic);
+    if (generatedName.test(store) && (await hasCommittedRecord(check, await offsetRanges(check.admin, [topic])))) lost.push(store);
+  }
+  if (lost.length === 0) return;
+  const naming = lost.some((store) => suffixedName.test(store))
+    ? 'add and remove steps only after the last operator that has such a store'
+    : `pass ${lost.map((store) => `{ store: '${store}' }`).join(' and ')} to the operator that had the name, as topology.describe() of the previous version shows`;
+  throw new StreamsError(
+    `the store ${generated.join(', ')} would begin empty, while the state of ${lost.join(', ')} is not used: a generated name changes when you add or remove a step before it. To keep the state, ${naming}. If the store is meant to be new, give it a name of your own. ${check.resetAdvice}`,
+  );
+}
+
+/** A store keeps only the start of each window. `missing` are the internal topics that do not exist. @throws StreamsError */
+export function refuseResizedWindows(check: StateCheck, offsets: readonly CommittedOffset[], missing: readonly string[]): void {
+  const { topology, applicationId } = check;
+  for (const subtopology of topology.subtopologies()) {
+    const inputs = sourceTopics(topology, applicationId, subtopology);
+    const marks = new Map<string, number>();
+    for (const { topic, metadata } of offsets) if (inputs.includes(topic)) readOffsetMetadata(metadata, new Map(), marks);
+    for (const store of storesOf(subtopology)) {
+      const { logging, windowSizeMs } = topology.stores.get(store)!;
+      if (!logging || windowSizeMs === undefined || missing.includes(changelogName(topology, applicationId, store))) continue;
+      const storedMs = storedWindowSize(store, marks) ?? windowSizeMs;
+      if (storedMs === windowSizeMs) continue;
+      throw new StreamsError(
+        `the store ${store} has windows of ${storedMs} ms, which would be misread as windows of ${windowSizeMs} ms. To keep the state, restore the size. To begin with empty windows, give the store another name. ${check.resetAdvice}`,
+      );
+    }
+  }
+}
+
+/** Call it when no instance of another topology runs any more, and before the tasks begin. @throws StreamsError */
+export async function refuseUnreadRepartitions(check: StateCheck): Promise<void> {
+  const { admin, logger } = check;
+  for (const topic of await unusedRepartitions(check)) {
+    const ranges = await offsetRanges(admin, [topic]);
+    const offsets = await stableOffsets(check, ranges);
+    const committedIn = offsetLookup(offsets);
+    const left = ranges.map((range) => ({ ...range, start: Math.max(range.start, committedIn(range) ?? 0) }));
+    if (!(await hasCommittedRecord(check, left))) continue;
+    if (offsets.length > 0)
+      throw new StreamsError(
+        `the repartition topic ${topic} has unprocessed records, and this topology does not read it. To process them, pause the producers of the input, and run the previous topology until its lag is 0. To drop them, delete the topic. Both keep the state`,
+      );
+    // The offsets of a topic that the group has left expire, so these records may have been processed long ago.
+    warn(
+      logger,
+      'MLR_UNREAD_REPARTITION',
+      'the topology does not read a repartition topic of this application that may have unprocessed records. Run the topology that wrote them until its lag is 0, or delete the topic',
+      { fields: { topic } },
+    );
+  }
+}

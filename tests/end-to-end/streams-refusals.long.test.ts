@@ -1,0 +1,280 @@
+/** Streams refuses to compute a result that it knows to be wrong. Each test follows the remedy, and programs that are right still start. */
+import { crc32 } from 'node:zlib';
+import { Producer } from '@millrace/producer';
+import { JoinWindows, TimeWindows, type StreamsOptions } from '@millrace/streams';
+import { describe, expect, test } from 'vitest';
+import { patiently, streamsSetup, upTo } from './streams-setup.js';
+
+const { admin, bootstrapServers, producer, read, scene, values } = await streamsSetup();
+
+async function deployments(partitions = 1) {
+  const own = await scene({ partitions });
+  const codes: string[] = [];
+  const errors: string[] = [];
+  const logger = { debug() {}, info() {}, error() {}, warn: (_message, fields) => void (fields?.code && codes.push(fields.code)) };
+  const onError = ({ message }: Error) => void errors.push(message);
+  const start = async (program, options: Partial<StreamsOptions> = {}) => {
+    const app = own.application(program, { logger, logLevel: undefined, onError, ...options });
+    await app.start();
+    return app;
+  };
+  /** Sends one payment, and returns the total that follows from it. */
+  const pay = async (program, amount: number, options: Partial<StreamsOptions> = {}) => {
+    const before = (await read(own.output)).length;
+    const app = await start(program, options);
+    await own.send([amount]);
+    await expect.poll(async () => (await read(own.output)).length, patiently).toBeGreaterThan(before);
+    await app.close();
+    return (await values(own.output)).at(-1);
+  };
+  const sum =
+    (prepare = (payments) => payments, options = {}) =>
+    (builder) =>
+      prepare(builder.stream(own.input))
+        .groupByKey()
+        .sum((amount) => amount, options)
+        .toStream()
+        .to(own.output);
+  const ownTopics = async () =>
+    (await admin.listTopics()).flatMap(({ topic }) => (topic.startsWith(`${own.applicationId}-`) ? [topic] : []));
+  return { ...own, codes, errors, start, pay, sum, ownTopics };
+}
+
+const refusalOf = (started: Promise<unknown>) =>
+  started.then(
+    () => 'it has started',
+    ({ message }: Error) => message,
+  );
+const filtered = (payments) => payments.filter(() => true);
+
+describe('a store with a generated name', () => {
+  test('is refused at each start after a step was added, and keeps its total under the printed name', async () => {
+    const { start, pay, sum, ownTopics } = await deployments();
+    await pay(sum(), 1_000);
+    const topics = await ownTopics();
+    await expect(start(sum(filtered))).rejects.toThrow('To keep the state, pass { store:');
+    const store = /\{ store: '(.*?)' \}/.exec(await refusalOf(start(sum(filtered))))![1];
+    expect(await ownTopics()).toEqual(topics);
+    expect(await pay(sum(filtered, { store }), 5)).toBe(1_005);
+  });
+
+  test('begins empty under a name of its own', async () => {
+    const { pay, sum } = await deployments();
+    await pay(sum(), 1_000);
+    expect(await pay(sum(filtered, { store: 'fresh' }), 5)).toBe(5);
+  });
+
+  test('starts beside a changelog that an older version has left behind', async () => {
+    const { pay, sum, applicationId, codes } = await deployments();
+    await pay(sum(), 1_000);
+    await producer.send({ topic: `${applicationId}-KSTREAM-AGGREGATE-STATE-STORE-0000000009-changelog`, key: 'k0', value: '1' });
+    expect([await pay(sum(), 5), codes]).toEqual([1_005, ['MLR_UNUSED_CHANGELOG']]);
+  });
+
+  test('of a join of streams keeps its state if the step comes after it', async () => {
+    const { start, input, dead, send, untilCommitted, output } = await deployments();
+    const joined = (before, after) => (builder) => {
+      const windows = JoinWindows.ofTimeDifference('1h').withGrace('1h');
+      after(before(builder.stream(input)).join(builder.stream(dead), (left, right) => left + right, windows)).to(output);
+    };
+    const same = (stream) => stream;
+    const first = await start(joined(same, same));
+    await send([1]);
+    await untilCommitted(1);
+    await first.close();
+    await expect(start(joined(filtered, same))).rejects.toThrow('add and remove steps only after the last operator');
+    await start(joined(same, filtered));
+    await producer.send({ topic: dead, key: 'k0', value: '2' });
+    await expect.poll(() => values(output), patiently).toEqual([3]);
+  });
+});
+
+describe('state without offsets', () => {
+  async function withoutGroup() {
+    const own = await deployments();
+    await own.pay(own.sum(), 10);
+    await admin.deleteConsumerGroups([own.applicationId]);
+    return own;
+  }
+
+  test('is refused, and is kept when the offsets are moved behind the processed records', async () => {
+    const { start, pay, sum, input, applicationId } = await withoutGroup();
+    await expect(start(sum())).rejects.toThrow('To keep the state, move the offsets');
+    await admin.alterConsumerGroupOffsets(applicationId, [{ topic: input, partition: 0, offset: 1 }]);
+    expect(await pay(sum(), 5)).toBe(15);
+  });
+
+  test('is kept by one run with at-least-once if the processed records are deleted', async () => {
+    const { start, pay, sum, input, send, untilCommitted, codes } = await withoutGroup();
+    await send([5]);
+    await admin.deleteRecords([{ topic: input, partition: 0, beforeOffset: 1 }]);
+    await expect(start(sum())).rejects.toThrow("run once with processingGuarantee: 'at_least_once'");
+    const app = await start(sum(), { processingGuarantee: 'at_least_once' });
+    await untilCommitted(2);
+    await app.close();
+    expect([await pay(sum(), 1), codes]).toEqual([16, ['MLR_STATE_WITHOUT_OFFSETS']]);
+  });
+
+  test('starts if the input is read from its end', async () => {
+    const { start, sum, codes } = await withoutGroup();
+    expect([(await start(sum(), { autoOffsetReset: 'latest' })).state, codes]).toEqual(['RUNNING', []]);
+  });
+
+  test('starts if its store only mirrors the input', async () => {
+    const { pay, start, input, output, applicationId, codes } = await deployments();
+    const mirror = (builder) => builder.table(input, { store: 'rows' }).toStream().to(output);
+    await pay(mirror, 10);
+    await admin.deleteConsumerGroups([applicationId]);
+    expect([(await start(mirror)).keyValueStore('rows').get('k0'), codes]).toEqual([10, []]);
+  });
+
+  test('starts with a warning if its input replaces another', async () => {
+    const { pay, start, sum, dead, codes } = await deployments();
+    await pay(sum(undefined, { store: 'totals' }), 10);
+    await producer.send({ topic: dead, key: 'k0', value: '5' });
+    const app = await start((builder) => builder.stream(dead).groupByKey().sum(Number, { store: 'totals' }));
+    await expect.poll(() => app.keyValueStore('totals').get('k0'), patiently).toBe(15);
+    expect(codes).toEqual(['MLR_STATE_WITHOUT_OFFSETS']);
+  });
+
+  test('starts if the first transaction was aborted', async () => {
+    const { start, sum, send, output, applicationId } = await deployments();
+    await send([10]);
+    const crashed = new Producer({ bootstrapServers, transactionalId: `${applicationId}-crashed` });
+    const transaction = await crashed.beginTransaction();
+    await transaction.send({ topic: `${applicationId}-totals-changelog`, key: 'k0', value: 'never committed' });
+    await transaction.abort();
+    await crashed.close();
+    await start(sum(undefined, { store: 'totals' }));
+    await expect.poll(() => values(output), patiently).toEqual([10]);
+  });
+});
+
+test('another size of windows is refused, until the size is restored or the store is renamed', async () => {
+  const { start, pay, input, output } = await deployments();
+  const windowed = (size, store) => (builder) =>
+    builder
+      .stream(input)
+      .groupByKey()
+      .windowedBy(TimeWindows.ofSize(size).withGrace(0))
+      .sum((amount) => amount, { store })
+      .toStream()
+      .to(output);
+  // These windows are so long that all payments are in the first one.
+  await pay(windowed('100000d', 'first'), 10);
+  await expect(start(windowed('200000d', 'first'))).rejects.toThrow(
+    'restore the size. To begin with empty windows, give the store another',
+  );
+  expect([await pay(windowed('100000d', 'first'), 5), await pay(windowed('200000d', 'second'), 1)]).toEqual([15, 1]);
+});
+
+describe('a repartition topic that the topology has dropped', () => {
+  const moved = (payments) => payments.repartition({ name: 'moved' });
+  async function afterRepartition() {
+    const own = await deployments();
+    const [before, after] = [own.sum(moved, { store: 'totals' }), own.sum(undefined, { store: 'totals' })];
+    await own.pay(before, 10);
+    return { ...own, before, after, topic: `${own.applicationId}-moved-repartition` };
+  }
+
+  test('is no obstacle if only markers of transactions are left', async () => {
+    const { pay, after, codes } = await afterRepartition();
+    expect([await pay(after, 1), codes]).toEqual([11, []]);
+  });
+
+  test.each([
+    ['processed', 16],
+    ['deleted', 11],
+  ])('stops the application until its records are %s', async (remedy, total) => {
+    const { start, pay, before, after, topic, output } = await afterRepartition();
+    await producer.send({ topic, key: 'k0', value: '5' });
+    await expect(start(after)).rejects.toThrow(`the repartition topic ${topic} has unprocessed records`);
+    if (remedy === 'deleted') await admin.deleteTopics([topic]);
+    else {
+      const app = await start(before);
+      await expect.poll(() => values(output), patiently).toEqual([10, 15]);
+      await app.close();
+    }
+    expect(await pay(after, 1)).toBe(total);
+  });
+
+  test('only warns if its offsets have expired', async () => {
+    const { pay, after, topic, applicationId, codes } = await afterRepartition();
+    await admin.deleteConsumerGroupOffsets(applicationId, [{ topic, partition: 0 }]);
+    expect([await pay(after, 1), codes]).toEqual([11, ['MLR_UNREAD_REPARTITION']]);
+  });
+});
+
+describe('a join', () => {
+  const keys = upTo(60).map((number) => `customer-${number}`);
+  const write = (topic: string, isForeign: boolean) =>
+    producer.sendBatch(
+      topic,
+      keys.map((key) => ({ key, value: JSON.stringify(key), ...(isForeign && { partition: crc32(key) % 4 }) })),
+    );
+  async function withCustomers(isForeign: boolean) {
+    const own = await deployments(4);
+    const customers = `${own.input}-customers`;
+    await admin.createTopics([{ topic: customers, partitions: 4 }]);
+    await write(customers, isForeign);
+    const joined =
+      (prepare = (orders) => orders) =>
+      (builder) =>
+        prepare(builder.stream(own.input, { timestampExtractor: ({ timestamp }) => timestamp + 1 }))
+          .join(builder.table(customers, { store: 'customers' }), () => 1)
+          .to(own.output);
+    const untilJoined = () => expect.poll(() => values(own.output), patiently).toHaveLength(keys.length);
+    return { ...own, customers, joined, untilJoined };
+  }
+
+  test('with one foreign partitioner is refused before any result, and finds all rows after a repartition', async () => {
+    const { start, input, output, joined, untilJoined } = await withCustomers(false);
+    await write(input, true);
+    await expect(start(joined())).rejects.toThrow(`stream('${input}').repartition()`);
+    expect(await read(output)).toEqual([]);
+    await start(joined((orders) => orders.repartition()));
+    await untilJoined();
+  });
+
+  test('stops when a producer with a foreign partitioner appears', async () => {
+    const { start, input, joined, errors } = await withCustomers(false);
+    await start(joined());
+    await write(input, true);
+    await expect.poll(() => errors, patiently).toEqual([expect.stringContaining(`stream('${input}').repartition()`)]);
+  });
+
+  test('runs if both topics have the same foreign partitioner', async () => {
+    const { start, input, joined, untilJoined, errors } = await withCustomers(true);
+    await write(input, true);
+    await start(joined());
+    await untilJoined();
+    expect(errors).toEqual([]);
+  });
+
+  test('starts if the misplaced keys are behind the committed offsets', async () => {
+    const { start, input, joined, untilJoined, applicationId } = await withCustomers(false);
+    await write(input, true);
+    const ends = await admin.listOffsets(upTo(4).map((partition) => ({ topic: input, partition, at: 'latest' as const })));
+    await admin.alterConsumerGroupOffsets(
+      applicationId,
+      ends.map(({ topic, partition, offset }) => ({ topic, partition, offset })),
+    );
+    await write(input, false);
+    await start(joined());
+    await untilJoined();
+  });
+
+  test('by foreign key is refused if its right table has a foreign partitioner, and finds all rows after a repartition', async () => {
+    const { start, input, output, customers } = await withCustomers(true);
+    await write(input, false);
+    const joined = (rightOf) => (builder) =>
+      builder
+        .table(input)
+        .join(rightOf(builder), String, () => 1)
+        .toStream({ tombstones: 'drop' })
+        .to(output);
+    await expect(start(joined((builder) => builder.table(customers)))).rejects.toThrow('places the keys of an internal topic');
+    await start(joined((builder) => builder.stream(customers).repartition().toTable()));
+    await expect.poll(async () => new Set((await read(output)).map(({ keyText }) => keyText)).size, patiently).toBe(keys.length);
+  });
+});
