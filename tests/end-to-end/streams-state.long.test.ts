@@ -56,7 +56,8 @@ test.each([
 ])('a restoration skips expired %s', async (_name, describe, kind, restoredFrom, count) => {
   const { run } = await runs();
   const read = (app) => app[kind]('store').all();
-  const { found } = await run(describe, upTo(100), {}, read);
+  // The marker of a transaction has the current time, so a search by the time of these old records would stop at the first one.
+  const { found } = await run(describe, upTo(100), { processingGuarantee: 'at_least_once' }, read);
   expect(found).toHaveLength(count);
   expect(await run(describe, [], {}, read)).toEqual({ restoredFrom, found });
 });
@@ -161,8 +162,10 @@ test.each([
   await producer.send({ topic: rows, key: 'a', value: '1', timestamp: startMs - 1 });
   for (const minute of upTo(3)) await producer.send({ topic: input, key: 'a', value: '1', timestamp: startMs + minute * MINUTE_MS });
   let late = 0;
+  // With exactly-once, state without offsets is refused.
+  const options = { processingGuarantee: isDeleted ? 'exactly_once_v2' : 'at_least_once', onLateRecord: () => late++ };
   const run = async () => {
-    const app = application((b) => windows(0)(b.stream(input).join(b.table(rows), () => 1)), { onLateRecord: () => late++ });
+    const app = application((b) => windows(0)(b.stream(input).join(b.table(rows), () => 1)), options);
     await app.start();
     await untilCommitted(4);
     await app.close();

@@ -162,7 +162,7 @@ test('instances share the tasks, and the others take over those of one that leav
 test('with state on disk, a restart only reads the rest of the changelogs', async () => {
   const stateDir = mkdtempSync(join(tmpdir(), 'millrace-streams-'));
   await createTopics('kept-orders', 'kept-revenue');
-  /** Starts an instance and returns how many records it restores until the revenue is `sum`. */
+  /** Starts an instance and returns how many offsets it restores until the revenue is `sum`. */
   const run = async (sum: number, options: Partial<StreamsOptions> = {}): Promise<number> => {
     const restored = new Map<string, number>();
     const onRestore = ({ store, partition, offset, startOffset }: RestoreProgress): unknown =>
@@ -178,12 +178,14 @@ test('with state on disk, a restart only reads the rest of the changelogs', asyn
   await order('kept-orders', 100);
   expect(await run(5_050)).toBe(0);
   await order('kept-orders', 100);
-  expect(await run(10_100)).toBe(0);
+  // Each partition of the changelog ends with the marker of a transaction.
+  const markers = 3;
+  expect(await run(10_100)).toBe(markers);
   // An instance without this directory writes more, and so does one on another machine.
   await order('kept-orders', 10);
   const restoredAll = await run(10_155, { stateDir: join(stateDir, 'other') });
   const restoredRest = await run(10_155);
-  expect(restoredRest).toBeGreaterThan(0);
+  expect(restoredRest).toBeGreaterThan(markers);
   expect(restoredRest).toBeLessThan(restoredAll);
 
   await application(revenue('kept-orders', 'kept-revenue'), { applicationId: 'kept', stateDir }).cleanUp();
