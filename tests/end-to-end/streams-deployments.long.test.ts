@@ -96,6 +96,7 @@ test('an instance with another store waits, says why, and knows where the keys o
   expect(warnings).toEqual([{ reason: expect.stringContaining(`this topology lacks input ${input} in subtopology 0`) }]);
   expect(app.queryMetadataForKey('counts', 'k0')).toEqual({ partition: 0, active: 'old:80', standby: [], isLocal: false });
   expect(() => app.keyValueStore('added').get('k0')).toThrow('is waiting, because instances with another topology are running');
+  expect((await app.health()).problems).toEqual([]);
   await old.app.close();
   await expect.poll(() => app.metadataForAllStreamsClients(), patiently).toMatchObject([{ active: ['0_0', '1_0'] }]);
 });

@@ -257,7 +257,12 @@ test.each([
       .stream(input)
       .selectKey((key, value) => (value === 'no key' ? null : key))
       .to(() => output);
-  await application(program, { processingGuarantee: 'at_least_once', deadLetterTopic: dead, commitIntervalMs: 1_000, onError: ({ message }) => errors.push(message) }).start();
+  await application(program, {
+    processingGuarantee: 'at_least_once',
+    deadLetterTopic: dead,
+    commitIntervalMs: 1_000,
+    onError: ({ message }) => errors.push(message),
+  }).start();
   await expect.poll(async () => errors.length + (await committed()), patiently).toBe(1);
   expect([await values(dead), errors]).toEqual([skipped, expectedErrors]);
 });

@@ -14,6 +14,7 @@ export type HealthCode =
   | 'NO_BROKER'
   | 'NOT_IN_GROUP'
   | 'NO_POSITION'
+  | 'RESTORING'
   | 'RUN_ENDED'
   | 'RECORD_STUCK'
   | 'RECORDS_OVERDUE'

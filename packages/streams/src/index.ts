@@ -1,4 +1,5 @@
 /** Kafka Streams; see README.md. */
+export type { Health, HealthCode, HealthOptions } from '@millrace/network-client';
 export { Materialized } from './dsl/options.js';
 export type {
   Concurrent,

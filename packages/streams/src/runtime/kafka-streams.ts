@@ -1,7 +1,15 @@
 /** Runs a topology on a cluster. Several instances with the same `applicationId` share the work. */
 import { Admin } from '@millrace/admin';
 import { checkedNumber, checkOptionNames } from '@millrace/config/options';
-import { clientSettings, ErrorCode, isRetriableFailure, KafkaError, type ClientOptions } from '@millrace/network-client';
+import {
+  clientSettings,
+  ErrorCode,
+  isRetriableFailure,
+  KafkaError,
+  type ClientOptions,
+  type Health,
+  type HealthOptions,
+} from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { sleep } from '@millrace/platform/waiting';
@@ -31,6 +39,7 @@ import { isTopologyRefused, replaceTopology } from './replace-topology.js';
 import { resetAdvice } from './reset-advice.js';
 import { checkState } from './state-and-offsets.js';
 import { keyValueView, sessionView, storeKind, versionedView, windowView, type StoreKind, type ViewedStore } from './store-views.js';
+import { withApplicationProblems } from './streams-health.js';
 import { StreamsMetrics, type WorkerMetrics } from './streams-metrics.js';
 import { clientOptionsOf, streamsSettings, type StreamsOptions, type StreamsSettings, type StreamsState } from './streams-options.js';
 import { StreamsWorker } from './streams-worker.js';
@@ -104,6 +113,7 @@ export class KafkaStreams {
   #metrics: StreamsMetrics | null = null;
   readonly #otherwisePartitioned = new Set<number>();
   readonly #commitLimit = { records: Infinity };
+  readonly #uncommitted: WorkerOptions['uncommitted'] = { sinceMs: null };
   /** Ends when `start` and the last worker have. It never rejects. */
   #running: Promise<void> = Promise.resolve();
   #closing: Promise<boolean> | null = null;
@@ -171,6 +181,28 @@ export class KafkaStreams {
 
   get isPaused(): boolean {
     return this.#isPaused;
+  }
+
+  /**
+   * Whether a broker responds, and the instance has its tasks with their state, and can commit. Resolves also if not. An instance that waits
+   * for those of another topology is healthy, because a rolling deployment stops them only then.
+   */
+  async health(options: HealthOptions = {}): Promise<Health> {
+    const isWorking = this.#worker?.hasAssignment === true && this.#waitReason === null;
+    // A consumer is closed between two workers, and has no positions while it waits.
+    const admin = isWorking ? null : new Admin(this.#client);
+    try {
+      const health = await (admin ?? this.#worker!).health(options);
+      const nowMs = this.#platform.clock.monotonic();
+      return withApplicationProblems(health, {
+        state: this.#state,
+        failure: this.#lastFailure,
+        isAssigned: this.#state === 'RUNNING' || this.#worker?.hasAssignment === true,
+        overdueMs: nowMs - (this.#uncommitted.sinceMs ?? nowMs) - this.#settings.commitIntervalMs,
+      });
+    } finally {
+      await admin?.close();
+    }
   }
 
   /** The nodes of the topology, and how many records each has received on this instance. */
@@ -506,6 +538,7 @@ export class KafkaStreams {
       client: this.#client,
       otherwisePartitioned: this.#otherwisePartitioned,
       commitLimit: this.#commitLimit,
+      uncommitted: this.#uncommitted,
       platform: this.#platform,
       processId: this.#processId,
       globalStores: this.#global!.stores,

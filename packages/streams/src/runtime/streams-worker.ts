@@ -4,7 +4,7 @@
  */
 import { Admin } from '@millrace/admin';
 import { Consumer, ErrorCode, KafkaError, type ConsumerOptions, type TopicPartition } from '@millrace/consumer';
-import { partitionKey, type OffsetToCommit } from '@millrace/network-client';
+import { partitionKey, type Health, type HealthOptions, type OffsetToCommit } from '@millrace/network-client';
 import { sleep } from '@millrace/platform/waiting';
 import { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
@@ -17,6 +17,7 @@ import { RecordFailures } from './record-failures.js';
 import { resetOffsets } from './reset-offsets.js';
 import type { InstanceData } from './running-layout.js';
 import { StreamsGroup } from './streams-group.js';
+import { STUCK_MS } from './streams-health.js';
 import { taskAssignor, type TaskPlan } from './task-assignor.js';
 import type { TaskInstance, TaskSurroundings } from './task-instance.js';
 import { taskLayout, type TaskLayout } from './task-layout.js';
@@ -56,6 +57,7 @@ export class StreamsWorker {
   readonly #surroundings: TaskSurroundings;
   readonly #stopping = new AbortController();
   #plan: TaskPlan = { standby: [], instances: [], taskCounts: {} };
+  readonly #createdAtMs: number;
   #committedAtMs: number;
   #purgedAtMs: number;
   #hasProcessed = false;
@@ -141,6 +143,11 @@ export class StreamsWorker {
     this.#watermarks = new Watermarks(options, { admin: this.#admin, consumer: this.#consumer, offsets: this.#offsets, running });
     this.#committedAtMs = platform.clock.monotonic();
     this.#purgedAtMs = this.#committedAtMs;
+    this.#createdAtMs = this.#committedAtMs;
+  }
+
+  health(options: HealthOptions): Promise<Health> {
+    return this.#consumer.health(options);
   }
 
   stores(name: string, includesStandbys: boolean): Map<number, StateStore> {
@@ -267,6 +274,7 @@ export class StreamsWorker {
     await this.#output.begin();
     this.#throwFailure();
     this.#hasProcessed = true;
+    this.#options.uncommitted.sinceMs ??= this.#options.platform.clock.monotonic();
     this.#turns.run(tasks, mode);
     this.#output.endTurn(() => tasks.some(({ task }) => task.hasAsyncCalls));
     // Timers and the network have their turn, also while there is always something to process.
@@ -367,6 +375,8 @@ export class StreamsWorker {
     const mayGrow = isQuick && this.#turns.isAtLimit;
     this.#committing = this.#turns.taken;
     this.#beginInterval();
+    // If the records that an earlier worker has left do not come back, another instance has got them.
+    if (!this.#hasProcessed && startMs - this.#createdAtMs >= STUCK_MS) this.#options.uncommitted.sinceMs = null;
     if (!this.#hasProcessed) return;
     for (const { task, metrics } of tasks) {
       task.flush();
@@ -377,6 +387,7 @@ export class StreamsWorker {
     // A task that began during the last commit has opened no transaction, and a commit without one fails in a rebalance.
     if (settings.isExactlyOnce) await this.#output.begin();
     if (!(await this.#commitOffsets(offsets))) return;
+    this.#options.uncommitted.sinceMs = null;
     this.#fitTransactions(mayGrow);
     this.#hasProcessed = tasks.length < this.#tasks.running().length;
     this.#committedAtMs = clock.monotonic();

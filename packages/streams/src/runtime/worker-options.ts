@@ -27,6 +27,8 @@ export interface WorkerOptions {
   readonly otherwisePartitioned: Set<number>;
   /** The most records between two commits. It outlasts a worker, because an expired transaction ends the worker. */
   readonly commitLimit: { records: number };
+  /** Since when records wait for their commit, on the monotonic clock. It outlasts a worker, because the next one may fail at the same record. */
+  readonly uncommitted: { sinceMs: number | null };
   readonly onState: (state: 'REBALANCING' | 'RUNNING') => void;
   /** Called after each assignment: why the instance begins no tasks, or null. */
   readonly onWait: (reason: string | null) => void;
