@@ -31,7 +31,11 @@ if (rows.some((row) => !allRows.includes(row))) throw new RangeError(`--only ${v
 if (limit !== Infinity && !rows.includes('disk')) throw new RangeError(`--baseline-limit ${limit}: needs the row disk`);
 
 const directory = workDirectory(null);
-const broker = await startMillrace(brokerCommand(false), join(directory, 'broker'), ['group.initial.rebalance.delay.ms=0']);
+const broker = await startMillrace(brokerCommand(false), join(directory, 'broker'), [
+  'group.initial.rebalance.delay.ms=0',
+  'transaction.state.log.replication.factor=1',
+  'transaction.state.log.min.isr=1',
+]);
 const bootstrapServers = addressText(broker.address);
 try {
   const java = rows.some((row) => row.startsWith('java')) ? await javaCommand('RestoreSubject', directory) : [];

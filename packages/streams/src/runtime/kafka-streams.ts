@@ -68,7 +68,7 @@ export interface QueryOptions {
 
 const CLOSE_TIMEOUT_MS = 30_000;
 
-type PreparedTopology = Pick<WorkerOptions, 'topology' | 'partitionCounts' | 'joinedKeys'>;
+type PreparedTopology = Pick<WorkerOptions, 'topology' | 'partitionCounts' | 'joinedKeys' | 'resetAdvice'>;
 
 /** The group has gone on without this instance, or has members of another program, such as a Java one that has ended a moment ago. */
 const groupCodes: ReadonlySet<number> = new Set([
@@ -420,7 +420,7 @@ export class KafkaStreams {
     );
     const joinedKeys = new JoinedKeys(topology, applicationId, counts, check.resetAdvice);
     await this.#advise(joinedKeys.sample(check));
-    return { topology, partitionCounts: counts, joinedKeys };
+    return { topology, partitionCounts: counts, joinedKeys, resetAdvice: check.resetAdvice };
   }
 
   #stateCheck(admin: Admin, topology: Topology): StateCheck {

@@ -48,20 +48,22 @@ export async function checkState(check: StateCheck, missing: readonly string[]):
 async function checkStateHasOffsets(check: StateCheck, logged: LoggedStore, offsets: readonly CommittedOffset[]): Promise<void> {
   const { admin, topology, applicationId, settings, logger } = check;
   const { store, topic, sources } = logged;
-  const namesOf = ({ topics }: SourceNode): string[] => topics.map((name) => topicName(topology, applicationId, name));
-  const topics = sources.flatMap(namesOf);
+  const topics = inputsOf(topology, logged);
   const hasOwnCommit = (all: readonly CommittedOffset[]): boolean => all.some((one) => topics.includes(one.topic) && isOfTask(one));
   if (topology.stores.get(store)!.mirrorsInput === true || hasOwnCommit(offsets) || (await isRead(check, topics, offsets))) return;
+  const hasOffsets = (name: string): boolean => offsets.some((offset) => offset.topic === name);
   const repeated = sources.flatMap((source) => {
-    const isSkipped = offsetResetOf(source, topology, settings) === 'latest';
-    return namesOf(source).filter((name) => !isSkipped || offsets.some((offset) => offset.topic === name));
+    const names = source.topics.map((name) => topicName(topology, applicationId, name));
+    // A repartition topic keeps processed records until the next purge.
+    if (topology.internalTopics.has(source.topics[0]!)) return names.filter((name) => !hasOffsets(name));
+    return offsetResetOf(source, topology, settings) === 'latest' ? names.filter(hasOffsets) : names;
   });
   const ranges = await offsetRanges(admin, repeated);
   if (ranges.every(({ start, end }) => start === end)) return;
   if (!(await hasCommittedRecord(check, await offsetRanges(admin, [topic])))) return;
   // Another instance can have begun meanwhile. With at-least-once, it writes its changelogs before its first commit.
   if ((await hasMembers(check)) || hasOwnCommit(await stableOffsets(check, ranges))) return;
-  const inputs = inputsOf(topology, logged).join();
+  const inputs = topics.join();
   // With at-least-once, a crash before the first commit looks the same. And an input that replaces another can have only new records.
   if (!settings.isExactlyOnce || hasFormerInput(check, offsets))
     return warn(logger, 'MLR_STATE_WITHOUT_OFFSETS', `${STATE_WITHOUT_OFFSETS}. ${check.resetAdvice}`, {

@@ -40,6 +40,7 @@ export interface TaskSurroundings {
   readonly collector: RecordCollector;
   readonly failures: RecordFailures;
   readonly admin: Admin;
+  readonly resetAdvice: string;
   /** Called when a task that has waited for a promise may have work again. */
   readonly onProgress: () => void;
   committed(partitions: readonly TopicPartition[]): Promise<CommittedOffset[]>;

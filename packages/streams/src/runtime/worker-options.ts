@@ -10,6 +10,7 @@ import type { RestoreProgress, StreamsSettings } from './streams-options.js';
 
 export interface WorkerOptions {
   readonly topology: Topology;
+  readonly resetAdvice: string;
   readonly joinedKeys: JoinedKeys;
   readonly settings: StreamsSettings;
   readonly client: ClientOptions;
