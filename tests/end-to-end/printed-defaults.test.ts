@@ -17,6 +17,7 @@ import { clientOptionTable, clientSettings, optionsMarkdown } from '@millrace/ne
 import { optionsList, ownOptions } from '@millrace/network-client';
 import { Simulation } from '@millrace/platform/simulated';
 import { producerOptionTable, producerSettings } from '@millrace/producer/internal';
+import { Topology } from '@millrace/streams';
 import { streamsOptionTable } from '@millrace/streams/internal';
 import { expect, test } from 'vitest';
 // @boundaries-ignore No other package needs these settings, so they are not exported.
@@ -27,7 +28,6 @@ import { shareConsumerSettings } from '../../packages/consumer/src/share/share-c
 import { shareRunSettings } from '../../packages/consumer/src/share/share-run-options.js';
 // @boundaries-ignore No other package needs these settings, so they are not exported.
 import { streamsSettings } from '../../packages/streams/src/runtime/streams-options.js';
-import { Topology } from '../../packages/streams/src/topology/topology.js';
 
 const ignore = (): void => {};
 const address = { bootstrapServers: 'localhost:9092' };
