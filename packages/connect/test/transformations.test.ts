@@ -42,6 +42,16 @@ describe('ExtractNewRecordState', () => {
     expect([event('d'), record(null, null)].map((one) => create('ExtractNewRecordState', config)(one)?.value)).toEqual(values);
   });
 
+  test('passes a truncate event to a sink that takes it, and drops it only on request', () => {
+    const truncation = event('t');
+    truncation.value.after = null;
+    expect(create('ExtractNewRecordState', {}, { takesTruncates: true })(truncation)).toBe(truncation);
+    expect(() => create('ExtractNewRecordState')(truncation)).toThrow('set drop.truncates=true');
+    expect(() => create('ExtractNewRecordState', { 'route.by.field': 'id' }, { takesTruncates: true })(truncation)).toThrow('truncated');
+    for (const config of [{ 'drop.truncates': 'true' }, { 'delete.tombstone.handling.mode': 'drop' }])
+      expect(create('ExtractNewRecordState', config, { takesTruncates: true })(truncation)).toBeNull();
+  });
+
   test('adds metadata by its older options, with one schema for all rows', () => {
     const unwrap = create('UnwrapFromEnvelope', { 'add.source.fields': 'table', 'operation.header': 'true' });
     expect(unwrap(event('c'))).toMatchObject({ value: { ...row, __table: 't' }, headers: [{ key: '__debezium-operation', value: 'c' }] });

@@ -12,6 +12,8 @@ export type Predicate = (record: ConnectRecord) => boolean;
 export interface TransformServices {
   readonly logger?: Logger | undefined;
   readonly clock?: Clock | undefined;
+  /** @internal Whether the connector is a sink that decides about truncate events itself. */
+  readonly takesTruncates?: boolean;
 }
 
 export interface TransformationPlugin extends OptionRules {

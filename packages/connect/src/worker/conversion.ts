@@ -149,6 +149,7 @@ function withDoubles(converter: Converter, warn: () => void): Converter {
 
 function transformsOf(plugins: Plugins, config: Config, beans: Beans, { clock, logger }: TransformServices): Named<Transform>[] {
   const aliases = (config['transforms'] ?? '').split(',').map((alias) => alias.trim());
+  const takesTruncates = plugins.connectors.find(config['connector.class'] ?? '')?.options['truncate.enabled'] !== undefined;
   return aliases
     .filter((alias) => alias !== '')
     .map((alias) => {
@@ -158,7 +159,11 @@ function transformsOf(plugins: Plugins, config: Config, beans: Beans, { clock, l
       if (plugin === null) throw new ConfigError(`${prefix}type=${type}: there is no such transformation`);
       beans.add('connector-transform-metrics', pluginOf('transform', plugin), { transform: alias });
       enforceRules(plugin, own, prefix);
-      const transform = plugin.create(own, { clock, logger: logger?.child({ connector: config['name'], transform: alias }) });
+      const transform = plugin.create(own, {
+        clock,
+        takesTruncates,
+        logger: logger?.child({ connector: config['name'], transform: alias }),
+      });
       if (predicate === undefined) return { name: plugin.name, part: transform };
       const isChosen = predicateOf(plugins, config, predicate.trim(), beans);
       const expected = negate?.trim().toLowerCase() !== 'true';

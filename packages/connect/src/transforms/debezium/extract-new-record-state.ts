@@ -1,10 +1,10 @@
 /** Replaces a change event by its row, for sinks that do not know Debezium's envelope. */
 import type { ConnectHeader, ConnectRecord } from '../../connector.js';
 import { dataObject, schemaOf, type Data, type Schema, type SchemaAndValue } from '../../data/schema.js';
-import { ConfigError, DataError } from '../../errors.js';
+import { ConfigError, DataError, TableError } from '../../errors.js';
 import type { OptionsOf } from '../../options/option.js';
 import { requireObject, schemaCache, schemaVariants, structValues, transformation, withFields } from '../parts.js';
-import type { Transform, TransformationPlugin, TransformServices } from '../transformation.js';
+import type { Transform, TransformationPlugin } from '../transformation.js';
 import { DEBEZIUM, envelopeOf, findMember, requireMember, typedMember, withValue, type Typed } from './envelope.js';
 
 const options = {
@@ -19,6 +19,11 @@ const options = {
   'add.headers': { type: 'LIST', default: '', doc: 'Metadata to add as headers, in the form of `add.fields`.' },
   'add.headers.prefix': { type: 'STRING', default: '__', doc: 'The start of the names of added headers.' },
   'route.by.field': { type: 'STRING', default: '', doc: 'The column whose value becomes the topic.' },
+  'drop.truncates': {
+    type: 'BOOLEAN',
+    default: false,
+    doc: 'Whether truncate events are dropped, as they also are where deletes are. Otherwise a SQL sink gets them unchanged, and any other connector fails.',
+  },
   'drop.fields.header.name': { type: 'STRING', default: null, doc: 'The header with a list of fields to remove.' },
   'drop.fields.from.key': { type: 'BOOLEAN', default: false, doc: 'Whether these fields are removed from the key too.' },
   'drop.fields.keep.schema.compatible': { type: 'BOOLEAN', default: true, doc: 'Whether only optional fields are removed.' },
@@ -51,19 +56,19 @@ const modes: Readonly<Record<string, Deletes>> = {
 };
 
 export const extractNewRecordState: readonly TransformationPlugin[] = ['ExtractNewRecordState', 'UnwrapFromEnvelope'].map((name) =>
-  transformation(DEBEZIUM + name, options, (given, { config, logger }) => {
+  transformation(DEBEZIUM + name, options, (given, { config, takesTruncates = false }) => {
     // A configuration with an older option was written for the defaults of the other older ones.
     const isOlder =
       name === 'UnwrapFromEnvelope' || ['drop.tombstones', 'delete.handling.mode', 'drop.deletes'].some((one) => one in config);
     if (!isOlder || 'delete.tombstone.handling.mode' in config)
-      return unwrap(given, modes[given['delete.tombstone.handling.mode'].toLowerCase()]!, logger);
+      return unwrap(given, modes[given['delete.tombstone.handling.mode'].toLowerCase()]!, takesTruncates);
     const mode = given['delete.handling.mode'].toLowerCase();
     const become = mode === 'rewrite' ? 'old row' : mode === 'drop' && given['drop.deletes'] ? 'nothing' : 'null row';
-    return unwrap(given, { become, keepsTombstones: !given['drop.tombstones'] }, logger);
+    return unwrap(given, { become, keepsTombstones: !given['drop.tombstones'] }, takesTruncates);
   }),
 );
 
-function unwrap(given: Options, { become, keepsTombstones }: Deletes, logger: TransformServices['logger']): Transform {
+function unwrap(given: Options, { become, keepsTombstones }: Deletes, takesTruncates: boolean): Transform {
   const headers = [
     ...given['add.headers'].map((text) => referenceOf('add.headers', text, given['add.headers.prefix'])),
     ...(given['operation.header'] ? [{ struct: null, field: 'op', name: '__debezium-operation' }] : []),
@@ -80,9 +85,16 @@ function unwrap(given: Options, { become, keepsTombstones }: Deletes, logger: Tr
     const after = requireMember(envelope, 'after');
     const isDelete = after.value === null;
     const row = isDelete ? requireMember(envelope, 'before') : after;
-    if (row.value === null && findMember(envelope, 'op')?.value === 't')
-      logger?.warn('ExtractNewRecordState drops a truncate event, so copies keep the rows', { topic: record.topic });
-    // A truncation has neither row.
+    if (findMember(envelope, 'op')?.value === 't' && become !== 'nothing' && !given['drop.truncates']) {
+      // A truncate event has no row by which it could be routed.
+      if (takesTruncates && given['route.by.field'] === '') return record;
+      throw new TableError({
+        table: record.topic,
+        isTopic: true,
+        problem: 'the source table was truncated, and ExtractNewRecordState has no record for that',
+        remedy: 'remove its rows from the copies if they must not keep them, and set drop.truncates=true in this transformation',
+      });
+    }
     if (row.value === null || (isDelete && become === 'nothing')) return null;
     const newRow = isDelete ? null : rowOf(envelope, row, false);
     const columns = { schema: row.schema, value: (newRow ?? row).value };
