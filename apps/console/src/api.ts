@@ -356,6 +356,8 @@ export interface ConnectorDetails extends ConnectorRow {
   readonly config: Readonly<Record<string, string>>;
   /** The data that it has left missing or stale. */
   readonly notes: readonly { readonly id: string; readonly subject: string; readonly reason: string }[];
+  /** What stays in another system when it is deleted, and how to remove that. */
+  readonly cleanup: string | null;
   /** Those that it has used since its creation. */
   readonly topics: readonly string[];
 }

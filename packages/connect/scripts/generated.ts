@@ -25,6 +25,7 @@ const summaries: Readonly<Record<string, string>> = {
   'PUT /connectors/:name/fence': 'Internal, for workers only: fences the zombie tasks of an exactly-once source.',
   'GET /connectors/:name/tasks/:task/status': 'The state of one task.',
   'POST /connectors/:name/tasks/:task/restart': 'Restarts one task.',
+  'GET /connectors/:name/cleanup': 'Only in Millrace: what a source leaves behind when it is deleted, such as a replication slot.',
   'GET /connectors/:name/topics': 'The topics that a connector has used.',
   'PUT /connectors/:name/topics/reset': 'Resets the list of topics that a connector has used.',
   'GET /connectors/:name/offsets': 'The offsets of a connector.',

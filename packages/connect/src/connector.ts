@@ -154,6 +154,8 @@ export interface SourceConnector<Table extends OptionTable = OptionTable> extend
   readonly isExactlyOnce?: boolean | ((config: Config) => boolean);
   /** Whether its records have `endsTransaction`, so that users can set `transaction.boundary=connector`. */
   readonly definesTransactions?: boolean;
+  /** @internal Says what stays in the other system when the connector is deleted, and how to remove it. Null if nothing does. */
+  cleanup?(options: OptionsOf<Table>, config: Config): string | null;
   /** Checks offsets before a user stores them. @throws Error if the source could not continue there */
   checkOffset?(options: OptionsOf<Table>, partition: SourcePosition, offset: SourcePosition | null): void;
 }

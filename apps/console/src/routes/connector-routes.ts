@@ -48,7 +48,7 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
 
   server.get<OfConnector>('/api/connectors/:connector', async ({ params: { connector }, user }): Promise<ConnectorDetails> => {
     const at = `/connectors/${encodeURIComponent(connector)}`;
-    const [config, status, topics, notes] = await Promise.all([
+    const [config, status, topics, notes, { cleanup = null }] = await Promise.all([
       worker().call<Config>('GET', `${at}/config`),
       worker().call<Status>('GET', `${at}/status`),
       // Workers do not remember the topics with topic.tracking.enable=false.
@@ -56,6 +56,10 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
         .call<Record<string, { topics: string[] }>>('GET', `${at}/topics`)
         .catch(() => ({}) as Record<string, { topics: string[] }>),
       notesOf(worker(), at),
+      // Apache's workers do not have this route.
+      worker()
+        .call<{ cleanup?: string | null }>('GET', `${at}/cleanup`)
+        .catch(() => ({ cleanup: null })),
     ]);
     const shown = Object.entries(config).map(([name, value]) => [
       name,
@@ -69,6 +73,7 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
         subject,
         reason: user.role === 'viewer' ? traceWithoutSecrets(reason, config) : reason,
       })),
+      cleanup: user.role === 'viewer' ? null : cleanup,
       topics: (topics[connector]?.topics ?? []).toSorted(),
     };
   });

@@ -12,7 +12,7 @@ import {
   type TargetState,
 } from '../herder/config-state.js';
 import type { Status } from '../herder/status-state.js';
-import type { Config } from '../options/option.js';
+import { readOptions, type Config } from '../options/option.js';
 import { acceptConnector } from '../options/validate-connector.js';
 import type { Plugins } from '../plugins.js';
 import { DamageNotes } from '../store/damage-notes.js';
@@ -46,6 +46,7 @@ export const connectorRoutes: readonly Route[] = [
     runnableOf: ({ params }) => ({ connector: params['name'] ?? '', task: taskNumber(params) }),
     handle: restartTask,
   },
+  { method: 'GET', path: '/connectors/:name/cleanup', handle: (call, context) => ({ body: { cleanup: cleanupOf(call, context) } }) },
   { method: 'GET', path: '/connectors/:name/topics', handle: listTopics },
   { method: 'PUT', path: '/connectors/:name/topics/reset', handle: resetTopics },
 ];
@@ -116,10 +117,25 @@ async function put(name: string, config: Config, { herder, plugins }: ApiContext
   return existing === null ? { status: 201, body: info, location: `/connectors/${encodeURIComponent(name)}` } : { body: info };
 }
 
-async function deleteConnector(call: Call, { herder }: ApiContext): Promise<Reply> {
-  const { name } = entryOf(call, { herder });
-  await herder.append(deletionRecords(name));
+async function deleteConnector(call: Call, context: ApiContext): Promise<Reply> {
+  const { name } = entryOf(call, context);
+  const cleanup = cleanupOf(call, context);
+  await context.herder.append(deletionRecords(name));
+  if (cleanup !== null) context.platform.logger.warn(`deleted a source. ${cleanup}`, { connector: name });
   return {};
+}
+
+function cleanupOf(call: Call, { herder, plugins, providers }: ApiContext): string | null {
+  const { config } = entryOf(call, { herder });
+  const connector = plugins.connectors.find(config['connector.class'] ?? '');
+  if (connector?.kind !== 'source') return null;
+  try {
+    const resolved = providers.resolve(config);
+    return connector.cleanup?.(readOptions(connector.options, resolved), resolved) ?? null;
+  } catch {
+    // A connector whose settings have become invalid must still be deletable.
+    return null;
+  }
 }
 
 async function setTargetState({ params }: Call, { herder }: ApiContext, state: TargetState): Promise<Reply> {

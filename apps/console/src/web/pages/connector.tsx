@@ -99,7 +99,7 @@ export function ConnectorPage({ name, tab }: { name: string; tab: string }) {
             })
           }
         >
-          {actions[action].note}
+          {actions[action].note} {action === 'delete' && connector?.cleanup}
         </Confirm>
       )}
     </Page>
