@@ -42,7 +42,7 @@ const TABLES = `
   CREATE TABLE items (id int PRIMARY KEY, version int NOT NULL DEFAULT 0);
   ALTER TABLE items REPLICA IDENTITY FULL;
   INSERT INTO items SELECT generate_series(1, ${ROWS});
-  CREATE TABLE history (n serial, line text);
+  CREATE TABLE history (n serial PRIMARY KEY, line text);
   CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
     IF OLD.id = NEW.id THEN INSERT INTO history (line) VALUES (format('u %s %s', NEW.id, NEW.version)); RETURN NULL; END IF;
     IF TG_OP <> 'INSERT' THEN INSERT INTO history (line) VALUES (format('d %s %s', OLD.id, OLD.version)), ('tombstone ' || OLD.id); END IF;

@@ -279,20 +279,16 @@ function testMigrations(start: () => Promise<Database>): void {
     expect(reports).toEqual([expect.stringContaining('Set delete.enabled=true')]);
   });
 
-  test.each([
-    ['all', false],
-    ['none', true],
-  ])('with table.errors.tolerance=%s, a missing table fails a tolerant task: %s', async (tolerance, fails) => {
+  test('reports a missing table as a failure that no tolerance skips', async () => {
     const errors = [];
     const config = {
       'connection.url': database.url,
       'table.name.format': 'absent',
       'auto.create': 'false',
-      'table.errors.tolerance': tolerance,
     };
     const sink = await openSink(database.sink, config, Infinity, new Map(), { skip: async (_, error) => void errors.push(error) });
     await sink.task.put([typedRecord(1, { n: [int, 1] })]);
-    expect(errors.map(({ cause }) => cause?.isOfTable === true)).toEqual([fails]);
+    expect(errors.map(({ cause }) => cause?.isOfTable === true)).toEqual([true]);
   });
 
   testTruncations(() => database);
@@ -346,12 +342,10 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
       offset: 0,
       headers: [cutoffHeader({ topicId: 'a', offsets: [0] })],
     };
-    const guarded = await openSink(database.sink, { ...config, 'truncate.cascade.enabled': 'false' }, Infinity, new Map(), context);
+    const guarded = await openSink(database.sink, config, Infinity, new Map(), context);
     await guarded.task.put([truncation]);
     expect(guarded.skipped).toEqual([expect.stringMatching(/drop the foreign key of \S*remarks/)]);
-    const sink = await openSink(database.sink, config, Infinity, new Map(), context);
-    await sink.task.put([truncation]);
-    expect([sink.skipped, await sql(database, `TABLE ${name}`)]).toEqual([[], []]);
+    expect(await sql(database, `TABLE ${name}`)).toEqual(['1']);
   });
 
   test('names the column that refuses U+0000 or a long text', async () => {

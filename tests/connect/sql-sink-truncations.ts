@@ -83,7 +83,7 @@ export function testTruncations(databaseOf: () => Database): void {
     expect([sink.skipped, await sql(database, `SELECT ${field} FROM rekeyed_${field}`)]).toEqual([[], []]);
   });
 
-  test('reports a cascade from the truncate event of a snapshot, but not from a TRUNCATE statement', async () => {
+  test('lets a TRUNCATE statement cascade', async () => {
     const { database, reports, open, ids } = setUp('owners');
     await sql(
       database,
@@ -95,15 +95,10 @@ export function testTruncations(databaseOf: () => Database): void {
     const sink = await open();
     await sink.task.put([truncate(0, [0, 0]), row(0, 1, 2)]);
     expect([await ids(), reports]).toEqual([[2], []]);
-    await sql(database, 'INSERT INTO pets VALUES (2)');
-    const ofSnapshot = truncate(0, [2, 0]);
-    await sink.task.put([{ ...ofSnapshot, value: { ...ofSnapshot.value, source: { snapshot: 'incremental' } } }, row(0, 3, 3)]);
-    expect([await ids(), sink.skipped, reports]).toEqual([[3], [], [expect.stringMatching(/signal one of \S*pets/)]]);
   });
 
-  test('deletes nothing for a snapshot until a forbidden cascade is out of the way', async () => {
-    const { database, config, open, ids } = setUp('authors');
-    config['truncate.cascade.enabled'] = 'false';
+  test('deletes nothing for a snapshot until a cascade is out of the way', async () => {
+    const { database, open, ids } = setUp('authors');
     await sql(
       database,
       'CREATE TABLE authors (id int PRIMARY KEY)',

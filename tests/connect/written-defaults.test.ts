@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { startBroker } from '@millrace/broker';
 import { startWorker } from '@millrace/connect';
 import { readOptions } from '@millrace/connect/internal';
-import { debeziumMysqlSource } from '@millrace/connect-mysql';
+import { debeziumMysqlSource, mysqlCdcSource } from '@millrace/connect-mysql';
 import { debeziumPostgresSource, postgresCdcSource } from '@millrace/connect-postgres';
 import { sqliteSink } from '@millrace/connect-sqlite';
 import { afterAll, beforeAll, expect, test } from 'vitest';
@@ -14,7 +14,7 @@ import { request } from './requests.js';
 import { workerProperties } from './worker-properties.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'millrace-defaults-'));
-const connectors = [postgresCdcSource, debeziumPostgresSource, debeziumMysqlSource, sqliteSink];
+const connectors = [postgresCdcSource, debeziumPostgresSource, mysqlCdcSource, debeziumMysqlSource, sqliteSink];
 const required = {
   'connection.url': `jdbc:sqlite:${join(directory, 'copy')}`,
   'database.hostname': '127.0.0.1',

@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { adminTable, loadBrokerConfig, propertiesRecord, readSettings, schemaRegistryTable, type SettingsTable } from '@millrace/config';
 import type { Config } from '@millrace/connect';
 import { readOptions } from '@millrace/connect/internal';
-import { debeziumMysqlSource, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
+import { mysqlCdcSource, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
 import { postgresCdcSource, postgresSink, postgresSource } from '@millrace/connect-postgres';
 import { sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
 import { readmeConfigs } from '../connect/opened-sink.js';
@@ -50,16 +50,7 @@ test('the nodes of deploy/compose.yaml', () => {
 });
 
 test('the connectors for SQL databases in their READMEs', () => {
-  const connectors = [
-    debeziumMysqlSource,
-    mysqlSink,
-    mysqlSource,
-    postgresCdcSource,
-    postgresSink,
-    postgresSource,
-    sqliteSink,
-    sqliteSource,
-  ];
+  const connectors = [mysqlCdcSource, mysqlSink, mysqlSource, postgresCdcSource, postgresSink, postgresSource, sqliteSink, sqliteSource];
   const configs = [
     ...['connect-mysql', 'connect-postgres', 'connect-sqlite'].flatMap(readmeConfigs),
     ...blocksOf('connectors/connect-sql/README.md'),

@@ -23,7 +23,7 @@ const sharedPages = new Map([
   ['SqlSinkConnector', /^millrace\.(?:postgres\.Postgres|mysql\.MySql|sqlite\.Sqlite)SinkConnector$/],
   ['SqlSourceConnector', /^millrace\.(?:postgres\.Postgres|mysql\.MySql|sqlite\.Sqlite)SourceConnector$/],
   ['PostgresConnector', /\.Postgres(?:CdcSource)?Connector$/],
-  ['MySqlConnector', /^io\.debezium\.connector\.(?:mysql|mariadb)\./],
+  ['MySqlConnector', /^io\.debezium\.connector\.(?:mysql|mariadb)\.|\.MySqlCdcSource/],
   ['ElasticsearchSinkConnector', /\.(?:Elasticsearch|Opensearch)SinkConnector$/],
 ]);
 

@@ -5,7 +5,7 @@ import { elasticsearchSink, openSearchSink } from '@millrace/connect-elasticsear
 import { httpSink, httpSource, webhookSource } from '@millrace/connect-http';
 import { mirrorCheckpoint, mirrorHeartbeat, mirrorSource } from '@millrace/connect-mirror';
 import { mongoSink, mongoSource } from '@millrace/connect-mongodb';
-import { debeziumMariadbSource, debeziumMysqlSource, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
+import { debeziumMariadbSource, debeziumMysqlSource, mysqlCdcSource, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
 import { mysqlDialect } from '@millrace/connect-mysql/internal';
 import { debeziumPostgresSource, postgresCdcSource, postgresSink, postgresSource } from '@millrace/connect-postgres';
 import { postgresDialect } from '@millrace/connect-postgres/internal';
@@ -29,6 +29,7 @@ export const builtInConnectors: readonly Connector[] = [
   debeziumPostgresSource,
   postgresSink,
   postgresSource,
+  mysqlCdcSource,
   debeziumMysqlSource,
   debeziumMariadbSource,
   mysqlSink,

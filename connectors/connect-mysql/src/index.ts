@@ -1,3 +1,3 @@
 /** Connectors for MySQL and MariaDB. */
-export { debeziumMariadbSource, debeziumMysqlSource } from './cdc-source.js';
+export { debeziumMariadbSource, debeziumMysqlSource, mysqlCdcSource } from './cdc-source.js';
 export { mysqlSink, mysqlSource } from './dialect.js';

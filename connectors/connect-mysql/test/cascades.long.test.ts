@@ -6,7 +6,7 @@ import { connectors, withEachServer } from './servers.js';
 const SHOP = `CREATE TABLE users (id int PRIMARY KEY, name varchar(20));
   CREATE TABLE posts (id int PRIMARY KEY, author int, CONSTRAINT written FOREIGN KEY (author) REFERENCES users (id) ACTIONS);
   INSERT INTO users VALUES (1, 'a'), (2, 'b'), (3, 'c'); INSERT INTO posts VALUES (1, 1), (2, 2)`;
-const repairing = { 'unlogged.changes.handling.mode': 'fail' };
+const repairing = { 'keep.copies.equal': 'true', 'cascade.snapshot.max.rows': '100000' };
 const hidden = { ...repairing, 'table.include.list': 'shop.posts' };
 
 withEachServer('the actions of foreign keys in', (stack) => {

@@ -68,6 +68,7 @@ withEachServer(
 
     async function compare(definitions: string, options: Record<string, string>, steps: string[], topics = /./): Promise<string[]> {
       const ours = await stack.capture(`${definitions}; CREATE TABLE zmarks (id int PRIMARY KEY); INSERT INTO zmarks VALUES (0)`, {
+        'enable.time.adjuster': 'true',
         ...options,
         'snapshot.altered.tables': 'false',
       });
@@ -97,7 +98,9 @@ withEachServer(
       const defaults = Object.entries(debezium.options!);
       expect(defaults.length).toBeGreaterThan(100);
       expect.soft(unclassifiedOptions(connector, Object.keys(debezium.options!))).toEqual([]);
-      const shared = defaults.filter(([name, value]) => value !== null && name in connector.options);
+      // With Debezium's defaults, early years change, and MariaDB's connections have no TLS.
+      const changed = ['enable.time.adjuster', 'database.ssl.mode'];
+      const shared = defaults.filter(([name, value]) => value !== null && name in connector.options && !changed.includes(name));
       expect(shared.map(([name]) => [name, String(connector.options[name]!.default)])).toEqual(shared);
     });
 

@@ -55,7 +55,7 @@ export function migrations(stack: Stack): void {
     ['a snapshot after DDL', `${unlogged('INSERT INTO t VALUES (2, 18000000000000000000, 4.29)')}; ALTER TABLE t ADD n int DEFAULT 1`],
   ])('sends a copy no substitute for a value in %s', async (_, statements) => {
     const definition = 'CREATE TABLE t (id int PRIMARY KEY, hash bigint unsigned, price float(8, 2))';
-    const capture = await stack.capture(definition, { 'unlogged.changes.handling.mode': 'fail' });
+    const capture = await stack.capture(definition, { 'keep.copies.equal': 'true', 'truncate.rewritten.tables': 'true' });
     await stack.settle(capture);
     await sql(statements);
     await expect(capture.until(() => false)).rejects.toThrow(/shop.t.hash: .* Set bigint.unsigned.handling.mode=precise/);
@@ -69,7 +69,8 @@ export function migrations(stack: Stack): void {
     const definitions =
       'CREATE TABLE t (id int PRIMARY KEY, n int) PARTITION BY RANGE (id) (PARTITION p VALUES LESS THAN (2), PARTITION q VALUES LESS THAN (9))';
     const capture = await stack.capture(`${definitions}; INSERT INTO t VALUES (1, 0), (5, 0), (6, 0)`, {
-      'unlogged.changes.handling.mode': 'fail',
+      'keep.copies.equal': 'true',
+      'truncate.rewritten.tables': 'true',
     });
     const cases = [
       ['ALTER TABLE t ADD vip int DEFAULT 1, MODIFY n text', [1, 5, 6], false],
@@ -118,16 +119,15 @@ export function migrations(stack: Stack): void {
     expect([...capture.reasons]).toEqual([...keys, ['values in shop.t', expect.stringMatching(text)]]);
   });
 
-  test('truncates unasked only if the key has other columns', async () => {
+  test('truncates unasked only if the table or its key was replaced', async () => {
     const definition =
       'CREATE TABLE t (id int PRIMARY KEY, n int) PARTITION BY LIST (id) (PARTITION p VALUES IN (1), PARTITION q VALUES IN (2))';
     const capture = await stack.capture(`${definition}; INSERT INTO t VALUES (1, 0)`, { 'keep.copies.equal': 'true' });
     const swap = (clause: string) =>
       `CREATE TABLE _t_gho LIKE t; ALTER TABLE _t_gho ${clause}; INSERT INTO _t_gho SELECT * FROM t; RENAME TABLE t TO _t_del, _t_gho TO t; DROP TABLE _t_del`;
     const cases = [
-      ['ALTER TABLE t DROP PARTITION q', false],
-      [swap('REMOVE PARTITIONING'), false],
-      ['ALTER TABLE t MODIFY id smallint', false],
+      [swap('ADD PARTITION (PARTITION r VALUES IN (3))'), true],
+      ['ALTER TABLE t MODIFY id bigint', false],
       [swap('DROP PRIMARY KEY, ADD PRIMARY KEY (id, n)'), true],
       ['ALTER TABLE t RENAME COLUMN n TO m', true],
     ];
@@ -135,9 +135,15 @@ export function migrations(stack: Stack): void {
       const known = capture.events.length;
       await stack.settle(capture, statements);
       await capture.until(() => capture.offset['incremental'] === undefined);
-      const isNamed = capture.warnings.splice(0).some((warning) => warning.startsWith('shop.t may have lost keys'));
-      expect([capture.copyOf('t'), capture.events.slice(known).includes('t t'), isNamed], statements).toEqual([[1], truncates, !truncates]);
+      expect([capture.copyOf('t'), capture.events.slice(known).includes('t t')], statements).toEqual([[1], truncates]);
     }
+    const known = capture.events.length;
+    await sql('ALTER TABLE t DROP PARTITION p');
+    await expect(capture.until(() => false)).rejects.toThrow('shop.t may have lost keys');
+    expect(capture.events).toHaveLength(known);
+    void capture.start({ 'truncate.rewritten.tables': 'true' });
+    await capture.until(() => capture.events.length > known);
+    expect(capture.copyOf('t')).toEqual([]);
   });
 
   test.each([
@@ -164,11 +170,12 @@ export function migrations(stack: Stack): void {
 
   test('removes the rows that were deleted in a gap', async () => {
     const capture = await stack.capture('CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1), (2)', {
-      'unlogged.changes.handling.mode': 'fail',
+      'keep.copies.equal': 'true',
+      'truncate.rewritten.tables': 'true',
     });
     await capture.stop();
     await sql('DELETE FROM t WHERE id = 1; INSERT INTO t VALUES (3)');
-    capture.offset = { file: 'purged.000001', pos: 4 };
+    capture.offset = { file: 'purged.000001', pos: 4, ordered_partitions: true };
     expect(String(await capture.start())).toContain('Set snapshot.mode=when_needed');
     void capture.start({ 'snapshot.mode': 'when_needed' });
     await capture.until(() => capture.events.includes('t r3') && capture.offset['incremental'] === undefined);

@@ -4,6 +4,7 @@
  */
 import { defineSource, type OptionTable, type SourceConnector } from '@millrace/connect';
 import { MILLRACE_VERSION } from '@millrace/connect/internal';
+import { olderCopyMode } from '@millrace/connect-sql/internal';
 import { Capture } from './cdc/capture.js';
 import { PostgresEnvelope } from './cdc/envelope.js';
 import { debeziumOptions, normalized, ownOptions } from './cdc/options.js';
@@ -25,9 +26,10 @@ function defineCapture(name: string, table: OptionTable, isDebezium: boolean): S
     name,
     version: MILLRACE_VERSION,
     options: table,
-    unsupported: otherOptions,
+    unsupported: isDebezium ? otherOptions : [olderCopyMode, ...otherOptions],
     isExactlyOnce: (config) => config['snapshot.mode']?.trim().toLowerCase() !== 'always',
     check: (options, config) => void new Setup(normalized(options), config, isDebezium, null),
+    cleanup: (options, config) => new Setup(normalized(options), config, isDebezium, null).cleanup,
     read(context) {
       const options = normalized(context.options);
       const setup = new Setup(options, context.config, isDebezium, context.logger);

@@ -6,6 +6,7 @@ import { columnOf, columnType, DURATION } from './columns.js';
 import { connect, isTemporary, literal } from './connection.js';
 import { evolution } from './evolution.js';
 import { clientConfigOf, serverOf } from './jdbc-url.js';
+import { isOrigin } from './origin.js';
 import { scan } from './scan.js';
 import { identify, limitLocks } from './server-session.js';
 
@@ -47,6 +48,7 @@ export const postgresDialect: Dialect = {
     WHERE indisprimary AND indrelid = to_regclass(format('%I.%I', $2::text, $1::text)) ORDER BY array_position(indkey, attnum)`,
   lateEffects: `SELECT 1 FROM pg_trigger WHERE tgrelid = to_regclass($1) AND NOT tgisinternal
     UNION ALL SELECT 1 FROM pg_constraint WHERE conrelid = to_regclass($1) AND confrelid = conrelid AND confupdtype IN ('c', 'n', 'd')`,
+  isOrigin,
   columnType,
   onConflict,
   evolution,

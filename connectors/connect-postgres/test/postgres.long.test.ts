@@ -193,6 +193,41 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
     await target.end();
   });
 
+  test('empties a table behind ExtractNewRecordState only with truncate.enabled', async () => {
+    allowLoggedErrors(/the source table was truncated/);
+    await client.query('CREATE TABLE flat (id int PRIMARY KEY); INSERT INTO flat VALUES (1)');
+    const unwrap = { transforms: 'row', 'transforms.row.type': 'io.debezium.transforms.ExtractNewRecordState', 'errors.tolerance': 'all' };
+    const target = await replicate('flat', unwrap);
+    await expect.poll(() => rowsOf(target, 'flat')).toEqual(['(1)']);
+    await client.query('TRUNCATE flat; INSERT INTO flat VALUES (2)');
+    const status = async () => (await fetch(`${worker.url}/connectors/flat-sink/status`)).text();
+    await expect.poll(status).toMatch(/FAILED.*truncate.enabled=true.*truncate.enabled=false/);
+    expect(await rowsOf(target, 'flat')).toEqual(['(1)']);
+    await (await replicate('flat', { ...unwrap, 'truncate.enabled': 'true' })).end();
+    await expect.poll(() => rowsOf(target, 'flat')).toEqual(['(2)']);
+    await target.end();
+  });
+
+  test('advances the slot of a source without records, and names it for the deletion', async () => {
+    await client.query('CREATE TABLE quiet (id int PRIMARY KEY); CREATE TABLE busy (id int)');
+    await configure('quiet', {
+      'connector.class': 'PostgresCdcSource',
+      'topic.prefix': 'quiet',
+      'table.include.list': 'public.quiet',
+      'slot.name': 'quiet',
+      'status.update.interval.ms': '100',
+    });
+    const slotsAfter = async (lsn: string) =>
+      (await client.query("SELECT FROM pg_replication_slots WHERE slot_name = 'quiet' AND confirmed_flush_lsn > $1", [lsn])).rowCount;
+    await expect.poll(() => slotsAfter('0/0')).toBe(1);
+    const [{ lsn }] = (await client.query('INSERT INTO busy VALUES (1) RETURNING pg_current_wal_insert_lsn() AS lsn')).rows;
+    await expect.poll(() => slotsAfter(lsn)).toBe(1);
+    const { cleanup } = await (await fetch(`${worker.url}/connectors/quiet/cleanup`)).json();
+    expect(cleanup).toContain("SELECT pg_drop_replication_slot('quiet')");
+    expect((await fetch(`${worker.url}/connectors/quiet`, { method: 'DELETE' })).status).toBe(204);
+    expect(await slotsAfter(lsn)).toBe(1);
+  });
+
   test('writes JSON without schemas, with the coordinates in Kafka as the key', async () => {
     const producer = new Producer({ bootstrapServers: broker.bootstrapServers });
     await producer.sendBatch('events', [{ value: '{"user": "ada", "size": 1}' }, { value: '{"user": "bob", "size": 1.5, "tags": ["a"]}' }]);

@@ -148,11 +148,6 @@ export class ColumnNotes {
     this.#warnOnce(topic, 'pk.mode=record_value skips the deletes of a table that has a key', { topic, remedy });
   }
 
-  warnOfAppliedDelete(topic: string): void {
-    const remedy = 'set delete.enabled=false to keep the rows, or true to end this warning';
-    this.#warnOnce(topic, 'pk.mode=record_value continues to apply the deletes of a table without a key', { topic, remedy });
-  }
-
   warnOfNewKey(topic: string, fields: readonly string[]): void {
     const remedy = `keep REPLICA IDENTITY FULL in PostgreSQL. Or, when the copy has caught up, make (${fields.join(', ')}) its primary key, set pk.mode=record_key and remove pk.fields`;
     this.#warnOnce(topic, 'a table has got a key, but its copy still finds rows by their old values in pk.fields', { topic, remedy });

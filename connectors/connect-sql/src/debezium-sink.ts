@@ -3,6 +3,7 @@ import { defineSink, type OptionsOf, type SinkConnector, type UnsupportedOption 
 import { MILLRACE_VERSION, readOptions } from '@millrace/connect/internal';
 import { connectionOptions, dialectOf, type ConnectionTable } from './connection.js';
 import type { Dialect } from './dialect.js';
+import { removedSinkOptions } from './other-options.js';
 import { settingsOf, sinkOptions, type SinkSettings } from './sink-options.js';
 import { keyProblems } from './sink.js';
 import { Writer } from './writer.js';
@@ -54,13 +55,12 @@ const options = {
   },
   'text.nul.replacement': sinkOptions['text.nul.replacement'],
   'auto.lengthen': sinkOptions['auto.lengthen'],
-  'table.errors.tolerance': sinkOptions['table.errors.tolerance'],
-  'truncate.cascade.enabled': sinkOptions['truncate.cascade.enabled'],
   'merge.enabled': sinkOptions['merge.enabled'],
   'offsets.table': sinkOptions['offsets.table'],
 } as const;
 
 const unsupported: readonly UnsupportedOption[] = [
+  ...removedSinkOptions,
   {
     names: ['use.time.zone', 'database.time_zone'],
     accepted: ['UTC', 'Etc/UTC', 'GMT', 'Z'],

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import type { Data, Schema } from '@millrace/connect';
 import type { Cell } from './cells.js';
 import type { Evolution } from './evolution.js';
+import type { TableName } from './table-filter.js';
 
 export interface Dialect {
   /** What follows `jdbc:` in its URLs. A connector for several databases needs it. */
@@ -44,6 +45,8 @@ export interface Dialect {
   readonly primaryKey: string;
   /** A query that finds a row if triggers or cascades of a table run only at the end of a statement. Its parameter is the quoted name. */
   readonly lateEffects?: string;
+  /** @internal Whether a quoted table is the one from which a source for change data capture with this header has read. */
+  isOrigin?(connection: Connection, table: string, origin: string, source: TableName): Promise<boolean>;
   /** The type of a new column for this cell. @param key all cells of the key, which share the size of an index */
   columnType(cell: Cell, isKey: boolean, key?: readonly Cell[]): string;
   /** The end of an INSERT that makes it update the other columns if the key exists. All names are quoted. */

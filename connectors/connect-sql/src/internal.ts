@@ -29,6 +29,7 @@ export * from './capture/times.js';
 export * from './capture/unused-patterns.js';
 export * from './capture/value-types.js';
 export { capacityOf } from './capacity.js';
+export { withOrigin } from './captured-targets.js';
 export { documentOf, JSON_SCHEMA, scalarOf, standardType, wholeNumber, type StandardType } from './cells.js';
 export { isNetworkError } from './connection.js';
 export { inBatches, onConflict, quoted } from './dialect.js';

@@ -17,7 +17,21 @@ const common: readonly UnsupportedOption[] = [
   { names: ['connection.*'], refused: 'Put the parameters of the driver into connection.url.' },
 ];
 
+export const removedSinkOptions: readonly UnsupportedOption[] = [
+  {
+    names: ['table.errors.tolerance'],
+    accepted: ['none'],
+    refused: 'To skip the records of a table that cannot be written, set errors.deadletterqueue.topic.name.',
+  },
+  {
+    names: ['truncate.cascade.enabled'],
+    accepted: ['false'],
+    refused: 'Remove it, and drop the foreign keys to a table while a snapshot refills it.',
+  },
+];
+
 export const otherSinkOptions: readonly UnsupportedOption[] = [
+  ...removedSinkOptions,
   { names: ['connection.backoff.ms'], noEffect: 'The worker sets the wait between attempts.' },
   { names: ['table.types'], noEffect: 'The sink writes to any table or view with the name.' },
   { names: ['mssql.use.merge.holdlock'], noEffect: 'It is for SQL Server.' },

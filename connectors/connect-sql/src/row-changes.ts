@@ -39,7 +39,7 @@ const noCells: Cells = new Map();
 export function changeOf(record: SinkRecord, settings: SinkSettings, wasKeyless: boolean): RowChange | null {
   if (otherRecords.test(record.valueSchema?.name ?? '')) return null;
   const event = eventOf(record);
-  if (event?.['op'] === 't') return truncation(settings);
+  if (event?.['op'] === 't') return truncation(record, settings);
   const cells = event === null ? valueCells(record, settings) : eventCells(record, 'after', settings);
   if (record.key === null && settings['pk.mode'] === 'record_key' && settings.flavor !== 'debezium') {
     if (event !== null) return keylessChange(record, cells, settings);
@@ -122,6 +122,8 @@ function formerKeyOf(record: SinkRecord, key: Cells, settings: SinkSettings): Ce
 
 /** The header of an insert that is the second half of a change of the key. */
 export const OLD_KEY = '__debezium.oldkey';
+/** The header that identifies the server of a source. It is no part of any row. */
+export const ORIGIN = '__millrace.origin';
 
 /** The value of the record if it is an event of Debezium. */
 export function eventOf({ valueSchema, value }: SinkRecord): DataObject | null {
@@ -145,9 +147,17 @@ export function keyText(key: Cells): string {
   return Array.from(key.values(), documentOf).join();
 }
 
-function truncation({ 'truncate.enabled': isEnabled, 'delete.enabled': deletes, 'pk.mode': mode }: SinkSettings): RowChange | null {
+function truncation(
+  { topic }: SinkRecord,
+  { 'truncate.enabled': isEnabled, 'delete.enabled': deletes, 'pk.mode': mode }: SinkSettings,
+): RowChange | null {
   if (isEnabled === null && deletes && mode === 'record_key')
-    throw new Error('the source table was truncated. Set truncate.enabled=true to delete all rows, or false to keep them');
+    throw new TableError({
+      table: topic,
+      isTopic: true,
+      problem: 'the source table was truncated',
+      remedy: 'set truncate.enabled=true to delete all rows, or truncate.enabled=false to keep them',
+    });
   return isEnabled ? { key: noCells, row: null, unchanged: [], isNew: false } : null;
 }
 
@@ -218,7 +228,8 @@ function missingKey(record: SinkRecord, { 'pk.mode': mode, terms }: SinkSettings
 }
 
 function keyCells({ keySchema, key, headers }: SinkRecord, settings: SinkSettings): Cells {
-  if (settings['pk.mode'] === 'record_header') return new Map(headers.map((header) => [header.key, header]));
+  if (settings['pk.mode'] === 'record_header')
+    return new Map(headers.flatMap((header) => (header.key === ORIGIN ? [] : [[header.key, header]])));
   if (key === null) return noCells;
   if (isDataObject(key)) return cellsOf(keySchema, key, settings);
   const [name] = settings['pk.fields'];

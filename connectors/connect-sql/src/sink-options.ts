@@ -59,12 +59,6 @@ export const sinkOptions = {
     default: false,
     doc: 'Whether a sink that evolves tables lengthens any `varchar` for a longer value in a change event. Otherwise it lengthens only the keys of tables that it has created.',
   },
-  'table.errors.tolerance': {
-    type: 'STRING',
-    default: 'all',
-    check: '[all, none]',
-    doc: 'With `none`, a missing table, column or key fails the task despite `errors.tolerance=all`, unless it has a dead-letter topic.',
-  },
   'text.nul.replacement': {
     type: 'STRING',
     default: null,
@@ -75,11 +69,6 @@ export const sinkOptions = {
     default: null,
     hasAuto: true,
     doc: 'Whether the event of a TRUNCATE deletes all rows. With `auto`, the event is an error with `delete.enabled=true` and `pk.mode=record_key`, and is skipped otherwise.',
-  },
-  'truncate.cascade.enabled': {
-    type: 'BOOLEAN',
-    default: true,
-    doc: "Whether the truncate event before a snapshot may delete or change other tables' rows through foreign keys. If `true`, the status names those tables. If `false`, the event is an error, and deletes nothing.",
   },
   'merge.enabled': {
     type: 'BOOLEAN',

@@ -1,6 +1,7 @@
 /** One connection of the sink, with what it knows of the tables. */
 import { ConfigError, type SinkRecord } from '@millrace/connect';
 import { cutoffOf } from '@millrace/connect/internal';
+import { checkOrigins } from './captured-targets.js';
 import { topicOf, type Step } from './key-changes.js';
 import type { OffsetsTable } from './offsets-table.js';
 import { changeOf, eventOf, hasKeyInValue, lacksKey, otherKeyOf, type RowChange } from './row-changes.js';
@@ -56,6 +57,7 @@ export class SinkSession {
       const all = changes.flat();
       const tables = [...new Set(all.map(({ table }) => table))];
       const written = { failure: null, count: changes.length, tables: tables.map(({ name }) => name) };
+      await checkOrigins(all, this.#target);
       for (const table of tables) {
         const topics = new Set(all.filter((change) => change.table === table).map(({ origin }) => topicOf(origin)));
         for (const topic of topics) await checkTopic(table, topic, this.#target);
@@ -218,7 +220,6 @@ export class SinkSession {
     const otherKey = wasKeyless && settings['delete.enabled'] ? otherKeyOf(record, settings) : null;
     if (otherKey !== null) notes.warnOfNewKey(record.topic, otherKey);
     const change = changeOf(record, settings, wasKeyless);
-    if (change?.row === null && wasKeyless && !settings.deletesByValue) notes.warnOfAppliedDelete(record.topic);
     if (change !== null || event['op'] !== 'd' || !settings['delete.enabled']) return change;
     if (record.key === null) void this.#target.reportDamage(`deletes in ${record.topic}`, KEPT_REASON, { option: 'delete.enabled' });
     else notes.warnOfSkippedDelete(record.topic);

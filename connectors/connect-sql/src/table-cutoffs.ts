@@ -97,25 +97,16 @@ export class TableCutoffs {
 
   /** A TRUNCATE statement has emptied the dependent tables in the source too. A snapshot may refill only its own table. @throws TableError */
   async checkCascades(truncation: SinkRecord): Promise<void> {
-    const { connection, dialect, settings } = this.#target;
+    const { connection, dialect } = this.#target;
     const source = eventOf(truncation)?.['source'];
     const query = dialect.evolution?.cascadingTables;
     if (query === undefined || !isDataObject(source) || source['snapshot'] !== 'incremental') return;
     for (const [name, access] of (await connection.query(query, [this.#table.name])).rows) {
       const child = String(name);
       if (access !== 'denied' && (await this.#isKnownEmpty(child))) continue;
-      if (!settings['truncate.cascade.enabled']) {
-        const problem = `emptying it for a snapshot would also delete or change the rows of ${child}`;
-        const remedy = `drop the foreign key of ${child} to this table, and restart the task. Add it again when the copy has caught up`;
-        throw this.#table.errorOf({ problem, remedy }, true);
-      }
-      const problem = `Emptying ${this.#table.name} for a snapshot also deletes or changes the rows of ${child}, through a foreign key`;
-      const remedy = `When that snapshot has ended, signal one of ${child} and of the tables that refer to it, unless the source has sent them too`;
-      // After the cutoff is noted, a restart does not come here again.
-      await this.#target.reportDamage(
-        `cascades in ${child}`,
-        `${problem}. ${remedy}. Set truncate.cascade.enabled=false to stop before the next cascade.`,
-      );
+      const problem = `emptying it for a snapshot would also delete or change the rows of ${child}`;
+      const remedy = `drop the foreign key of ${child} to this table, and restart the task. Add it again when the copy has caught up`;
+      throw this.#table.errorOf({ problem, remedy }, true);
     }
   }
 

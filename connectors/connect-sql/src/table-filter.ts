@@ -28,7 +28,10 @@ export function namePattern(pattern: string, ignoresCase: boolean): (name: strin
 }
 
 /** The flag of RE2 adds the letters outside ASCII, which names of tables can have. */
-function compilePattern(pattern: string, ignoresCase: boolean): RE2JS {
+export function compilePattern(pattern: string, ignoresCase: boolean): RE2JS {
+  // That flag would override the inline one, so the pattern would match more than it says.
+  if (ignoresCase && /\(\?[a-zA-Z]*-[a-zA-Z]*i/.test(pattern.replaceAll(/\\./gs, '_')))
+    throw new TypeError('patterns ignore case, so (?-i) is not supported. List the names instead');
   const { source } = translateJavaPattern(pattern, 're2', { ignoresCase });
   const problem = patternSizeProblem(source, Infinity, true);
   if (problem !== null) throw new TypeError(problem);

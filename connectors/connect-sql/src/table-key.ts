@@ -196,8 +196,7 @@ export class TableKey {
   #copyFromEnd(column: string, earlier: readonly string[], fields: readonly string[]): Error {
     const problem = `${changeText(earlier, fields)}, and no truncate event says which records of the other partitions are older`;
     const skip = 'stop the sink with PUT /connectors/<name>/stop, and move its offsets in this topic to the end';
-    const prevention =
-      'keep.copies.equal=true and truncate.rewritten.tables=true in a CDC source, with truncate.enabled=true in the sink, prevent such cases';
+    const prevention = 'keep.copies.equal=true in a CDC source, with truncate.enabled=true in the sink, prevent such cases';
     const refill =
       'have the source send all rows again: signal a snapshot or, if it takes no signals, stop it, delete its offsets and resume it';
     const remedy = `${skip}. Then ${this.#emptying(fields)}. Resume the sink, and ${refill}. ${prevention}`;

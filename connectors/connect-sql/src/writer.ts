@@ -211,9 +211,8 @@ export class Writer implements SinkTask {
       // The record is valid, so it may only be passed over if a dead letter keeps it.
       if (!config['errors.deadletterqueue.topic.name']) throw new Error(message, { cause: failure });
     }
-    const skipsTable = failure instanceof TableError && this.#settings['table.errors.tolerance'] === 'all';
     // The worker tolerates no error that a TableError has caused.
-    await this.#context.skip(record, new Error(message, skipsTable ? {} : { cause: failure }));
+    await this.#context.skip(record, new Error(message, { cause: failure }));
     // A tombstone that names no table would have written nothing.
     if (record.value === null && table.includes('${')) return;
     // The next write can move `offsets.table` past this record.

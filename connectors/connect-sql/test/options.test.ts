@@ -36,6 +36,8 @@ test.each([
   [{ 'connection.sslmode': 'require' }, sink, 'into connection.url'],
   [{ 'delete.enabled': 'true' }, sink, 'needs pk.mode=record_key'],
   [{ 'insert.mode': 'UPSERT' }, debezium, 'primary.key.mode=none'],
+  [{ 'table.errors.tolerance': 'all' }, sink, 'errors.deadletterqueue.topic.name'],
+  [{ 'truncate.cascade.enabled': 'true' }, debezium, 'drop the foreign keys'],
   [{ 'use.time.zone': 'Asia/Tokyo' }, debezium, 'written in UTC'],
 ])('refuses %o', async (config, connector, advice) => {
   await expect(async () => testSink(connector, { 'connection.url': 'jdbc:mysql://127.0.0.1', ...config })).rejects.toThrow(advice);

@@ -1,8 +1,10 @@
-import { knownBug } from '@millrace/tests/settings/known-bug.js';
-import { expect } from 'vitest';
+import { expect, test } from 'vitest';
 import { matcherOf } from '../src/capture/filters.js';
 
-knownBug('a pattern with the inline flag for case matches only that case', 'to deeply equal', () => {
-  const matches = matcherOf('table.include.list', '(?-i)_.+To.+');
-  expect(['_PostToTag', '_history'].filter(matches)).toEqual(['_PostToTag']);
+test.each(['(?-i)_.+To.+', 'public[.](?s-i:Post)'])('refuses the pattern %s, which turns on case', (pattern) => {
+  expect(() => matcherOf('table.include.list', pattern)).toThrow(/table.include.list: .*patterns ignore case/);
+});
+
+test('takes an escaped bracket for a part of a name', () => {
+  expect(matcherOf('table.include.list', 'a\\(?-i')('A-I')).toBe(true);
 });

@@ -20,7 +20,9 @@ export function differences(ours: readonly SourceRecord[], theirs: readonly Text
     const one = ours[index];
     if (one?.topic !== other.topic)
       return [...found.values(), `record ${index}: ours ${one?.topic}, Debezium ${other.topic} ${other.key.slice(-60)}`];
-    const headers = (one.headers ?? []).map(({ key, schema, value }) => [key, textOf(schema, value)]);
+    const headers = (one.headers ?? [])
+      .filter(({ key }) => key !== '__millrace.origin')
+      .map(({ key, schema, value }) => [key, textOf(schema, value)]);
     const pair = [
       comparable(textOf(one.keySchema, one.key), textOf(one.valueSchema, one.value), headers),
       comparable(other.key, other.value, other.headers),

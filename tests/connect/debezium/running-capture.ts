@@ -20,6 +20,8 @@ export class RunningCapture {
   flushedOffset: SourcePosition | null = null;
   /** Called with the records of each batch that has some. The source waits for it. */
   onBatch: (records: SourceRecord[]) => unknown = () => {};
+  /** Lets a test skip a wait of the source. */
+  skippedMs = 0;
   readonly #connector: SourceConnector;
   #stopping = new AbortController();
   #ended: Promise<unknown> = Promise.resolve();
@@ -36,11 +38,13 @@ export class RunningCapture {
     const config = Object.assign(this.config, more);
     const { signal } = (this.#stopping = new AbortController());
     const warn = (message: string, fields = {}) => this.warnings.push([message, ...Object.values(fields)].join(' '));
+    const platform = nodePlatform();
+    const monotonic = () => platform.clock.monotonic() + this.skippedMs;
     const batches = this.#connector.read({
       options: readOptions(this.#connector.options, config),
       config,
       signal,
-      platform: nodePlatform(),
+      platform: { ...platform, clock: { ...platform.clock, now: () => platform.clock.now(), monotonic } },
       logger: { info() {}, warn, error: warn } as never,
       sleep: (ms) => wait(Math.min(ms, 20)),
       offsetOf: () => this.offset,

@@ -37,7 +37,7 @@ export async function startPostgres(): Promise<Server> {
         async drop(schema) {
           const slots = `SELECT CASE WHEN NOT active THEN pg_drop_replication_slot(slot_name) END FROM pg_replication_slots WHERE slot_name = '${schema}'`;
           await expect.poll(() => query(slots)).toEqual([]);
-          await query(`DROP SCHEMA ${schema} CASCADE; DROP PUBLICATION IF EXISTS ${schema}, inserts_${schema}`);
+          await query(`DROP SCHEMA ${schema} CASCADE; DROP PUBLICATION IF EXISTS ${schema}`);
         },
         close: () => client.end(),
       };

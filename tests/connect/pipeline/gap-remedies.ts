@@ -48,7 +48,12 @@ class Operator {
       await Promise.all([this.source.close(), this.target.close()]);
     });
     await this.source.query("CREATE TABLE t (id int PRIMARY KEY, kind varchar(9)); INSERT INTO t VALUES (1, 'a'), (2, 'a')");
-    await this.#configure({ ...from.source(name, 0, this.#services.bootstrapServers), 'topic.prefix': name, ...options });
+    await this.#configure({
+      ...from.source(name, 0, this.#services.bootstrapServers),
+      'topic.prefix': name,
+      'keep.copies.equal': 'false',
+      ...options,
+    });
   }
 
   async create(connector: string, config: Record<string, string>): Promise<void> {

@@ -49,10 +49,11 @@ export class Shop {
     // With a schema in its bytes, a wider key moves to another partition outside the copy mode, as with Debezium.
     const keys = { 'key.converter': 'JsonConverter', 'key.converter.schemas.enable': String(reader !== 'changed options') };
     const source = { ...from.source(name, this.#seed, bootstrapServers), ...keys, 'topic.prefix': 'db' };
-    const hasOlderName = Math.floor(this.#seed / readers.length) % 2 === 1;
-    const copyMode = hasOlderName ? { 'unlogged.changes.handling.mode': 'fail' } : { 'keep.copies.equal': 'true' };
+    const skipsTruncates = Math.floor(this.#seed / readers.length) % 2 === 1;
+    const keptRows = skipsTruncates ? { 'skipped.operations': 't' } : { 'truncate.rewritten.tables': 'false' };
+    const configOf = (isOn: boolean) => ({ ...source, ...keptRows, 'keep.copies.equal': String(isOn) });
     let isCopyMode = reader === 'changed options' ? this.#random.below(2) === 0 : reader !== 'counter';
-    await this.#configure('source', { ...source, ...(isCopyMode && copyMode) });
+    await this.#configure('source', configOf(isCopyMode));
     await this.#configure('sink', {
       ...to.sink(`${name}_copy`, '${source.table}'),
       ...keys,
@@ -70,11 +71,10 @@ export class Shop {
       await this.#addUser();
       if (reader !== 'changed options') continue;
       isCopyMode = !isCopyMode;
-      await this.#configure('source', { ...source, ...(isCopyMode && copyMode) });
+      await this.#configure('source', configOf(isCopyMode));
       await this.#source.query(`UPDATE users SET zip = ${migrations.length}`);
     }
-    // The older name asks for a truncate event after a swap.
-    if (isCopyMode && !hasOlderName) await this.#swap();
+    if (isCopyMode) await this.#swap();
     await this.#addUser();
 
     if (paths !== null) await this.#until(async () => paths.size, this.#users);

@@ -6,7 +6,7 @@ import { Admin } from '@millrace/admin';
 import { startBroker } from '@millrace/broker';
 import { startWorker } from '@millrace/connect';
 import { httpSink } from '@millrace/connect-http';
-import { debeziumMariadbSource, debeziumMysqlSource, mysqlSink } from '@millrace/connect-mysql';
+import { debeziumMariadbSource, debeziumMysqlSource, mysqlCdcSource, mysqlSink } from '@millrace/connect-mysql';
 import { debeziumPostgresSource, postgresCdcSource, postgresSink } from '@millrace/connect-postgres';
 import { avroConverter } from '@millrace/connect-schema-registry';
 import { Consumer } from '@millrace/consumer';
@@ -71,6 +71,7 @@ export async function startServices(offsetsFile: string) {
     connectors: [
       postgresCdcSource,
       debeziumPostgresSource,
+      mysqlCdcSource,
       debeziumMysqlSource,
       debeziumMariadbSource,
       httpSink,
@@ -175,14 +176,16 @@ export class Pipeline {
       [`${side}.converter.ignore.default.for.nullables`]: 'true',
     });
     const converters = { ...avro('key'), ...avro('value') };
+    const source = from.source(name, this.#seed, bootstrapServers);
+    if (this.#source.dialect === 'mysql' && this.#seed % 4 === 2) source['connector.class'] = 'MySqlCdcSource';
     await this.#configure(`${name}-source`, {
-      ...from.source(name, this.#seed, bootstrapServers),
+      ...source,
       ...converters,
       'topic.prefix': 'db',
-      'keep.copies.equal': guideSource['keep.copies.equal'],
-      // A copy must need this option only if migrations remove keys.
+      ...(source['connector.class'].startsWith('io.debezium') && { 'keep.copies.equal': 'true' }),
+      // A copy must need the value true only if migrations remove keys.
       ...(this.#story.hidesDeletes && { 'truncate.rewritten.tables': 'true' }),
-      ...(this.#seed % 2 === 0 && { 'column.optional': guideSource['column.optional'] }),
+      ...(this.#seed % 2 === 0 && { 'column.optional': 'true' }),
       ...(this.#setup === 'undeclared truncates' && { ...signals, 'truncate.rewritten.tables': 'auto' }),
       ...(this.#setup === 'no copy mode' && { ...signals, 'keep.copies.equal': 'false', 'ordered.partitions': 'true' }),
       ...(this.#setup === 'no copy mode' && this.#source.dialect === 'postgres' && { 'publish.via.partition.root': 'true' }),
@@ -326,6 +329,10 @@ export class Pipeline {
     const error = failed?.trace.split('\n    at ')[0] ?? /.*Remedy: set cascade.*/.exec(tasks?.[0]?.trace ?? '')?.[0];
     if (error === undefined) return;
     const config = this.#configs.get(connector);
+    if (error.includes('may have lost keys')) {
+      expect(config['truncate.rewritten.tables'] ?? 'auto', error).toBe('auto');
+      return this.#configure(connector, { ...config, 'truncate.rewritten.tables': String(this.#story.hidesDeletes) });
+    }
     // The shadow table of a swap stands for its table.
     const words = error
       .split('oldSchema')[0]

@@ -64,6 +64,8 @@ export async function followRecipe({ worker, registry, bootstrapServers, warning
     ...from.source('recipe', 0, bootstrapServers),
     'schema.include.list': 'recipe,drizzle',
     'signal.kafka.bootstrap.servers': bootstrapServers,
+    // The guide leaves this decision to the first migration that converts a key.
+    'truncate.rewritten.tables': 'true',
   });
   await call('PUT', 'copy/config', { ...guideSink, ...converters, ...to.sink('recipe_copy', guideSink['table.name.format']) });
   const rowsOf = (table: string) => expect.poll(() => target.query(`SELECT * FROM ${table}`), { timeout: 90_000, interval: 300 });

@@ -61,4 +61,12 @@ export const zod: Changes<ZodProgram, ZodResult> = {
 
 export const streams: Changes<StreamsProgram, StreamsResult> = { steps: [], corrections: [] };
 
-export const pipelines: Changes<PipelineProgram, PipelineResult> = { steps: [], corrections: [] };
+export const pipelines: Changes<PipelineProgram, PipelineResult> = {
+  steps: [
+    {
+      entry: 'The copy mode is the default of `PostgresCdcSource`.',
+      upgrade: (program) => ({ ...program, options: { 'keep.copies.equal': 'false', ...program.options } }),
+    },
+  ],
+  corrections: [],
+};

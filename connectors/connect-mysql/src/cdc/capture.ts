@@ -5,6 +5,7 @@
 import { KafkaError } from '@millrace/admin';
 import type { SourcePosition } from '@millrace/connect';
 import {
+  checkPatterns,
   fullName,
   gapRemedyOf,
   resumeOptions,
@@ -12,12 +13,14 @@ import {
   START_OVER,
   StartAgain,
   truncateAfterGap,
-  unusedPatterns,
+  withOrigin,
   type Batches,
 } from '@millrace/connect-sql/internal';
 import { isTemporary } from '../connection.js';
 import { Catalog } from '../ddl/catalog.js';
 import { RECOVER } from '../ddl/table.js';
+import { ORIGIN_QUERY, originOf } from '../origin.js';
+import { planAddedTables } from './added-tables.js';
 import { baselineOf, listTables, readDefinitions, type Definitions } from './definitions.js';
 import { snapshotMoment } from './envelope.js';
 import { follow } from './follow.js';
@@ -60,13 +63,14 @@ export class Capture {
   }
 
   async *#run(session: Session, onConnected: () => void): Batches {
-    const { setup, context } = session;
+    const { setup, context, envelope } = session;
     const mode = setup.options['snapshot.mode'];
     const isStart = this.#offset === undefined;
     const offset = this.#offset === undefined ? context.offsetOf(session.partition) : this.#offset;
     const isNew = offset === null || isUnfinished(offset) || (mode === 'initial_only' && new Progress(offset).needsSnapshot);
     if (mode === 'initial_only' && !isNew) return;
     await session.open();
+    if (setup.namesOrigin) envelope.headers = withOrigin(envelope.headers, originOf(await session.client.query(ORIGIN_QUERY)));
     await session.history.prepare();
     onConnected();
     try {
@@ -106,7 +110,8 @@ export class Capture {
     const entries = await storeBaseline(session, snapshot.definitions);
     const captured = session.catalog.names.filter((name) => setup.captures(name));
     if (this.#offset === null) truncateAfterGap(session, captured.map(fullName));
-    await warnOfUnusedPatterns(session);
+    await checkUnusedPatterns(session);
+    if (setup.refusesCascades) await session.cascades.load();
     const moment = snapshotMoment(snapshot.place, session.nowMicros, 'true');
     // The offset is stored before the first row, so that the next attempt follows the log from here.
     yield [
@@ -134,7 +139,8 @@ export class Capture {
     if (!isStart) return;
     if (mode === 'always') progress.setWork({ all: true });
     if (offset['incremental_snapshot_collections']) setup.warn("Debezium's incremental snapshot is not continued. Send its signal again.");
-    await warnOfUnusedPatterns(session);
+    await checkUnusedPatterns(session);
+    planAddedTables(session, offset);
   }
 }
 
@@ -160,7 +166,8 @@ async function storeBaseline(session: Session, definitions: Definitions): Promis
   return entries;
 }
 
-async function warnOfUnusedPatterns({ catalog, setup, context }: Session): Promise<void> {
+async function checkUnusedPatterns(session: Session): Promise<void> {
+  const { catalog, setup } = session;
   const { names } = catalog;
   const columns = async (): Promise<string[]> =>
     names.flatMap((name) =>
@@ -170,7 +177,7 @@ async function warnOfUnusedPatterns({ catalog, setup, context }: Session): Promi
             .columns.flatMap((column) => [`${fullName(name)}.${column.name}`, ...formerNamesOf(catalog, name)(column.name)])
         : [],
     );
-  for (const message of await unusedPatterns(context.config, 'database', names, columns)) setup.warn(message);
+  await checkPatterns(session, 'database', names, columns);
   for (const key of setup.filters.unusedKeys(names, (name) => catalog.tableOf(name)!.columns.map((column) => column.name)))
     setup.warn(`message.key.columns: ${key} matches no column.`);
   const known = new Set(names.map(fullName));

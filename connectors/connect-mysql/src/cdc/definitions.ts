@@ -44,8 +44,7 @@ export function describe(session: Session, name: TableName, definition: Table): 
   const { options, filters } = setup;
   if (attributeOf(definition, 'versioned') !== null)
     throw new Error(`${fullName(name)} has system versioning, so the log shows its deletes as updates. Put it in table.exclude.list.`);
-  const columns = definition.columns.map((column) => capturedColumn(column, options));
-  const [names, recorded] = [columns.map((column) => column.name), formerNamesOf(catalog, name)];
+  const [names, recorded] = [definition.columns.map((column) => column.name), formerNamesOf(catalog, name)];
   // The definition of a chunk can be ahead of the catalog.
   const renames = possibleRenames(catalog.tableOf(name), definition);
   const formerNames = (column: string): string[] => [
@@ -57,6 +56,7 @@ export function describe(session: Session, name: TableName, definition: Table): 
     ? formerTablesOf(catalog, name)
     : [];
   const key = [name, ...keyed].map((one) => filters.keyOf(one, names)).find(Boolean) ?? definition.primaryKeyColumnNames;
+  const columns = definition.columns.map((column) => capturedColumn(column, options, key.includes(column.name)));
   return { name, definition, key, table: new CapturedTable({ name, aliases: [], formerNames, columns, key }, session) };
 }
 

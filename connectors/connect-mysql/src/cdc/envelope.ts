@@ -70,7 +70,7 @@ const tableSchema = structOf(
 const changeSchema = structOf({ type: text, id: text, table: optional(tableSchema) }, named('schema.Change'));
 
 export class MysqlEnvelope implements Envelope<Moment> {
-  readonly headers: readonly ConnectHeader[];
+  headers: readonly ConnectHeader[];
   readonly #setup: Setup;
   readonly #platform: Platform;
   readonly #source: Schema;

@@ -1,10 +1,10 @@
-/** The options of change data capture, with Debezium's names and defaults. */
+/** The options of change data capture. Debezium's class names and ours take the same ones, with different defaults. */
 import { crc32 } from 'node:zlib';
 import type { Config, OptionRow, OptionsOf, OptionTable } from '@millrace/connect';
 import {
   captureOptions,
   choiceIn,
-  hasOlderCopyMode,
+  copyingByDefault,
   inAnyCase,
   withSmallChoices,
   type CaptureOptions,
@@ -121,9 +121,8 @@ const mysqlOptions = {
     type: 'INT',
     default: null,
     hasAuto: true,
-    fallback: (config: Config): string | undefined => (hasOlderCopyMode(config) ? '100000' : undefined),
     validate: (value: unknown): string | null => (Number(value) < 0 ? 'expected at least 0' : null),
-    doc: 'The copy mode reads a table of up to this many rows again whenever a foreign key may have changed it. The status names a larger one. `auto` reads no table, or means 100,000 with `unlogged.changes.handling.mode=fail`.',
+    doc: 'The copy mode reads a table of up to this many rows again whenever a foreign key may have changed it. The status names a larger one. `auto` reads no table.',
   },
   'cascade.notes.enabled': {
     type: 'BOOLEAN',
@@ -142,19 +141,18 @@ const mysqlOptions = {
     check: '[adaptive_time_microseconds, connect, isostring, microseconds, nanoseconds]',
     doc: "The form of `DATE`, `TIME` and `DATETIME`. `connect`: Kafka's types, in milliseconds.",
   },
-  'enable.time.adjuster': { type: 'BOOLEAN', default: true, doc: 'Moves dates in the years 0 to 99 to the years 1970 to 2069.' },
+  'enable.time.adjuster': {
+    type: 'BOOLEAN',
+    default: null,
+    hasAuto: true,
+    doc: 'Moves dates in the years 0 to 99 to the years 1970 to 2069. `auto` leaves them as they are, but fails at one in a key, which Debezium would move.',
+  },
   'extended.headers.enabled': { type: 'BOOLEAN', default: true, doc: 'Adds the headers `__debezium.context.*`, which name the connector.' },
 } as const;
 
 export type CdcOptions = CaptureOptions & OptionsOf<typeof connectionOptions> & OptionsOf<typeof mysqlOptions>;
 
-const {
-  'schema.include.list': _in,
-  'schema.exclude.list': _out,
-  'snapshot.added.tables': _added,
-  'max.queue.size': _size,
-  ...common
-} = captureOptions;
+const { 'schema.include.list': _in, 'schema.exclude.list': _out, 'max.queue.size': _size, ...common } = captureOptions;
 const table: OptionTable = {
   ...connectionOptions,
   ...Object.fromEntries(Object.entries<OptionRow>(common).map(([name, row]) => [name, { ...row, doc: inTermsOfMysql(row.doc) }])),
@@ -194,12 +192,25 @@ function olderValue(name: string, config: Config): string | undefined {
   return driver('sslMode') ?? ([driver('useSSL'), driver('requireSSL')].includes('true') ? 'required' : undefined);
 }
 
-export function cdcOptions(isMariadb: boolean): OptionTable {
-  const own = { ...table, ...(isMariadb && { 'database.ssl.mode': { ...connectionOptions['database.ssl.mode'], default: 'disable' } }) };
+function withDifferences(differences: Readonly<Record<string, Partial<OptionRow>>>): OptionTable {
   return Object.fromEntries(
-    Object.entries<OptionRow>(own).map(([name, row]) => [name, inAnyCase({ fallback: (config) => olderValue(name, config), ...row })]),
+    Object.entries<OptionRow>(table).map(([name, row]) => [
+      name,
+      inAnyCase({ fallback: (config) => olderValue(name, config), ...row, ...differences[name] }),
+    ]),
   );
 }
+
+export const debeziumOptions: OptionTable = withDifferences({});
+
+export const ownOptions: OptionTable = copyingByDefault(
+  withDifferences({
+    'bigint.unsigned.handling.mode': { default: 'precise' },
+    'column.optional': { default: true },
+    'enable.time.adjuster': { default: false, hasAuto: false, doc: 'Moves dates in the years 0 to 99 to the years 1970 to 2069.' },
+    'extended.headers.enabled': { default: false },
+  }),
+);
 
 export function normalized(options: OptionsOf<OptionTable>): CdcOptions {
   return withSmallChoices(table, options) as CdcOptions;

@@ -47,7 +47,11 @@ export const otherOptions: readonly UnsupportedOption[] = [
     isLeftover: true,
   },
   { names: ['gtid.new.channel.position'], noEffect: 'The transactions of a new source are read from the first.', isLeftover: true },
-  { names: ['snapshot.new.tables'], noEffect: 'Send the signal execute-snapshot for tables that join the capture.', isLeftover: true },
+  {
+    names: ['snapshot.new.tables'],
+    noEffect: 'snapshot.added.tables decides whether tables that join the capture are read.',
+    isLeftover: true,
+  },
   {
     names: ['schema.history.*'],
     refused: 'The history is kept in Kafka. Use the options schema.history.internal.kafka.*.',
@@ -80,7 +84,6 @@ export const otherOptions: readonly UnsupportedOption[] = [
     accepted: ['fail'],
   },
   { names: ['binlog.buffer.size'], noEffect: 'A transaction of any size is held back until it is committed.' },
-  { names: ['snapshot.added.tables'], refused: 'Send the signal execute-snapshot for tables that join the capture.', accepted: ['false'] },
   { names: ['resolve.create.table.like.schema'], noEffect: 'A table that the history has left out is always looked up when it is needed.' },
   {
     names: ['database.protocol', 'database.jdbc.driver', 'connector.adapter'],

@@ -2,6 +2,7 @@
 import { ConfigError, type Config } from '@millrace/connect';
 import { CaptureSetup, fullName, hides, type TableName } from '@millrace/connect-sql/internal';
 import type { Logger } from '@millrace/platform';
+import { tableListsOf } from './added-tables.js';
 import { historyClientOptions, type HistoryClientOptions } from './history-topic.js';
 import { hasOlderHistory, type CdcOptions } from './options.js';
 import { originalsOf } from './origins.js';
@@ -12,11 +13,18 @@ export type Flavor = 'mysql' | 'mariadb';
 export class Setup extends CaptureSetup<CdcOptions> {
   readonly flavor: Flavor;
   readonly historyClients: HistoryClientOptions;
+  /** Whether records have the header by which a sink recognizes their server. */
+  readonly namesOrigin: boolean;
+  /** Whether the task fails at a foreign key that changes rows without logging them, because the user has chosen no way to handle that. */
+  readonly refusesCascades: boolean;
 
   /** @throws ConfigError */
-  constructor(options: CdcOptions, config: Config, flavor: Flavor, logger: Logger | null) {
+  constructor(options: CdcOptions, config: Config, flavor: Flavor, isDebezium: boolean, logger: Logger | null) {
     super(options, config, 'database', logger);
     this.flavor = flavor;
+    this.namesOrigin = !isDebezium || options['extended.headers.enabled'];
+    this.refusesCascades = !isDebezium && this.keepsCopiesEqual && !this.repairsCascades && options['cascade.notes.enabled'];
+    this.storedOptions = { ...this.storedOptions, ...tableListsOf(config) };
     this.historyClients = historyClientOptions(options['schema.history.internal.kafka.bootstrap.servers'], config);
     const store = config['database.history']?.trim() ?? '';
     if (!/^$|\.Kafka\w+$/.test(store)) this.warn(`database.history=${store} has no effect: the history is kept in Kafka.`);

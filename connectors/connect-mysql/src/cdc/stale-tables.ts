@@ -63,8 +63,13 @@ export class StaleTables {
 
   #warn({ child, columns }: ForeignKey, action: string): void {
     if (!isFollowed(this.#session, child) || this.#warned.has(fullName(child))) return;
-    this.#warned.add(fullName(child));
     const problem = `${fullName(child)} has ${causeOf(columns, action)}. The server does not log the rows that this changes, so no record shows them`;
+    // Reading the table again by default would empty its copies at each delete.
+    if (this.#session.setup.refusesCascades)
+      throw new Error(
+        `${problem}. Remedy: set ${LIMIT}=100000 to read the table again after each such change. If the copies have the same foreign key, or there are none, set ${NOTES}=false.`,
+      );
+    this.#warned.add(fullName(child));
     const remedy = `Give the copy the same foreign key. Or set keep.copies.equal=true and ${LIMIT}, to read the table again after each such change`;
     this.#report(fullName(child), `${problem}. ${remedy}.`);
   }

@@ -26,7 +26,8 @@ import type { CdcOptions } from './options.js';
 const EPOCH = '1970-01-01 00:00:00';
 const bytesOf = (text: string): Buffer => Buffer.from(text, 'latin1');
 
-export function capturedColumn(column: Column, options: CdcOptions): CapturedColumn {
+export function capturedColumn(column: Column, given: CdcOptions, isKey: boolean = false): CapturedColumn {
+  const options = isKey || given['enable.time.adjuster'] !== null ? given : { ...given, 'enable.time.adjuster': false };
   const kind = kindOf(column);
   const type = valueTypeOf(column, kind, options);
   return {
@@ -152,6 +153,10 @@ function withOddDates(type: ValueType, { optional }: Column, options: CdcOptions
     const day = twoDigits(text, 8);
     if (month === 0 || day === 0 || (day > 28 && day > new Date(Date.UTC(2000 + (year % 400), month, 0)).getUTCDate()))
       throw new UnfitValue('a date such as 0000-00-00 is not in the calendar.', optional ? null : type.read(EPOCH));
+    if (year < 100 && options['enable.time.adjuster'] === null)
+      throw new Error(
+        'a key has a year before 100. Set enable.time.adjuster=true to move it, which keeps the keys of a connector that has run before, or enable.time.adjuster=false to keep the year.',
+      );
     const moved = year < 100 && options['enable.time.adjuster'] ? `${year + (year < 70 ? 2000 : 1900)}${text.slice(4)}` : text;
     return type.read(isIso ? trimmed(moved) : moved);
   };

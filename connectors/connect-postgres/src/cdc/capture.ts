@@ -3,8 +3,9 @@
  * later changes. So a snapshot never needs a new slot, and no change that waits in the slot is lost.
  */
 import type { SourcePosition } from '@millrace/connect';
-import { fullName, gapRemedyOf, resumeOptions, reconnecting, truncateAfterGap } from '@millrace/connect-sql/internal';
+import { fullName, gapRemedyOf, resumeOptions, reconnecting, truncateAfterGap, withOrigin } from '@millrace/connect-sql/internal';
 import { isTemporary } from '../connection.js';
+import { originOf } from '../origin.js';
 import { follow } from './follow.js';
 import { trackProtectedColumns } from './former-names.js';
 import { trackMigrations, trackUnseenMigrations } from './migrations.js';
@@ -14,7 +15,7 @@ import { adoptTables, planSnapshot, publishTables, trackTables } from './publica
 import { Session, type Batches, type Task } from './session.js';
 import { createSlot, enableFailover, findSlot, gapOf, identifyCaughtUpLog, type Slot, type Snapshot } from './slot.js';
 import { readSnapshot } from './snapshot.js';
-import { warnOfUnusedPatterns } from './unused-patterns.js';
+import { checkUnusedPatterns } from './unused-patterns.js';
 
 export class Capture {
   readonly #task: Task;
@@ -51,7 +52,7 @@ export class Capture {
     const { progress, context } = session;
     // A slot cannot decode changes that are older than its publication.
     let skipsBacklog = progress.isNew && session.selection.publication === null;
-    await this.#prepareTables(session, isStreaming, slot !== null);
+    await this.#prepareTables(session, isStreaming);
     for (let hasSlot = slot !== null || !isStreaming; ; [hasSlot, skipsBacklog] = [true, false]) {
       const planned = [...session.selection.captured].filter(({ oid }) => progress.tables.of(oid) === 'pending');
       if (planned.length > 0) await context.sleep(options['snapshot.delay.ms']);
@@ -72,13 +73,14 @@ export class Capture {
 
   /** Sets the progress of the session, and returns the slot if there is one. @throws Error if they do not fit */
   async #resume(session: Session, isStreaming: boolean): Promise<Slot | null> {
-    const { setup, context, partition } = session;
+    const { setup, context, partition, envelope } = session;
     const { options } = setup;
     // The offset is read second, because an earlier task stores offsets until it leaves the slot.
     const slot = isStreaming ? await findSlot(session) : null;
     const format = setup.isDebezium ? 'debezium' : ((options['record.format.version'] ?? null) as Format | null);
     session.progress = new Progress(this.#offset ?? context.offsetOf(partition), format);
     const log = await identifyCaughtUpLog(session);
+    if (setup.namesOrigin) envelope.headers = withOrigin(envelope.headers, originOf(log.identity.system, setup.slot));
     const gap = session.progress.isNew || !isStreaming ? null : gapOf(session, session.progress, log, slot);
     if (gap !== null) {
       if (!['when_needed', 'always'].includes(options['snapshot.mode']))
@@ -108,7 +110,7 @@ export class Capture {
     return slot;
   }
 
-  async #prepareTables(session: Session, isStreaming: boolean, hasSlot: boolean): Promise<void> {
+  async #prepareTables(session: Session, isStreaming: boolean): Promise<void> {
     const { setup, progress } = session;
     const isStart = this.#offset === null;
     if (session.selection.captured.size === 0 && isStart) {
@@ -117,13 +119,13 @@ export class Capture {
       if (!setup.isDebezium && progress.isNew) throw new Error(message);
       setup.warn(message);
     }
-    if (isStart) await warnOfUnusedPatterns(session);
+    if (isStart) await checkUnusedPatterns(session);
     if (!progress.knowsTables) adoptTables(session);
     await trackProtectedColumns(session, isStart || progress.isNew);
     if (isStreaming) {
       if (isStart && !progress.isNew) await trackUnseenMigrations(session);
       trackTables(session);
-      await publishTables(session, isStart || progress.isNew, hasSlot);
+      await publishTables(session, isStart || progress.isNew);
     }
     if (progress.isNew || (isStart && setup.options['snapshot.mode'] === 'always')) planSnapshot(session);
     if (!isStreaming) return;

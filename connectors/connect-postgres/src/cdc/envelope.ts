@@ -51,7 +51,7 @@ const debeziumSource = structOf(
 const messageKey = structOf({ prefix: optionalText }, named('MessageKey'));
 
 export class PostgresEnvelope implements Envelope<Moment> {
-  readonly headers: readonly ConnectHeader[];
+  headers: readonly ConnectHeader[];
   readonly #options: CdcOptions;
   readonly #isDebezium: boolean;
   readonly #platform: Platform;

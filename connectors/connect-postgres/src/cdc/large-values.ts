@@ -18,7 +18,10 @@ export function columnsToRead({ setup, progress }: Session, { table, unlogged }:
     if (typeof value === 'string' || unlogged.includes(name)) continue;
     const isNeeded =
       value === undefined &&
-      (placeholder === null || table.changesKey(before, after) || progress.incremental.mayMove(fullName(table.name), before, after));
+      (setup.readsLargeValues ||
+        placeholder === null ||
+        table.changesKey(before, after) ||
+        progress.incremental.mayMove(fullName(table.name), before, after));
     if (isNeeded || setup.reselections.some((one) => one.wants(fullName(table.name), name, value))) columns.push(name);
   }
   return columns;

@@ -13,6 +13,7 @@ import { generatedRemedy, readsGenerated } from './generated-columns.js';
 import type { Relation } from './pgoutput.js';
 import { awaitsAllRows, forgetShapes } from './reused-names.js';
 import { checkReadable } from './row-security.js';
+import { Selection } from './selection.js';
 import type { Session } from './session.js';
 import {
   addedGenerated,
@@ -39,6 +40,8 @@ interface Stamp {
   readonly index: { readonly columns: readonly number[]; readonly xid: number } | null;
   /** The files of its partitions. Null if it has none. */
   readonly partitions: readonly number[] | null;
+  /** By the OID of a partition: the transactions that have attached it and the tables above it. */
+  readonly links: Readonly<Record<number, number>> | null;
 }
 
 interface Columns {
@@ -51,11 +54,16 @@ interface Columns {
 const LEAVES = 'unnest($1::oid[], $2::oid[]) leaves(root, leaf)';
 const MAX_FORMER_KEYS = 10;
 const ATTACHED = 'a partition was attached';
+const LOST_PARTITION = 'a partition was dropped, detached, truncated or rewritten';
 
 export async function trackMigrations(session: Session, tables: Iterable<Table> = session.selection.captured): Promise<void> {
   const { progress, selection, setup, stamps } = session;
   const { shapes } = progress;
   const tracked = [...tables].filter(({ oid }) => progress.tables.of(oid) === 'followed' || progress.tables.of(oid) === 'pending');
+  for (const table of tracked) {
+    const place = shapes.of(table.oid)?.rewrittenAt;
+    if (place !== undefined && progress.position.lsn >= BigInt(place)) await handleLostPartition(session, table);
+  }
   const changed = (await findStamps(session, tracked)).filter(
     (stamp) => shapes.of(stamp.oid)?.name !== fullName(selection.tables.get(stamp.oid)!) || stamps.get(stamp.oid) !== JSON.stringify(stamp),
   );
@@ -86,7 +94,8 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
       key,
       keyVersion: [...new Set(versions.filter((_version, index) => identifiers.includes(defined[index]!.name!)))].join(),
       hadIdentity: last?.hadIdentity === true || selection.hasIdentity(table),
-      ...(table.isPartitioned && { partitions: stamp.partitions ?? [], leaves }),
+      ...(table.isPartitioned && { partitions: stamp.partitions ?? [], leaves, links: leaves.map((leaf) => stamp.links?.[leaf] ?? 0) }),
+      ...(last?.rewrittenAt !== undefined && { rewrittenAt: last.rewrittenAt }),
       ...(setup.keepsCopiesEqual && !hasGeneratedKey(session, table, defined, key) && { readsGenerated: true }),
     };
     // A renamed table gets a snapshot for its new topic anyway.
@@ -100,8 +109,9 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
     // A table often loses its key for one statement of a migration, and would need a blocking snapshot then.
     const hasNewKey = key.length > 0 && (earlier.key ?? key).join() !== key.join() && !setup.filters.choosesKey(table);
     if (hasNewKey) causes.push(`its key has changed to (${keyNamesOf(today, key).join(', ')})`);
-    const isAttached = await hasAttachedRows(session, earlier, found);
-    const lostKeys = last === undefined ? [] : unloggedDeletes(session, table, last, found);
+    const isAttached = wasReattached(earlier, found) || (await hasAttachedRows(session, earlier, found));
+    const awaitsLog = last !== undefined && mayBeTruncated(session, last, found);
+    const lostKeys = last === undefined || awaitsLog ? [] : unloggedDeletes(session, table, last, found);
     if (setup.keepsCopiesEqual) causes.push(...(isAttached ? [ATTACHED] : []), ...lostKeys);
     else if (isAttached)
       reportStaleValues(
@@ -117,7 +127,8 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
       lostKeys.length > 0,
       changes.some(({ isCertain }) => isCertain),
     );
-    shapes.set(oid, { ...today, formerKeys: await formerKeysOf(session, last, stamp) });
+    const rewrite = awaitsLog && { rewrittenAt: String(await endOfLog(session.client)) };
+    shapes.set(oid, { ...today, ...rewrite, formerKeys: await formerKeysOf(session, last, stamp) });
     stamps.set(oid, JSON.stringify(stamp));
     warnOfOmittedColumns(session, table, defined);
   }
@@ -168,12 +179,53 @@ function unloggedDeletes(session: Session, table: Table, earlier: Shape, found: 
   // ALTER TABLE gives all partitions new files, and keeps their rows.
   const isAltered = earlier.version !== found.version && lostFiles.length === earlier.leaves?.length;
   const keepsPartitions = isAltered && earlier.leaves!.every((oid) => found.leaves?.includes(oid));
-  if (lostFiles.length > 0 && !keepsPartitions) causes.push('a partition was dropped, detached, truncated or rewritten');
+  const hasLostLeaf = earlier.leaves?.some((oid) => found.leaves?.includes(oid) === false) === true;
+  if ((lostFiles.length > 0 && !keepsPartitions) || hasLostLeaf || wasReattached(earlier, found)) causes.push(LOST_PARTITION);
   if (causes.length > 0) return wantsTruncate(session, found.name, causes) ? causes : [];
   // Such a rewrite nearly always keeps the keys, but neither the catalog nor the log has the expression of USING.
   const mayHideDeletes = earlier.files !== found.files && (lostFiles.length > 0 || hasWiderKey(earlier, found, identifiers));
   const rewrite = ['ALTER TABLE has rewritten its rows'];
-  return mayHideDeletes && wantsTruncate(session, found.name, rewrite, false) ? rewrite : [];
+  return mayHideDeletes && wantsTruncate(session, found.name, rewrite) ? rewrite : [];
+}
+
+/** The log has none of the changes that a partition got while it was detached. */
+function wasReattached(earlier: Shape, { leaves = [], links = [] }: Shape): boolean {
+  const before = new Map(earlier.links?.map((link, index) => [earlier.leaves![index], link]));
+  return leaves.some((oid, index) => links[index] !== 0 && (before.get(oid) ?? links[index]) !== links[index]);
+}
+
+/** In the catalog, TRUNCATE of a partitioned table looks like VACUUM FULL. Only the first needs no decision of the user. */
+function mayBeTruncated({ setup }: Session, earlier: Shape, found: Shape): boolean {
+  if (!setup.keepsCopiesEqual || setup.options['truncate.rewritten.tables'] !== null || !earlier.partitions?.length) return false;
+  const files = new Set(found.partitions);
+  const isSame = earlier.version === found.version && earlier.key?.join() === found.key?.join();
+  return isSame && earlier.partitions.every((file) => !files.has(file));
+}
+
+async function handleLostPartition(session: Session, table: Table, isTruncated: boolean = false): Promise<void> {
+  const { shapes } = session.progress;
+  if (isTruncated || wantsTruncate(session, fullName(table), [LOST_PARTITION])) await refresh(session, table, [LOST_PARTITION], true);
+  const { rewrittenAt: _place, ...shape } = shapes.of(table.oid)!;
+  shapes.set(table.oid, shape);
+}
+
+/** Call it for a logged TRUNCATE. A snapshot follows, because partitions may have lost further rows before the catalog was read. */
+export async function trackTruncation(session: Session, oid: number): Promise<void> {
+  const table = session.selection.tables.get(oid);
+  if (table?.isPartitioned !== true) return;
+  await trackMigrations(session, [table]);
+  if (session.progress.shapes.of(oid)?.rewrittenAt !== undefined) await handleLostPartition(session, table, true);
+}
+
+/** A partition can come and go before the catalog is read. Only its logged changes then show that the topic has its rows. */
+export async function trackLoggedPartition(session: Session, oid: number, partition: number): Promise<void> {
+  const isKnown = (): boolean => session.progress.shapes.of(oid)?.leaves?.includes(partition) ?? true;
+  if (isKnown()) return;
+  session.selection = await Selection.read(session.client, session.setup);
+  const table = session.selection.tables.get(oid);
+  if (table === undefined) return;
+  await trackMigrations(session, [table]);
+  if (!isKnown()) await handleLostPartition(session, table);
 }
 
 /** ATTACH PARTITION updates each column in the catalog. So only a table that was created as a partition has one from its first command. */
@@ -293,7 +345,9 @@ function findStamps(session: Session, tables: readonly Table[]): Promise<Stamp[]
        (SELECT json_build_object('columns', indkey[0:indnkeyatts - 1], 'xid', xmin::text::int8) FROM pg_index
         WHERE indrelid = root AND (indisprimary OR indisreplident OR ($3 AND indisunique AND indisvalid AND indexprs IS NULL))
         ORDER BY indisprimary DESC, indisreplident DESC, indexrelid::regclass::text COLLATE "C" LIMIT 1) AS index,
-       array_agg(relfilenode::int8 ORDER BY oid) FILTER (WHERE leaf <> root) AS partitions
+       array_agg(relfilenode::int8 ORDER BY oid) FILTER (WHERE leaf <> root) AS partitions,
+       json_object_agg(leaf, (SELECT sum(h.xmin::text::int8) FROM pg_partition_ancestors(leaf) JOIN pg_inherits h ON inhrelid = relid
+         WHERE inhrelid <> root) ORDER BY oid) FILTER (WHERE leaf <> root) AS links
      FROM ${LEAVES} JOIN pg_class ON oid = leaf GROUP BY root`,
     [...leavesOf(session, tables), session.setup.isDebezium],
   );

@@ -1,6 +1,6 @@
 /** The options of change data capture. Debezium's class name and ours take the same ones, with different defaults. */
 import type { Config, OptionRow, OptionsOf, OptionTable } from '@millrace/connect';
-import { captureOptions, choiceIn, inAnyCase, withSmallChoices } from '@millrace/connect-sql/internal';
+import { captureOptions, choiceIn, copyingByDefault, inAnyCase, withSmallChoices } from '@millrace/connect-sql/internal';
 import { connectionOptions, type ConnectionOptions } from '../connection.js';
 
 /** The form of records: Debezium's, or a value of `record.format.version`. */
@@ -33,7 +33,7 @@ const postgresOptions = {
     type: 'STRING',
     default: 'pgoutput',
     check: '[pgoutput, decoderbufs, wal2json, wal2json_rds, wal2json_streaming, wal2json_rds_streaming]',
-    doc: 'Changes are always read with `pgoutput`. With the other plugins, which know no publications, only the captured tables are published, by default as `millrace_<slot>`.',
+    doc: 'Changes are always read with `pgoutput`. With the other plugins, which know no publications, `publication.autocreate.mode=all_tables` means `filtered`.',
   },
   'publication.name': { type: 'STRING', default: 'millrace', check: 'non-empty string', doc: 'The publication, created if it is missing.' },
   'publication.autocreate.mode': {
@@ -142,7 +142,7 @@ const shared: OptionTable = {
 };
 
 export const ownOptions: OptionTable = {
-  ...shared,
+  ...copyingByDefault(shared),
   'record.format.version': {
     type: 'INT',
     default: null,
@@ -157,7 +157,10 @@ const differences: Readonly<Record<string, Partial<OptionRow>>> = {
   'slot.max.retries': { default: 6 },
   'plugin.name': { default: 'decoderbufs' },
   'publication.name': { default: 'dbz_publication' },
-  'publication.autocreate.mode': { default: 'all_tables' },
+  'publication.autocreate.mode': {
+    hasAuto: true,
+    doc: `${postgresOptions['publication.autocreate.mode'].doc} \`auto\` is \`filtered\`, with the default name \`millrace_<slot>\`. With \`pgoutput\`, it leaves a publication unchanged that others have created.`,
+  },
   'publish.via.partition.root': { default: false },
   'status.update.interval.ms': { default: 10_000 },
   'money.fraction.digits': { default: 2, hasAuto: false, doc: 'The scale of `money`.' },

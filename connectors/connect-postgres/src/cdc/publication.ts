@@ -10,17 +10,18 @@ import {
   signalAdvice,
   type TableName,
 } from '@millrace/connect-sql/internal';
+import { literal } from '../connection.js';
 import type { Table } from './catalog.js';
 import { trackProtectedColumns } from './former-names.js';
+import { checkIdentities, identityRemedy, missingIdentity, WITH_GENERATED } from './identities.js';
 import { noteCreation } from './migrations.js';
 import { forgetShapes } from './reused-names.js';
-import { Selection } from './selection.js';
+import { OWN_PUBLICATION, Selection } from './selection.js';
 import type { Session } from './session.js';
 
 const NOT_ALLOWED = '42501';
 const NO_SUCH_TABLE = '42P01';
 const NO_SUCH_OBJECT = '42704';
-const WITH_GENERATED = 'publish_generated_columns = stored';
 
 /** Notes which tables an offset without their states has followed, before the publication grows. */
 export function adoptTables({ selection, progress }: Session): void {
@@ -101,7 +102,7 @@ export function trackName(session: Session, table: TableName & { readonly oid: n
  * Creates the publication, or adds tables. It removes only those that it would block, because other connectors may use it too.
  * @param isStart false while the task runs. Then a table that cannot be added does not stop the others.
  */
-export async function publishTables(session: Session, isStart: boolean, hasSlot: boolean): Promise<void> {
+export async function publishTables(session: Session, isStart: boolean): Promise<void> {
   const { client, setup } = session;
   const name = setup.publication;
   const known = session.selection.tables;
@@ -120,11 +121,11 @@ export async function publishTables(session: Session, isStart: boolean, hasSlot:
     session.selection = await Selection.read(client, setup);
     await trackProtectedColumns(session, false);
   }
-  if (!hasSlot) await publishInserts(session);
+  checkIdentities(session);
   const { selection } = session;
   reportMissing(session, known);
   for (const table of selection.captured)
-    if (selection.isFullyPublished(table) && (!selection.hasIdentity(table) || selection.unloggedIdentityOf(table).length > 0))
+    if (selection.isFullyPublished(table) && !selection.hasIdentity(table))
       setup.warn(
         `PostgreSQL refuses to update and delete rows of ${fullName(table)} while it is published. ${identityRemedy(session, table)}.`,
       );
@@ -142,7 +143,7 @@ export async function publishTables(session: Session, isStart: boolean, hasSlot:
  */
 async function unpublishBlockedTables(session: Session): Promise<void> {
   const { client, setup, selection, progress } = session;
-  if (!setup.keepsCopiesEqual || setup.autocreateMode !== 'filtered') return;
+  if (!setup.keepsCopiesEqual || !selection.addsTables) return;
   const named = new Set(selection.publication?.named);
   const blocked = [...selection.captured].filter(
     (table) =>
@@ -169,9 +170,7 @@ function reportMissing(session: Session, known: Selection['tables']): void {
   setup.undelivered = [...names];
   for (const table of missing) {
     const addition = `ALTER PUBLICATION ${quoted(setup.publication)} ADD TABLE ${quoted(table.schema, table.table)}`;
-    const remedy = selection.hasIdentity(table)
-      ? `Run ${addition}, or exclude it.`
-      : `${identityRemedy(session, table)}, or exclude it. If it only gets inserts, run ${addition}.`;
+    const remedy = selection.hasIdentity(table) ? `Run ${addition}, or exclude it.` : `${identityRemedy(session, table)}, or exclude it.`;
     const lost = selection.isPublished(table) ? 'updates and deletes' : 'changes';
     const leftovers = selection.isPublished(table) ? ' Copies keep the rows that are deleted until then.' : '';
     const reason = `The publication ${setup.publication} lacks ${fullName(table)}, so its ${lost} are not captured. ${remedy}${leftovers}`;
@@ -179,71 +178,41 @@ function reportMissing(session: Session, known: Selection['tables']): void {
   }
 }
 
-/**
- * Captures the inserts of tables without a key, which leaves their updates and deletes working. Call it only before the slot is created,
- * because a slot cannot decode changes that are older than one of its publications.
- */
-async function publishInserts(session: Session): Promise<void> {
-  const { client, setup, selection } = session;
-  const tables = selection.missing.filter((table) => !selection.isPublished(table) && !selection.hasIdentity(table));
-  if (setup.autocreateMode !== 'filtered' || tables.length === 0) return;
-  const name = quoted(setup.insertPublication);
-  const statement = selection.publicationNames.includes(setup.insertPublication)
-    ? `ALTER PUBLICATION ${name} ADD TABLE ${listOf(tables)}`
-    : `CREATE PUBLICATION ${name} FOR TABLE ${listOf(tables)} WITH (publish = 'insert, truncate', ${parametersOf(selection.publication!)})`;
-  await client.query(statement).catch((error: Error & { readonly code?: string }) => {
-    if (error.code !== NOT_ALLOWED) throw error;
-    setup.warn(`Cannot add tables to the publication ${setup.insertPublication}: ${error.message}`);
-  });
-  session.selection = await Selection.read(client, setup);
-}
-
 function listOf(tables: readonly Table[]): string {
   return tables.map(({ schema, table }) => `ONLY ${quoted(schema, table)}`).join(', ');
 }
 
-function identityRemedy({ selection }: Session, table: Table): string {
-  const generated = selection.unloggedIdentityOf(table);
-  if (generated.length === 0) return 'Give it a primary key or REPLICA IDENTITY FULL';
-  const problem = `Its replica identity has the unpublished generated column ${generated[0]!.name}`;
-  const other = 'give it a primary key without that column and REPLICA IDENTITY DEFAULT';
-  if (generated.some(({ isStored }) => !isStored)) return `${problem}, so ${other}`;
-  const statements = selection.publicationNames.map((name) => `ALTER PUBLICATION ${quoted(name)} SET (${WITH_GENERATED})`);
-  return `${problem}. Run \`${statements.join('; ')}\`, or ${other}`;
-}
-
-/** PostgreSQL cannot send a table that is in two publications with different parameters. */
-function parametersOf({ isViaRoot, hasGenerated }: { readonly isViaRoot: boolean; readonly hasGenerated: boolean }): string {
-  return [`publish_via_partition_root = ${isViaRoot}`, ...(hasGenerated ? [WITH_GENERATED] : [])].join(', ');
-}
-
-function statementOf({ selection, setup, server }: Session, isStart: boolean): string | null {
+/** @throws Error if the publication is missing and cannot be created */
+function statementOf(session: Session, isStart: boolean): string | null {
+  const { selection, setup, server } = session;
   const { options, publication: name, autocreateMode: mode } = setup;
   const { publication } = selection;
-  // Publishing a table without a key makes its updates and deletes fail. That needs a request by name, and waits for a start because a
-  // migration may still be filling the table.
-  const isRequested = (table: Table): boolean =>
-    isStart && (setup.namedTables.has(fullName(table).toLowerCase()) || fullName(table) === setup.signalTable);
   const added = selection.missing.filter(
-    (table) =>
-      !publication?.named.includes(table.oid) && (isStart || table.isOwned) && (selection.hasIdentity(table) || isRequested(table)),
+    (table) => !publication?.named.includes(table.oid) && (isStart || table.isOwned) && selection.hasIdentity(table),
   );
-  const list = mode === 'filtered' ? listOf(added) : '';
-  if (publication !== null) return list === '' || publication.hasAllTables ? null : `ALTER PUBLICATION ${quoted(name)} ADD TABLE ${list}`;
+  const list = selection.addsTables ? listOf(added) : '';
+  if (publication !== null) return list === '' ? null : `ALTER PUBLICATION ${quoted(name)} ADD TABLE ${list}`;
   if (mode === 'disabled' || !isStart)
     throw new Error(
       `publication.name=${name}: the publication does not exist. Create it, or restart with publication.autocreate.mode=filtered.`,
     );
+  const keyless =
+    mode === 'all_tables' ? [...selection.tables.values()].filter((one) => !one.isPartitioned && !selection.hasIdentity(one)) : [];
+  if (keyless.length > 0) throw missingIdentity(session, keyless, 'set publication.autocreate.mode=filtered');
   const tables = mode === 'all_tables' ? 'FOR ALL TABLES' : list && `FOR TABLE ${list}`;
-  const hasGenerated = setup.keepsCopiesEqual && server.version >= 180_000;
-  const parameters = parametersOf({ isViaRoot: options['publish.via.partition.root'], hasGenerated });
-  return `CREATE PUBLICATION ${quoted(name)} ${tables} WITH (${parameters})`;
+  const generated = setup.keepsCopiesEqual && server.version >= 180_000 ? `, ${WITH_GENERATED}` : '';
+  const comment = mode === 'filtered' ? `; COMMENT ON PUBLICATION ${quoted(name)} IS ${literal(OWN_PUBLICATION)}` : '';
+  return `CREATE PUBLICATION ${quoted(name)} ${tables} WITH (publish_via_partition_root = ${options['publish.via.partition.root']}${generated})${comment}`;
 }
 
 async function setIdentities(session: Session, isStart: boolean): Promise<void> {
   const { client, setup, selection } = session;
-  // The copy mode must not wait for a restart to publish a new table.
-  const tables = isStart ? selection.captured : selection.missing.filter((table) => setup.keepsCopiesEqual && table.isOwned);
+  // A new table must not wait for a restart to be published.
+  const tables = isStart
+    ? selection.captured
+    : selection.missing.filter(
+        (table) => table.isOwned && (setup.keepsCopiesEqual || (selection.addsTables && !selection.isPublished(table))),
+      );
   let hasMatch = false;
   for (const captured of tables) {
     const wanted = setup.identities.find(({ matches }) => matches(fullName(captured)));

@@ -5,7 +5,11 @@ import { findTables, select, type Table } from './catalog.js';
 import { originalOf } from './protected-columns.js';
 import type { Setup } from './setup.js';
 
+/** The comment of the publications that a connector creates. */
+export const OWN_PUBLICATION = 'Millrace adds the tables that it captures';
+
 interface Publication {
+  readonly comment: string | null;
   readonly hasAllTables: boolean;
   readonly isViaRoot: boolean;
   /** Whether it has stored generated columns, which PostgreSQL 18 has added. */
@@ -41,7 +45,7 @@ export class Selection {
     const tables = await findTables(client, oid);
     const [publication = null] = await select<Publication>(
       client,
-      `SELECT puballtables AS "hasAllTables", pubviaroot AS "isViaRoot", to_jsonb(p) @> '{"pubgencols": "s"}' AS "hasGenerated",
+      `SELECT obj_description(p.oid, 'pg_publication') AS comment, puballtables AS "hasAllTables", pubviaroot AS "isViaRoot", to_jsonb(p) @> '{"pubgencols": "s"}' AS "hasGenerated",
          array(SELECT prrelid::int8 FROM pg_publication_rel WHERE prpubid = p.oid) AS named,
          array(SELECT prrelid::int8 FROM pg_publication_rel r WHERE prpubid = p.oid AND to_json(r)->>'prattrs' IS NOT NULL) AS listed
        FROM pg_publication p WHERE pubname = $1`,
@@ -107,6 +111,13 @@ export class Selection {
     return filters.excludesTable(table) ? null : (line.find((one) => filters.hasTable(one)) ?? null);
   }
 
+  /** Whether the connector chooses the tables of the publication. */
+  get addsTables(): boolean {
+    const { publication } = this;
+    if (this.#setup.autocreateMode !== 'filtered' || publication?.hasAllTables === true) return false;
+    return publication === null || publication.comment === OWN_PUBLICATION || !this.#setup.sparesForeignPublication;
+  }
+
   get publicationNames(): string[] {
     const { publication, insertPublication } = this.#setup;
     return this.#inserts === null ? [publication] : [publication, insertPublication];
@@ -114,7 +125,7 @@ export class Selection {
 
   /** Whether the log can identify the rows of a table. Otherwise PostgreSQL refuses to change them while their changes are published. */
   hasIdentity(table: Table): boolean {
-    if (this.#setup.keepsCopiesEqual && this.unloggedIdentityOf(table).length > 0) return false;
+    if (this.unloggedIdentityOf(table).length > 0) return false;
     const leaves = this.leavesOf(table);
     return (leaves.length > 0 ? leaves : [table]).every(({ identity, identityIndex }) => identity === 'f' || identityIndex !== null);
   }

@@ -1,11 +1,13 @@
 /** What PostgreSQL adds to the settings of a task. */
 import { createHash } from 'node:crypto';
 import { ConfigError, type Config } from '@millrace/connect';
+import { isAuto } from '@millrace/connect/internal';
 import {
   CaptureSetup,
+  choiceIn,
   matcherOf,
   NameFilter,
-  patternsOf,
+  quoted,
   reselectionsOf,
   type Matcher,
   type Reselection,
@@ -36,12 +38,18 @@ export class Setup extends CaptureSetup<CdcOptions> {
   readonly slot: string;
   /** `choosePublication` may change it. */
   publication: string;
-  /** Publishes only inserts, of the tables without a key that the first start has found. */
+  /** Publishes only the inserts of tables without a key. A slot that has one must go on reading it. @compat 0.9 */
   readonly insertPublication: string;
   /** The value of `publication.autocreate.mode` that applies. Plugins that know no publications get only the captured tables. */
   readonly autocreateMode: string;
-  /** The tables that `table.include.list` names in full, in small letters. */
-  readonly namedTables: ReadonlySet<string>;
+  /** Debezium adds no tables by default, so a publication that others have created may be what keeps tables out of Kafka. */
+  readonly sparesForeignPublication: boolean;
+  /** Whether the large values that an update has not changed are read from the table. */
+  readonly readsLargeValues: boolean;
+  /** Whether records have the header by which a sink recognizes their database. */
+  readonly namesOrigin: boolean;
+  /** Since when each table that cannot be published has lacked an identity, by OID. */
+  keylessSinceMs: ReadonlyMap<number, number> = new Map();
   /** The tables that the status of the task shows as not delivered. */
   undelivered: readonly string[] = [];
   readonly #mayOwnPublication: boolean;
@@ -66,19 +74,33 @@ export class Setup extends CaptureSetup<CdcOptions> {
     this.publication = options['publication.name'];
     this.insertPublication = `inserts_${this.slot}`.slice(0, MAX_NAME_LENGTH);
     this.autocreateMode = isEmulated ? 'filtered' : options['publication.autocreate.mode'];
-    this.#mayOwnPublication = isEmulated && config['publication.name'] === undefined;
-    const included = patternsOf(config['table.include.list'] ?? config['table.whitelist'] ?? '');
-    this.namedTables = new Set(included.map((pattern) => pattern.replaceAll(/^\^|\$$|\\/g, '').toLowerCase()));
+    const isDefault = isDebezium && isAuto(config['publication.autocreate.mode']);
+    this.sparesForeignPublication = isDefault && options['plugin.name'] === 'pgoutput';
+    this.#mayOwnPublication = (isEmulated || isDefault) && config['publication.name'] === undefined;
+    const mayCopy = !isDebezium && choiceIn(config, 'keep.copies.equal') !== 'false';
+    this.readsLargeValues = mayCopy && !('unavailable.value.placeholder' in config || 'toasted.value.placeholder' in config);
+    this.namesOrigin = mayCopy || options['extended.headers.enabled'];
+  }
+
+  /** What stays in the database when the connector is deleted. Null if it reads no changes. */
+  get cleanup(): string | null {
+    if (this.options['snapshot.mode'] === 'initial_only') return null;
+    const publication = this.#mayOwnPublication ? this.#ownPublication : this.publication;
+    return `The replication slot ${this.slot} stays in the database ${this.options['database.dbname']}, and PostgreSQL keeps its write-ahead log until the disk is full. Unless you create this connector again, run: SELECT pg_drop_replication_slot('${this.slot}'). If no other connector uses the publication, also run: DROP PUBLICATION IF EXISTS ${quoted(publication)}`;
+  }
+
+  get #ownPublication(): string {
+    return `millrace_${this.slot}`.slice(0, MAX_NAME_LENGTH);
   }
 
   /**
-   * Other connectors expect all tables in a publication with the default name, so one that knows no publications creates its own. It keeps
+   * Other connectors expect all tables in a publication with the default name, so one that publishes fewer creates its own. It keeps
    * using an existing one, because a slot cannot decode changes that are older than its publication.
    */
   async choosePublication(client: Client): Promise<void> {
     if (!this.#mayOwnPublication) return;
     const shared = this.options['publication.name'];
-    const own = `millrace_${this.slot}`.slice(0, MAX_NAME_LENGTH);
+    const own = this.#ownPublication;
     const names = (await select<{ name: string }>(client, 'SELECT pubname AS name FROM pg_publication')).map(({ name }) => name);
     this.publication = names.includes(shared) && !names.includes(own) ? shared : own;
   }

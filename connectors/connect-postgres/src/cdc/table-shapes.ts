@@ -35,6 +35,10 @@ export interface Shape {
   /** The files and the OIDs of its partitions, if it is partitioned. */
   readonly partitions?: readonly number[];
   readonly leaves?: readonly number[];
+  /** For each of `leaves`, a number that changes when it is attached again. */
+  readonly links?: readonly number[];
+  /** A place in the log after all partitions got new files. Only the log up to there shows whether TRUNCATE was the cause. */
+  readonly rewrittenAt?: string;
   /** Whether it has had a replica identity since it was published. */
   readonly hadIdentity?: boolean;
   /** Whether its generated columns are read from the table. */

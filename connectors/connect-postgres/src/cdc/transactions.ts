@@ -16,7 +16,7 @@ import { trackProtectedColumns } from './former-names.js';
 import { possibleParentsOf, targetOf } from './former-partitions.js';
 import { withGenerated } from './generated-columns.js';
 import { columnsToRead, withValues } from './large-values.js';
-import { formerKeyOf, trackLoggedColumns, trackMigrations } from './migrations.js';
+import { formerKeyOf, trackLoggedColumns, trackLoggedPartition, trackMigrations, trackTruncation } from './migrations.js';
 import type { Relation, RowMessage, Tuple } from './pgoutput.js';
 import { isAfter, type Place, type Position } from './progress.js';
 import { trackName, trackTables } from './publication.js';
@@ -57,6 +57,8 @@ export class Transactions {
   /** The server sends the names of a table's types in front of its description. */
   readonly #typeNames = new Map<number, string>();
   #open: Open | null = null;
+  /** The last table that was described for the next change. If the change has another OID, this is the partition of its row. */
+  #announced: number | null = null;
 
   constructor(session: Session, snapshots: PostgresSnapshots) {
     this.#session = session;
@@ -74,6 +76,8 @@ export class Transactions {
 
   async read({ message, lsn }: Received): Promise<readonly SourceRecord[]> {
     const { progress, setup, envelope } = this.#session;
+    const announced = this.#announced;
+    this.#announced = message.tag === 'relation' ? message.oid : null;
     switch (message.tag) {
       case 'BEGIN': {
         const { xid, commitLsn, committedMicros } = message;
@@ -95,9 +99,12 @@ export class Transactions {
       case 'UPDATE':
       case 'DELETE':
         this.#count(message.tag, lsn, true);
+        if (announced !== null && announced !== message.oid && this.#isNew(Infinity))
+          await trackLoggedPartition(this.#session, message.oid, announced);
         return this.#inside(await this.#change(message, lsn));
       case 'TRUNCATE':
         this.#count(message.tag, lsn, false);
+        if (setup.keepsCopiesEqual) await this.#trackTruncations(message.oids);
         return this.#inside(message.oids.flatMap((oid) => this.#truncation(this.#relations.get(oid)!, lsn)));
       case 'MESSAGE': {
         if (this.#open === null) progress.lastCommit = lsn;
@@ -218,6 +225,13 @@ export class Transactions {
     );
     if (!isMissed) return changes;
     return described.table.changes('r', null, after, { ...this.#moment(lsn), snapshot: 'incremental', counts: null });
+  }
+
+  async #trackTruncations(oids: readonly number[]): Promise<void> {
+    const session = this.#session;
+    await waitUntilVisible(session, this.#open!.place.xid);
+    const targets = new Set(oids.flatMap((oid) => session.selection.targetOf(this.#relations.get(oid)!.relation)?.oid ?? []));
+    for (const oid of targets) await trackTruncation(session, oid);
   }
 
   #truncation({ relation, described }: Known, lsn: bigint): Change[] {

@@ -1,12 +1,10 @@
 /** The names with which the patterns of filters and masks are checked. */
-import { fullName, unusedPatterns } from '@millrace/connect-sql/internal';
+import { checkPatterns, fullName } from '@millrace/connect-sql/internal';
 import { select } from './catalog.js';
 import type { Session } from './session.js';
 
-export async function warnOfUnusedPatterns(session: Session): Promise<void> {
-  const { context, selection, setup } = session;
-  const unused = await unusedPatterns(context.config, 'schema', [...selection.tables.values()], () => columnNames(session));
-  for (const message of unused) setup.warn(message);
+export function checkUnusedPatterns(session: Session): Promise<void> {
+  return checkPatterns(session, 'schema', [...session.selection.tables.values()], () => columnNames(session));
 }
 
 /** A column of a partition also goes by the names of the tables above it. */

@@ -120,7 +120,9 @@ describe.skipIf(missing !== null)(titled('Debezium', missing), () => {
     expect(defaults.length).toBeGreaterThan(100);
     for (const connector of [debeziumPostgresSource, postgresCdcSource])
       expect(unclassifiedOptions(connector, Object.keys(debezium.options!))).toEqual([]);
-    const shared = defaults.filter(([name, value]) => value !== null && name in debeziumPostgresSource.options);
+    // Debezium's default makes the updates of tables without a key fail.
+    const changed = 'publication.autocreate.mode';
+    const shared = defaults.filter(([name, value]) => value !== null && name in debeziumPostgresSource.options && name !== changed);
     expect(shared.map(([name]) => [name, String(debeziumPostgresSource.options[name]!.default)])).toEqual(shared);
   });
 
@@ -138,6 +140,7 @@ describe.skipIf(missing !== null)(titled('Debezium', missing), () => {
       INSERT INTO hr.pay VALUES (${id}); INSERT INTO indexed VALUES (${id}, 1); INSERT INTO uniques VALUES (${id}); INSERT INTO visits VALUES (${id}, 1, 2), (${id + 1}, 3, 4)`;
     const definitions = `CREATE SCHEMA hr; CREATE TABLE hr.pay (id int); CREATE TABLE users (id int PRIMARY KEY, password text, card text, mail text, name varchar(20), note text, login text);
       CREATE TABLE indexed (id int NOT NULL UNIQUE, n int); ALTER TABLE indexed REPLICA IDENTITY USING INDEX indexed_id_key; CREATE TABLE uniques (id int UNIQUE);
+      ALTER TABLE uniques REPLICA IDENTITY FULL;
       CREATE TABLE visits (id int PRIMARY KEY, a int, b int); ${insert(1)}`;
     const options = {
       'schema.exclude.list': 'hr',

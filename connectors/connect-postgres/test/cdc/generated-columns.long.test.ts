@@ -21,7 +21,12 @@ describe.skipIf(missingPostgres !== null)(titled('generated columns', missingPos
   describe.each(Object.keys(sources))('with the %s class', (name) => {
     async function started(definitions: string, options = {}) {
       const { sql, config } = await newDatabase(server, `${definitions}; INSERT INTO t (id, n) VALUES (1, 1)`);
-      const defaults = { 'unlogged.changes.handling.mode': 'fail', 'publication.name': 'p', 'publish.via.partition.root': 'true' };
+      const defaults = {
+        'keep.copies.equal': 'true',
+        'truncate.rewritten.tables': 'true',
+        'publication.name': 'p',
+        'publish.via.partition.root': 'true',
+      };
       const capture = new RunningCapture(sources[name], { ...config, ...defaults, ...options });
       void capture.start();
       await capture.untilEvent('t r1');
@@ -58,10 +63,8 @@ describe.skipIf(missingPostgres !== null)(titled('generated columns', missingPos
       expect(capture.warnings.join()).toContain('Each change of public.t scans the table for the generated column twice');
     });
 
-    test('lets the application update a table that gets REPLICA IDENTITY FULL', async () => {
-      const { sql, rowOf } = await started(`CREATE TABLE t (id int, n int, ${TWICE})`, { 'publication.autocreate.mode': 'filtered' });
-      await sql('ALTER TABLE t REPLICA IDENTITY FULL');
-      await expect.poll(() => sql("SELECT 1 FROM pg_publication_tables WHERE pubname = 'p'")).toHaveLength(1);
+    test('lets the application update a table with REPLICA IDENTITY FULL', async () => {
+      const { sql, rowOf } = await started(`CREATE TABLE t (id int, n int, ${TWICE}); ALTER TABLE t REPLICA IDENTITY FULL`);
       await sql('UPDATE t SET n = 4');
       expect(await rowOf('t u1')).toEqual({ id: 1, n: 4, twice: 8 });
     });
@@ -79,12 +82,12 @@ describe.skipIf(missingPostgres !== null)(titled('generated columns', missingPos
     });
 
     test('reads the table again when the advice of the warning is followed', async () => {
-      const { sql, capture, rowOf } = await started(TABLE, { 'unlogged.changes.handling.mode': 'warn' });
+      const { sql, capture, rowOf } = await started(TABLE, { 'keep.copies.equal': 'false' });
       await sql('UPDATE t SET n = 4');
       expect(await rowOf('t u1')).toEqual({ id: 1, n: 4 });
       expect(capture.warnings.join()).toContain('Set keep.copies.equal=true');
       await capture.stop();
-      void capture.start({ 'unlogged.changes.handling.mode': 'fail' });
+      void capture.start({ 'keep.copies.equal': 'true', 'truncate.rewritten.tables': 'true' });
       await capture.until(() => capture.events.at(-1) === 't r1');
       expect(await rowOf('t r1')).toEqual({ id: 1, twice: 8, n: 4 });
     });

@@ -18,7 +18,8 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
 
   async function started(definitions: string, options: Record<string, string> = {}, source = debeziumPostgresSource) {
     const { sql, config } = await newDatabase(server, `${definitions}; CREATE TABLE marks (id serial PRIMARY KEY)`);
-    const capture = new RunningCapture(source, { ...config, ...options });
+    const publication = source === debeziumPostgresSource && { 'publication.autocreate.mode': 'all_tables' };
+    const capture = new RunningCapture(source, { ...config, 'keep.copies.equal': 'false', ...publication, ...options });
     void capture.start();
     await capture.until(() => capture.offset?.['tables_pending'] === '');
     /** Runs the statements while the connector is stopped, and waits until it has caught up. Returns the new warnings. */
@@ -97,7 +98,11 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   });
 
   test('notes the deletes that a table had before it got a key', async () => {
-    const { capture, migrate } = await started('CREATE TABLE t (id int); INSERT INTO t VALUES (1), (2)', {}, postgresCdcSource);
+    const inserts = "CREATE PUBLICATION inserts_kept FOR TABLE t WITH (publish = 'insert, truncate', publish_via_partition_root = true)";
+    const definitions = `CREATE TABLE t (id int); INSERT INTO t VALUES (1), (2); ${inserts}`;
+    const { capture, migrate } = await started(definitions, { 'slot.name': 'kept' }, postgresCdcSource);
+    await migrate('INSERT INTO t VALUES (3)');
+    expect(capture.events).toContain('t c3');
     expect([...capture.notes]).toEqual([]);
     await migrate('DELETE FROM t WHERE id = 1', 'ALTER TABLE t ADD PRIMARY KEY (id)');
     expect([...capture.notes]).toEqual(['deletes in public.t']);
@@ -203,17 +208,17 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect(capture.events.filter((event) => /^t [rt]/.test(event))).toEqual(['t r1']);
   });
 
-  knownBug('a partition that has changed while it was detached gets a note', 'to not deeply equal', async () => {
+  test('a partition that has changed while it was detached gets a note', async () => {
     const { capture, migrate } = await started(`${partitioned}; INSERT INTO t VALUES (1)`, {}, postgresCdcSource);
     await migrate('ALTER TABLE t DETACH PARTITION t1', 'DELETE FROM t1', 'ALTER TABLE t ATTACH PARTITION t1 FOR VALUES IN (1)');
-    expect([...capture.notes]).not.toEqual([]);
+    expect([...capture.notes]).toContain('old keys in public.t');
   });
 
-  knownBug('a partition that was filled and dropped during a stop gets a note', 'to not deeply equal', async () => {
+  test('a partition that was filled and dropped during a stop gets a note', async () => {
     const { capture, migrate } = await started(partitioned, {}, postgresCdcSource);
     await migrate('CREATE TABLE t2 PARTITION OF t FOR VALUES IN (2)', 'INSERT INTO t VALUES (2)', 'DROP TABLE t2');
     expect(capture.events).toContain('t c2');
-    expect([...capture.notes]).not.toEqual([]);
+    expect([...capture.notes]).toEqual(['old keys in public.t']);
   });
 
   test('reads an outbox again on request', async () => {
@@ -252,7 +257,6 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
 
   const strict = { 'keep.copies.equal': 'true' };
   const truncating = { ...strict, 'truncate.rewritten.tables': 'true' };
-  const olderName = { 'unlogged.changes.handling.mode': 'fail' };
   const rereading = { 'snapshot.altered.tables': 'true' };
   const isIdle = ({ offset }: RunningCapture) => offset['incremental'] === undefined && offset['tables_pending'] === '';
 
@@ -268,77 +272,29 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
 
   test.each(['all_tables', 'filtered'])('truncates only a topic that may have other keys, with the publication %s', async (mode) => {
     const create = (id: number) => `CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (${id})`;
-    await expectCopies(await started(TABLE, { ...olderName, 'publication.autocreate.mode': mode }), [
+    await expectCopies(await started(TABLE, { ...truncating, 'publication.autocreate.mode': mode }), [
       [['ALTER TABLE t ADD vip bool DEFAULT false, ALTER n TYPE bigint', 'ALTER TABLE t RENAME s TO u'], [1], false],
       [['VACUUM FULL t'], [1], false],
       [['INSERT INTO t VALUES (2)', 'ALTER TABLE t ALTER id TYPE int USING id + 10, ALTER n TYPE int'], [11, 12], true],
       [['ALTER TABLE t RENAME TO u', 'DELETE FROM u WHERE id = 11', 'ALTER TABLE u RENAME TO t'], [12], true],
       [['DROP TABLE t', create(3), 'DROP TABLE t', create(4)], [4], true],
       [['TRUNCATE t', 'INSERT INTO t VALUES (5)'], [5], true],
-      [['ALTER TABLE t ALTER id TYPE bigint'], [5], false],
+      [['ALTER TABLE t ALTER id TYPE bigint'], [5], true],
     ]);
   });
 
-  const DOUBT = /public.t may have lost keys.* truncate.rewritten.tables=true/;
   const RENUMBER = 'ALTER TABLE t ALTER id TYPE bigint USING id + 1000';
-
-  test('a copy keeps the old keys when USING changes them in a wider type, and the source names the table', async () => {
-    const running = await started(TABLE, strict);
-    await expectCopies(running, [[[RENUMBER], [1, 1001], false]]);
-    expect(running.capture.warnings).toEqual([expect.stringMatching(DOUBT)]);
-  });
 
   const SWAP = 'CREATE TABLE u (LIKE t INCLUDING ALL); INSERT INTO u TABLE t; DROP TABLE t; ALTER TABLE u RENAME TO t';
 
-  test('a swap of tables with the same keys sends no truncate event', async () => {
-    const running = await started(TABLE, strict);
-    await expectCopies(running, [[[SWAP], [1], false]]);
-    expect(running.capture.warnings).toContainEqual(expect.stringMatching(DOUBT));
-  });
-
-  test('truncates unasked only if the key has other columns', async () => {
+  test('truncates unasked only if the table or its key was replaced', async () => {
     await expectCopies(await started(TABLE, strict), [
-      [['ALTER TABLE t ALTER id SET DEFAULT 0', 'VACUUM FULL t'], [1], false],
+      [['ALTER TABLE t ALTER id SET DEFAULT 0'], [1], false],
+      [['VACUUM FULL t'], [1], false],
       [['ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, n)'], [1], true],
       [['ALTER TABLE t RENAME n TO m'], [1], true],
-      [['ALTER TABLE t ALTER m TYPE smallint'], [1], false],
+      [[SWAP], [1], true],
     ]);
-  });
-
-  test('only names a table whose partition was dropped or rewritten', async () => {
-    const definitions = `CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id);
-      CREATE TABLE t1 PARTITION OF t FOR VALUES IN (1); CREATE TABLE t2 PARTITION OF t DEFAULT; INSERT INTO t VALUES (1)`;
-    const { capture, migrate } = await started(definitions, strict, postgresCdcSource);
-    for (const statement of ['VACUUM FULL t1', 'DROP TABLE t2']) expect(await migrate(statement)).toEqual([expect.stringMatching(DOUBT)]);
-    await capture.until(() => isIdle(capture));
-    expect(capture.events).toEqual(['t r1', 'marks c1', 'marks c2']);
-  });
-
-  const WIDEN = 'ALTER TABLE t ALTER id TYPE bigint';
-
-  test.each([
-    [olderName, {}, RENUMBER, [1001], true],
-    [olderName, { 'truncate.rewritten.tables': 'false' }, WIDEN, [1], false],
-    [olderName, { ...strict, 'unlogged.changes.handling.mode': 'warn' }, SWAP, [1], true],
-    [{}, olderName, WIDEN, [1], false],
-  ])('follows a rewrite after release 0.5 ran with %j, and then %j', async (first, next, statement, ids, truncates) => {
-    const running = await started(TABLE, first);
-    await running.capture.stop();
-    delete running.capture.offset['ordered_partitions'];
-    Object.assign(running.capture.config, next);
-    // The first run replaces the offset of release 0.5.
-    await running.migrate();
-    await expectCopies(running, [[[statement], ids, truncates]]);
-  });
-
-  test('does not truncate for a wider key after a new connector has reconnected', async () => {
-    const running = await started(TABLE, olderName);
-    await running.sql(
-      'SELECT pg_terminate_backend(pid) FROM pg_stat_activity WHERE datname = current_database() AND pid <> pg_backend_pid()',
-    );
-    await running.sql('INSERT INTO t VALUES (2)');
-    await running.capture.untilEvent('t c2');
-    await expectCopies(running, [[[WIDEN], [1, 2], false]]);
   });
 
   test('truncates on request when a rewrite may hide that keys are gone', async () => {
@@ -352,20 +308,12 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     ]);
   });
 
-  test.each([
-    [{}, [expect.stringContaining('truncate.rewritten.tables=true')]],
-    [{ 'truncate.rewritten.tables': 'false' }, []],
-  ])('reports a wider key unless the user has decided: %j', async (options, warnings) => {
-    const { migrate } = await started(TABLE, { ...strict, ...options });
-    expect(await migrate('ALTER TABLE t ALTER id TYPE bigint')).toEqual(warnings);
-  });
-
-  test.each(['warn', 'fail'])('reads the rows again that were updated just before DDL, with the mode %s', async (mode) => {
+  test.each(['false', 'true'])('reads the rows again that were updated just before DDL, with keep.copies.equal=%s', async (mode) => {
     const definitions = 'CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t SELECT id, id FROM generate_series(1, 20) id';
     // With small batches, the task sees the DDL in the catalog while most of the updates still wait in the log.
     const { sql, capture, migrate } = await started(definitions, {
       ...rereading,
-      'unlogged.changes.handling.mode': mode,
+      'keep.copies.equal': mode,
       'max.batch.size': '2',
     });
     const update = 'UPDATE t SET n = n + 1';
@@ -398,13 +346,13 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   test('reads a table again whose partitions have moved rows', async () => {
     const part = (id: number) => `CREATE TABLE t${id} PARTITION OF t FOR VALUES IN (${id}); INSERT INTO t VALUES (${id})`;
     const definitions = `CREATE TABLE t (id int PRIMARY KEY) PARTITION BY LIST (id); ${part(1)}; ${part(2)}`;
-    await expectCopies(await started(definitions, { ...olderName, 'publish.via.partition.root': 'true' }), [
+    await expectCopies(await started(definitions, { ...truncating, 'publish.via.partition.root': 'true' }), [
       [[part(3)], [1, 2, 3], false],
       [['ALTER TABLE t DETACH PARTITION t1'], [2, 3], true],
       [['TRUNCATE t2'], [3], true],
       [['ALTER TABLE t ATTACH PARTITION t1 FOR VALUES IN (1)'], [1, 3], false],
       [['CREATE TABLE t4 (LIKE t); INSERT INTO t4 VALUES (4); ALTER TABLE t ATTACH PARTITION t4 FOR VALUES IN (4)'], [1, 3, 4], false],
-      [['ALTER TABLE t ADD n serial'], [1, 3, 4], false],
+      [['ALTER TABLE t ADD n serial'], [1, 3, 4], true],
       [['DROP TABLE t1, t2, t3, t4'], [], true],
     ]);
   });
@@ -620,7 +568,7 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     const guide = readFileSync(new URL('../../../../docs/guides/change-data-capture.md', import.meta.url), 'utf8');
     const trigger = /CREATE FUNCTION keep_replica_identity[^`]+/.exec(guide)[0];
     const definitions = `${trigger} CREATE TABLE t (k int PRIMARY KEY, id int) ${partitions}; INSERT INTO t VALUES (1, 1), (2, 2)`;
-    const { sql, capture, migrate } = await started(definitions, strict, postgresCdcSource);
+    const { sql, capture, migrate } = await started(definitions, truncating, postgresCdcSource);
     await migrate(`ALTER TABLE t ${clause}; DELETE FROM t WHERE id = 1`);
     await capture.until(() => isIdle(capture));
     expect(capture.copyOf('t')).toEqual([2]);
@@ -655,30 +603,6 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     await operator.end();
     await sql('INSERT INTO t VALUES (2)');
     expect(await capture.untilEvent('t c2')).toEqual(['t r1', 't c2']);
-  });
-
-  test('never makes the deletes of a table without a key fail, unless it is named', async () => {
-    const definitions = 'CREATE TABLE links (id int); CREATE TABLE old (id int); CREATE PUBLICATION p FOR TABLE old';
-    const { sql, capture, migrate } = await started(definitions, {
-      'publication.name': 'p',
-      'publication.autocreate.mode': 'filtered',
-      'table.include.list': 'public\\.events,public\\.(links|old|later|marks)',
-    });
-    await migrate('CREATE TABLE events (id int); CREATE TABLE later (id int)');
-    await capture.until(() => capture.offset['tables_pending'] === '');
-    const inserts = ['links', 'later', 'events', 'old'].map((name) => `INSERT INTO ${name} VALUES (1)`);
-    const warnings = await migrate(...inserts, 'DELETE FROM later; UPDATE links SET id = 2');
-    expect(capture.events).toEqual(['marks c1', 'links c1', 'events c1', 'old c1', 'marks c2']);
-    expect(warnings.join()).toContain('The publication p lacks public.later, so its changes are not captured');
-    expect(warnings.join()).toContain('The publication p lacks public.links, so its updates and deletes are not captured');
-    await sql('ALTER TABLE links ADD PRIMARY KEY (id)');
-    await capture.untilEvent('links r2');
-  });
-
-  test("publishes all tables by Debezium's default, and warns that PostgreSQL then refuses deletes without a key", async () => {
-    const { sql, capture } = await started('CREATE TABLE links (id int); INSERT INTO links VALUES (1)');
-    expect(capture.warnings).toEqual([expect.stringContaining('PostgreSQL refuses to update and delete rows of public.links')]);
-    await expect(sql('DELETE FROM links')).rejects.toThrow('does not have a replica identity');
   });
 
   test('leaves the default publication to others if its plugin knows none, unless that exists', async () => {

@@ -23,7 +23,7 @@ describe.skipIf(missingPostgres !== null)(titled('positions of change data captu
       server,
       'CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1); CREATE TABLE other (id int)',
     );
-    const capture = new RunningCapture(connector, { ...config, 'table.include.list': 'public.t' });
+    const capture = new RunningCapture(connector, { ...config, 'keep.copies.equal': 'false', 'table.include.list': 'public.t' });
     await capture.start({}, 1);
     return { name, sql, capture };
   }
@@ -55,7 +55,7 @@ describe.skipIf(missingPostgres !== null)(titled('positions of change data captu
     test('writes each record once with a restart after every batch', async () => {
       const { sql, config } = await newDatabase(
         server,
-        'CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (id int); CREATE TABLE c (id int, k text, PRIMARY KEY (k, id)); INSERT INTO a VALUES (3), (1), (2); INSERT INTO c SELECT id, id % 2 FROM a',
+        'CREATE TABLE a (id int PRIMARY KEY); CREATE TABLE b (id int); ALTER TABLE b REPLICA IDENTITY FULL; CREATE TABLE c (id int, k text, PRIMARY KEY (k, id)); INSERT INTO a VALUES (3), (1), (2); INSERT INTO c SELECT id, id % 2 FROM a',
       );
       const capture = new RunningCapture(connector, { ...config, 'max.batch.size': '2', 'skipped.operations': 'none' });
       await capture.start({}, 1);
@@ -100,7 +100,7 @@ describe.skipIf(missingPostgres !== null)(titled('positions of change data captu
     const [{ data: begin }] = await sql(
       `SELECT data FROM pg_logical_slot_peek_binary_changes('${name}', NULL, 1, 'proto_version', '1', 'publication_names', 'millrace')`,
     );
-    const capture = new RunningCapture(postgresCdcSource, { ...config, 'max.batch.size': '1' });
+    const capture = new RunningCapture(postgresCdcSource, { ...config, 'keep.copies.equal': 'false', 'max.batch.size': '1' });
     capture.offset = { lsn: `0/${begin.readUInt32BE(5).toString(16)}`, event: 1 };
     await capture.start({}, 1);
     await capture.start({}, 1);

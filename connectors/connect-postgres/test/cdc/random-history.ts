@@ -48,6 +48,7 @@ export async function checkHistory(server: PostgresServer, connectors: readonly 
     'snapshot.mode': has.initialSnapshot ? 'initial' : 'no_data',
     'signal.data.collection': 'public.signals',
     'skipped.operations': 'none',
+    'keep.copies.equal': 'false',
     'incremental.snapshot.chunk.size': pick(['3', '5']),
     'max.batch.size': pick(['2', '7', '2048']),
     'status.update.interval.ms': pick(['1000', '5000']),

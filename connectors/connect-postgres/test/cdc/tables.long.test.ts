@@ -24,7 +24,7 @@ describe.skipIf(missingPostgres !== null)(titled('tables of change data capture'
 
   async function started(definitions: string, options: Record<string, string> = {}, connector = postgresCdcSource) {
     const { sql, config } = await newDatabase(server, definitions);
-    const capture = new RunningCapture(connector, { ...config, ...options });
+    const capture = new RunningCapture(connector, { ...config, 'keep.copies.equal': 'false', ...options });
     const ended = capture.start();
     await capture.until(() => capture.offset?.['tables_pending'] === '');
     return { sql, capture, ended };
@@ -33,16 +33,15 @@ describe.skipIf(missingPostgres !== null)(titled('tables of change data capture'
   describe.each([postgresCdcSource, debeziumPostgresSource])('$name', (connector) => {
     test('has the rows of tables that are created, renamed or included later', async () => {
       const { sql, capture } = await started(table('a') + table('b') + table('x'), { 'table.include.list': 'public.a.*' }, connector);
-      const created = connector === postgresCdcSource ? 'a2 r1' : 'a2 c1';
       await sql(table('a2'));
-      await capture.untilEvent(created);
+      await capture.untilEvent('a2 r1');
       await sql('ALTER TABLE x RENAME TO a3');
       await capture.untilEvent('a3 r1');
       await capture.stop();
       void capture.start({ 'table.include.list': 'public.[ab].{0,1}' });
       await capture.untilEvent('b r1');
       await sql('INSERT INTO b VALUES (2)');
-      expect(await capture.untilEvent('b c2')).toEqual(['a r1', created, 'a3 r1', 'b r1', 'b c2']);
+      expect(await capture.untilEvent('b c2')).toEqual(['a r1', 'a2 r1', 'a3 r1', 'b r1', 'b c2']);
     });
 
     test('sends the changes of partitions to their included table, with its masks', async () => {
@@ -103,7 +102,8 @@ describe.skipIf(missingPostgres !== null)(titled('tables of change data capture'
     const { sql, config } = await newDatabase(
       server,
       `CREATE TABLE whole (${columns}); ALTER TABLE whole REPLICA IDENTITY FULL; CREATE TABLE keyed (${columns}, PRIMARY KEY (twice));
-      CREATE TABLE plain (${columns}, PRIMARY KEY (id) INCLUDE (twice)); INSERT INTO plain VALUES (1)`,
+      CREATE TABLE plain (${columns}, PRIMARY KEY (id) INCLUDE (twice)); INSERT INTO plain VALUES (1);
+      CREATE PUBLICATION millrace FOR ALL TABLES`,
     );
     const capture = new RunningCapture(postgresCdcSource, config);
     void capture.start();
@@ -143,7 +143,7 @@ describe.skipIf(missingPostgres !== null)(titled('tables of change data capture'
       server,
       `CREATE TABLE a AS SELECT generate_series(1, 30) AS id, repeat('x', 200000) AS body; ALTER TABLE a ADD PRIMARY KEY (id); ${table('b')}`,
     );
-    const capture = new RunningCapture(postgresCdcSource, { ...config, 'max.queue.size.in.bytes': '300000' });
+    const capture = new RunningCapture(postgresCdcSource, { ...config, 'keep.copies.equal': 'false', 'max.queue.size.in.bytes': '300000' });
     const sizes: number[] = [];
     capture.onBatch = ({ length }) => sql(sizes.push(length) === 1 ? 'ALTER TABLE b ALTER id TYPE bigint' : 'SELECT pg_sleep(0.01)');
     void capture.start();
@@ -176,14 +176,14 @@ describe.skipIf(missingPostgres !== null)(titled('tables of change data capture'
     const { capture } = await started('CREATE TABLE t (id int PRIMARY KEY, card text, password text)', {
       'schema.include.list': 'public,hr',
       'table.include.list': 'public.t,orders',
-      'column.exclude.list': 'public.t.card,t.password',
-      'column.mask.hash.MD5.with.salt.secret': 'card',
+      'column.exclude.list': 'public.t.card,public.t.passwort',
+      'column.mask.hash.MD5.with.salt.secret': 'public.t.pin',
     });
     expect(capture.warnings.map((one) => one.split(' matches no')[0])).toEqual([
       'schema.include.list: the pattern hr',
       'table.include.list: the pattern orders',
-      'column.exclude.list: the pattern t.password',
-      'column.mask.hash.MD5.with.salt.…: the pattern card',
+      'column.exclude.list: the pattern public.t.passwort',
+      'column.mask.hash.MD5.with.salt.…: the pattern public.t.pin',
     ]);
   });
 
@@ -275,7 +275,8 @@ describe.skipIf(missingPostgres !== null)(titled('tables of change data capture'
 
   test('an incremental snapshot has all rows with equal surrogate keys, or says why not', async () => {
     const { sql, capture } = await started(
-      `${SIGNALS} CREATE TABLE t AS SELECT id, round(id / 4, id) AS day, nullif(id, 5) AS gap, 1 AS same, repeat('x', 100) FROM generate_series(0, 11) id`,
+      `${SIGNALS} CREATE TABLE t AS SELECT id, round(id / 4, id) AS day, nullif(id, 5) AS gap, 1 AS same, repeat('x', 100) FROM generate_series(0, 11) id;
+       ALTER TABLE t REPLICA IDENTITY FULL`,
       { ...signalled, 'incremental.snapshot.chunk.size': '3', 'max.queue.size.in.bytes': '400' },
     );
     for (const key of ['day', 'gap', 'same'])

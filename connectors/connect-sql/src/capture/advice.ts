@@ -53,7 +53,7 @@ export function gapRemedyOf(setup: Setup): string {
     const emptying =
       options['truncate.rewritten.tables'] === true
         ? ', after a truncate event'
-        : ', and truncate.rewritten.tables=true to empty copies first';
+        : ', and truncate.rewritten.tables=true to empty copies first, or false to keep their deleted rows';
     return `Set snapshot.mode=when_needed to send all rows again${emptying}.${repeats}`;
   }
   const first = 'Set snapshot.mode=when_needed to begin with a new snapshot.';

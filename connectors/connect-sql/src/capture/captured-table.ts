@@ -17,6 +17,7 @@ import { fieldName, schemaName, topicName } from './names.js';
 import type { CaptureOptions } from './options.js';
 import { placeholderOf } from './placeholders.js';
 import type { CaptureSetup } from './setup.js';
+import { checkPublished } from './unused-patterns.js';
 
 /** A record without its place in the source. */
 export type Change = Omit<SourceRecord, 'sourcePartition' | 'sourceOffset'>;
@@ -94,11 +95,13 @@ export class CapturedTable<Moment> {
     this.#shown = new Set([...key, ...this.members.flatMap((member) => (isHidden(member.name) ? [] : member.name))]);
     if (new Set(this.members.map(({ field }) => field)).size < this.members.length)
       throw new ConfigError(`Two columns of ${fullName(name)} get the same name: set field.name.adjustment.mode=avro_unicode`);
-    for (const column of key)
-      if (isHidden(column))
-        rules.setup.warn(
-          `${namesOf(column)[0]} is masked or excluded in values, but keys still have it. Choose another key with message.key.columns.`,
-        );
+    checkPublished(rules.setup, 'table', fullName(name));
+    for (const member of this.members) if (!isHidden(member.name)) checkPublished(rules.setup, 'column', namesOf(member.name)[0]!);
+    for (const column of key.filter(isHidden)) {
+      const problem = `${namesOf(column)[0]} is masked or excluded in values, but keys still have it. Choose another key with message.key.columns.`;
+      if (masks.masks([...namesOf(column), ...formerNames(column)])) throw new ConfigError(problem);
+      rules.setup.warn(problem);
+    }
     const keyColumns = key.flatMap((wanted) => columns.filter((column) => column.name === wanted));
     this.#key = new Struct(keyColumns.map(memberOf), this.#named('Key'), false);
     this.#row = new Struct(this.members, this.#named('Value'), true);

@@ -1,8 +1,6 @@
 /** Selects schemas, tables, columns and keys by patterns. A pattern matches a whole name, in any case, in linear time. */
-import { patternSizeProblem, translateJavaPattern } from '@millrace/config/patterns';
 import { ConfigError, type Config } from '@millrace/connect';
-import type { TableName } from '../table-filter.js';
-import { RE2JS } from 're2js';
+import { compilePattern, type TableName } from '../table-filter.js';
 
 export type Matcher = (name: string) => boolean;
 
@@ -14,10 +12,7 @@ export function fullName({ schema, table }: TableName): string {
 export function matcherOf(option: string, list: string | undefined): Matcher | null {
   const patterns = patternsOf(list ?? '').map((pattern) => {
     try {
-      const { source } = translateJavaPattern(pattern, 're2', { ignoresCase: true });
-      const problem = patternSizeProblem(source, Infinity, true);
-      if (problem !== null) throw new TypeError(problem);
-      return RE2JS.compile(source, RE2JS.CASE_INSENSITIVE);
+      return compilePattern(pattern, true);
     } catch (error) {
       throw new ConfigError(`${option}: cannot use the pattern ${pattern}: ${(error as Error).message}`);
     }

@@ -6,6 +6,7 @@ import { matcherOf, type Matcher } from './filters.js';
 
 interface Rule {
   readonly matches: Matcher;
+  readonly isMask: boolean;
   apply(column: CapturedColumn, name: string): CapturedColumn;
 }
 
@@ -24,7 +25,7 @@ export class Masks {
         if (!option.startsWith(start)) continue;
         const shown = option.replace(/\.salt\..*/, '.salt.…');
         const [matches, apply] = [matcherOf(shown, list), ruleOf(option, shown)];
-        if (matches !== null) this.#rules.push({ matches, apply });
+        if (matches !== null) this.#rules.push({ matches, apply, isMask: start !== 'column.truncate.' });
       }
     this.#propagatesColumn = matcherOf('column.propagate.source.type', config['column.propagate.source.type']);
     this.#propagatesType = matcherOf('datatype.propagate.source.type', config['datatype.propagate.source.type']);
@@ -32,6 +33,11 @@ export class Masks {
 
   hides(names: readonly string[]): boolean {
     return this.#rules.some(({ matches }) => names.some(matches));
+  }
+
+  /** Unlike `hides`, it leaves out the rules that only shorten values. */
+  masks(names: readonly string[]): boolean {
+    return this.#rules.some(({ matches, isMask }) => isMask && names.some(matches));
   }
 
   /** @param tables all names of the column's table @throws ConfigError if a mask does not fit the column */

@@ -1,5 +1,6 @@
 /** Debezium's options that mean the same for every database. Nothing in this folder depends on one database. */
-import type { Config, OptionsOf } from '@millrace/connect';
+import type { Config, OptionRow, OptionsOf, OptionTable } from '@millrace/connect';
+import { isAuto } from '@millrace/connect/internal';
 
 type Text = string | undefined;
 
@@ -19,12 +20,33 @@ function sanitizesFields(config: Config): boolean {
   return isDebezium1(config) && ['key.converter', 'value.converter'].some((name) => config[name]?.trim().endsWith('AvroConverter'));
 }
 
-export function hasOlderCopyMode(config: Config): boolean {
-  return choiceIn(config, 'unlogged.changes.handling.mode') === 'fail';
+function keepsCopiesEqual(config: Config): boolean {
+  return choiceIn(config, 'keep.copies.equal') === 'true';
 }
 
-function keepsCopiesEqual(config: Config): boolean {
-  return (choiceIn(config, 'keep.copies.equal') ?? String(hasOlderCopyMode(config))) === 'true';
+/** A source that sends existing rows also sends them again, unless the user has ruled that out. */
+function sendsRowsAgain(config: Config): boolean {
+  if (routesOutbox(config) || /^(?:no_data|never|schema_only)$/.test(choiceIn(config, 'snapshot.mode') ?? '')) return false;
+  const repeats = isAuto(config['snapshot.altered.tables']) ? 'snapshot.added.tables' : 'snapshot.altered.tables';
+  return choiceIn(config, repeats) !== 'false';
+}
+
+/** The options of a class of Millrace, in which the copy mode is the default. */
+export function copyingByDefault(table: OptionTable): OptionTable {
+  const decided = (config: Config): Config =>
+    isAuto(config['keep.copies.equal']) ? { ...config, 'keep.copies.equal': String(sendsRowsAgain(config)) } : config;
+  const mode: OptionRow = {
+    ...captureOptions['keep.copies.equal'],
+    hasAuto: true,
+    fallback: (config) => config['keep.copies.equal'],
+    doc: `${captureOptions['keep.copies.equal'].doc} \`auto\` is \`true\`, unless \`snapshot.mode\` is \`no_data\` or \`never\`, \`snapshot.altered.tables\` or \`snapshot.added.tables\` is \`false\`, or the connector has \`EventRouter\`.`,
+  };
+  return Object.fromEntries(
+    Object.entries<OptionRow>({ ...table, 'keep.copies.equal': mode }).map(([name, row]) => [
+      name,
+      { ...row, fallback: (config: Config): Text => row.fallback?.(decided(config)) },
+    ]),
+  );
 }
 
 /** Each row of an outbox is an event, which must not be sent again. */
@@ -89,20 +111,13 @@ export const captureOptions = {
   'keep.copies.equal': {
     type: 'BOOLEAN',
     default: false,
-    fallback: (config: Config): Text => (hasOlderCopyMode(config) ? 'true' : undefined),
-    doc: 'The copy mode. After a change that the log lacks, the task sends all rows of the table again, after a truncate event if its key has other columns. It changes the defaults of `snapshot.altered.tables`, `ordered.partitions`, `skipped.operations` and `event.converting.failure.handling.mode`.',
-  },
-  'unlogged.changes.handling.mode': {
-    type: 'STRING',
-    default: 'warn',
-    check: '[warn, fail]',
-    doc: '`fail` is `keep.copies.equal=true`. See also `truncate.rewritten.tables`.',
+    doc: 'The copy mode. After a change that the log lacks, the task sends all rows of the table again, after a truncate event if the table or its key was replaced. It changes the defaults of `snapshot.altered.tables`, `ordered.partitions`, `skipped.operations` and `event.converting.failure.handling.mode`.',
   },
   'truncate.rewritten.tables': {
     type: 'BOOLEAN',
     default: null,
     hasAuto: true,
-    doc: 'Whether the copy mode sends a truncate event when keys may be gone: after a swap of tables, the loss of a partition, a conversion of the key, or a gap in the log. With `auto`, a note names the table instead. `unlogged.changes.handling.mode=fail` also turns it on, except for a wider key or a rewrite of all partitions.',
+    doc: 'Whether the copy mode sends a truncate event when keys may be gone: after the loss of a partition, a conversion of the key, or a gap in the log. With `auto`, the task fails in these cases. `false` also leaves out the event for a replaced table.',
   },
   'ordered.partitions': {
     type: 'BOOLEAN',
@@ -256,4 +271,4 @@ export const captureOptions = {
   },
 } as const;
 
-export type CaptureOptions = Omit<OptionsOf<typeof captureOptions>, `schema.${string}.list` | 'snapshot.added.tables' | 'max.queue.size'>;
+export type CaptureOptions = Omit<OptionsOf<typeof captureOptions>, `schema.${string}.list` | 'max.queue.size'>;

@@ -5,7 +5,15 @@ export const NO_JAVA = 'Java classes cannot be loaded. Use a transformation.';
 
 export const driverProperties = (...names: string[]): string[] => names.flatMap((name) => [`database.${name}`, `driver.${name}`]);
 
+/** The classes of Millrace list it first, because `warn` does not describe their default. */
+export const olderCopyMode: UnsupportedOption & { readonly refused: string } = {
+  names: ['unlogged.changes.handling.mode'],
+  refused:
+    'Replace warn with keep.copies.equal=false, and fail with keep.copies.equal=true and truncate.rewritten.tables=true. For MySQL and MariaDB, fail also meant cascade.snapshot.max.rows=100000.',
+};
+
 export const otherCaptureOptions: readonly UnsupportedOption[] = [
+  { ...olderCopyMode, accepted: ['warn'] },
   { names: ['column.mask.with.*'], works: '`column.mask.with.<n>.chars`: patterns for columns of text that become n asterisks.' },
   {
     names: ['column.mask.hash.*'],

@@ -1,13 +1,13 @@
 /**
  * DDL can change the values of a table without logging a row. On request, it is then read again. That snapshot is incremental if the table has a
  * key, because the next statement of the migration would wait for a long lock, and the application behind it. A snapshot removes no rows, so
- * a truncate event comes first if the key has other columns. No other loss of keys can be known, so `wantsTruncate` leaves it to the user.
+ * a truncate event comes first if the table or its key was replaced. No other loss of keys can be known, so `wantsTruncate` leaves it to the user.
  */
 import type { DamageOptions, OptionTable, SourceContext } from '@millrace/connect';
 import { isAuto } from '@millrace/connect/internal';
 import { oldRowsRemedy, signalAdvice, VALUES_CHECK } from './advice.js';
 import type { IncrementalSnapshot } from './incremental-snapshot.js';
-import { hasOlderCopyMode, type CaptureOptions } from './options.js';
+import type { CaptureOptions } from './options.js';
 import type { CaptureSetup } from './setup.js';
 
 /** For damage that matters only to users who keep a copy. */
@@ -40,7 +40,7 @@ export function refreshTable(reporter: Reporter, refresh: Refresh): void {
   const { table, causes } = refresh;
   if (causes.length === 0) return;
   const problem = `${table}: ${textOf(causes)}, and the log has no rows for that`;
-  const truncates = setup.keepsCopiesEqual && refresh.truncates === true;
+  const truncates = sendsTruncates(setup) && refresh.truncates === true;
   let obstacle = obstacleOf(setup, refresh);
   if (obstacle === null && !progress.incremental.restart(table, truncates)) obstacle = 'too many snapshots wait';
   if (truncates && obstacle === null) reportDamage(reporter, `old keys in ${table}`, null);
@@ -87,27 +87,21 @@ export function reportOldKeys(reporter: Reporter, table: string, causes: readonl
   void context.reportDamage?.(`old keys in ${table}`, `${problem}. ${remedy} ${otherwise}.`, ofCopies);
 }
 
-/**
- * Whether the copy mode sends a truncate event for a table that may have lost keys. It reports the table if the user has not decided.
- * @param isImplied whether another option asks for the event, as the mode's older name does
- */
-export function wantsTruncate(
-  reporter: Reporter,
-  table: string,
-  causes: readonly string[],
-  isImplied: boolean = hasOlderCopyMode(reporter.context.config),
-): boolean {
+function sendsTruncates(setup: CaptureSetup<CaptureOptions>): boolean {
+  return setup.keepsCopiesEqual && !setup.options['skipped.operations'].includes('t');
+}
+
+/** Whether the copy mode sends a truncate event for a table that may have lost keys. @throws Error if the user has not decided */
+export function wantsTruncate(reporter: Reporter, table: string, causes: readonly string[]): boolean {
   const { setup, progress } = reporter;
   reportOldKeys(reporter, table, causes, false);
-  if (!setup.keepsCopiesEqual || causes.length === 0) return false;
+  if (!sendsTruncates(setup) || causes.length === 0) return false;
   const declared = setup.options['truncate.rewritten.tables'];
   if (declared !== null) return declared;
-  if (isImplied || setup.isOlderCopy || progress.incremental.awaitsTruncate(table)) return true;
-  const problem = `${table} may have lost keys, and gets no truncate event: ${textOf(causes)}`;
-  const remedy = `${oldRowsRemedy(setup, table, false)} You can also delete their rows that the table lacks`;
-  const message = `${problem}. ${remedy}. Set truncate.rewritten.tables=true to empty and refill copies in later cases, or false to clear this message.`;
-  reportDamage(reporter, `old keys in ${table}`, message, { option: 'truncate.rewritten.tables' });
-  return false;
+  if (progress.incremental.awaitsTruncate(table)) return true;
+  throw new Error(
+    `${table} may have lost keys, and the log does not show which: ${textOf(causes)}. Remedy: set truncate.rewritten.tables=true to empty and refill its copies, or truncate.rewritten.tables=false if they may keep all their rows.`,
+  );
 }
 
 export interface Reporter {
@@ -147,11 +141,11 @@ export function reportSkippedTruncate({ context, setup }: Omit<Reporter, 'progre
 export function handleReusedName(reporter: Reporter, table: string): void {
   if (reporter.setup.keepsCopiesEqual) {
     const causes = ['it has taken over a topic that may have other rows'];
-    refreshTable(reporter, { table, causes, hasKey: true, truncates: wantsTruncate(reporter, table, causes) });
+    refreshTable(reporter, { table, causes, hasKey: true, truncates: reporter.setup.options['truncate.rewritten.tables'] !== false });
     return;
   }
   const problem = `${table} has the name of an earlier table, whose rows no record removes from the topic`;
-  const prevention = 'With keep.copies.equal=true and truncate.rewritten.tables=true, the task repairs the next such case itself';
+  const prevention = 'With keep.copies.equal=true, the task repairs the next such case itself';
   const advice = `Copies may have rows that the new table lacks. ${oldRowsRemedy(reporter.setup, table, false)} ${prevention}.`;
   reportToCopies(reporter, `deletes in ${table}`, problem, advice);
 }

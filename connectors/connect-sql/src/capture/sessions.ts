@@ -139,8 +139,6 @@ export abstract class CaptureSession<Task extends CaptureTask = CaptureTask> {
   }
 
   #offset(): SourcePosition {
-    const { ordersKeys, columnFilter, isOlderCopy } = this.setup;
-    const truncation = isOlderCopy ? { truncates_rewritten: true } : null;
-    return Object.assign(this.progress.offset(), { ordered_partitions: ordersKeys }, columnFilter, truncation);
+    return Object.assign(this.progress.offset(), { ordered_partitions: this.setup.ordersKeys }, this.setup.storedOptions);
   }
 }

@@ -8,6 +8,7 @@ import { Filters, matcherOf, type Matcher } from './filters.js';
 import { Masks } from './masks.js';
 import { choiceIn, routesOnlyOutbox, routesOutbox, type CaptureOptions } from './options.js';
 import { signalConsumerOptions } from './signal-topic.js';
+import type { UnusedPattern } from './unused-patterns.js';
 
 const MAX_REMEMBERED_WARNINGS = 10_000;
 const MAX_REMEMBERED_SCHEMAS = 10_000;
@@ -30,8 +31,6 @@ export class CaptureSetup<Options extends CaptureOptions> {
   readonly isOnlyOutbox: boolean;
   /** Whether keys are partitioned by their values. The task sets it at its start. */
   ordersKeys = false;
-  /** Whether the connector ran in the copy mode of release 0.5, whose truncate events it may rely on. The task sets it at its start. @compat 0.5 */
-  isOlderCopy = false;
   /** The former names of the renamed tables that the status shows. */
   readonly missedRenames: Set<string> = new Set();
   /** The tables whose incremental snapshot this task has begun, and has found no damage in since. */
@@ -40,8 +39,10 @@ export class CaptureSetup<Options extends CaptureOptions> {
   readonly queries: ReadonlyMap<string, string>;
   /** Whether any column may be excluded or masked. */
   readonly hidesColumns: boolean;
-  /** For offsets: a checksum of the lists of columns. Null without such lists. */
-  readonly columnFilter: SourcePosition | null;
+  /** What offsets keep of the options, so that the next task notices a change. */
+  storedOptions: SourcePosition;
+  /** The exclusions and masks that have matched no column at the start of the task. */
+  unusedProtections: readonly UnusedPattern[] = [];
   /** Each is null if its channel is off. */
   readonly signalTable: string | null;
   readonly signalConsumer: Partial<ConsumerOptions> | null;
@@ -68,7 +69,6 @@ export class CaptureSetup<Options extends CaptureOptions> {
     this.keepsCopiesEqual = options['keep.copies.equal'];
     this.routesOutbox = routesOutbox(config);
     this.isOnlyOutbox = routesOnlyOutbox(config) && !this.keepsCopiesEqual;
-    if (this.keepsCopiesEqual) demand('skipped.operations', /^[^t]*$/, 'no t, because keep.copies.equal=true needs truncate events');
     demand('unavailable.value.placeholder', /^(?!hex:)|^hex:(?:[\da-fA-F]{2})+$/, 'pairs of hexadecimal digits after hex:');
     demand('signal.data.collection', /^$|.\../, `${level}.table`);
     for (const [name, ...choices] of olderChoices)
@@ -77,7 +77,7 @@ export class CaptureSetup<Options extends CaptureOptions> {
     demand('signal.enabled.channels', /^(?:(?:source|kafka|jmx)(?:,|$))*$/i, 'source, kafka or both');
     this.hidesColumns = Object.keys(config).some((name) => /^column\.(?:exclude|blacklist|mask|truncate)/.test(name));
     const lists = `${options['column.include.list'].join()};${options['column.exclude.list'].join()}`;
-    this.columnFilter = lists === ';' ? null : { column_filter: crc32(lists) };
+    this.storedOptions = { ...(lists !== ';' && { column_filter: crc32(lists) }), ...(this.keepsCopiesEqual && { copy_mode: true }) };
     const channels = options['signal.enabled.channels'].map((name) => name.toLowerCase());
     this.signalTable = channels.includes('source') ? options['signal.data.collection'] : null;
     this.signalConsumer = channels.includes('kafka') ? signalConsumerOptions(options, config) : null;

@@ -1,19 +1,20 @@
 /** Some options are a part of the format of a topic, so offsets keep them. */
 import { isAuto } from '@millrace/connect/internal';
 import { signalAdvice } from './advice.js';
-import { hasOlderCopyMode } from './options.js';
 import { reportDamage, reportToCopies, reportUndelivered } from './refresh.js';
 import type { CaptureTask } from './sessions.js';
 
 /** Call it at the start of a task. @param wasCopyMode what an offset without `ordered_partitions` shows, if anything */
 export function resumeOptions(task: CaptureTask, wasCopyMode: boolean | null): void {
   const { context, setup } = task;
-  setup.ordersKeys = ordersKeys(task, wasCopyMode);
   const offset = context.offsetOf(task.partition);
-  const isOlder = offset !== null && !('ordered_partitions' in offset);
-  setup.isOlderCopy = isOlder ? (wasCopyMode ?? hasOlderCopyMode(context.config)) : offset?.['truncates_rewritten'] === true;
+  if (setup.keepsCopiesEqual && isAuto(context.config['keep.copies.equal']) && offset !== null && offset['copy_mode'] !== true)
+    throw new Error(
+      'The stored offset is not from the copy mode, which is the default for this configuration. Set keep.copies.equal=true to send all rows of a table again after a migration, and truncate events. If a consumer must not get rows again, set keep.copies.equal=false.',
+    );
+  setup.ordersKeys = ordersKeys(task, wasCopyMode);
   const filter = offset?.['column_filter'];
-  if (filter === undefined || filter === setup.columnFilter?.['column_filter']) return;
+  if (filter === undefined || filter === setup.storedOptions['column_filter']) return;
   const advice = 'If they capture more columns, copies lack those values until you signal a snapshot. Otherwise dismiss this note.';
   reportToCopies(task, 'older rows', 'The lists of columns have changed', `${advice} ${signalAdvice(setup, null)}`);
 }
@@ -27,9 +28,9 @@ function ordersKeys(task: CaptureTask, wasCopyMode: boolean | null): boolean {
   const earlier = offset === null ? wanted : (offset['ordered_partitions'] ?? (isSet ? null : wasCopyMode));
   const risk = 'In a topic with several partitions, a consumer that lags or starts over can then apply an older change last.';
   if (earlier === null) {
-    if (wanted && !isSet && !hasOlderCopyMode(context.config))
+    if (wanted && !isSet)
       throw new Error(
-        'The stored offset does not say how keys were partitioned. Remedy: set ordered.partitions=true if the connector was in the copy mode already, or if each topic has one partition. Otherwise start it once without keep.copies.equal.',
+        'The stored offset does not say how keys were partitioned. Remedy: set ordered.partitions=true if the connector was in the copy mode already, or if each topic has one partition. Otherwise start it once with keep.copies.equal=false.',
       );
     if (wanted) setup.warn(`Keys are partitioned by their values. They move if the copy mode or ordered.partitions is new. ${risk}`);
     return wanted;
