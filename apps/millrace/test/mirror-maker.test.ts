@@ -12,14 +12,17 @@ let source: RunningBroker;
 let target: RunningBroker;
 
 beforeAll(async () => {
-  [source, target] = await Promise.all([startBroker({ properties: { 'log.retention.ms': -1 } }), startBroker()]);
+  [source, target] = await Promise.all([
+    startBroker({ properties: { 'log.retention.ms': -1 } }),
+    startBroker({ properties: { 'log.retention.hours': 24 } }),
+  ]);
 });
 afterAll(() => Promise.all([source.stop(), target.stop()]));
 
-const terminal = (targetServers = target.bootstrapServers): FakeIo =>
+const terminal = (targetServers = target.bootstrapServers, more = ''): FakeIo =>
   fakeIo({
     files: {
-      'source.properties': `bootstrap.servers=${source.bootstrapServers}\ngroup.id=mirror\n`,
+      'source.properties': `bootstrap.servers=${source.bootstrapServers}\ngroup.id=mirror\n${more}\n`,
       'target.properties': `bootstrap.servers=${targetServers}\n`,
     },
   });
@@ -138,6 +141,45 @@ test('stops at Ctrl-C while it waits for the target, and skips no record', async
   const running = mirrorMakerTool.run(args, second);
   expect(await read('waiting', 1)).toHaveLength(1);
   second.interrupt();
+  expect(await running).toBe(0);
+});
+
+test('keeps partitions, copies a large record, and fails at a gap in the source', async () => {
+  await using from = new Admin({ bootstrapServers: source.bootstrapServers });
+  await using to = new Admin({ bootstrapServers: target.bootstrapServers });
+  await using producer = new Producer({ bootstrapServers: source.bootstrapServers, maxRequestSize: 3_000_000 });
+  await from.createTopics([{ topic: 'placed', partitions: 3, configs: { 'max.message.bytes': '3000000' } }]);
+  const send = (partition, value = 'v') => producer.send({ topic: 'placed', partition, key: 'k', value });
+  await Promise.all([send(0), send(1), send(2, 'v'.repeat(2_000_000))]);
+  const ends = async () =>
+    (await to.listOffsets([0, 1, 2].map((partition) => ({ topic: 'placed', partition, at: 'latest' })))).map(({ offset }) => offset);
+  const args = [...files, '--include', 'placed'];
+  const copyUntil = async (io, expected) => {
+    const running = mirrorMakerTool.run(args, io);
+    await expect.poll(() => ends().catch(() => [])).toEqual(expected);
+    io.interrupt();
+    expect(await running).toBe(0);
+  };
+  await copyUntil(terminal(), [1, 1, 1]);
+  await Promise.all([send(0), send(0)]);
+  await from.deleteRecords([{ topic: 'placed', partition: 0, beforeOffset: 2 }]);
+  for (let run = 0; run < 2; run++)
+    await expect(mirrorMakerTool.run(args, terminal())).rejects.toThrow(/deleted 1 offsets that.*auto.offset.reset=earliest/);
+  await copyUntil(terminal(target.bootstrapServers, 'auto.offset.reset=earliest'), [2, 1, 1]);
+});
+
+test("fails before the target's default retention deletes a record, and goes on once the topic has its own", async () => {
+  await using to = new Admin({ bootstrapServers: target.bootstrapServers });
+  await using producer = new Producer({ bootstrapServers: source.bootstrapServers });
+  await to.createTopics([{ topic: 'old' }]);
+  await producer.send({ topic: 'old', value: 'a', timestamp: Date.now() - 2 * 86_400_000 });
+  const args = [...files, '--include', 'old'];
+  await expect(mirrorMakerTool.run(args, terminal())).rejects.toThrow('`millrace topics alter old --config retention.ms=-1`');
+  await runTool(['topics', 'alter', 'old', '--config', 'retention.ms=-1', '--bootstrap-server', target.bootstrapServers], fakeIo());
+  const io = terminal();
+  const running = mirrorMakerTool.run(args, io);
+  expect(await read('old', 1)).toHaveLength(1);
+  io.interrupt();
   expect(await running).toBe(0);
 });
 

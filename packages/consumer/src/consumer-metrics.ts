@@ -213,6 +213,10 @@ export class FetchMetrics {
     this.#missedOffsets += count;
   }
 
+  get missedOffsets(): number {
+    return this.#missedOffsets;
+  }
+
   /** A response has records of this partition. */
   fetched({ topic }: PartitionState, bytes: number): void {
     this.#all.bytes.record(bytes);

@@ -337,6 +337,11 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#core.changed.raise();
   }
 
+  /** @internal The number of offsets that were deleted before this consumer could read them. */
+  get missedOffsets(): number {
+    return this.#core.fetcher.missedOffsets;
+  }
+
   /** Moves these partitions, or all assigned ones, behind their last record. */
   seekToEnd(partitions: readonly TopicPartition[] = this.assignment()): void {
     checkPartitions('seekToEnd', partitions);

@@ -85,6 +85,10 @@ export class Fetcher {
     });
   }
 
+  get missedOffsets(): number {
+    return this.#metrics.missedOffsets;
+  }
+
   /** How many records of a partition the consumer has not returned yet; NaN if that is unknown. */
   #lagOf({ hasPosition, position, highWatermark, lastStableOffset }: PartitionState): number {
     const end = this.#settings.readCommitted ? lastStableOffset : highWatermark;

@@ -28,6 +28,8 @@ export interface MirrorOptions {
   readonly commitIntervalMs: number;
   /** Stops at the first record that cannot be written. Otherwise the record is lost. */
   readonly abortsOnFailure: boolean;
+  /** Goes on if the source has deleted records that were not copied. */
+  readonly acceptsGaps: boolean;
 }
 
 export const mirrorMakerTool: Tool = {
@@ -59,15 +61,19 @@ export function mirrorOptions(args: readonly string[], io: ToolIo): MirrorOption
     if (flags[name] === undefined) throw new ToolError(`Missing required argument "[${name}]"`);
     return propertiesFile(io, flags[name]);
   };
+  const given = file('consumer.config');
   const consumer: Record<string, string> = {
     'auto.offset.reset': 'earliest',
+    'metadata.max.age.ms': '10000',
     'isolation.level': 'read_committed',
-    ...file('consumer.config'),
+    ...given,
     'enable.auto.commit': 'false',
   };
   // A target that is away for an hour must not cost a record.
   const producer: Record<string, string> = {
     acks: 'all',
+    // The limit of the target topic decides, as far as the producer's buffer allows.
+    'max.request.size': '33554432',
     'delivery.timeout.ms': '2147483647',
     'max.block.ms': '9007199254740991',
     ...file('producer.config'),
@@ -80,6 +86,7 @@ export function mirrorOptions(args: readonly string[], io: ToolIo): MirrorOption
     topics: topicExpression(topics),
     streams: flags['num.streams'],
     commitIntervalMs: flags['offset.commit.interval.ms'],
+    acceptsGaps: 'auto.offset.reset' in given,
     abortsOnFailure: flags['abort.on.send.failure'].trim().toLowerCase() !== 'false',
   };
 }

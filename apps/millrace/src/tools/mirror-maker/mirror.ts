@@ -1,6 +1,6 @@
 /** Copies records until the process is interrupted. Offsets are committed only after the target has acknowledged the records. */
 import { consumerTable, producerTable } from '@millrace/config';
-import { Consumer, type ConsumerRecord } from '@millrace/consumer';
+import { Consumer, type ConsumerRecord, type TopicPartition } from '@millrace/consumer';
 import { withAddressMap } from '@millrace/network-client';
 import { nodePlatform, type Platform } from '@millrace/platform';
 import { Producer } from '@millrace/producer';
@@ -10,6 +10,7 @@ import { producerOptions } from '../console/connect-producer.js';
 import type { ToolIo } from '../../cli/io.js';
 import { FLOW_INTERVAL_MS } from '../../cli/progress.js';
 import { oneLine } from '../../cli/one-line.js';
+import { ToolError } from '../../cli/tool.js';
 import type { MirrorOptions } from './mirror-maker.js';
 import { TargetTopics } from './target-topics.js';
 
@@ -95,6 +96,8 @@ class Stream {
       for (let nextCommitMs = clock.monotonic() + this.#options.commitIntervalMs; !this.#isStopped && this.#failure === null;) {
         const records = await this.#consumer.poll();
         if (this.#lacksTopics) break;
+        this.#failure ??= this.#gap() ?? this.#expiryOf(records.records);
+        if (this.#failure !== null) break;
         // Iterating puts the records into `consumedOffsets` also while the consumer closes.
         if (!records.isEmpty) this.#inFlight.push(this.#send([...records]));
         if (this.#inFlight.length > MAX_POLLS_IN_FLIGHT) await this.#inFlight.shift();
@@ -110,7 +113,7 @@ class Stream {
     if (this.#failure !== null) throw this.#failure;
   }
 
-  async #prepare(added: readonly { readonly topic: string }[]): Promise<void> {
+  async #prepare(added: readonly TopicPartition[]): Promise<void> {
     if (added.length === 0) return;
     this.#io.progress(`Copying ${added.length} more partition${added.length === 1 ? '' : 's'}.`);
     const exist = await this.#targetTopics.create([...new Set(added.map(({ topic }) => topic))]).catch((error: Error) => {
@@ -122,10 +125,37 @@ class Stream {
     this.stop();
   }
 
+  #gap(): ToolError | null {
+    const { missedOffsets } = this.#consumer;
+    if (missedOffsets === 0 || this.#options.acceptsGaps) return null;
+    return new ToolError(
+      `The source has deleted ${missedOffsets} offsets that were not copied. To go on without them, set auto.offset.reset=earliest in the file of --consumer.config.`,
+    );
+  }
+
+  /** The copies keep their timestamps, so a shorter retention would delete old records as soon as they arrive. */
+  #expiryOf(records: readonly ConsumerRecord[]): ToolError | null {
+    const nowMs = this.#platform.clock.now();
+    for (const { topic, timestamp } of records) {
+      const { lossAfterMs } = this.#targetTopics.known.get(topic)!;
+      if (timestamp < 0 || nowMs - timestamp <= lossAfterMs) continue;
+      return new ToolError(
+        `The target would delete records of ${topic} at once, because its brokers keep them for only ${lossAfterMs} ms. Choose a retention there, as with \`millrace topics alter ${topic} --config retention.ms=-1\`, and run the command again.`,
+      );
+    }
+    return null;
+  }
+
+  /** The producers of the original may partition by another rule than this one, or not by key at all. */
+  #placeOf(topic: string, partition: number): { topic: string; partition?: number } {
+    const isKept = this.#targetTopics.known.get(topic)!.hasSamePartitions && !('partitioner.class' in this.#options.producer);
+    return isKept ? { topic, partition } : { topic };
+  }
+
   async #send(records: readonly ConsumerRecord[]): Promise<void> {
     await Promise.all(
-      records.map(({ topic, key, value, headers, timestamp }) =>
-        this.#producer.send({ topic, key, value, headers, ...(timestamp >= 0 && { timestamp }) }).then(
+      records.map(({ topic, partition, key, value, headers, timestamp }) =>
+        this.#producer.send({ ...this.#placeOf(topic, partition), key, value, headers, ...(timestamp >= 0 && { timestamp }) }).then(
           () => void this.#copied.records++,
           (error: Error) => {
             if (this.#options.abortsOnFailure) this.#failure ??= error;
@@ -140,6 +170,7 @@ class Stream {
   async #commit(): Promise<void> {
     const positions = this.#consumer.consumedOffsets();
     await Promise.all(this.#inFlight.splice(0));
+    this.#failure ??= this.#gap();
     if (this.#failure === null && !this.#lacksTopics) await this.#consumer.commit(positions);
   }
 }

@@ -1,5 +1,5 @@
 /** Creates the missing topics of a mirror like their originals. Automatic creation would give them one partition and no compaction. */
-import type { Admin } from '@millrace/admin';
+import type { Admin, ConfigDescription } from '@millrace/admin';
 import { resultsOf } from '@millrace/admin/internal';
 import { adminTable } from '@millrace/config';
 import { clientSettings as networkSettings, NetworkClient } from '@millrace/network-client';
@@ -10,7 +10,7 @@ import { clientOptions, clientSettings } from '../../cli/client-settings.js';
 import type { ToolIo } from '../../cli/io.js';
 import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
-import { retentionOf, retentionOverrides, topicDefaults } from '../backup/retention.js';
+import { lifetimeMs, retentionOf, retentionOverrides, settingsOf, topicDefaults } from '../backup/retention.js';
 import { newAdmin, ownSettings } from '../backup/transfer.js';
 import type { MirrorOptions } from './mirror-maker.js';
 
@@ -20,7 +20,16 @@ const RETRY_MS = 1_000;
 /** A broker may not know a new topic yet. After this many responses, the topic counts as deleted. */
 const MAX_UNKNOWN_RESPONSES = 10;
 
+/** How a topic of the target compares with its original. */
+export interface TargetTopic {
+  readonly hasSamePartitions: boolean;
+  /** The age at which the defaults of the target's brokers delete records that the original keeps. Otherwise Infinity. */
+  readonly lossAfterMs: number;
+}
+
 export class TargetTopics {
+  /** The topics that `create` has seen. */
+  readonly known: Map<string, TargetTopic> = new Map();
   readonly #source: Admin;
   readonly #target: Admin;
   readonly #client: NetworkClient;
@@ -41,8 +50,10 @@ export class TargetTopics {
     const { signal } = this.#closing;
     for (let unknown = 0; !signal.aborted; await sleep(this.#platform.timers, RETRY_MS, { signal })) {
       try {
-        for (const { topic, error } of await this.#target.describeTopics(topics))
+        for (const { topic, partitions, error } of await this.#target.describeTopics(topics)) {
           if (error?.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) await this.#createOne(topic);
+          else this.known.set(topic, await this.#compare(topic, partitions.length));
+        }
         return true;
       } catch (error) {
         if (signal.aborted) break;
@@ -58,6 +69,26 @@ export class TargetTopics {
     this.#closing.abort();
     this.#client.close();
     await Promise.all([this.#source.close(), this.#target.close()]);
+  }
+
+  /** Without the permission to read the settings, it assumes that the retention fits. */
+  async #compare(topic: string, partitionCount: number): Promise<TargetTopic> {
+    const settingsIn = async (admin: Admin): Promise<ConfigDescription> =>
+      (await admin.describeConfigs([{ type: 'topic', name: topic }]))[0]!;
+    const [[described], original, copy] = await Promise.all([
+      this.#source.describeTopics([topic]),
+      settingsIn(this.#source),
+      settingsIn(this.#target),
+    ]);
+    for (const { error } of [described!, original, copy]) if (error?.retriable === true) throw error;
+    const settings = settingsOf(copy.configs);
+    const mayLose =
+      original.error === null &&
+      copy.error === null &&
+      !('retention.ms' in ownSettings(copy.configs)) &&
+      settings['message.timestamp.type'] !== 'LogAppendTime' &&
+      lifetimeMs(settings) < lifetimeMs(settingsOf(original.configs));
+    return { hasSamePartitions: described!.partitions.length === partitionCount, lossAfterMs: mayLose ? lifetimeMs(settings) : Infinity };
   }
 
   async #createOne(topic: string): Promise<void> {
@@ -78,6 +109,7 @@ export class TargetTopics {
       await resultsOf(this.#target.createTopics([{ topic, partitions: partitions.length, configs }])),
       `create ${topic} in the target`,
     );
+    this.known.set(topic, { hasSamePartitions: true, lossAfterMs: Infinity });
   }
 }
 
