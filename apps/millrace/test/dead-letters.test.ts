@@ -139,6 +139,7 @@ test('the command lists and replays, and sends no empty record', async () => {
   const run = async (...args) => {
     const io = fakeIo();
     await deadLettersTool.run([...args, '--bootstrap-server', broker.bootstrapServers], io);
+    expect(io.complaints).toEqual([]);
     return { out: io.printed() };
   };
   expect((await run('list', 'tasks.dead')).out).toMatch(/^0:0 .* from tasks 0:0, group tasks\n {2}error: "broken"\n.*"a"\n[^]*replay: 2$/m);

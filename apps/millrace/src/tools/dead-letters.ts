@@ -4,7 +4,7 @@ import type { DeadLetter, Kafka } from '@millrace/client';
 import { type Command, InvalidArgumentError } from 'commander';
 import { action, actionTool } from '../cli/action-tool.js';
 import { withClient } from '../cli/cluster.js';
-import { type CommonOptions, withBootstrap, withJson } from '../cli/command.js';
+import { type CommonOptions, withConnection, withJson } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { withLoginFlags } from '../cli/login-flags.js';
 import { withName } from '../cli/short-command.js';
@@ -38,7 +38,7 @@ export const deadLettersTool: Tool = actionTool('List and replay the records tha
 });
 
 function withCommonFlags(command: Command): Command {
-  const connected = withLoginFlags(withBootstrap(withName(command, 'topic')));
+  const connected = withLoginFlags(withConnection(withName(command, 'topic')));
   return withJson(connected).option('--group <id>', 'only the dead letters of this group');
 }
 
