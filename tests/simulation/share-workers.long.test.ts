@@ -26,7 +26,7 @@ test.each(seeds({ ci: 2, short: 16, full: 1_000, failedOnce: [2, 12, 14] }))(
   runShareWorkers,
 );
 
-test.each(seeds({ ci: 4, short: 16, full: 1_000, failedOnce: [2, 6] }))('seed %i: workers that crash lose no job', runCrashingWorkers);
+test.each(seeds({ ci: 4, short: 16, full: 1_000, failedOnce: [2, 6, 7] }))('seed %i: workers that crash lose no job', runCrashingWorkers);
 
 test.each(seeds({ ci: 4, short: 16, full: 1_000 }))('seed %i: workers with dead letters lose no job', runWorkersWithDeadLetters);
 

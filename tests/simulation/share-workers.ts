@@ -305,7 +305,7 @@ export function runShareWorkers(seed: number): Promise<void> {
   });
 }
 
-/** One job crashes every worker that begins it. With `kills`, workers are also killed at random, and good jobs can become dead letters. */
+/** One or three jobs crash every worker that begins them. With `kills`, workers are also killed at random, and good jobs can become dead letters. */
 export function runCrashingWorkers(seed: number): Promise<void> {
   const simulation = new Simulation(seed);
   const { random } = simulation;
@@ -322,11 +322,12 @@ export function runCrashingWorkers(seed: number): Promise<void> {
     queue.hasOwnHosts = true;
     queue.runOptions = { ...runOptions, ...(hasDeadLetter && { deadLetter: { topic: 'dead', producer: queue.writeLetter } }) };
     queue.readGroupLetters();
-    const culprit = random.below(40);
+    const first = random.below(40);
+    const culprits = seed % 2 === 0 ? [first] : [first, first + 2, first + 4];
     const jobs = await queue.add(60, (index) => ({
       partition: random.below(partitions),
       durationMs: random.below(2 * usualMs),
-      crashes: index === culprit,
+      crashes: culprits.includes(index),
     }));
     for (let count = 0; count < workers; count++) queue.start();
     for (let count = 0; count < kills; count++) {
@@ -336,7 +337,8 @@ export function runCrashingWorkers(seed: number): Promise<void> {
     await queue.finishWithLetters();
     if (kills > 0) return;
     const dead = jobs.flatMap(({ letters }, index) => (letters.length > 0 ? [index] : []));
-    expect([dead, queue.crashCount], 'dead letters and crashes').toEqual([[culprit], 4]);
+    expect(dead, 'dead letters').toEqual(culprits);
+    if (culprits.length === 1) expect(queue.crashCount, 'crashes').toBe(4);
   }).catch((error: Error) => {
     error.message += ` ${JSON.stringify({ brokers, partitions, workers, runOptions, hasDeadLetter, kills, usualMs })}`;
     throw error;

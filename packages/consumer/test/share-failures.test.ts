@@ -54,7 +54,7 @@ test.each([true, false])('the last delivery only gives the record up, with deadL
   const { letters, deadLetter } = deadLetters();
   let calls = 0;
   const acknowledged = await acknowledgedAfter(group, 2_000, { eachMessage: () => calls++, ...(hasDeadLetter && { deadLetter }) });
-  expect([acknowledged, calls, letters.length]).toEqual(hasDeadLetter ? [['accept 0'], 0, 1] : [['reject 0'], 0, 0]);
+  expect([acknowledged, calls, letters.length]).toEqual(hasDeadLetter ? [['accept 0'], 0, 1] : [['release 0'], 0, 0]);
 });
 
 test.each([

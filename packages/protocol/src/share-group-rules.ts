@@ -41,3 +41,8 @@ export function shareRulesOf({ unknownTags }: Tagged): ShareGroupRules | null {
     return null;
   }
 }
+
+/** From this delivery on, a record may be the reason why its workers crash, and is kept apart. A second delivery is usual after a deployment. */
+export function firstLoneDelivery(deliveryLimit: number): number {
+  return Math.max(2, Math.min(3, deliveryLimit - 1));
+}

@@ -1,6 +1,6 @@
 /** Fetches records for a member of a share group, and waits for more if there are too few. */
 import type { AcquiredRecords } from '@millrace/coordinator';
-import { ErrorCode } from '@millrace/protocol/internal';
+import { ErrorCode, firstLoneDelivery } from '@millrace/protocol/internal';
 import { type RecordsSlice, StorageError } from '@millrace/storage';
 import type { BrokerStanding } from '../metadata/broker-standing.js';
 import type { DelayedOperations } from '../metrics/delayed-operations.js';
@@ -131,10 +131,14 @@ export class ShareFetch implements DataWaiter {
     if (readable.length > 0) this.#node.shareMetrics.fetched(this.#session.groupId, readable.length / this.#shared.length);
     const fetched: FetchedPartition[] = [];
     let records = 0;
+    // If such a record crashes the member, the others that it holds lose a delivery too.
+    const loneDelivery = this.#options.isStrict ? firstLoneDelivery(settings.limits.deliveryCount) : Infinity;
+    let hasLoneRecord = false;
     for (const one of readable) {
-      if (isEnough && records < this.#options.maxRecords) {
+      if (isEnough && !hasLoneRecord && records < this.#options.maxRecords) {
         const result = await this.#acquire(one, this.#options.maxRecords - records, settings);
         for (const { firstOffset, lastOffset } of result.acquired) records += lastOffset - firstOffset + 1;
+        hasLoneRecord = result.acquired.some(({ deliveryCount }) => deliveryCount >= loneDelivery);
         if (result.errorCode !== ErrorCode.NONE || result.acquired.length > 0) fetched.push(result);
       }
       one.slice.release();

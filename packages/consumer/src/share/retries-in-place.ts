@@ -104,7 +104,8 @@ export class RetriesInPlace<Call extends RetriedCall> {
         failureFields(record, error, failures),
       );
       failureMetrics.deadLetters++;
-      return 'reject';
+      // At the last delivery a release has the same effect, and the dead letter then gives the deliveries as its reason.
+      return record.deliveryCount! >= rules.deliveryLimit ? 'release' : 'reject';
     }
     const write = (copy: DeadLetterRecord): Promise<unknown> => sendLetter(deadLetter, copy);
     try {

@@ -4,11 +4,9 @@
  */
 import type { ChangeSignal } from '@millrace/network-client';
 import type { Clock } from '@millrace/platform';
+import { firstLoneDelivery } from '@millrace/protocol/internal';
 import type { GroupRules } from './group-rules.js';
 import type { Delivery, ShareFetcher } from './share-fetcher.js';
-
-/** A second delivery is usual after a deployment. */
-const ALONE_FROM = 3;
 
 export interface TurnParts {
   readonly clock: Clock;
@@ -34,7 +32,7 @@ export class Turns {
 
   /** The delivery count from which a record runs alone. */
   get aloneFrom(): number {
-    return Math.max(2, Math.min(ALONE_FROM, this.#parts.rules.deliveryLimit - 1));
+    return firstLoneDelivery(this.#parts.rules.deliveryLimit);
   }
 
   /** No call runs alone, and none waits for its turn. */

@@ -2,7 +2,7 @@
  * A partition as one share group consumes it (KIP-932), on the leader of the partition. It knows which records are delivered to which
  * member. Acknowledgements are written to the share coordinator first; deliveries are not, so after a restart they are made again.
  */
-import { ErrorCode } from '@millrace/protocol/internal';
+import { ErrorCode, firstLoneDelivery } from '@millrace/protocol/internal';
 import { combineStateBatches, type StateBatch } from '../share-state/state-batches.js';
 import { type InFlightRange, InFlightRanges, isTerminal, RecordState, type StateChange } from './in-flight-ranges.js';
 
@@ -127,7 +127,7 @@ export class SharePartition {
     for (const range of this.#ranges.cut(firstBatch.firstOffset, lastBatch.lastOffset)) {
       if (count >= maxRecords || isAlone) break;
       if (!isAvailable(range)) continue;
-      const most = mostAtOnce(range, limits);
+      const most = isStrict && range.deliveryCount + 1 >= firstLoneDelivery(limits.deliveryCount) ? 1 : mostAtOnce(range, limits);
       // Records that failed often can be the reason why a member fails, so they do not take others with them.
       isAlone = most < Infinity;
       if (isAlone && count > 0) break;
