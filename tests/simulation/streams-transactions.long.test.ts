@@ -1,8 +1,8 @@
-/** Exactly-once processing finishes slow calls, and does not start on a cluster that cannot run its transactions. */
+/** Exactly-once processing finishes slow calls, fences replaced instances, and does not start on a cluster that cannot run its transactions. */
 import { Admin } from '@millrace/admin';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
-import { KafkaStreams, StreamsBuilder } from '@millrace/streams';
+import { json, KafkaStreams, keyValueStore, StreamsBuilder, text, Topology } from '@millrace/streams';
 import { describe, expect, test } from 'vitest';
 import { bootstrapServers, simulatedBroker } from './connect-broker.js';
 import { pause } from './world.js';
@@ -87,6 +87,54 @@ test('a slow call after more output than can be held stops the application, and 
   expect(errors).toEqual([expect.stringContaining('producer.transactionTimeoutMs=10000. Raise that option')]);
   await run({ producer: { transactionTimeoutMs: 40_000 } });
   expect([errors.length, await read('out')]).toEqual([1, [1]]);
+});
+
+describe.each(['classic', 'streams'] as const)('a punctuator in a %s group', (groupProtocol) => {
+  /** Writes the next number of a stored counter at each punctuation, or nothing. */
+  function counter(platform, isSilent = false): KafkaStreams {
+    const processor = (context) => {
+      const store = context.getStateStore('counter');
+      context.schedule(1_000, 'wall-clock-time', (timestamp: number) => {
+        if (isSilent) return;
+        const value = (store.get('last') ?? 0) + 1;
+        store.put('last', value);
+        context.forward({ key: 'k', value, timestamp, headers: [] });
+      });
+      return { process: () => {} };
+    };
+    const serdes = { key: text(), value: json() };
+    const topology = new Topology()
+      .addSource('in', 'in', serdes)
+      .addProcessor('count', processor, 'in')
+      .addStateStore(keyValueStore({ name: 'counter', ...serdes }), 'count')
+      .addSink('out', 'out', serdes, 'count');
+    return new KafkaStreams(topology, { applicationId: 'app', bootstrapServers, platform, groupProtocol });
+  }
+
+  test.each([[[]], [[1]]])('cannot commit on an instance that the group has replaced, after the input %j', async (values) => {
+    const { simulation, node, read } = await scene(values);
+    await simulation.complete(counter(node.platform).start());
+    await simulation.run({ maxTimeMs: 10_500 });
+    const before = (await read('out')).length;
+    node.pause(90_000);
+    await simulation.complete(counter(simulation.node('successor').platform).start());
+    await simulation.run({ maxTimeMs: 120_000 });
+    const numbers = await read('out');
+    expect(numbers).toEqual(numbers.map((_, index) => index + 1));
+    expect([before > 0, numbers.length > before + 40]).toEqual([true, true]);
+  });
+
+  test('causes no transactions while it has no output', async () => {
+    const { simulation, admin, node } = await scene([1]);
+    await simulation.complete(counter(node.platform, true).start());
+    const offsetsWritten = async () => {
+      await simulation.run({ maxTimeMs: 10_000 });
+      const [{ partitions }] = await simulation.complete(admin.describeTopics(['__consumer_offsets']));
+      const ends = partitions.map((_, partition) => ({ topic: '__consumer_offsets', partition, at: 'latest' as const }));
+      return (await simulation.complete(admin.listOffsets(ends))).reduce((sum, { offset }) => sum + offset, 0);
+    };
+    expect(await offsetsWritten()).toBe(await offsetsWritten());
+  });
 });
 
 describe('start', () => {

@@ -383,9 +383,11 @@ export class StreamsWorker {
       metrics.countNodes();
       task.isCommitRequested = false;
     }
-    const offsets = this.#offsets.uncommitted(tasks);
+    let offsets = this.#offsets.uncommitted(tasks);
     // A task that began during the last commit has opened no transaction, and a commit without one fails in a rebalance.
     if (settings.isExactlyOnce) await this.#output.begin();
+    if (offsets.length === 0 && tasks.length > 0 && this.#output.hasRecordsInTransaction)
+      offsets = await this.#offsets.forFencing(tasks[0]!);
     if (!(await this.#commitOffsets(offsets))) return;
     this.#options.uncommitted.sinceMs = null;
     this.#fitTransactions(mayGrow);

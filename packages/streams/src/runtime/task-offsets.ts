@@ -67,8 +67,18 @@ export class TaskOffsets {
     if (state.isWriteDue && (task.isSettled || !settings.isExactlyOnce)) await state.write();
   }
 
+  /**
+   * For a transaction whose output has no new input, such as that of a punctuator. Only an offset lets the group refuse the transaction of an
+   * instance that it has replaced, so one is committed again.
+   */
+  async forFencing(task: TaskInstance): Promise<OffsetToCommit[]> {
+    // A punctuator can run before the consumer has a position.
+    await this.#consumer.position(task.partitions[0]!);
+    return this.uncommitted([task], true);
+  }
+
   /** The offsets after the processed records that are not committed yet. */
-  uncommitted(tasks: readonly TaskInstance[]): OffsetToCommit[] {
+  uncommitted(tasks: readonly TaskInstance[], includesUnchanged = false): OffsetToCommit[] {
     const positions = new Map(
       this.#consumer.consumedOffsets().map((position) => [partitionKey(position.topic, position.partition), position]),
     );
@@ -85,7 +95,7 @@ export class TaskOffsets {
         const offset = next === null ? positions.get(key) : { topic, partition, offset: next };
         // Final results can come after the last record, and must not be repeated.
         const isSame = offset?.offset === this.#committed.get(key) && times.size === 0 && marks.isEmpty;
-        return offset === undefined || isSame ? [] : [{ ...offset, metadata }];
+        return offset === undefined || (isSame && !includesUnchanged) ? [] : [{ ...offset, metadata }];
       });
     });
   }

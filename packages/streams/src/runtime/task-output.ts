@@ -84,6 +84,10 @@ export class TaskOutput {
     return this.#failure;
   }
 
+  get hasRecordsInTransaction(): boolean {
+    return this.#firstSentMs !== null || this.#held.bytes > 0;
+  }
+
   /** 0 while the broker has no open transaction. */
   get transactionAgeMs(): number {
     return this.#firstSentMs === null ? 0 : this.#options.platform.clock.monotonic() - this.#firstSentMs;
