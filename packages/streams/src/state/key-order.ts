@@ -79,10 +79,18 @@ export class KeyOrder {
     );
     const pivot = samples.sort()[PIVOT_SAMPLES >> 1]!;
     const sameLength = this.#sameLength(index);
-    const [lower, upper]: [number[], number[]] = [[], []];
-    for (const id of ids) this.#append(this.#rows.compare(id, pivot, sameLength) < 0 ? lower : upper, id);
-    block.ids = lower;
-    this.#blocks.splice(index + 1, 0, { low: pivot, ids: upper, isSorted: false });
+    // The upper part moves to the front of the array. Two growing arrays would leave several times its size as garbage.
+    let upperCount = 0;
+    for (let at = 0; at < ids.length; at++) {
+      const id = ids[at]!;
+      if (this.#rows.compare(id, pivot, sameLength) < 0) continue;
+      ids[at] = ids[upperCount]!;
+      this.#indexes[id] = upperCount;
+      ids[upperCount++] = id;
+    }
+    block.ids = ids.splice(upperCount);
+    for (let at = 0; at < block.ids.length; at++) this.#indexes[block.ids[at]!] = at;
+    this.#blocks.splice(index + 1, 0, { low: pivot, ids, isSorted: false });
     return pivot;
   }
 

@@ -31,12 +31,14 @@ export class PackedRows {
   /** Chunks that may have become too empty during the current call. */
   readonly #shrunk: Chunk[] = [];
   #last: Chunk | null = null;
+  /** The buffer of an emptied chunk, for the next one. Otherwise, deleting rows would take more memory until the next full collection. */
+  #spare: Buffer | null = null;
   /** For each ID, the number of its chunk and its position there. A free ID has the next free ID instead. */
   #places: Int32Array = new Int32Array(16);
   #idCount = 0;
   #freeId = UNUSED;
   #usedBytes = 0;
-  /** The size of all chunks. */
+  /** The size of all chunks, without the spare one. */
   bytes = 0;
 
   /** Returns the ID. `isWide`: the key has characters that are not bytes, which a custom store in memory may use. */
@@ -124,7 +126,9 @@ export class PackedRows {
 
   #addChunk(minBytes: number): Chunk {
     if (this.#last !== null) this.#shrunk.push(this.#last);
-    const bytes = Buffer.allocUnsafeSlow(Math.max(minBytes, MIN_CHUNK_BYTES, Math.min(this.#usedBytes, MAX_CHUNK_BYTES)));
+    const size = Math.max(minBytes, MIN_CHUNK_BYTES, Math.min(this.#usedBytes, MAX_CHUNK_BYTES));
+    const bytes = this.#spare?.length === size ? this.#spare : Buffer.allocUnsafeSlow(size);
+    this.#spare = null;
     const number = this.#freeChunks.pop() ?? this.#chunks.length;
     this.bytes += bytes.length;
     this.#last = { number, bytes, view: new DataView(bytes.buffer, bytes.byteOffset, bytes.length), end: 0, usedBytes: 0 };
@@ -153,6 +157,7 @@ export class PackedRows {
       }
       this.#usedBytes -= chunk.usedBytes;
       this.bytes -= chunk.bytes.length;
+      this.#spare = chunk.bytes.length === MAX_CHUNK_BYTES && this.#usedBytes >= MAX_CHUNK_BYTES ? chunk.bytes : null;
       this.#chunks[chunk.number] = null;
       this.#freeChunks.push(chunk.number);
     }
