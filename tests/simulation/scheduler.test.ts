@@ -230,6 +230,34 @@ test('lets the broker create the target, as send does', async () => {
   expect(scene.values).toEqual(['hello']);
 });
 
+test('keeps values on both sides of the length that fits into one byte of the store', async () => {
+  const scene = await reading();
+  await scene.started();
+  const values = [0, 253, 254, 255, 256, 70_000].map((length) => 'x'.repeat(length));
+  for (const value of values) await scene.done(scene.producer.schedule({ topic, value, headers: { last: 'yes' } }, { delayMs: 1_000 }));
+  await scene.wait(3_000);
+  expect(scene.values).toEqual(values);
+});
+
+test('reports requests that wait behind an open transaction', async () => {
+  const scene = await reading();
+  const scheduler = await scene.started();
+  const producer = new Producer({ ...scene.client, transactionalId: 'slow', transactionTimeoutMs: 600_000 });
+  const transaction = await scene.done(producer.beginTransaction());
+  await scene.done(transaction.schedule({ topic, value: 'first' }, { delayMs: 0 }));
+  await scene.done(scene.producer.schedule({ topic, value: 'second' }, { delayMs: 0 }));
+  await scene.wait(120_000);
+  expect(await scene.done(scheduler.health())).toMatchObject({
+    isHealthy: false,
+    problemCodes: ['OPEN_TRANSACTION'],
+    problems: [expect.stringContaining(SCHEDULE)],
+  });
+  await scene.done(transaction.commit());
+  await scene.wait(2_000);
+  expect(scene.values).toEqual(['first', 'second']);
+  expect((await scene.done(scheduler.health())).problems).toEqual([]);
+});
+
 test('reports overdue records while the target is missing, and delivers them when it exists', async () => {
   const scene = await ScheduleScene.create({ 'auto.create.topics.enable': 'false' });
   const scheduler = await scene.started();

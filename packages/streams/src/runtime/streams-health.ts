@@ -15,7 +15,11 @@ export interface ApplicationStatus {
 }
 
 export function withApplicationProblems(health: Health, status: ApplicationStatus): Health {
-  const own = problemsOf(status).filter(({ code }) => !health.problemCodes.includes(code));
+  return withProblems(health, problemsOf(status));
+}
+
+export function withProblems(health: Health, problems: readonly HealthProblem[]): Health {
+  const own = problems.filter(({ code }) => !health.problemCodes.includes(code));
   return {
     ...health,
     isHealthy: health.isHealthy && own.length === 0,

@@ -116,7 +116,7 @@ export class Delivery {
     if (command.type === 'cancel') pending.delete(command.id);
     else {
       const { id, at: dueMs, partition } = command;
-      pending.put({ id, dueMs, partition, key, value, headers: request.headers.toSpliced(index, 1) }, WAITING, dueMs);
+      pending.put({ id, partition, key, value, headers: request.headers.toSpliced(index, 1) }, WAITING, dueMs);
     }
     pending.saveSummary();
   }

@@ -6,8 +6,9 @@
  *     2 | time (8) | sequence (8)        a record that its topic has refused, under the time of the next attempt
  *     3 | ID                             the key of the record with this ID
  *
- * A record is its due time (8) and partition (4), followed by its ID, key, value, and the name and value of each header. Each of these has
- * its length (4) first, which is -1 for null. Times are big-endian doubles, whose bytes sort as the numbers do.
+ * A record is its partition, followed by its ID, key, value, and the name and value of each header. Each of these has its length first.
+ * Partitions and lengths are stored plus one, so that 0 means none: in one byte, or in four more after the byte 255. Times are big-endian
+ * doubles, whose bytes sort as the numbers do.
  */
 import type { RecordHeader } from '@millrace/protocol';
 import type { KeyValueStore } from '../state/key-value-store.js';
@@ -16,16 +17,15 @@ export const WAITING = 1;
 export const REFUSED = 2;
 const BY_ID = 3;
 const summaryKey = Buffer.of(0);
-const RECORD_START_BYTES = 12;
-/** The limits of one delivery, which runs without a turn of the event loop. */
-const MAX_DUE_RECORDS = 2_000;
+const LONG_NUMBER = 255;
+/** The limits of one delivery. The objects of a larger one would outlive the heap's young generation, and pile up in the old one. */
+const MAX_DUE_RECORDS = 250;
 const MAX_DUE_BYTES = 4 * 1024 * 1024;
 
 export type Queue = typeof WAITING | typeof REFUSED;
 
 export interface PendingRecord {
   readonly id: string;
-  readonly dueMs: number;
   readonly partition: number | undefined;
   readonly key: Uint8Array | null;
   readonly value: Uint8Array | null;
@@ -35,6 +35,8 @@ export interface PendingRecord {
 export interface QueuedRecord extends PendingRecord {
   /** Its key in the store, which is also its place in the order of delivery. */
   readonly place: Buffer;
+  /** The time in `place`. */
+  readonly dueMs: number;
 }
 
 interface Summary {
@@ -120,28 +122,41 @@ function placeOf(queue: Queue, timeMs: number, sequence: number): Buffer {
   return place;
 }
 
-function encode({ id, dueMs, partition = -1, key, value, headers }: PendingRecord): Buffer {
+function encode({ id, partition = -1, key, value, headers }: PendingRecord): Buffer {
   const fields = [Buffer.from(id), key, value, ...headers.flatMap((header) => [Buffer.from(header.key), header.value])];
-  const bytes = Buffer.allocUnsafe(fields.reduce((sum, field) => sum + 4 + (field?.length ?? 0), RECORD_START_BYTES));
-  let at = bytes.writeInt32BE(partition, bytes.writeDoubleBE(dueMs));
+  const bytesOf = (number: number): number => (number + 1 < LONG_NUMBER ? 1 : 5);
+  const bytes = Buffer.allocUnsafe(
+    fields.reduce((sum, field) => sum + bytesOf(field?.length ?? -1) + (field?.length ?? 0), bytesOf(partition)),
+  );
+  let at = 0;
+  const writeNumber = (number: number): void => {
+    bytes[at++] = Math.min(number + 1, LONG_NUMBER);
+    if (number + 1 >= LONG_NUMBER) at = bytes.writeUInt32BE(number + 1, at);
+  };
+  writeNumber(partition);
   for (const field of fields) {
-    at = bytes.writeInt32BE(field?.length ?? -1, at);
-    if (field !== null) bytes.set(field, at);
-    at += field?.length ?? 0;
+    writeNumber(field?.length ?? -1);
+    if (field === null) continue;
+    bytes.set(field, at);
+    at += field.length;
   }
   return bytes;
 }
 
 function decode(place: Buffer, bytes: Buffer): QueuedRecord {
-  let at = RECORD_START_BYTES;
-  const next = (): Buffer | null => {
-    const length = bytes.readInt32BE(at);
-    at += 4 + Math.max(0, length);
-    return length < 0 ? null : bytes.subarray(at - length, at);
+  let at = 0;
+  const nextNumber = (): number => {
+    const first = bytes[at++]!;
+    if (first < LONG_NUMBER) return first - 1;
+    at += 4;
+    return bytes.readUInt32BE(at - 4) - 1;
   };
-  const [id, key, value] = [next()!.toString(), next(), next()];
+  const next = (): Buffer | null => {
+    const length = nextNumber();
+    return length < 0 ? null : bytes.subarray(at, (at += length));
+  };
+  const [partition, id, key, value] = [nextNumber(), next()!.toString(), next(), next()];
   const headers: RecordHeader[] = [];
   while (at < bytes.length) headers.push({ key: next()!.toString(), value: next() });
-  const partition = bytes.readInt32BE(8);
-  return { place, id, dueMs: bytes.readDoubleBE(0), partition: partition < 0 ? undefined : partition, key, value, headers };
+  return { place, id, dueMs: place.readDoubleBE(1), partition: partition < 0 ? undefined : partition, key, value, headers };
 }

@@ -2,12 +2,13 @@
 import { Admin } from '@millrace/admin';
 import { checkOptions, type OptionTable } from '@millrace/config/options';
 import { checkHealth, clientOptionTable, clientSettings, mbeanValue, NetworkClient } from '@millrace/network-client';
-import type { ClientOptions, Health, HealthOptions, HealthProblem } from '@millrace/network-client';
+import type { ClientOptions, Health, HealthOptions } from '@millrace/network-client';
 import { logFailure } from '@millrace/platform/log-failure';
 import { sleep } from '@millrace/platform/waiting';
 import { Producer } from '@millrace/producer';
 import { ensureScheduleTopic, scheduleTopicOf } from '@millrace/producer/internal';
 import { KafkaStreams } from '../runtime/kafka-streams.js';
+import { withProblems } from '../runtime/streams-health.js';
 import { StreamsError } from '../streams-error.js';
 import { Delivery, STORE } from './delivery.js';
 import { WAITING } from './pending-records.js';
@@ -31,6 +32,8 @@ const MAINTENANCE_INTERVAL_MS = 30_000;
 const TOPIC_TIMEOUT_MS = 60_000;
 /** Larger responses add much to the peak memory of a restoration, and little to its speed. */
 const FETCH_BYTES = 1024 * 1024;
+/** Records that wait longer for their batch reach the heap's old generation, which then grows to several times its live size. */
+const LINGER_MS = 2;
 /** A record that is later than this makes the scheduler unhealthy. */
 const OVERDUE_MS = 10_000;
 
@@ -86,18 +89,21 @@ export class Scheduler {
     }
   }
 
-  /** Whether a broker responds, the scheduler runs, and no record is refused or more than ten seconds late. Resolves also if not. */
-  health(options: HealthOptions = {}): Promise<Health> {
-    return checkHealth(this.#network, options, (): HealthProblem[] => {
-      const { pending, obstacle } = this.#delivery;
-      const reason = obstacle === null ? '' : `. Last error: ${obstacle}`;
-      if (this.#app.state !== 'RUNNING') return [{ code: 'NOT_IN_GROUP', text: `the scheduler is not running yet${reason}` }];
-      const overdue = (text: string): HealthProblem[] => [
-        { code: 'RECORDS_OVERDUE', text: `topic '${this.#options.topic}' ${text}${reason}` },
-      ];
-      if (this.#overdueMs > OVERDUE_MS) return overdue(`has a scheduled record that is ${Math.round(this.#overdueMs / 1_000)} s overdue`);
-      return pending !== null && pending.summary.refused > 0 ? overdue(`refuses ${pending.summary.refused} of its scheduled records`) : [];
-    });
+  /** Whether its Streams application is healthy, and no record is refused or more than ten seconds late. Resolves also if not. */
+  async health(options: HealthOptions = {}): Promise<Health> {
+    const app = this.#app;
+    const isAlive = (): boolean => app.state === 'RUNNING' || app.state === 'REBALANCING';
+    const health = isAlive() ? await app.health(options) : null;
+    const { obstacle } = this.#delivery;
+    const reason = obstacle === null ? '' : `. Last error: ${obstacle}`;
+    // An application that has ended is replaced, so its problems must not say that the scheduler has ended.
+    if (health === null || !isAlive())
+      return checkHealth(this.#network, options, () => [{ code: 'NOT_IN_GROUP', text: `the scheduler is not running yet${reason}` }]);
+    const delay = this.#delayText;
+    return withProblems(
+      health,
+      delay === null ? [] : [{ code: 'RECORDS_OVERDUE', text: `topic '${this.#options.topic}' ${delay}${reason}` }],
+    );
   }
 
   /** Commits, and hands the schedule to another instance. Pending records stay in the cluster. */
@@ -125,6 +131,12 @@ export class Scheduler {
     return Math.max(0, this.#network.platform.clock.now() - (this.#delivery.pending?.firstMs(WAITING) ?? Infinity));
   }
 
+  get #delayText(): string | null {
+    if (this.#overdueMs > OVERDUE_MS) return `has a scheduled record that is ${Math.round(this.#overdueMs / 1_000)} s overdue`;
+    const refused = this.#delivery.pending?.summary.refused ?? 0;
+    return refused > 0 ? `refuses ${refused} of its scheduled records` : null;
+  }
+
   #createApp(): KafkaStreams {
     const { stateDir } = this.#options;
     return new KafkaStreams(this.#delivery.topology(), {
@@ -135,6 +147,7 @@ export class Scheduler {
       commitIntervalMs: 100,
       numStandbyReplicas: 1,
       consumer: { fetchMaxBytes: FETCH_BYTES, maxPartitionFetchBytes: FETCH_BYTES },
+      producer: { lingerMs: LINGER_MS },
       onError: (error) => this.#onFailure(error),
     });
   }
