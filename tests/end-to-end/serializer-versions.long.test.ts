@@ -2,7 +2,7 @@
 import { startBroker } from '@millrace/broker';
 import { Producer } from '@millrace/producer';
 import { startRegistry } from '@millrace/schema-registry';
-import { avroSerializer, fieldEncryption, json, localKms, SchemaRegistryClient } from '@millrace/serde';
+import { avroDeserializer, avroSerializer, fieldEncryption, json, localKms, SchemaRegistryClient } from '@millrace/serde';
 import { afterAll, expect, test } from 'vitest';
 
 const broker = await startBroker({ logLevel: 'silent', properties: { 'group.initial.rebalance.delay.ms': 0 } });
@@ -47,6 +47,36 @@ test('a deleted version without the tag does not end the encryption', async () =
   await expect(write('deleted', { schema: schemaOf() })).rejects.toThrow('version 1 of subject deleted-value encrypts it');
 });
 
+test('soft deletes bring the encryption back or end it, and encrypted records stay readable', async () => {
+  const registry = newClient();
+  for (const topic of ['repaired', 'ended']) await registry.register(`${topic}-value`, { schema: tagged('1'), ruleSet });
+  const stored = await write('ended', { useLatestVersion: true });
+  for (const topic of ['repaired', 'ended']) {
+    await registry.register(`${topic}-value`, { schema: schemaOf() });
+    await expect(write(topic, { useLatestVersion: true })).rejects.toThrow(/soft-delete each version that has it: 1$/);
+  }
+  await registry.deleteVersion('repaired-value', 2);
+  expect((await write('repaired', { useLatestVersion: true })).includes(CARD)).toBe(false);
+  await registry.deleteVersion('ended-value', 1);
+  for (const options of [{ useLatestVersion: true }, { schema: schemaOf() }])
+    expect((await write('ended', options)).includes(CARD)).toBe(true);
+  const rules = { executors: fieldEncryption({ registry: registry.deks, kms: [localKms({ secret: 'only-for-tests' })] }) };
+  for (const useLatestVersion of [false, true])
+    expect(await avroDeserializer({ registry: newClient(), rules, useLatestVersion }).deserialize('ended', stored)).toEqual({ card: CARD });
+});
+
+test("a producer's keys keep their schema ID after a comment, although their serializer has no part", async () => {
+  for (const doc of ['1', '2']) {
+    const producer = new Producer({
+      bootstrapServers,
+      keySerializer: avroSerializer({ registry: newClient(), schema: schemaOf({ doc }) }),
+    });
+    await producer.send({ topic: 'partless', key: { card: CARD }, value: null });
+    await producer.close();
+  }
+  expect(await newClient().versions('partless-value')).toEqual([1]);
+});
+
 test.each([
   ['plain', {}],
   ['normalized', { normalize: true }],
@@ -56,7 +86,7 @@ test.each([
   const first = await deploy(topic);
   expect([await deploy(topic), await deploy('A comment')]).toEqual([first, first]);
   expect(await newClient().versions(`${topic}-key`)).toEqual([1]);
-  await deploy('Another comment', { autoRegister: true });
+  await newClient().register(`${topic}-key`, { schema: schemaOf({ doc: 'Another comment' }) });
   await newClient().deleteVersion(`${topic}-key`, 1);
   expect(await deploy(topic)).toEqual(first);
 });

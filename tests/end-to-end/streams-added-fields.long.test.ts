@@ -142,8 +142,10 @@ describe.each(['json', 'protobuf'] as const)('%s still refuses an undeclared fie
   });
 });
 
-test.each(['avro', 'json'] as const)('%s with useLatestVersion stops if the changelog has an older subject of its own', async (format) => {
-  const piped = pipeAdded(format, serdeOf(format, latest, latest), (rows) => rows.toTable({ store: 'own' }), { deadLetterTopic: 'dead' });
+test.each(formats)('%s with useLatestVersion stops if the changelog has an older subject of its own', async (format) => {
+  const piped = pipeAdded(format, serdeOf(format, latest, format === 'protobuf' ? {} : latest), (rows) => rows.toTable({ store: 'own' }), {
+    deadLetterTopic: 'dead',
+  });
   await expect(piped).rejects.toThrow(/Register the record's schema in subject app\d+-own-changelog-value/);
 });
 
@@ -186,4 +188,16 @@ test.each(formats)('a join by foreign key works with %s keys and useLatestVersio
   await driver.createInputTopic(other, { key: own }).pipeInput(rowOf(none), 1);
   await driver.createInputTopic(input, { key: own }).pipeInput(rowOf(none), 2);
   expect(driver.getKeyValueStore('sums').get(rowOf(none))).toBe(3);
+});
+
+test("a store's keys keep their schema ID after a comment, although their serializer has no part", async () => {
+  const { input, applicationId } = await scene();
+  const subject = `${applicationId}.Key`;
+  for (const doc of ['1', '2']) {
+    const key = serdeOf('avro', { schema: { ...schemas.avro(none), doc }, subjectName: () => subject });
+    const builder = new StreamsBuilder();
+    builder.stream(input, { key, value: text() }).toTable({ store: 'own' });
+    await new TopologyTestDriver(builder.build(), { applicationId }).prepare();
+  }
+  expect(await new serdes.SchemaRegistryClient({ urls: server.url }).versions(subject)).toEqual([1]);
 });

@@ -13,6 +13,7 @@ import {
   type SerializerOptions,
   type SubjectNameStrategy,
 } from '@millrace/serde';
+import { registersEveryChange } from '@millrace/serde/internal';
 
 const CONNECT_TIMEOUT = 'http.connect.timeout.ms';
 
@@ -109,6 +110,8 @@ export function serializerOptions(config: Config): SerializerOptions {
     part,
     subjectName: strategies[given[`${part}.subject.name.strategy`]]!,
     autoRegister,
+    // A connector's keys must get the schema IDs that Confluent's converters would give them.
+    ...{ [registersEveryChange]: true },
     ...(usesId && { useSchemaId: id }),
     ...(usesMetadata && { useLatestWithMetadata: Object.fromEntries(metadata.map(pairOf)) }),
     useLatestVersion: usesLatest && !usesId && !usesMetadata,

@@ -150,6 +150,17 @@ test.each([
   expect(stored[0]!.subject).toBe('orders-key');
 });
 
+test('registers each change of a key schema, even a comment', async () => {
+  const converter = create(avroConverter, { 'converter.type': 'key' });
+  const keyWith = (doc: string) => write(converter, structOf({ id: schemaOf('int32', { doc }) }, { name: 'shop.Key' }), { id: 1 });
+  await keyWith('A');
+  const answer = globalThis.fetch;
+  vi.stubGlobal('fetch', (url: string, init: RequestInit) =>
+    init.method === 'GET' && /versions(\?|$)/.test(url) ? Promise.resolve(Response.json([1])) : answer(url, init),
+  );
+  expect((await keyWith('B'))![4]).toBe(2);
+});
+
 test('the README names the converters and their options', () => {
   const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
   const plugins = [avroConverter, jsonSchemaConverter, protobufConverter];

@@ -22,3 +22,4 @@ export { isStandardSchema } from './json/standard-schema.js';
 export { formatChanges } from './json/format-changes.js';
 export { httpOf } from './registry/client-http.js';
 export { avroLogicalTypes } from './avro/logical-types/logical-types.js';
+export { registersEveryChange } from './key-schema.js';

@@ -9,10 +9,13 @@ import { contentOf } from './registry/schema-content.js';
 
 class NewVersion extends Error {}
 
+/** In the options of a serializer that treats keys like values, as Confluent's converters do. */
+export const registersEveryChange: unique symbol = Symbol('registersEveryChange');
+
 /**
- * The existing version that keys are written with; undefined if the subject has no version yet.
+ * The existing version that keys are written with; undefined if the subject has no version yet, or if `mayMove` and the encoding is new.
  *
- * @throws TypeError if no version has the encoding of the serializer's schema
+ * @throws TypeError if no version has the encoding of the serializer's schema, or several have it and none is that schema
  */
 export async function existingKeySchema(
   registry: SchemaRegistry,
@@ -20,11 +23,21 @@ export async function existingKeySchema(
   own: OwnSchema,
   format: SchemaFormat<unknown>,
   options: FindOptions,
+  mayMove: boolean,
 ): Promise<RegisteredSchema | undefined> {
   const latest = await currentVersion(registry, subject).catch(explainDenied);
   if (latest === undefined) return undefined;
-  const found = (await ownVersion(registry, subject, own, options)) ?? (await withSameEncoding(registry, latest, own, format, options));
-  if (found !== undefined) return found;
+  // A serializer that does not register has already looked for its own version.
+  const exact = options.isRegistering ? await ownVersion(registry, subject, own, options) : undefined;
+  if (exact !== undefined) return exact;
+  const same = await withSameEncoding(registry, latest, own, format, options);
+  if (same.length > 1)
+    throw new TypeError(
+      `subject ${subject} lacks the schema of the keys, but several versions have its encoding: ` +
+        `${same.map(({ version, id }) => `version ${version} (ID ${id})`).join(', ')}. The wrong one would move keys to other partitions. ` +
+        "Leave out autoRegister, and set useSchemaId to the ID that the topic's keys have. It is in the four bytes after a key's first byte",
+    );
+  if (same.length === 1 || mayMove) return same[0];
   throw new TypeError(
     `the schema of the keys differs from every version of subject ${subject}, and a new schema ID would move keys to other partitions. ` +
       `To keep the existing keys, restore their schema, or set useSchemaId to their ID, which is ${latest.id} for the latest version. ` +
@@ -35,7 +48,7 @@ export async function existingKeySchema(
 function explainDenied(error: unknown): never {
   if (!(error instanceof RegistryError) || error.status !== 403) throw error;
   const { message, status, errorCode, url } = error;
-  const advice = 'A serializer of keys reads its subject to keep their schema ID. Give it that permission, or set autoRegister: true';
+  const advice = 'A serializer of keys reads its subject to keep their schema ID. Give it that permission';
   throw new RegistryError(`${message.replace(/\.$/, '')}. ${advice}`, { status, errorCode, url, cause: error });
 }
 
@@ -60,13 +73,14 @@ async function ownVersion(
   }
 }
 
+/** Oldest first, and one for each ID. */
 async function withSameEncoding(
   registry: SchemaRegistry,
   latest: SubjectVersion,
   own: OwnSchema,
   format: SchemaFormat<unknown>,
   { metadata, ruleSet }: FindOptions,
-): Promise<RegisteredSchema | undefined> {
+): Promise<RegisteredSchema[]> {
   const { subject } = latest;
   const encoding = format.encodingOf(own.parsed, own.recordName);
   const ifSame = async (candidate: SubjectVersion): Promise<RegisteredSchema | undefined> => {
@@ -83,9 +97,10 @@ async function withSameEncoding(
     const { schema, references = [] } = await own.toRegister(subject);
     return { ...found, schema, references };
   };
+  const byId = new Map<number, RegisteredSchema>();
   for (let version = latest.version; version > Math.max(0, latest.version - MAX_SEARCHED_VERSIONS); version--) {
     const found = await registry.version(subject, version).then(ifSame).catch(undefinedIfUnusable);
-    if (found !== undefined) return found;
+    if (found !== undefined) byId.set(found.id, found);
   }
-  return undefined;
+  return [...byId.values()].toReversed();
 }

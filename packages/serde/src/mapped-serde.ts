@@ -5,6 +5,7 @@ import {
   type Deserializer,
   type HeadersToRead,
   type HeadersToWrite,
+  type KeySerializer,
   type Part,
   type Serializer,
 } from '@millrace/serialization';
@@ -14,7 +15,7 @@ import { messageOf, ValueError } from './serde-error.js';
 /** It may return a promise. It throws a ValueError if the value is wrong; any other error is not blamed on the record. */
 type Convert = (value: unknown) => unknown;
 
-export function mappedSerializer(inner: Serializer<unknown>, part: Part, convert: Convert): Serializer<unknown> {
+export function mappedSerializer(inner: KeySerializer<unknown>, part: Part, convert: Convert): KeySerializer<unknown> {
   const converted = (topic: string, value: unknown): unknown =>
     value === null || value === undefined ? value : guarded(convert, value, 'VALUE', topic, part);
   const serialize = (topic: string, value: unknown, headers?: HeadersToWrite): unknown =>
@@ -27,6 +28,8 @@ export function mappedSerializer(inner: Serializer<unknown>, part: Part, convert
     ...(withoutHeaders && {
       serializeWithoutHeaders: (topic, value) => andThen(converted(topic, value), (result) => withoutHeaders(topic, result)),
     }),
+    // The inner serializer only learns that it writes keys, because it gets them in another form.
+    ...(inner.checkKey && { checkKey: (topic) => inner.checkKey?.(topic, null) }),
     ...(inner.prepare && { prepare: inner.prepare.bind(inner) }),
   };
 }

@@ -2,7 +2,7 @@
 import { checkCompatibility, type AnySchema } from '@millrace/schema';
 import type { SchemaFormat } from './codec.js';
 import { findSchema } from './find-schema.js';
-import { existingKeySchema } from './key-schema.js';
+import { existingKeySchema, registersEveryChange } from './key-schema.js';
 import type { FindOptions, OwnSchema } from './own-schema.js';
 import { RegistryError } from './registry/registry-error.js';
 import type { RegisteredSchema } from './registry/registry-api.js';
@@ -24,16 +24,22 @@ export async function chooseSchema(
     ...(metadata && { metadata }),
     ...(ruleSet && { ruleSet }),
   };
+  const keepsId = !(registersEveryChange in options) && (options.part === undefined ? subject.endsWith('-key') : options.part === 'key');
+  const kept = async (needed: OwnSchema): Promise<RegisteredSchema | undefined> =>
+    keepsId ? existingKeySchema(registry, subject, needed, format, find, options.autoRegister === true) : undefined;
   if (find.isRegistering) {
     const needed = needOwn(own, 'autoRegister');
-    const keepsId = options.autoRegister === undefined && (options.part === undefined ? subject.endsWith('-key') : options.part === 'key');
-    const kept = keepsId ? await existingKeySchema(registry, subject, needed, format, find) : undefined;
-    return kept ?? needed.registerIn?.(subject, find) ?? findSchema(registry, subject, needed, find);
+    return (await kept(needed)) ?? needed.registerIn?.(subject, find) ?? findSchema(registry, subject, needed, find);
   }
   if (options.useSchemaId !== undefined) return registry.schemaById(options.useSchemaId, subject);
   if (options.useLatestWithMetadata !== undefined) return existing(registry.latestWithMetadata(subject, options.useLatestWithMetadata));
   if (options.useLatestVersion === true) return existing(registry.latestVersion(subject));
-  return existing(findSchema(registry, subject, needOwn(own, 'autoRegister: false'), find));
+  const needed = needOwn(own, 'autoRegister: false');
+  return existing(findSchema(registry, subject, needed, find)).catch(async (error: unknown) => {
+    const found = error instanceof RegistryError && error.isNotFound ? await kept(needed) : undefined;
+    if (found === undefined) throw error;
+    return found;
+  });
 }
 
 /** Adds the next step to the registry's message that there is no such subject, version or schema. */

@@ -29,7 +29,7 @@ export interface SerdeOptions {
 export interface SchemaChoiceOptions {
   /**
    * Register the serializer's schema. By default it is registered unless one of the next three options is set, but for keys only as
-   * the first version of a subject, because another schema ID moves them to other partitions.
+   * the first version of a subject, because another schema ID moves them to other partitions. `true` also registers a new encoding of keys.
    */
   autoRegister?: boolean;
   useSchemaId?: number;

@@ -33,6 +33,8 @@ interface Target<T> {
   readonly domainRules: readonly Rule[];
   readonly encodingRules: readonly Rule[];
   readonly hasRules: boolean;
+  /** The application has passed a schema or generated code. */
+  readonly hasOwnSchema: boolean;
   readonly reads: Reads;
   readonly checkLoss: ((value: T) => void) | undefined;
   /** The values are bytes that need only the schema ID. */
@@ -60,6 +62,7 @@ export class RegistrySerializer<T> implements InputSerializer<T> {
   /** @internal */
   readonly usesLatestVersion: boolean;
   #ownSchemaId: number | undefined;
+  #writesKeys = false;
 
   constructor(options: SerializerOptions & SchemaContract, format: SchemaFormat<T>, own: OwnSchemas<T>, keyOrder?: KeyOrder) {
     this.#options = options;
@@ -81,10 +84,16 @@ export class RegistrySerializer<T> implements InputSerializer<T> {
     return this.#ownSchemaId;
   }
 
+  /** @internal A producer accepts a serializer without `part` for its keys. That keeps its subject, but must keep their schema ID too. */
+  checkKey(topic: string, key: unknown): void {
+    this.#writesKeys = true;
+    if (this.#options.part !== 'key') this.#keyOrder?.checked(topic, key);
+  }
+
   serialize(topic: string, value: T, headers?: HeadersToWrite): Uint8Array | Promise<Uint8Array>;
   serialize(topic: string, value: T | null, headers?: HeadersToWrite): Uint8Array | null | Promise<Uint8Array | null>;
   serialize(topic: string, given: T | null, headers?: HeadersToWrite): Uint8Array | null | Promise<Uint8Array | null> {
-    const value = this.#keyOrder === undefined ? given : this.#keyOrder.checked(topic, given);
+    const value = this.#keyOrder === undefined || this.#settings.part !== 'key' ? given : this.#keyOrder.checked(topic, given);
     if (value === null) return null;
     // Undefined usually is a mistake. Written as null, it would delete the key.
     if (value === undefined) throw this.#failure(topic, new ValueError([], 'expected a value, got undefined; to delete a key, pass null'));
@@ -175,8 +184,8 @@ export class RegistrySerializer<T> implements InputSerializer<T> {
 
   #writtenInput(target: Target<T>, value: T, headers: HeadersToWrite | undefined, origin: Origin<T> | undefined): Uint8Array {
     if (origin === undefined || origin.target.id === target.schema.id) return this.#written(target, value, headers);
-    // The application has declared no fields, so none may be dropped. Protobuf keeps the bytes of unknown ones.
-    const needsAllFields = this.usesLatestVersion && this.#own.text === undefined && this.#format.schemaType !== 'PROTOBUF';
+    // The application has declared no fields, so none may be dropped, or kept only as the bytes of an unknown Protobuf field.
+    const needsAllFields = this.usesLatestVersion && !target.hasOwnSchema;
     if (origin.isNewer && this.usesLatestVersion) {
       if (origin.subject === target.subject && origin.isPlain)
         return this.#framed({ ...target, codec: origin.targetCodec, schema: origin.target }, value, headers);
@@ -240,13 +249,14 @@ export class RegistrySerializer<T> implements InputSerializer<T> {
     const isOwn = writesOwnSchema(this.#options);
     // Schemas are chosen and compared without values, so their type does not matter.
     const format = this.#format as SchemaFormat<unknown>;
-    const guard = new EncryptionGuard(registry, subject, format, isOwn ? this.#options.ruleSet : undefined);
-    const schema = { subject, ...(await chooseSchema(subject, own, format, this.#options, (content) => guard.checkNew(content))) };
+    const options = this.#writesKeys ? { ...this.#options, part: 'key' as const } : this.#options;
+    const guard = new EncryptionGuard(registry, subject, format, this.#options);
+    const schema = { subject, ...(await chooseSchema(subject, own, format, options, (content) => guard.checkNew(content))) };
     if (before?.schema.id === schema.id && before.schema.subject === schema.subject) return { ...before, schema };
     if (schema.schemaType !== this.#format.schemaType)
       throw new TypeError(`subject ${subject} has the type ${schema.schemaType}, but this serializer writes ${this.#format.schemaType}`);
     const parsed = await parseRegistered(registry, schema);
-    if (!this.usesLatestVersion) await guard.checkChosen(schema, parsed, format.schemaType === 'PROTOBUF' ? own?.parsed : undefined);
+    await guard.checkChosen(schema, parsed, own?.parsed, isOwn);
     if (isOwn) this.#ownSchemaId = schema.id;
     const isStrict = this.#options.compatibilityStrict ?? true;
     if (!isOwn && own !== undefined && isStrict) checkChosen(own, parsed, schema);
@@ -261,6 +271,7 @@ export class RegistrySerializer<T> implements InputSerializer<T> {
       domainRules,
       encodingRules,
       hasRules: domainRules.length + encodingRules.length > 0,
+      hasOwnSchema: own !== undefined,
       reads: this.#reads === 'json' ? 'json' : namesIn({ schema: [schema.schema, ...parsed.referenced.values()].join(' ') }),
       checkLoss: lossCheck,
       isDirect: this.#own.encoded === undefined && lossCheck === undefined,

@@ -85,10 +85,37 @@ describe.each(['avro', 'json', 'protobuf'])('%s', (format) => {
     expect(await write({ schema: schemaOf(false), ruleSet, metadata: { tags: { '**.card': ['PCI'] } } })).toBe('hidden');
   });
 
-  test("accepts the subject's rule that matches no field, and an encryption that the owner has ended", async () => {
+  test("accepts the subject's rule that matches no field", async () => {
     const plain = { schema: schemaOf(false) };
-    for (const versions of [[{ ...plain, ruleSet }], [encrypting, plain]])
-      expect(await subjectOf(format, ...versions).write(plain)).toBe('clear');
+    expect(await subjectOf(format, { ...plain, ruleSet }).write(plain)).toBe('clear');
+  });
+
+  test('keeps a field encrypted that the latest version lacks', async () => {
+    const { fake, write } = subjectOf(format, encrypting, { schema: schemaOf(false, 'note'), ruleSet });
+    await expect(write({ schema: schemaOf(false) })).rejects.toMatchObject(refusal);
+    expect([fake.stored.length, await write(encrypting)]).toEqual([2, 'hidden']);
+  });
+
+  test.each([{ schema: schemaOf(false) }, { useLatestVersion: true }, { ...encrypting, useLatestVersion: true }, { useSchemaId: 2 }])(
+    'does not write with a later version that has lost the tag (%#)',
+    async (options) => {
+      await expect(subjectOf(format, encrypting, { schema: schemaOf(false), ruleSet }).write(options)).rejects.toMatchObject(refusal);
+    },
+  );
+
+  test('finds the encryption behind many versions', async () => {
+    const later = Array.from({ length: 25 }, (_, index) => ({ schema: schemaOf(false), metadata: { properties: { n: `${index}` } } }));
+    await expect(
+      subjectOf(format, ...later.slice(0, 10), encrypting, ...later.slice(10)).write({ useLatestVersion: true }),
+    ).rejects.toThrow(/has it: 11$/);
+  });
+
+  test('does not write with a version from the registry that lacks its own encryption', async () => {
+    const own = { ...encrypting, useLatestVersion: true };
+    const message = /card in clear text, but the serializer's ruleSet encrypts it/;
+    await expect(subjectOf(format, { schema: schemaOf(false) }).write(own)).rejects.toThrow(message);
+    await expect(subjectOf(format, { schema: schemaOf(true) }).write({ ruleSet, useSchemaId: 1 })).rejects.toThrow(message);
+    expect(await subjectOf(format, encrypting).write(own)).toBe('hidden');
   });
 
   test('does not write clear text if the latest version encrypts the whole value', async () => {

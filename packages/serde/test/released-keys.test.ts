@@ -1,5 +1,6 @@
 /** A key keeps the bytes that a release wrote, or is rejected with a recipe that keeps them. */
 import { readFileSync } from 'node:fs';
+import avsc from 'avsc';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { avroSerializer, defineTopic, json, jsonSerializer, protobufSerializer } from '@millrace/serde';
@@ -76,7 +77,8 @@ test.each([
   ['protobuf', 'another message of the file', { schema: PROTO_KEY.replace('name = 1;', 'name = 1; int32 age = 2;') }],
 ])('%s keys keep their schema ID if %s changes', async (format, _change, options) => {
   const { fake, write, registered } = topicOf(format);
-  expect(await write(formats[format].create, options, formats[format].key)).toBe(registered);
+  for (const autoRegister of [undefined, true, false])
+    expect(await write(formats[format].create, { ...options, autoRegister }, formats[format].key)).toBe(registered);
   expect(fake.stored).toHaveLength(2);
 });
 
@@ -99,28 +101,51 @@ test.each([
 ])('%s keys need an explicit registration if %s changes', async (format, _change, options) => {
   const { fake, write, id, registered } = topicOf(format);
   const { create, key } = formats[format];
-  await expect(write(create, options, key)).rejects.toMatchObject({
-    message: expect.stringMatching(/To keep the existing keys.*useSchemaId.* 2 .*autoRegister: true/),
-    isBadRecord: false,
-  });
+  for (const autoRegister of [undefined, false])
+    await expect(write(create, { ...options, autoRegister }, key)).rejects.toMatchObject({
+      message: expect.stringMatching(/To keep the existing keys.*useSchemaId.* 2 .*autoRegister: true/),
+      isBadRecord: false,
+    });
   expect(fake.stored).toHaveLength(2);
   expect(await write(create, { useSchemaId: id }, key)).toBe(registered);
   const moved = await write(create, { ...options, autoRegister: true }, key);
   expect([moved.slice(0, 10), await write(create, options, key)]).toEqual(['0000000003', moved]);
 });
 
-test('keys keep their exact version, although a later one has the same encoding', async () => {
-  const { write, registered } = topicOf('avro');
-  const later = await write(avroSerializer, { schema: withField({ doc: 'A' }), autoRegister: true }, { id: 7 });
-  expect(later).not.toBe(registered);
-  expect(await write(avroSerializer, { schema: avroKey }, { id: 7 })).toBe(registered);
-  expect(await write(avroSerializer, { schema: withField({ doc: 'B' }) }, { id: 7 })).toBe(later);
+test.each([undefined, true, false])(
+  'keys need their exact version or an ID if several have their encoding (autoRegister: %s)',
+  async (autoRegister) => {
+    const { fake, write, id, registered } = topicOf('avro');
+    fake.register('t-key', { schema: JSON.stringify(withField({ doc: 'A' })) });
+    expect(await write(avroSerializer, { schema: avroKey, autoRegister }, { id: 7 })).toBe(registered);
+    const schema = withField({ doc: 'B' });
+    await expect(write(avroSerializer, { schema, autoRegister }, { id: 7 })).rejects.toThrow(
+      /version 1 \(ID 2\), version 2 \(ID 3\).*useSchemaId/,
+    );
+    expect(await write(avroSerializer, { schema, useSchemaId: id }, { id: 7 })).toBe(registered);
+    expect(fake.stored).toHaveLength(3);
+  },
+);
+
+test.each([
+  ['Avro', avroSerializer, (doc) => withField({ doc })],
+  ['avsc', avroSerializer, (doc) => avsc.Type.forSchema(withField({ doc }))],
+  ['JSON', jsonSerializer, (description) => ({ ...jsonKey, description })],
+])('%s keys keep their schema ID if their serializer has no part', async (_name, create, schemaOf) => {
+  const fake = new FakeRegistry();
+  const deploy = async (comment) => {
+    const serializer = create({ registry: fake.client(), schema: schemaOf(comment), subjectName: () => 'shop.Key' });
+    const topic = defineTopic('t', { key: { serializer, deserializer: json().deserializer }, value: json() });
+    return hex((await topic.encode({ key: create === jsonSerializer ? formats.json.key : { id: 7 }, value: null })).key);
+  };
+  const first = await deploy('A');
+  expect([await deploy('B'), fake.stored.length]).toEqual([first, 1]);
 });
 
 test('keys get no new version if the client may not read their subject', async () => {
   const { fake, write } = topicOf('avro');
   fake.failures.push({ status: 403, body: '{"error_code":40301,"message":"denied"}' });
-  await expect(write(avroSerializer, { schema: withField({ doc: 'A' }) }, { id: 7 })).rejects.toThrow(/denied.*autoRegister: true/);
+  await expect(write(avroSerializer, { schema: withField({ doc: 'A' }) }, { id: 7 })).rejects.toThrow(/denied.*Give it that permission/);
   expect(fake.stored).toHaveLength(2);
 });
 

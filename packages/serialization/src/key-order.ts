@@ -92,13 +92,29 @@ export class KeyOrder {
       throw new SerdeError(
         'VALUE',
         `the members at ${pathText(path)} have the order ${JSON.stringify(names)}, but an earlier key had ${JSON.stringify(first)}, so equal keys would get different bytes. ` +
-          `Pass the order that the topic's keys have to json() or jsonSerializer(), as in keyOrder: ${JSON.stringify(first)}`,
+          this.#advice(first, place),
         // Either order can be the wrong one, so a caller that skips bad records must not skip this one.
         { topic, part: 'key', isBadRecord: false },
       );
     if (first === undefined && !this.#reserve(members)) return;
     place.orders.set(members, names);
     place.last = names;
+  }
+
+  /** The list applies to every object of every key, so it is only suggested if it changes no order that was seen. */
+  #advice(first: readonly string[], place: Place): string {
+    const places = [this.#topics];
+    // The loop also visits what is added to the list while it runs.
+    for (const { inner } of places) places.push(...inner.values());
+    const seen = places.flatMap(({ orders }) => [...orders.values()]);
+    const list = [...place.orders.values()]
+      .filter((names) => first.every((name) => names.includes(name)))
+      .toSorted((one, other) => other.length - one.length)
+      .map((names) => [...(this.#declared ?? []).filter((name) => !names.includes(name)), ...names])
+      .find((order) => seen.every((names) => isSameList(names, inOrder(names, order))));
+    return list === undefined
+      ? "Build each key in the order that the topic's keys have. Do not set keyOrder, because other objects in the keys have these names in another order"
+      : `Pass the order that the topic's keys have to json() or jsonSerializer(), as in keyOrder: ${JSON.stringify(list)}`;
   }
 
   #place(outer: Place, name: string): Place | undefined {
@@ -123,9 +139,15 @@ function reordered(given: object, order: readonly string[], outer: readonly obje
   if (Array.isArray(part)) return part.map(inner);
   if (!hasMembers(part)) return given;
   const names = Object.keys(part);
-  const wanted = [...order.filter((name) => names.includes(name)), ...names.filter((name) => !order.includes(name))];
-  const members = wanted.map((name) => [name, inner(part[name])] as const);
+  const members = inOrder(names, order).map((name) => [name, inner(part[name])] as const);
   return members.every(([name, member], index) => name === names[index] && member === part[name]) ? given : Object.fromEntries(members);
+}
+
+/** Only the members that the list names change places, so a list that lacks an optional member does not move the keys that have it. */
+function inOrder(names: readonly string[], order: readonly string[]): string[] {
+  const listed = order.filter((name) => names.includes(name));
+  let next = 0;
+  return names.map((name) => (order.includes(name) ? listed[next++]! : name));
 }
 
 function asWritten(part: unknown): unknown {

@@ -12,7 +12,7 @@ export interface JsonOptions {
    * `round` returns the nearest number. Default: refuse.
    */
   inexactNumbers?: 'refuse' | 'string' | 'round';
-  /** For keys: the order in which the members of each object are written. Members that it does not name follow in the order that they have. */
+  /** For keys: the order in which the members of each object are written. Members that it does not name keep their places. */
   keyOrder?: readonly string[];
 }
 

@@ -48,12 +48,33 @@ test('remembers 65,536 characters of names, and still checks those', () => {
 });
 
 test('writes a declared order at each depth, and checks the other members', () => {
-  const { serializer } = json({ keyOrder: ['shop', 'at', 'x'] });
+  const { serializer } = json({ keyOrder: ['shop', 'at', 'x', 'y'] });
   const textOf = (key) => new TextDecoder().decode(serializer.serialize('t', key) as Uint8Array);
   expect(textOf({ q: new Date(0), at: [{ y: 2, x: 1 }], p: 1, shop: 'a' })).toBe(
-    '{"shop":"a","at":[{"x":1,"y":2}],"q":"1970-01-01T00:00:00.000Z","p":1}',
+    '{"q":"1970-01-01T00:00:00.000Z","shop":"a","p":1,"at":[{"x":1,"y":2}]}',
   );
   expect(() => textOf({ p: 1, q: 1, shop: 'a', at: [] })).toThrow('an earlier key');
+});
+
+test('suggests a list with the optional members, and a list without them keeps their places', () => {
+  const full = { shop: 'a', variant: 'red', id: 1 };
+  expect(() => checkAll([full, { shop: 'a', id: 1 }, { id: 1, shop: 'a' }])).toThrow('keyOrder: ["shop","variant","id"]');
+  expect(new KeyOrder(['shop', 'id']).checked('t', full)).toBe(full);
+});
+
+test('suggests a list that keeps the declared names', () => {
+  const keys = [{ at: { x: 1, y: 1 } }, { at: { y: 1, x: 1 } }];
+  expect(() => checkAll(keys, new KeyOrder(['shop', 'id']))).toThrow('keyOrder: ["shop","id","x","y"]');
+});
+
+test('suggests no list that would reorder another object of the keys', () => {
+  const owner = { id: 1, type: 'a' };
+  expect(() =>
+    checkAll([
+      { type: 'a', id: 1, owner },
+      { id: 1, type: 'a', owner },
+    ]),
+  ).toThrow('Do not set keyOrder');
 });
 
 test('leaves the report of a key that contains itself to the serializer', () => {

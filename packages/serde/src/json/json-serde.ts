@@ -36,7 +36,7 @@ export interface JsonSerializerOptions extends SerializerOptions, SchemaContract
   schema?: JsonSchemaLiteral | string | StandardSchema;
   /** The draft of JSON Schema that a Standard Schema is registered in. Default: 2020-12, or 7 if the library has only that. */
   draft?: JsonSchemaDraft;
-  /** For keys: the order in which the members of each object are written. Members that it does not name follow in the order that they have. */
+  /** For keys: the order in which the members of each object are written. Members that it does not name keep their places. */
   keyOrder?: readonly string[];
 }
 
@@ -83,11 +83,7 @@ export function jsonSerializer(options: JsonSerializerOptions): Serializer<unkno
 }
 
 function serializerOfText(text: string | undefined, options: JsonSerializerOptions): KeySerializer<unknown> {
-  const order = new KeyOrder(options.keyOrder);
-  const isForKeys = options.part === 'key';
-  const own = ownText('JSON', text, options);
-  const serializer = new RegistrySerializer(options, jsonWritingFormat(options), own, isForKeys ? order : undefined);
-  return isForKeys ? serializer : Object.assign(serializer, { checkKey: (topic: string, key: unknown) => void order.checked(topic, key) });
+  return new RegistrySerializer(options, jsonWritingFormat(options), ownText('JSON', text, options), new KeyOrder(options.keyOrder));
 }
 
 function serializerOfStandard(schema: StandardSchema, options: JsonSerializerOptions): Serializer<unknown> {

@@ -12,8 +12,9 @@ export function isPlainObject(value: unknown): value is Readonly<Record<string, 
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** Whether both are the same plain JSON data, which a reader gets back unchanged. */
+/** Whether `one` is plain JSON data and the same as the JSON of `other`, which may have a `Date` in the place of its string. */
 export function isSameJson(one: unknown, other: unknown, depth: number = 0): boolean {
+  if (typeof one === 'string' && other instanceof Date) return one === other.toJSON();
   if (typeof one !== 'object' || one === null || typeof other !== 'object' || other === null)
     return one === other && typeof one !== 'bigint';
   if (depth > MAX_DEPTH || Array.isArray(one) !== Array.isArray(other)) return false;

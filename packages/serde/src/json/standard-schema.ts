@@ -61,7 +61,8 @@ export interface StandardWriting extends Partial<Pick<RecordRules, 'throughJson'
 
 /** The end of each recipe for the keys of an existing topic. */
 export const AS_STORED: string =
-  'and pass each key as the topic stores it, with the same members in the same order, including the defaults and changes of the schema';
+  'and pass each key as the topic stores it. Without the schema, nothing adds a default, strips a member, changes a value or orders the members, ' +
+  'so print some stored keys with millrace console-consumer --formatter-property print.key=true, and build yours in that form';
 
 /** Validates values, and writes the side that `writes` names. */
 export function standardSerializer(
@@ -115,7 +116,7 @@ function recordMaker(
     };
   const reject = (place: string): never => {
     throw new TypeError(
-      `a reader would not get the output of the schema back at ${place}; transform the value before you write it. ` +
+      `a reader would not get the output of the schema back at ${place}; transform the value before you write it, and remove that transformation from the schema. ` +
         `Only if the schema hashes or masks nothing, you can set ${optionText('input')}, which stores the value as you gave it`,
     );
   };

@@ -36,7 +36,7 @@ export function mapFields(
   return codec.mapFields(value, visit);
 }
 
-type TagContext = Pick<RuleContext, 'rule' | 'schema'>;
+type TagContext = Pick<RuleContext, 'rule'> & { readonly schema: Pick<RuleContext['schema'], 'metadata'> };
 
 export interface FieldTags {
   /** The tags in the schema and those in its metadata. */

@@ -2,7 +2,7 @@
  * Tasks are synchronous, so state stores cannot wait for a schema registry, and neither can serializers inside of other serdes. Their
  * schemas are loaded before the tasks run. So are those inside of sources, which keeps a prepared test driver synchronous.
  */
-import type { Serde } from '@millrace/serialization';
+import type { KeySerializer, Serde } from '@millrace/serialization';
 import type { InputDeserializer, InputSerializer } from '@millrace/serialization';
 import { isPassing } from '../failures/failed-record.js';
 import { innerUses, originalOf, type SerdeUse } from '../serdes.js';
@@ -11,6 +11,7 @@ import type { Topology } from '../topology/topology.js';
 
 /** Registers the schemas that the topology writes at once, and loads those that it reads at once. @throws SerdeError */
 export async function prepareSerdes(topology: Topology, applicationId: string): Promise<void> {
+  announceKeys(topology, applicationId);
   const stored = storeUses(topology, applicationId, [...topology.stores.keys()]);
   const [written, read] = [[...stored], [...stored]];
   const repartitioned = repartitionUses(topology, applicationId);
@@ -31,6 +32,19 @@ export async function prepareSerdes(topology: Topology, applicationId: string): 
 /** Call it after a restoration: a newer program may have written the changelogs with other schemas. @throws SerdeError */
 export function prepareRestored(topology: Topology, applicationId: string, stores: readonly string[]): Promise<void> {
   return prepareReading(storeUses(topology, applicationId, stores));
+}
+
+/** A serializer without the option `part` must know that it writes keys before it registers a schema. */
+function announceKeys(topology: Topology, applicationId: string): void {
+  const announce = (key: Serde<unknown>, topic: string): void => {
+    for (const use of [{ serde: key, topic }, ...innerUses(key, topic)]) {
+      const serializer: KeySerializer<unknown> = serializerOf(use);
+      serializer.checkKey?.(use.topic, null);
+    }
+  };
+  for (const [store, { key }] of topology.stores) if (key !== undefined) announce(key, changelogName(topology, applicationId, store));
+  for (const node of topology.nodes.values())
+    if (node.kind === 'sink' && typeof node.topic === 'string') announce(node.key, topicName(topology, applicationId, node.topic));
 }
 
 /** What a source has read must be writable to stores and internal topics, also after its producer has added a field. */
