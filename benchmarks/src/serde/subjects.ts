@@ -11,6 +11,7 @@ import {
   jsonSerializer,
   protobufDeserializer,
   protobufSerializer,
+  RegistryError,
   type Deserializer,
   type Serializer,
   type RegisteredSchema,
@@ -192,7 +193,9 @@ async function eachAwaited<B extends Uint8Array>(encode: () => Promise<B>, decod
 export function memoryRegistry(): SchemaRegistry {
   const stored: SubjectVersion[] = [];
   const need = (found: SubjectVersion | undefined): Promise<SubjectVersion> =>
-    found === undefined ? Promise.reject(new Error('not registered')) : Promise.resolve(found);
+    found === undefined
+      ? Promise.reject(new RegistryError('not registered', { status: 404, errorCode: 40403, url: '' }))
+      : Promise.resolve(found);
   return {
     latestTtlMs: undefined,
     register: (subject, schema): Promise<RegisteredSchema> => {
