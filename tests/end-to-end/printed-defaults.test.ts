@@ -18,7 +18,7 @@ import { optionsList, ownOptions } from '@millrace/network-client';
 import { Simulation } from '@millrace/platform/simulated';
 import { producerOptionTable, producerSettings } from '@millrace/producer/internal';
 import { Topology } from '@millrace/streams';
-import { streamsOptionTable } from '@millrace/streams/internal';
+import { schedulerOptionTable, streamsOptionTable } from '@millrace/streams/internal';
 import { expect, test } from 'vitest';
 // @boundaries-ignore No other package needs these settings, so they are not exported.
 import { runSettings } from '../../packages/consumer/src/run/run-options.js';
@@ -187,7 +187,9 @@ test('covers every table of client options', () => {
       .map((file) => readFileSync(join(packages, name, 'src', file), 'utf8')),
   );
   const declared = sources.flatMap((text) => Array.from(text.matchAll(/const (\w+): OptionTable</g), ([, name]) => name));
-  expect(new Set(declared)).toEqual(new Set(Object.keys(tables)));
+  // The scheduler's own options print no default, so there is nothing to compare.
+  expect(Object.values(ownOptions(schedulerOptionTable)).filter((row) => 'default' in row)).toEqual([]);
+  expect(new Set(declared)).toEqual(new Set([...Object.keys(tables), 'schedulerOptionTable']));
 });
 
 test('prints an automatic default as a word, in lists and in tables', () => {

@@ -21,7 +21,7 @@ export interface SchedulerOptions extends ClientOptions {
   stateDir?: string;
 }
 
-const optionTable: OptionTable<SchedulerOptions> = {
+export const schedulerOptionTable: OptionTable<SchedulerOptions> = {
   ...clientOptionTable,
   topic: { type: 'string', about: 'The topic whose scheduled records it delivers. Required.' },
   stateDir: { type: 'string', about: 'Keeps the pending records on disk.' },
@@ -55,7 +55,7 @@ export class Scheduler {
 
   /** Connects on `start`. @throws TypeError or RangeError naming the option that is wrong */
   constructor(options: SchedulerOptions) {
-    checkOptions('new Scheduler()', options, optionTable);
+    checkOptions('new Scheduler()', options, schedulerOptionTable);
     const { topic, stateDir: _stateDir, ...client } = options;
     this.#options = options;
     this.#scheduleTopic = scheduleTopicOf(topic);
