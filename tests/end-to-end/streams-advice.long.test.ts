@@ -16,7 +16,7 @@ const { admin, faults, scene } = await streamsSetup({
   'group.streams.min.heartbeat.interval.ms': 100,
   'group.streams.initial.rebalance.delay.ms': 0,
 });
-const paste = (message: string) => promisify(exec)(message.slice(message.indexOf('npx ')));
+const paste = (message: string) => promisify(exec)(message.slice(message.lastIndexOf('npx ')));
 const total = (app: KafkaStreams) => expect.poll(() => app.keyValueStore('totals').get('all'), patiently);
 const counted = (stream: Loose) => stream.groupBy(() => 'all', { name: 'all' }).count({ store: 'totals' });
 

@@ -1,8 +1,11 @@
 /** Streams refuses to compute a result that it knows to be wrong. Each test follows the remedy, and programs that are right still start. */
+import { exec } from 'node:child_process';
+import { promisify } from 'node:util';
 import { crc32 } from 'node:zlib';
 import { Producer } from '@millrace/producer';
-import { JoinWindows, TimeWindows, type StreamsOptions } from '@millrace/streams';
+import { JoinWindows, Suppressed, TimeWindows, type StreamsOptions } from '@millrace/streams';
 import { describe, expect, test } from 'vitest';
+import { knownBug } from '../settings/known-bug.js';
 import { patiently, streamsSetup, upTo } from './streams-setup.js';
 
 const { admin, bootstrapServers, producer, read, scene, values } = await streamsSetup();
@@ -89,6 +92,106 @@ describe('a store with a generated name', () => {
   });
 });
 
+describe('aggregations without names', () => {
+  const storeAt = (number: number) => `KSTREAM-AGGREGATE-STATE-STORE-${String(number).padStart(10, '0')}`;
+  const printedNames = (message: string) => [...message.matchAll(/\{ store: '(.*?)' \}/g)].map((match) => match[1]);
+  async function aggregations() {
+    const own = await deployments();
+    const tally =
+      (options = {}) =>
+      (builder) =>
+        builder
+          .stream(own.input)
+          .groupByKey()
+          .sum(() => 1, options);
+    const both =
+      (...programs) =>
+      (builder) =>
+        programs.forEach((program) => program(builder));
+    /** Leaves the commits as release 0.9 writes them for these programs: with a time, and without entries. */
+    const asOfRelease09 = async () => {
+      const offsets = await admin.listConsumerGroupOffsets(own.applicationId);
+      const timeOnly = (metadata: string) =>
+        Buffer.concat([Buffer.from(metadata, 'base64').subarray(0, 9), Buffer.alloc(4)]).toString('base64');
+      await admin.alterConsumerGroupOffsets(
+        own.applicationId,
+        offsets.map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata: timeOnly(metadata) })),
+      );
+    };
+    const leaveBehind = (store: string) => producer.send({ topic: `${own.applicationId}-${store}-changelog`, key: 'k0', value: '1' });
+    return { ...own, tally, both, asOfRelease09, leaveBehind };
+  }
+
+  test.each(['this release', 'release 0.9', 'a leftover changelog'])('are refused if one is added first, after %s', async (history) => {
+    const { start, pay, sum, tally, both, asOfRelease09, leaveBehind, ownTopics } = await aggregations();
+    await pay(sum(), 50);
+    if (history === 'release 0.9') await asOfRelease09();
+    if (history === 'a leftover changelog') await leaveBehind(storeAt(4));
+    const topics = await ownTopics();
+    const names = printedNames(await refusalOf(start(both(tally(), sum()))));
+    expect([names, await ownTopics()]).toEqual([[storeAt(1)], topics]);
+    expect(await pay(both(tally({ store: 'tally' }), sum(undefined, { store: names[0] })), 10)).toBe(60);
+    expect(await pay(sum(), 1)).toBe(61);
+  });
+
+  test('are refused if the first is removed, and the other keeps its total under the printed name', async () => {
+    const { start, pay, sum, tally, both } = await aggregations();
+    await pay(both(tally(), sum()), 50);
+    const names = printedNames(await refusalOf(start(sum())));
+    expect(names).toEqual([storeAt(1), storeAt(4)]);
+    expect(await pay(sum(undefined, { store: names[1] }), 10)).toBe(60);
+  });
+
+  test('start unchanged after release 0.9, also beside a leftover changelog and after a run without a commit', async () => {
+    const { start, pay, sum, tally, both, asOfRelease09, leaveBehind } = await aggregations();
+    const program = both(tally(), sum());
+    await (await start(program)).close();
+    await pay(program, 50);
+    await asOfRelease09();
+    await leaveBehind(storeAt(7));
+    await (await start(program)).close();
+    expect([await pay(program, 10), await pay(program, 1)]).toEqual([60, 61]);
+  });
+
+  test('start when later stores with names, or of another kind, come and go', async () => {
+    const { pay, sum, tally, both, dead } = await aggregations();
+    const table = (builder) => builder.table(dead, { caching: false }).groupBy((key, row) => [key, row]);
+    const totals: unknown[] = [];
+    for (const later of [[], [tally({ store: 'first' })], [tally({ store: 'second' })], [table], []])
+      totals.push(await pay(both(sum(), ...later), 1));
+    expect(totals).toEqual([1, 2, 3, 4, 5]);
+  });
+
+  test('before a suppress can be followed by a named store, and lose the last one with its changelog', async () => {
+    const { start, pay, sum, tally, both, input, applicationId } = await aggregations();
+    const held = (builder) => builder.stream(input).groupByKey().sum(Number).suppress(Suppressed.untilTimeLimit('1h'));
+    await pay(both(sum(), held, tally()), 50);
+    await expect(start(both(sum(), held))).rejects.toThrow(/No option brings back the name KTABLE-SUPPRESS.*delete its changelogs/);
+    await admin.deleteTopics([`${applicationId}-${storeAt(11)}-changelog`]);
+    expect(await pay(both(sum(), held), 10)).toBe(60);
+    await expect(start(both(sum(), held, tally()))).rejects.toThrow('name each store that you add');
+    expect(await pay(both(sum(), held, tally({ store: 'tally' })), 1)).toBe(61);
+  });
+
+  knownBug('an unnamed aggregation that is removed with the upgrade from 0.9 is noticed', 'it has started', async () => {
+    const { start, pay, sum, tally, both, asOfRelease09 } = await aggregations();
+    await pay(both(tally(), sum()), 50);
+    await asOfRelease09();
+    expect(await refusalOf(start(sum()))).toContain('To keep the state');
+  });
+
+  knownBug('two unnamed aggregations that change places are noticed', 'it has started', async () => {
+    const { start, pay, input, output } = await aggregations();
+    const program = (isSumFirst: boolean) => (builder) => {
+      const grouped = builder.stream(input).groupByKey();
+      const tables = (isSumFirst ? [Number, () => 1] : [() => 1, Number]).map((amountOf) => grouped.sum(amountOf));
+      tables[isSumFirst ? 0 : 1].toStream().to(output);
+    };
+    await pay(program(true), 50);
+    expect(await refusalOf(start(program(false)))).toContain('To keep the state');
+  });
+});
+
 describe('state without offsets', () => {
   async function withoutGroup() {
     const own = await deployments();
@@ -97,11 +200,31 @@ describe('state without offsets', () => {
     return own;
   }
 
-  test('is refused, and is kept when the offsets are moved behind the processed records', async () => {
-    const { start, pay, sum, input, applicationId } = await withoutGroup();
-    await expect(start(sum())).rejects.toThrow('To keep the state, move the offsets');
-    await admin.alterConsumerGroupOffsets(applicationId, [{ topic: input, partition: 0, offset: 1 }]);
-    expect(await pay(sum(), 5)).toBe(15);
+  const paste = (message: string, edit = (command: string) => command) => promisify(exec)(edit(/`(npx .*?)`/.exec(message)![1]!));
+
+  test('is refused, and is kept by the printed command, also behind repartition topics', async () => {
+    const { start, pay, sum, input, applicationId } = await deployments();
+    const program = (builder) => {
+      builder.stream(input).repartition({ name: 'other' }).groupByKey().count({ store: 'counts' });
+      sum((payments) => payments.repartition({ name: 'moved' }), { store: 'totals' })(builder);
+    };
+    await pay(program, 10);
+    await admin.deleteConsumerGroups([applicationId]);
+    const refusal = await refusalOf(start(program));
+    expect(refusal).toContain(`--topic ${applicationId}-moved-repartition`);
+    await paste(refusal);
+    expect(await pay(program, 5)).toBe(15);
+  });
+
+  test('gets the records since the stop if the command has the time of the stop', async () => {
+    const { start, sum, input, output } = await withoutGroup();
+    const stopMs = (await read(input))[0]!.timestamp + 1;
+    await producer.send({ topic: input, key: 'k0', value: '5', timestamp: stopMs });
+    await paste(await refusalOf(start(sum())), (command) =>
+      command.replace('--to-latest', `--to-datetime ${new Date(stopMs).toISOString()}`),
+    );
+    await start(sum());
+    await expect.poll(() => values(output), patiently).toEqual([10, 15]);
   });
 
   test('is kept by one run with at-least-once if the processed records are deleted', async () => {

@@ -106,12 +106,13 @@ export class TopologyGraph {
   }
 
   storeName(prefix: string): string {
-    return this.processorName(`${prefix}STATE-STORE-`);
+    return this.nameOr(undefined, `${prefix}STATE-STORE-`);
   }
 
   /** The given name, or a new one. Both use up a number. */
   nameOr(name: string | undefined, prefix: string, suffix = ''): string {
     const generated = this.processorName(prefix);
+    if (name === undefined) this.topology.generatedNames.add(generated);
     return name === undefined ? generated : checkedName(`${name}${suffix}`);
   }
 

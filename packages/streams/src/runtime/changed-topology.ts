@@ -1,4 +1,4 @@
-/** Refuses changes of a topology that would lose its state, misread it, or leave records unprocessed. */
+/** Refuses changes of a topology that would misread its state, or leave records unprocessed. */
 import type { CommittedOffset } from '@millrace/network-client';
 import { warn } from '@millrace/platform/warnings';
 import { StreamsError } from '../streams-error.js';
@@ -8,29 +8,7 @@ import { readOffsetMetadata } from './offset-metadata.js';
 import { storedWindowSize } from './restore-marks.js';
 import { storesOf } from './task-layout.js';
 import { hasCommittedRecord, offsetLookup, offsetRanges, stableOffsets, type StateCheck } from './topic-records.js';
-import { storeOfChangelog, unusedChangelogs, unusedRepartitions } from './topic-warnings.js';
-
-const generatedName = /STATE-STORE-\d{10}$|^KSTREAM-[A-Z]+-\d{10}-store$/;
-/** These operators add a suffix to the name that they are given, so no option brings a generated name back. */
-const suffixedName = /^KTABLE-(SUPPRESS|FK-JOIN-SUBSCRIPTION)-|-store$/;
-
-/** `emptyStores` would get a new changelog although their input has committed offsets. @throws StreamsError */
-export async function refuseRenumberedStores(check: StateCheck, emptyStores: readonly string[]): Promise<void> {
-  const generated = emptyStores.filter((store) => generatedName.test(store));
-  if (generated.length === 0) return;
-  const lost: string[] = [];
-  for (const topic of (await unusedChangelogs(check)).toSorted()) {
-    const store = storeOfChangelog(check.applicationId, topic);
-    if (generatedName.test(store) && (await hasCommittedRecord(check, await offsetRanges(check.admin, [topic])))) lost.push(store);
-  }
-  if (lost.length === 0) return;
-  const naming = lost.some((store) => suffixedName.test(store))
-    ? 'add and remove steps only after the last operator that has such a store'
-    : `pass ${lost.map((store) => `{ store: '${store}' }`).join(' and ')} to the operator that had the name, as topology.describe() of the previous version shows`;
-  throw new StreamsError(
-    `the store ${generated.join(', ')} would begin empty, while the state of ${lost.join(', ')} is not used: a generated name changes when you add or remove a step before it. To keep the state, ${naming}. If the store is meant to be new, give it a name of your own. ${check.resetAdvice}`,
-  );
-}
+import { unusedRepartitions } from './topic-warnings.js';
 
 /** A store keeps only the start of each window. `missing` are the internal topics that do not exist. @throws StreamsError */
 export function refuseResizedWindows(check: StateCheck, offsets: readonly CommittedOffset[], missing: readonly string[]): void {

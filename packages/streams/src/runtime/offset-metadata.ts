@@ -4,7 +4,7 @@
  */
 import { concat, ints, longs } from '../serdes.js';
 import { OPERATOR_TIME_PREFIX } from '../task/operator-times.js';
-import { MARK_PREFIX } from './restore-marks.js';
+import { MARK_PREFIX } from './short-name.js';
 
 const VERSION = 2;
 /** In Base64, this is the default of the broker's `offset.metadata.max.bytes`. */

@@ -2,21 +2,23 @@
  * Where the live records of changelogs begin (see `StateStore.restoreMarkMs`). Only a store that has seen all records knows this, because
  * the timestamp of a record can be far from the time of its window. So the marks are committed in the metadata of the offsets.
  * So is the size of each store's windows, which its changelog does not show, and the ID of the changelog to which its times belong.
+ * The numbers of generated store names go the same way.
  */
 import { createHash } from 'node:crypto';
 import type { StateStore, StoreBuilder } from '../state/state-store.js';
-
-/** Separates marks from the names of stores and processors, which cannot contain it. */
-export const MARK_PREFIX = '<';
+import { isNumbered, numberedStores, numberMarks } from './numbered-stores.js';
+import { shortName } from './short-name.js';
 
 export class RestoreMarks {
   readonly #names = new Map<StateStore, string>();
   readonly #changelogIds = new Map<string, [name: string, id: number]>();
   readonly #sizes: { readonly name: string; readonly sizeMs: number }[] = [];
+  #numbers: [name: string, value: number][] | null = null;
 
   constructor(stores: Iterable<StateStore>, builders: ReadonlyMap<string, StoreBuilder>) {
     for (const store of stores) {
       const builder = builders.get(store.name);
+      if (builder?.logging === true && isNumbered(store.name)) this.#numbers ??= numberMarks(numberedStores(builders));
       if (builder?.logging !== true || store.restoreMarkMs === undefined) continue;
       // A mark holds for one retention only.
       this.#names.set(store, shortName(`${store.name} ${builder.retentionMs}`));
@@ -42,7 +44,7 @@ export class RestoreMarks {
   current(timed: ReadonlySet<string>): [name: string, markMs: number][] {
     const marks = [...this.#names].map(([store, name]): [string, number] => [name, store.restoreMarkMs!]);
     for (const [store, entry] of this.#changelogIds) if (timed.has(store)) marks.push(entry);
-    return [...marks, ...this.#sizes.map(({ name, sizeMs }): [string, number] => [name, sizeMs])];
+    return [...marks, ...this.#sizes.map(({ name, sizeMs }): [string, number] => [name, sizeMs]), ...(this.#numbers ?? [])];
   }
 
   of(store: StateStore, committed: ReadonlyMap<string, number>): number | undefined {
@@ -53,9 +55,4 @@ export class RestoreMarks {
 /** The size of the store's windows at the last commit, if that commit says. */
 export function storedWindowSize(store: string, committed: ReadonlyMap<string, number>): number | undefined {
   return committed.get(shortName(store));
-}
-
-/** The metadata has little room. */
-function shortName(text: string): string {
-  return MARK_PREFIX + createHash('sha256').update(text).digest('base64').slice(0, 8);
 }

@@ -4,8 +4,10 @@ import { warn } from '@millrace/platform/warnings';
 import { StreamsError } from '../streams-error.js';
 import { changelogName, topicName } from '../task/stream-task.js';
 import type { SourceNode, Topology, TopologyNode } from '../topology/topology.js';
-import { refuseRenumberedStores, refuseResizedWindows } from './changed-topology.js';
+import { refuseResizedWindows } from './changed-topology.js';
 import { sourceTopics } from './internal-topics.js';
+import { refuseRenumberedStores } from './renumbered-stores.js';
+import { skipCommand } from './reset-advice.js';
 import { offsetResetOf } from './reset-offsets.js';
 import { hasCommittedRecord, offsetLookup, offsetRanges, stableOffsets, type StateCheck } from './topic-records.js';
 
@@ -32,11 +34,13 @@ export async function checkState(check: StateCheck, missing: readonly string[]):
   refuseResizedWindows(check, offsets, missing);
   const empty: LoggedStore[] = [];
   for (const one of stores) {
-    if (!missing.includes(one.topic)) await checkStateHasOffsets(check, one, offsets);
+    if (!missing.includes(one.topic)) await checkStateHasOffsets(check, one, stores, offsets);
     else if (await isRead(check, inputsOf(topology, one), offsets)) empty.push(one);
   }
   await refuseRenumberedStores(
     check,
+    offsets,
+    missing,
     empty.map(({ store }) => store),
   );
   for (const one of empty) {
@@ -45,7 +49,12 @@ export async function checkState(check: StateCheck, missing: readonly string[]):
   }
 }
 
-async function checkStateHasOffsets(check: StateCheck, logged: LoggedStore, offsets: readonly CommittedOffset[]): Promise<void> {
+async function checkStateHasOffsets(
+  check: StateCheck,
+  logged: LoggedStore,
+  stores: readonly LoggedStore[],
+  offsets: readonly CommittedOffset[],
+): Promise<void> {
   const { admin, topology, applicationId, settings, logger } = check;
   const { store, topic, sources } = logged;
   const topics = inputsOf(topology, logged);
@@ -69,8 +78,17 @@ async function checkStateHasOffsets(check: StateCheck, logged: LoggedStore, offs
     return warn(logger, 'MLR_STATE_WITHOUT_OFFSETS', `${STATE_WITHOUT_OFFSETS}. ${check.resetAdvice}`, {
       fields: { store, topic, inputs },
     });
+  // Once the inputs have offsets, no store behind them is refused. So the command covers the repartition topics of all these stores.
+  const repartitions = stores
+    .filter(
+      (other) => topology.stores.get(other.store)!.mirrorsInput !== true && inputsOf(topology, other).some((one) => topics.includes(one)),
+    )
+    .flatMap((other) => other.sources.flatMap((source) => source.topics.filter((name) => topology.internalTopics.has(name))))
+    .map((name) => topicName(topology, applicationId, name))
+    .filter((name) => !hasOffsets(name));
+  const skipped = [...ranges, ...(await offsetRanges(admin, [...new Set(repartitions)]))].map((range) => range.topic);
   throw new StreamsError(
-    `the store ${store} has state, but the group ${applicationId} has no offsets in its input ${inputs}, or they were reset, so records would count twice. To keep the state, move the offsets behind the processed records with millrace consumer-groups --reset-offsets. If the input has none of those any more, run once with processingGuarantee: 'at_least_once'. ${check.resetAdvice}`,
+    `the store ${store} has state, but the group ${applicationId} has no offsets in its input ${inputs}, or they were reset, so records would count twice. To keep the state, move the offsets behind the processed records ${skipCommand(applicationId, [...new Set(skipped)], check.client)}. That also skips records that have come since the application stopped: to process them, replace --to-latest with --to-datetime and the time of the stop. If the input has no processed records any more, run once with processingGuarantee: 'at_least_once'. ${check.resetAdvice}`,
   );
 }
 

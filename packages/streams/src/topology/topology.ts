@@ -123,6 +123,8 @@ export class Topology {
   /** Tables that are restored from their input topic, and not from a changelog: store and topic. */
   readonly sourceChangelogs: Map<string, string> = new Map();
   readonly globalStores: Set<string> = new Set();
+  /** @internal The names that the DSL has chosen for stores and operators. A program can also pass a name of that form. */
+  readonly generatedNames: Set<string> = new Set();
   readonly defaultSerdes: DefaultSerdes;
 
   constructor(options: TopologyOptions = {}) {
