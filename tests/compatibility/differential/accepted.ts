@@ -35,6 +35,11 @@ export const accepted: readonly Accepted[] = [
     path: /synonyms\["offsets\.retention\.minutes" #2\]\.value$/,
     reason: 'committed offsets are kept for a year by default',
   },
+  {
+    api: 'DescribeConfigs',
+    path: /\["(share\.(auto\.offset\.reset|isolation\.level)|errors\.deadletterqueue\.(auto\.create\.topics|copy\.record)\.enable)"\]\.value$/,
+    reason: 'share groups skip and discard no record by default',
+  },
   // What docs/reference/limits.md limits.
   {
     api: 'ApiVersions',
