@@ -104,7 +104,6 @@ test('each setting of docs/before-production.md changes a default of the program
     'auto.create.topics.enable': ['broker'],
     'millrace.auto.create.cluster.enable': ['broker'],
     'exactly.once.source.support': ['worker'],
-    'consumer.isolation.level': ['consumer of a worker'],
     'timestamp.delay.interval.ms': ['SQL source'],
     'keep.copies.equal': sources,
     'merge.enabled': ['SQL sink', ...aliases],

@@ -1,5 +1,5 @@
 /** Checks the `properties` blocks of docs/before-production.md against the tables from which brokers, workers and connectors read them. */
-import { brokerTable, consumerTable, parseValue, propertiesRecord, type SettingsTable } from '@millrace/config';
+import { brokerTable, parseValue, propertiesRecord, type SettingsTable } from '@millrace/config';
 import { distributedTable } from '@millrace/connect/internal';
 // @boundaries-ignore The program exports nothing.
 import { builtInConnectors } from '../../../apps/millrace-connect/src/built-in.js';
@@ -33,7 +33,6 @@ function connector(className: string): Reader {
 const readers: Readonly<Record<string, Reader>> = {
   broker: readerOf(brokerTable),
   worker: readerOf(distributedTable),
-  'consumer of a worker': readerOf(consumerTable, 'consumer.'),
   'SQL source': connector('SqliteSourceConnector'),
   'SQL sink': connector('SqliteSinkConnector'),
   "Confluent's sink": connector('connect.jdbc.JdbcSinkConnector'),

@@ -92,7 +92,6 @@ export class SinkTask implements Task {
       groupId: groupOf(id.connector),
       // These are the defaults of Apache's worker, which stored connectors rely on.
       autoOffsetReset: 'earliest',
-      isolationLevel: 'read_uncommitted',
       allowAutoCreateTopics: true,
       ...client,
       maxPollRecords: Math.min(usefulRecords, client.maxPollRecords ?? Number(consumerOptionTable['maxPollRecords']!.default)),
