@@ -10,9 +10,9 @@ import { blocksOf } from './page-samples.js';
 /** Whether a program knows the setting, accepts the value, and has another default. */
 type Reader = (name: string, text: string) => boolean;
 
-function readerOf(table: SettingsTable, prefix = ''): Reader {
+function readerOf(table: SettingsTable): Reader {
   return (name, text) => {
-    const setting = name.startsWith(prefix) ? table.get(name.slice(prefix.length)) : undefined;
+    const setting = table.get(name);
     if (setting === undefined) return false;
     const given = parseValue(setting, text);
     const usual = parseValue(setting, setting.default);
