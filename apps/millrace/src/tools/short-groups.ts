@@ -11,11 +11,7 @@ import { checkDescribe, groupsCommand as consumerGroupsCommand, resetScenarios }
 import { deleteGroupsOfKind } from './groups-of-kind.js';
 import { groupsCommand, groupsTool, listAllGroups, type GroupsOptions } from './groups.js';
 import { checkReset, resetGroup } from './reset-group.js';
-import { describeShareGroups } from './share-groups/describe-share-groups.js';
-import { shareGroups } from './share-groups/share-groups.js';
-import { describeStreamsGroups } from './streams-groups/describe-streams-groups.js';
 import { streamsGroupsCommand, type StreamsGroupsOptions } from './streams-groups/streams-groups-options.js';
-import { deleteStreamsGroups } from './streams-groups/streams-groups.js';
 
 interface Call {
   readonly groupId: string;
@@ -68,9 +64,10 @@ function withGroup(
   };
 }
 
-function describeGroup({ groupId, type, options, admin, io }: Call): Promise<number> {
-  if (type === 'share') return describeShareGroups([groupId], options, admin, io);
-  if (type === 'streams') return describeStreamsGroups([groupId], options, admin, io);
+async function describeGroup({ groupId, type, options, admin, io }: Call): Promise<number> {
+  if (type === 'share') return (await import('./share-groups/describe-share-groups.js')).describeShareGroups([groupId], options, admin, io);
+  if (type === 'streams')
+    return (await import('./streams-groups/describe-streams-groups.js')).describeStreamsGroups([groupId], options, admin, io);
   return runConsumerGroups({ ...options, group: [groupId] }, admin, io);
 }
 
@@ -78,9 +75,10 @@ async function deleteGroup(call: Call): Promise<number> {
   return (await deletedGroups(call)).length === 1 ? 0 : 1;
 }
 
-function deletedGroups({ groupId, type, options, admin, io }: Call): Promise<string[]> {
-  if (type === 'streams') return deleteStreamsGroups([groupId], options, admin, io);
+async function deletedGroups({ groupId, type, options, admin, io }: Call): Promise<string[]> {
+  if (type === 'streams') return (await import('./streams-groups/streams-groups.js')).deleteStreamsGroups([groupId], options, admin, io);
   if (options.deleteAllInternalTopics)
     throw new ToolError(`--delete-all-internal-topics needs a streams group, and '${groupId}' is not one.`);
-  return type === 'share' ? deleteGroupsOfKind(shareGroups, [groupId], admin, io) : deleteGroups([groupId], admin, io);
+  if (type !== 'share') return deleteGroups([groupId], admin, io);
+  return deleteGroupsOfKind((await import('./share-groups/share-groups.js')).shareGroups, [groupId], admin, io);
 }
