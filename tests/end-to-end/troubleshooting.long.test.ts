@@ -130,6 +130,7 @@ test('every text of the page is what the code prints', async () => {
 
   const known = new SchemaRegistryClient({ urls: 'http://127.0.0.1:1' });
   known.register = async () => ({ id: 1, schemaType: 'AVRO', schema: JSON.stringify(schema) }) as never;
+  known.versions = async () => [];
   seen.push(
     await failure(() =>
       avroSerializer<unknown>({ registry: known, schema: JSON.stringify(schema) }).serialize('orders', { total: 'a lot' }),
