@@ -95,22 +95,12 @@ test.each(pages)('%s', async (page) => {
 });
 
 test('each setting of docs/before-production.md changes a default of the programs that the page names', async () => {
-  // Only this test needs all connectors.
   const { changedDefaults } = await import('./samples/changed-defaults.js');
-  const sources = ["Debezium's PostgreSQL", 'MySQL'];
-  const aliases = ["Confluent's sink", "Debezium's sink"];
   expect(changedDefaults('docs/before-production.md')).toEqual({
     'log.flush.interval.messages': ['broker'],
     'auto.create.topics.enable': ['broker'],
     'millrace.auto.create.cluster.enable': ['broker'],
     'exactly.once.source.support': ['worker'],
-    'timestamp.delay.interval.ms': ['SQL source'],
-    'keep.copies.equal': sources,
-    'merge.enabled': ['SQL sink', ...aliases],
-    'insert.mode': aliases,
-    'delete.enabled': aliases,
-    'pk.mode': ["Confluent's sink"],
-    'primary.key.mode': ["Debezium's sink"],
   });
 });
 

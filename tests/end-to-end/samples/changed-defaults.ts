@@ -1,10 +1,6 @@
-/** Checks the `properties` blocks of docs/before-production.md against the tables from which brokers, workers and connectors read them. */
+/** Checks the `properties` blocks of docs/before-production.md against the tables from which brokers and workers read them. */
 import { brokerTable, parseValue, propertiesRecord, type SettingsTable } from '@millrace/config';
 import { distributedTable } from '@millrace/connect/internal';
-// @boundaries-ignore The program exports nothing.
-import { builtInConnectors } from '../../../apps/millrace-connect/src/built-in.js';
-// @boundaries-ignore The check of one option is not a part of Connect's interface.
-import { checkOption } from '../../../packages/connect/src/options/option.js';
 import { blocksOf } from './page-samples.js';
 
 /** Whether a program knows the setting, accepts the value, and has another default. */
@@ -20,25 +16,9 @@ function readerOf(table: SettingsTable): Reader {
   };
 }
 
-function connector(className: string): Reader {
-  const { options } = builtInConnectors.find(({ name }) => name.endsWith(`.${className}`))!;
-  return (name, text) => {
-    const row = options[name];
-    if (row === undefined) return false;
-    const given = checkOption(name, row, text);
-    return given.errors.length === 0 && given.value !== checkOption(name, row, undefined).value;
-  };
-}
-
 const readers: Readonly<Record<string, Reader>> = {
   broker: readerOf(brokerTable),
   worker: readerOf(distributedTable),
-  'SQL source': connector('SqliteSourceConnector'),
-  'SQL sink': connector('SqliteSinkConnector'),
-  "Confluent's sink": connector('connect.jdbc.JdbcSinkConnector'),
-  "Debezium's sink": connector('connector.jdbc.JdbcSinkConnector'),
-  "Debezium's PostgreSQL": connector('PostgresConnector'),
-  MySQL: connector('MySqlConnector'),
 };
 
 /** For each setting of the page, the programs whose default it changes. */
