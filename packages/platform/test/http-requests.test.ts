@@ -4,12 +4,12 @@ import http from 'node:http';
 import net, { type AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { setImmediate } from 'node:timers/promises';
+import { brotliCompressSync, deflateSync } from 'node:zlib';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { httpClient } from '@millrace/platform';
 
 const server = http.createServer((request, response) => {
   const status = Number(request.url!.slice(1) || 200);
-  if (status === 202) response.writeContinue();
   response.writeHead(status, status === 201 ? 'Créé' : 'Fine', { location: '/' });
   void text(request).then((body) => response.end(Buffer.from(`${request.method} ${body}`)));
 });
@@ -39,18 +39,11 @@ test.each([{}, { readTimeoutMs: 30_000 }])('accepts a status text outside of ASC
   expect([response.status, await response.text()]).toEqual([201, 'POST a']);
 });
 
-test('ignores a 100 Continue that it did not ask for', async () => {
-  const response = await httpClient({ readTimeoutMs: 30_000 }).fetch(`${url}/202`, { method: 'POST', body: 'a' });
-  expect([response.status, await response.text()]).toEqual([202, 'POST a']);
-});
-
 test('ends a request whose body ignores the signal', async () => {
   const abort = new AbortController();
   const body = new ReadableStream({ pull: () => abort.abort(new Error('given up')) }, { highWaterMark: 0 });
   await expect(httpClient({ fetch: async () => new Response(body) }).fetch(url, { signal: abort.signal })).rejects.toThrow('given up');
 });
-
-const CONTINUE = 'HTTP/1.1 100 Continue\r\n\r\n';
 
 /** Answers each request with these bytes, in parts of the given size. */
 async function rawServer(answer: string, partSize: number, closes: boolean): Promise<{ address: string; sockets: net.Socket[] }> {
@@ -58,7 +51,7 @@ async function rawServer(answer: string, partSize: number, closes: boolean): Pro
   const respond = async (socket: net.Socket): Promise<void> => {
     for (let start = 0; start < answer.length; start += partSize) {
       await setImmediate();
-      socket.write(answer.slice(start, start + partSize));
+      socket.write(answer.slice(start, start + partSize), 'latin1');
     }
     if (closes) socket.end();
   };
@@ -76,25 +69,37 @@ async function rawServer(answer: string, partSize: number, closes: boolean): Pro
 }
 
 test.each([1, 7, 25, 1000])('skips interim responses in parts of %i bytes, but no body that looks like one', async (partSize) => {
-  const interim = `${CONTINUE}HTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n${CONTINUE}`;
-  const { address, sockets } = await rawServer(`${interim}HTTP/1.1 200 OK\r\ncontent-length: 25\r\n\r\n${CONTINUE}`, partSize, false);
+  const hints = 'HTTP/1.1 103 Early Hints\r\nlink: </a>\r\n\r\n';
+  const { address, sockets } = await rawServer(
+    `${hints}HTTP/1.1 200 OK\r\ncontent-length: ${hints.length}\r\n\r\n${hints}`,
+    partSize,
+    false,
+  );
   const client = httpClient({ readTimeoutMs: 30_000 });
   for (let count = 0; count < 3; count++) {
-    expect(await (await client.fetch(address, {})).text()).toBe(CONTINUE);
+    expect(await (await client.fetch(address, {})).text()).toBe(hints);
     await setImmediate();
   }
   expect(sockets).toHaveLength(1);
 });
 
-test('reads a body that ends with the connection after a 100 Continue', async () => {
-  const { address } = await rawServer(`${CONTINUE}HTTP/1.0 200 OK\r\n\r\nall`, 1000, true);
-  expect(await (await httpClient({ readTimeoutMs: 30_000 }).fetch(address, {})).text()).toBe('all');
+test.each([
+  ['ends with the connection', 'HTTP/1.0 200 OK\r\n\r\nall', 'all'],
+  ['is empty, with an encoding', 'HTTP/1.1 200 OK\r\ncontent-encoding: gzip\r\ncontent-length: 0\r\n\r\n', ''],
+  ['has Brotli', `HTTP/1.0 200 OK\r\ncontent-encoding: br\r\n\r\n${brotliCompressSync('all').toString('latin1')}`, 'all'],
+  ['has deflate', `HTTP/1.0 200 OK\r\ncontent-encoding: deflate\r\n\r\n${deflateSync('all').toString('latin1')}`, 'all'],
+  ['follows a header outside of ASCII', 'HTTP/1.0 200 OK\r\nx: \xE2\x82\xAC\r\n\r\nall', 'all'],
+])('reads a body that %s', async (_name, answer, expected) => {
+  const { address } = await rawServer(answer, 1000, true);
+  for (const options of [{}, { readTimeoutMs: 30_000 }]) expect(await (await httpClient(options).fetch(address)).text()).toBe(expected);
 });
 
 test.each([
-  ['is the only response', CONTINUE, true, 'other side closed'],
-  ['has no end', `HTTP/1.1 100 Continue\r\nx: ${'x'.repeat(100_000)}`, false, 'Headers Overflow'],
-])('fails if a 100 Continue %s', async (_name, answer, closes, message) => {
-  const { address } = await rawServer(answer, 10_000, closes);
-  await expect(httpClient({ readTimeoutMs: 30_000 }).fetch(address, {})).rejects.toThrow(message);
+  ['a 100 Continue that it did not ask for', 'HTTP/1.1 100 Continue\r\n\r\nHTTP/1.0 200 OK\r\n\r\nall', 'sent a 100 Continue'],
+  ['a head without an end', `HTTP/1.1 200 OK\r\nx: ${'x'.repeat(100_000)}`, 'Headers Overflow'],
+  ['a body that is cut short', 'HTTP/1.1 200 OK\r\ncontent-length: 9\r\n\r\npart', 'other side closed'],
+  ['a damaged encoding', 'HTTP/1.0 200 OK\r\ncontent-encoding: gzip\r\n\r\nplain text', 'incorrect header check'],
+])('fails at %s', async (_name, answer, message) => {
+  const { address } = await rawServer(answer, 10_000, true);
+  await expect(httpClient({ readTimeoutMs: 30_000 }).fetch(address)).rejects.toThrow(message);
 });

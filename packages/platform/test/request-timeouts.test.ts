@@ -1,53 +1,58 @@
 import { once } from 'node:events';
 import http from 'node:http';
+import net from 'node:net';
 import { expect, onTestFinished, test } from 'vitest';
 import { httpClient } from '../src/index.js';
 
-/** A request to a server that the test responds for, with timers that run only when the test says so. */
-async function begin({ isConnectionLate = false } = {}) {
-  const server = http.createServer().listen(0, '127.0.0.1');
-  await once(server, 'listening');
-  onTestFinished(() => void server.close().closeAllConnections());
-  const running = new Set<{ delayMs: number; run: () => void }>();
-  const schedule = (delayMs: number, run: () => void) => {
-    const timer = { delayMs, run };
-    running.add(timer);
-    if (isConnectionLate) queueMicrotask(run);
-    return { cancel: () => running.delete(timer) };
-  };
-  const received = once(server, 'request').then(([, response]) => response);
-  const result = httpClient({ timers: { schedule }, timeoutMs: Infinity, connectTimeoutMs: 1, readTimeoutMs: 2 })
-    .fetch(`http://127.0.0.1:${server.address().port}`, { rawPath: '/a/%2e%2e' })
-    .then(async (response) => ({ status: response.status, text: await response.text() }));
-  return { result, received, timers: () => [...running] };
+async function listen(server) {
+  const sockets = [];
+  await once(server.on('connection', (socket) => sockets.push(socket)).listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => {
+    for (const socket of sockets) socket.destroy();
+    server.close();
+  });
+  return `127.0.0.1:${server.address().port}`;
 }
 
-test('gives up a connection that does not come', async () => {
-  const { result, timers } = await begin({ isConnectionLate: true });
-  await expect(result).rejects.toThrow('no connection within 1 ms');
-  await expect.poll(timers).toEqual([]);
+test.each([{ connectTimeoutMs: 1 }, { readTimeoutMs: 1 }])('gives up a handshake that does not end, with %j', async (options) => {
+  const address = await listen(net.createServer());
+  await expect(httpClient({ ...options, timeoutMs: Infinity }).fetch(`https://${address}`)).rejects.toMatchObject({
+    code: 'ETIMEDOUT',
+    message: 'no connection within 1 ms',
+  });
 });
 
-test('gives up a response that does not begin', async () => {
-  const { result, received, timers } = await begin();
-  const closed = once(await received, 'close');
-  expect(timers()).toMatchObject([{ delayMs: 2 }]);
-  timers()[0].run();
-  await expect(result).rejects.toThrow('no response within 2 ms');
+test.each(['does not begin', 'stalls'])('gives up a response that %s, and closes its connection', async (how) => {
+  const server = http.createServer((_request, response) => how === 'stalls' && response.write('a'));
+  const address = await listen(server);
+  const closed = once(server, 'request').then(([, response]) => once(response, 'close'));
+  await expect(
+    httpClient({ timeoutMs: Infinity, connectTimeoutMs: 60_000, readTimeoutMs: 2 }).fetch(`http://${address}`),
+  ).rejects.toMatchObject({
+    code: 'ETIMEDOUT',
+    message: 'no response within 2 ms',
+  });
   await closed;
 });
 
-test.each([true, false])('waits again after each part of a response, and leaves no timer (it ends: %s)', async (ends) => {
-  const { result, received, timers } = await begin();
-  const response = await received;
-  expect(response.req.url).toBe('/a/%2e%2e');
-  for (const part of 'abc') {
-    const [before] = timers();
-    response.write(part);
-    await expect.poll(() => timers().map((timer) => timer === before)).toEqual([false]);
-  }
-  if (ends) response.end();
-  else timers()[0].run();
-  expect(await result.catch(({ message }) => message)).toEqual(ends ? { status: 200, text: 'abc' } : 'no response within 2 ms');
-  await expect.poll(timers).toEqual([]);
+test('gives up a proxy that does not open its tunnel, and names it', async () => {
+  const proxy = await listen(net.createServer());
+  const client = httpClient({ proxy, timeoutMs: Infinity, connectTimeoutMs: 60_000, readTimeoutMs: 2 });
+  await expect(client.fetch(`https://${proxy}`)).rejects.toThrow(`through the proxy ${proxy}: no response within 2 ms`);
+});
+
+test('ends only the request that is aborted, and sends a raw path unchanged', async () => {
+  const server = http.createServer();
+  const url = `http://${await listen(server)}`;
+  const client = httpClient({ proxy: false });
+  const kept = client.fetch(url, { rawPath: '/a/%2e%2e' });
+  const [request, response] = await once(server, 'request');
+  response.write(request.url);
+  const ending = new AbortController();
+  const aborted = client.fetch(url, { signal: ending.signal });
+  await once(server, 'request');
+  ending.abort(new Error('given up'));
+  await expect(aborted).rejects.toThrow('given up');
+  response.end('!');
+  expect(await (await kept).text()).toBe('/a/%2e%2e!');
 });

@@ -1,17 +1,16 @@
 /** The HTTP client in Node.js, Bun and Deno. */
 import { NetworkError } from '../network.js';
-import { nodeTimers } from '../node/node-timers.js';
 import { limitedClient, type HttpClient, type HttpClientOptions, type HttpTransport } from './http-client.js';
 import { httpFailure } from './http-failures.js';
 import { proxyUrl, proxyVariable } from './proxies.js';
 
 /** Opens no connection, and needs no `close`. @throws TypeError for an invalid `proxy` */
 export function httpClient(options: HttpClientOptions = {}): HttpClient {
-  const { tls, proxy = '', connectTimeoutMs, readTimeoutMs, timers = nodeTimers() } = options;
+  const { tls, proxy = '', connectTimeoutMs, readTimeoutMs } = options;
   const given = proxy === '' || proxy === false ? null : proxyUrl('proxy', proxy);
   const proxyOf = (url: URL): URL | null => (proxy === '' ? proxyOfEnvironment(url) : given);
   const suitsFetch = tls === undefined && proxy === '' && connectTimeoutMs === undefined && readTimeoutMs === undefined;
-  const settings = { tls: tls ?? {}, proxyOf, timers, connectTimeoutMs, readTimeoutMs };
+  const settings = { tls, proxyOf, connectTimeoutMs, readTimeoutMs };
   let requests: Promise<Pick<HttpTransport, 'send'>> | null = null;
   const transport: HttpTransport = {
     async send(url, request) {

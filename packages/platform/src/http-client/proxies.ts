@@ -20,21 +20,22 @@ export function proxyVariable(url: URL, environment: Environment): string | null
   return name === undefined || exceptions.some((entry) => matches(url, entry)) ? null : name;
 }
 
-export function portOf(url: URL): number {
-  if (url.port !== '') return Number(url.port);
-  return url.protocol === 'https:' ? 443 : 80;
+export function credentialsOf({ username, password }: URL): Record<string, string> {
+  if (username === '' && password === '') return {};
+  const pair = `${decodeURIComponent(username)}:${decodeURIComponent(password)}`;
+  return { 'proxy-authorization': `Basic ${Buffer.from(pair).toString('base64')}` };
 }
 
-/** The host name or address, without the brackets of IPv6. */
-export function hostOf(url: URL): string {
-  return withoutBrackets(url.hostname);
+function portOf(url: URL): number {
+  if (url.port !== '') return Number(url.port);
+  return url.protocol === 'https:' ? 443 : 80;
 }
 
 /** An entry is `*`, a range of IPv4 addresses, or a host with an optional port. A name also stands for its subdomains. */
 function matches(url: URL, entry: string): boolean {
   if (entry === '*' || isInRange(url.hostname, entry)) return true;
   const name = entry.replace(/^\*?\./, '');
-  const forms = [hostOf(url), url.hostname, `${url.hostname}:${portOf(url)}`];
+  const forms = [withoutBrackets(url.hostname), url.hostname, `${url.hostname}:${portOf(url)}`];
   return name !== '' && forms.some((form) => form === name || form.endsWith(`.${name}`));
 }
 
