@@ -1,4 +1,5 @@
 /** The command line of the benchmarks. */
+import { parseArgs, type ParseArgsConfig } from 'node:util';
 import { remoteAddressOf } from '@millrace/text/address';
 import { STAMP_BYTES } from './applications/stamps.js';
 
@@ -143,75 +144,41 @@ For the overview and your own cluster:
 
 /** @throws ArgumentError */
 export function parseArguments(argv: readonly string[]): BenchOptions {
+  const given = flagsOf(argv);
+  const flags = [...given.keys()];
+  const text = (flag: string): string | null => given.get(flag) ?? null;
+  const parsed = <T>(flag: string, parse: (flag: string, text: string) => T): T | null =>
+    given.has(flag) ? parse(flag, given.get(flag)!) : null;
   const options: BenchOptions = {
-    quick: false,
-    help: false,
+    quick: given.has('--quick'),
+    help: given.has('--help'),
     only: allParts,
-    cluster: null,
-    rounds: null,
-    durationMs: null,
-    loads: null,
-    json: null,
-    chart: null,
-    compare: null,
-    comparePid: null,
-    broker: null,
-    brokerPid: null,
-    directory: null,
-    source: false,
-    warmPages: false,
-    bootstrapServer: null,
-    commandConfig: null,
-    workloads: null,
-    rate: null,
-    replicationFactor: null,
-    maxGigabytes: null,
-    recordBytes: null,
-    partitions: null,
-    compression: null,
-    clientProcesses: null,
-    report: null,
+    cluster: given.has('--cluster') ? clusterParts : null,
+    rounds: parsed('--rounds', parseCount),
+    durationMs: parsed('--seconds', (_, seconds) => parseSeconds(seconds)),
+    loads: parsed('--loads', (flag, names) => parseParts(names, allLoads, flag)),
+    json: text('--json'),
+    chart: text('--chart'),
+    compare: parsed('--compare', parseAddress),
+    comparePid: parsed('--compare-pid', parsePid),
+    broker: parsed('--broker', parseAddress),
+    brokerPid: parsed('--broker-pid', parsePid),
+    directory: text('--directory'),
+    source: given.has('--source'),
+    warmPages: given.has('--warm-pages'),
+    bootstrapServer: parsed('--bootstrap-server', parseServers),
+    commandConfig: text('--command-config'),
+    workloads: parsed('--workload', (flag, names) => parseParts(names, allWorkloads, flag)),
+    rate: parsed('--rate', parseRate),
+    replicationFactor: parsed('--replication-factor', parseCount),
+    maxGigabytes: parsed('--max-gigabytes', parseGigabytes),
+    recordBytes: parsed('--record-size', parseRecordSize),
+    partitions: parsed('--partitions', parseCount),
+    compression: parsed('--compression', parseCodec),
+    clientProcesses: parsed('--client-processes', parseCount),
+    report: text('--report'),
   };
-  let only: string | null = null;
-  const flags: string[] = [];
-  for (let i = 0; i < argv.length; i++) {
-    const [name, attached] = splitFlag(argv[i]!);
-    flags.push(name);
-    const value = (): string => {
-      const given = attached ?? argv[++i];
-      if (given === undefined || given === '') throw new ArgumentError(`${name} needs a value`);
-      return given;
-    };
-    if (attached !== undefined && !takesValue(name)) throw new ArgumentError(`${name} takes no value`);
-    if (name === '--quick') options.quick = true;
-    else if (name === '--source') options.source = true;
-    else if (name === '--warm-pages') options.warmPages = true;
-    else if (name === '--help') options.help = true;
-    else if (name === '--only') only = value();
-    else if (name === '--cluster') options.cluster = clusterParts;
-    else if (name === '--rounds') options.rounds = parseCount(name, value());
-    else if (name === '--seconds') options.durationMs = parseSeconds(value());
-    else if (name === '--loads') options.loads = parseParts(value(), allLoads, name);
-    else if (name === '--json') options.json = value();
-    else if (name === '--chart') options.chart = value();
-    else if (name === '--directory') options.directory = value();
-    else if (name === '--compare') options.compare = parseAddress(name, value());
-    else if (name === '--compare-pid') options.comparePid = parsePid(name, value());
-    else if (name === '--broker') options.broker = parseAddress(name, value());
-    else if (name === '--broker-pid') options.brokerPid = parsePid(name, value());
-    else if (name === '--bootstrap-server') options.bootstrapServer = parseServers(name, value());
-    else if (name === '--command-config') options.commandConfig = value();
-    else if (name === '--workload') options.workloads = parseParts(value(), allWorkloads, name);
-    else if (name === '--rate') options.rate = parseRate(name, value());
-    else if (name === '--replication-factor') options.replicationFactor = parseCount(name, value());
-    else if (name === '--max-gigabytes') options.maxGigabytes = parseGigabytes(name, value());
-    else if (name === '--record-size') options.recordBytes = parseRecordSize(name, value());
-    else if (name === '--partitions') options.partitions = parseCount(name, value());
-    else if (name === '--compression') options.compression = parseCodec(name, value());
-    else if (name === '--client-processes') options.clientProcesses = parseCount(name, value());
-    else if (name === '--report') options.report = value();
-    else throw new ArgumentError(`unknown argument ${argv[i]}; --help lists them`);
-  }
+  const only = text('--only');
   if (options.quick && !flags.some((flag) => forTables.includes(flag))) options.only = ['overview'];
   if (only !== null && options.cluster === null) options.only = parseParts(only, allParts);
   if (only !== null && options.cluster !== null) options.cluster = parseParts(only, clusterParts);
@@ -251,31 +218,21 @@ function checkWorkloadFlags(options: BenchOptions, flags: readonly string[]): vo
   if ((options.clientProcesses ?? 0) > MAX_CLIENT_PROCESSES) refuse(['--client-processes'], `can be at most ${MAX_CLIENT_PROCESSES}`);
 }
 
-const valued = new Set([
-  ...forUsersCluster,
-  ...forLoad,
-  ...forReports,
-  '--only',
-  '--loads',
-  '--rounds',
-  '--seconds',
-  '--json',
-  '--chart',
-  '--directory',
-  '--compare',
-  '--compare-pid',
-  '--broker',
-  '--broker-pid',
-]);
+const switches = ['--quick', '--help', '--cluster', '--source', '--warm-pages'];
+const others = ['--rounds', '--seconds', '--chart', '--directory', '--compare-pid', '--broker-pid'];
 
-function takesValue(name: string): boolean {
-  return valued.has(name) || !name.startsWith('--');
-}
-
-function splitFlag(argument: string): [name: string, value: string | undefined] {
-  const equals = argument.indexOf('=');
-  if (!argument.startsWith('--') || equals < 0) return [argument, undefined];
-  return [argument.slice(0, equals), argument.slice(equals + 1)];
+/** The value of each given flag, by its name with the dashes. */
+function flagsOf(argv: readonly string[]): Map<string, string> {
+  const options: ParseArgsConfig['options'] = {};
+  for (const flag of [...switches, ...others, ...forTables, ...forUsersCluster, ...forLoad, ...forReports])
+    options[flag.slice(2)] = { type: switches.includes(flag) ? 'boolean' : 'string' };
+  try {
+    const entries = Object.entries(parseArgs({ args: [...argv], options }).values);
+    for (const [name, value] of entries) if (value === '') throw new Error(`--${name} needs a value`);
+    return new Map(entries.map(([name, value]) => [`--${name}`, String(value)]));
+  } catch (error) {
+    throw new ArgumentError(`${(error as Error).message.split(/\.\s/)[0]}; --help lists the options`);
+  }
 }
 
 function parseParts<P extends string>(text: string, parts: readonly P[], flag = '--only'): P[] {

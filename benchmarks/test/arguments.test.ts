@@ -49,12 +49,12 @@ describe('the command line', () => {
   });
 
   test.each([
-    [['--fast'], 'unknown argument --fast; --help lists them'],
-    [['produce'], 'unknown argument produce; --help lists them'],
+    [['--fast'], "Unknown option '--fast'; --help lists the options"],
+    [['produce'], "Unexpected argument 'produce'; --help lists the options"],
     [['--cluster', '--warm-pages'], '--warm-pages cannot be used with --cluster'],
-    [['--json'], '--json needs a value'],
-    [['--json='], '--json needs a value'],
-    [['--quick=yes'], '--quick takes no value'],
+    [['--json'], "Option '--json <value>' argument missing; --help lists the options"],
+    [['--json='], '--json needs a value; --help lists the options'],
+    [['--quick=yes'], "Option '--quick' does not take an argument; --help lists the options"],
     [
       ['--only', 'produce,consume'],
       '--only: "consume" is not one of limits, applications, micro, produce, fetch, tls, latency, start, memory, librdkafka, counts, overview',

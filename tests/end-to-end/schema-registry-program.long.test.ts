@@ -151,7 +151,7 @@ test.each([
 test.each([
   [[], 'millrace-schema-registry needs a properties file or settings; see millrace-schema-registry --help'],
   [['none.properties'], 'none.properties: no such file or directory'],
-  [['--bogus'], 'unknown option --bogus; use --override key=value to change a setting'],
+  [['--bogus'], "Unknown option '--bogus'; use --override key=value to change a setting"],
   [['a', 'b'], 'expected one properties file, but got a and b'],
   [['--override', 'x'], '--override x must have the form key=value'],
 ])('refuses the arguments %j', async (args, message) => {

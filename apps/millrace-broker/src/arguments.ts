@@ -1,4 +1,5 @@
 /** Parses the arguments of `millrace-broker`: those of `kafka-server-start`, and `--format-if-new`. */
+import { parseArgs } from 'node:util';
 
 export interface BrokerArguments {
   /** The properties file. Null if all settings come from the environment and overrides. */
@@ -16,32 +17,30 @@ export type ParsedArguments =
   | { kind: 'version' }
   | { kind: 'wrong'; message: string };
 
-const IMAGE_FLAG = '--image-defaults=';
+const options = {
+  override: { type: 'string', multiple: true },
+  'image-defaults': { type: 'string' },
+  'format-if-new': { type: 'boolean' },
+  help: { type: 'boolean', short: 'h' },
+  version: { type: 'boolean' },
+} as const;
 
 export function parseArguments(args: readonly string[]): ParsedArguments {
-  const parsed: BrokerArguments = { file: null, overrides: [], formatIfNew: false };
-  for (let at = 0; at < args.length; at++) {
-    const argument = args[at] ?? '';
-    if (argument === '--help' || argument === '-h') return { kind: 'help' };
-    if (argument === '--version') return { kind: 'version' };
-    const override = overrideOf(argument, args[at + 1]);
-    if (override !== null) {
-      if (!/^[^=\s]+=/.test(override.text)) return { kind: 'wrong', message: `--override ${override.text}: expected key=value` };
-      parsed.overrides.push(override.text);
-      at += override.extra;
-    } else if (argument === '--format-if-new') parsed.formatIfNew = true;
-    else if (argument.startsWith(IMAGE_FLAG)) parsed.imageFile = argument.slice(IMAGE_FLAG.length);
-    else if (argument.startsWith('-'))
-      return { kind: 'wrong', message: `Unknown option ${argument}. Set settings with --override key=value.` };
-    else if (parsed.file === null) parsed.file = argument;
-    else return { kind: 'wrong', message: `Expected one properties file, got ${parsed.file} and ${argument}` };
+  try {
+    const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true });
+    if (values.help === true) return { kind: 'help' };
+    if (values.version === true) return { kind: 'version' };
+    const { override: overrides = [], 'format-if-new': formatIfNew = false, 'image-defaults': imageFile } = values;
+    const [file = null, other] = positionals;
+    if (other !== undefined) return { kind: 'wrong', message: `Expected one properties file, got ${file} and ${other}` };
+    const wrong = overrides.find((text) => !/^[^=\s]+=/.test(text));
+    if (wrong !== undefined) return { kind: 'wrong', message: `--override ${wrong}: expected key=value` };
+    return { kind: 'run', arguments: { file, overrides, formatIfNew, ...(imageFile !== undefined && { imageFile }) } };
+  } catch (error) {
+    // The further sentences of Node.js are advice for arguments that start with a dash.
+    const [cause] = (error as Error).message.split(/\.\s/);
+    return { kind: 'wrong', message: `${cause}. Set settings with --override key=value.` };
   }
-  return { kind: 'run', arguments: parsed };
-}
-
-function overrideOf(argument: string, next: string | undefined): { text: string; extra: number } | null {
-  if (argument === '--override') return { text: next ?? '', extra: 1 };
-  return argument.startsWith('--override=') ? { text: argument.slice('--override='.length), extra: 0 } : null;
 }
 
 export const usage: string = [

@@ -184,10 +184,11 @@ describe('millrace-broker', () => {
   test.each([
     [[], 'Missing properties file. Run `millrace-broker --help`'],
     [['none.properties'], 'none.properties: no such file or directory'],
-    [['--bogus'], 'Unknown option --bogus.'],
+    [['--bogus'], "Unknown option '--bogus'. Set settings with --override key=value."],
     [['a', 'b'], 'Expected one properties file, got a and b'],
     [['a', '--override', 'x'], '--override x: expected key=value'],
-    [['a', '--override'], '--override : expected key=value'],
+    [['a', '--override'], "'--override <value>' argument missing"],
+    [['a', '--format-if-new=false'], "'--format-if-new' does not take an argument"],
   ])('prints one line for %j and returns 1', async (args, message) => {
     const { code, err } = await runAndStop(args);
     expect(code).toBe(1);

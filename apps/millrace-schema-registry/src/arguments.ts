@@ -1,4 +1,5 @@
 /** Parses the arguments of `millrace-schema-registry`. */
+import { parseArgs } from 'node:util';
 
 export interface RegistryArguments {
   /** The properties file. Null if all settings come from the environment and from overrides. */
@@ -12,28 +13,27 @@ export type ParsedArguments =
   | { kind: 'version' }
   | { kind: 'wrong'; message: string };
 
-export function parseArguments(args: readonly string[]): ParsedArguments {
-  const parsed: RegistryArguments = { file: null, overrides: [] };
-  for (let at = 0; at < args.length; at++) {
-    const argument = args[at] ?? '';
-    if (argument === '--help' || argument === '-h') return { kind: 'help' };
-    if (argument === '--version') return { kind: 'version' };
-    const override = overrideOf(argument, args[at + 1]);
-    if (override !== null) {
-      if (!/^[^=\s]+=/.test(override.text)) return { kind: 'wrong', message: `--override ${override.text} must have the form key=value` };
-      parsed.overrides.push(override.text);
-      at += override.extra;
-    } else if (argument.startsWith('-'))
-      return { kind: 'wrong', message: `unknown option ${argument}; use --override key=value to change a setting` };
-    else if (parsed.file === null) parsed.file = argument;
-    else return { kind: 'wrong', message: `expected one properties file, but got ${parsed.file} and ${argument}` };
-  }
-  return { kind: 'run', arguments: parsed };
-}
+const options = {
+  override: { type: 'string', multiple: true },
+  help: { type: 'boolean', short: 'h' },
+  version: { type: 'boolean' },
+} as const;
 
-function overrideOf(argument: string, next: string | undefined): { text: string; extra: number } | null {
-  if (argument === '--override') return { text: next ?? '', extra: 1 };
-  return argument.startsWith('--override=') ? { text: argument.slice('--override='.length), extra: 0 } : null;
+export function parseArguments(args: readonly string[]): ParsedArguments {
+  try {
+    const { values, positionals } = parseArgs({ args: [...args], options, allowPositionals: true });
+    if (values.help === true) return { kind: 'help' };
+    if (values.version === true) return { kind: 'version' };
+    const [file = null, other] = positionals;
+    if (other !== undefined) return { kind: 'wrong', message: `expected one properties file, but got ${file} and ${other}` };
+    const wrong = values.override?.find((text) => !/^[^=\s]+=/.test(text));
+    if (wrong !== undefined) return { kind: 'wrong', message: `--override ${wrong} must have the form key=value` };
+    return { kind: 'run', arguments: { file, overrides: values.override ?? [] } };
+  } catch (error) {
+    // The further sentences of Node.js are advice for arguments that start with a dash.
+    const [cause] = (error as Error).message.split(/\.\s/);
+    return { kind: 'wrong', message: `${cause}; use --override key=value to change a setting` };
+  }
 }
 
 export const usage: string = [
