@@ -17,6 +17,7 @@ test('reads what it exports, for any name of a group', () => {
 test.each([
   'orders,0,1200,\norders,1,7,\n,,,\n',
   'orders;0;1200\r\n\r\norders;1;7\r\n',
+  'orders;0;1200,00\norders;1;7,00\n',
   'orders\t0\t1200\rorders\t1\t7\r',
   'sep=;\r\n"orders";"0";"1200,00"\r\n"orders";"1";"7"',
   'Topic, Partition, Offset\norders, 0, 1200.0\n orders , 1, 7',

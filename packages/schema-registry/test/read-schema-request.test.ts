@@ -91,12 +91,13 @@ test('takes numbers and booleans as strings', async () => {
   expect((await registry.request('PUT', '/config/hashes', { normalize: 'false' })).json).toEqual({ normalize: false });
 });
 
-test('reads a body with a byte order mark or in UTF-16, and refuses ISO-8859-1', async () => {
+test('reads a body with a byte order mark in UTF-8 or UTF-16, and refuses other encodings', async () => {
   const body = { schemaType: 'JSON', schema: '{"default":"Zürich"}' };
   const text = JSON.stringify(body);
   const post = async (payload) => (await registry.server.inject({ method: 'POST', url: '/subjects/city/versions', payload })).json();
-  for (const marked of [text, `\uFEFF${text}`])
-    for (const bytes of [Buffer.from(marked), Buffer.from(marked, 'utf16le'), Buffer.from(marked, 'utf16le').swap16()])
-      expect(await post(bytes)).toMatchObject(body);
-  expect(await post(Buffer.from(text, 'latin1'))).toEqual({ error_code: 400, message: expect.stringContaining('Save the file as UTF-8') });
+  const marked = `\uFEFF${text}`;
+  for (const bytes of [Buffer.from(text), Buffer.from(marked), Buffer.from(marked, 'utf16le'), Buffer.from(marked, 'utf16le').swap16()])
+    expect(await post(bytes)).toMatchObject(body);
+  for (const bytes of [Buffer.from(text, 'latin1'), Buffer.from(text, 'utf16le')])
+    expect(await post(bytes)).toEqual({ error_code: 400, message: expect.stringContaining('Save the file as UTF-8') });
 });

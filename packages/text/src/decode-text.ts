@@ -1,7 +1,7 @@
-/** Turns the bytes of a user's file into text, whichever editor or system saved it. */
+/** Turns the bytes of a user's file into text. */
 
 /**
- * - `text`: UTF-8 or UTF-16. Every line ends with `\n`.
+ * - `text`: UTF-8, or UTF-16 with a byte order mark. Every line ends with `\n`.
  * - `properties`: the same, but a line that is not UTF-8 is ISO-8859-1, which is how Java reads `.properties`. Also for PEM files.
  * - `verbatim`: like `text`, but line ends stay, because the whole content is one value, such as a password.
  */
@@ -26,19 +26,27 @@ const SAVE_AS_UTF8 = 'Save the file as UTF-8.';
 
 /** `file` is the name for errors, which never quote the content. @throws TextFileError */
 export function decodeText(bytes: Uint8Array, file: string, kind: TextKind = 'text'): string {
-  if (startsWith(bytes, 0x50, 0x4b, 3, 4) || startsWith(bytes, 0xd0, 0xcf, 0x11, 0xe0))
-    throw new TextFileError(file, 1, 'expected text, but this is a workbook, a document or an archive. Save it as plain text or CSV.');
-  if (startsWith(bytes, 0xff, 0xfe, 0, 0) || startsWith(bytes, 0, 0, 0xfe, 0xff))
-    throw new TextFileError(file, 1, `the encoding is UTF-32. ${SAVE_AS_UTF8}`);
-  const wide = utf16Of(bytes);
-  const text = wide === null ? fromUtf8(bytes, file, kind === 'properties') : fromUtf16(bytes, wide, file);
-  if (kind === 'verbatim') return text.replace(/^\uFEFF/, '');
-  // Files that were joined have a byte order mark at the start of each part.
+  const encoding = encodingOf(bytes);
+  const allowsLatin1 = kind === 'properties' && encoding === 'utf-8';
+  const text = strictly(bytes, encoding) ?? (allowsLatin1 ? withLatin1Lines(bytes) : null);
+  if (text === null) {
+    const damaged = new TextDecoder(encoding).decode(bytes);
+    const line = lineAt(damaged, damaged.indexOf('\uFFFD'));
+    throw new TextFileError(file, line, `a character is not valid ${encoding.toUpperCase()}. ${SAVE_AS_UTF8}`);
+  }
+  // UTF-16 without a byte order mark can be valid UTF-8, with a zero beside each letter.
+  const zero = text.indexOf('\0');
+  if (zero >= 0) throw new TextFileError(file, lineAt(text, zero), `expected text, but found a zero byte. ${SAVE_AS_UTF8}`);
+  if (kind === 'verbatim') return text;
+  // Files that were joined have a byte order mark at the start of each part, and `copy` of Windows appends Ctrl-Z.
   const clean = text.replace(/\r\n?/g, '\n').replace(/(^|\n)\uFEFF+/g, '$1');
-  const zero = clean.indexOf('\0');
-  if (zero >= 0) throw new TextFileError(file, lineAt(clean, zero), `expected text, but found a zero byte. ${SAVE_AS_UTF8}`);
-  // `copy` of Windows appends Ctrl-Z.
   return clean.endsWith('\u001A') ? clean.slice(0, -1) : clean;
+}
+
+/** As in the Encoding Standard's "decode", only a byte order mark selects another encoding than UTF-8. `TextDecoder` leaves out that step. */
+export function encodingOf([first, second]: Uint8Array): 'utf-8' | 'utf-16le' | 'utf-16be' {
+  if (first === 0xff && second === 0xfe) return 'utf-16le';
+  return first === 0xfe && second === 0xff ? 'utf-16be' : 'utf-8';
 }
 
 /** The number of the line that contains `index`, from 1. */
@@ -46,47 +54,23 @@ export function lineAt(text: string, index: number): number {
   return text.slice(0, index).split(/\r\n|\r|\n/).length;
 }
 
-function startsWith(bytes: Uint8Array, ...start: number[]): boolean {
-  return start.every((byte, index) => bytes[index] === byte);
-}
-
-/** Without a byte order mark, the first character shows the encoding: it is ASCII in all formats that we read. */
-function utf16Of(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | null {
-  if (startsWith(bytes, 0xff, 0xfe)) return 'utf-16le';
-  if (startsWith(bytes, 0xfe, 0xff)) return 'utf-16be';
-  if (bytes.length < 2 || bytes.length % 2 === 1 || (bytes[0] === 0) === (bytes[1] === 0)) return null;
-  return bytes[1] === 0 ? 'utf-16le' : 'utf-16be';
-}
-
-function fromUtf16(bytes: Uint8Array, encoding: string, file: string): string {
-  const text = strictly(bytes, encoding);
-  if (text !== null) return text;
-  const damaged = new TextDecoder(encoding).decode(bytes);
-  const line = lineAt(damaged, damaged.indexOf('\uFFFD'));
-  throw new TextFileError(file, line, `the file starts as UTF-16, but this line is not valid UTF-16. ${SAVE_AS_UTF8}`);
-}
-
-function fromUtf8(bytes: Uint8Array, file: string, allowsLatin1: boolean): string {
-  const whole = strictly(bytes, 'utf-8');
-  if (whole !== null) return whole;
-  // Each line is decided alone, so that one old comment does not change a password in UTF-8.
+/** Each line is decided alone, so that one old comment does not change a password in UTF-8. */
+function withLatin1Lines(bytes: Uint8Array): string {
   let text = '';
-  let start = startsWith(bytes, 0xef, 0xbb, 0xbf) ? 3 : 0;
-  for (let at = start; at < bytes.length; at++) {
+  let start = 0;
+  for (let at = 0; at < bytes.length; at++) {
     if (bytes[at] !== LF && bytes[at] !== CR && at < bytes.length - 1) continue;
     const line = bytes.subarray(start, at + 1);
-    const decoded = strictly(line, 'utf-8');
-    if (decoded === null && !allowsLatin1)
-      throw new TextFileError(file, lineAt(text, text.length), `a character is not valid UTF-8. ${SAVE_AS_UTF8}`);
     // The `latin1` of TextDecoder is Windows-1252, which differs from Java's.
-    text += decoded ?? Array.from(line, (byte) => String.fromCharCode(byte)).join('');
+    text += strictly(line, 'utf-8') ?? Array.from(line, (byte) => String.fromCharCode(byte)).join('');
     start = at + 1;
   }
-  return text;
+  // These are the bytes of a byte order mark, if the first line is not UTF-8.
+  return text.replace(/^\xEF\xBB\xBF/, '');
 }
 
 function strictly(bytes: Uint8Array, encoding: string): string | null {
-  const decoder = new TextDecoder(encoding, { fatal: true, ignoreBOM: true });
+  const decoder = new TextDecoder(encoding, { fatal: true });
   try {
     return decoder.decode(bytes);
   } catch (error) {

@@ -10,8 +10,6 @@ test.each([
   ['a byte order mark in each part', Buffer.from('\uFEFFuser=bob\n\uFEFFpassword=grün\n')],
   ['UTF-16 LE', utf16(`\uFEFF${CLEAN}`)],
   ['UTF-16 BE', utf16(`\uFEFF${CLEAN}`).swap16()],
-  ['UTF-16 LE without a mark', utf16(CLEAN)],
-  ['UTF-16 BE without a mark', utf16(CLEAN).swap16()],
   ['CR LF', Buffer.from(CLEAN.replaceAll('\n', '\r\n'))],
   ['CR', Buffer.from(CLEAN.replaceAll('\n', '\r'))],
   ['Ctrl-Z at the end', Buffer.from(`${CLEAN}\u001A`)],
@@ -31,10 +29,20 @@ test('keeps the line ends of a file that is one value', () => {
 
 test.each([
   [Buffer.from(CLEAN.replaceAll('\n', '\r\n'), 'latin1'), 'f, line 2: a character is not valid UTF-8'],
-  [Buffer.concat([utf16(`\uFEFF${CLEAN}`), Buffer.from('a')]), 'f, line 3: the file starts as UTF-16'],
+  [Buffer.concat([utf16(`\uFEFF${CLEAN}`), Buffer.from('a')]), 'f, line 3: a character is not valid UTF-16LE'],
   [Buffer.concat([Buffer.from(CLEAN), utf16('a=b')]), 'f, line 3: expected text, but found a zero byte'],
-  [Buffer.from('PK\u0003\u0004'), 'f, line 1: expected text, but this is a workbook'],
-  [Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), 'f, line 1: the encoding is UTF-32'],
+  [Buffer.from('PK\u0003\u0004\u0014\0'), 'f, line 1: expected text'],
+  [Buffer.from([0xff, 0xfe, 0, 0, 0x61, 0, 0, 0]), 'f, line 1: expected text'],
 ])('names the file, the line and the cause (%#)', (bytes, message) => {
   expect(() => decodeText(bytes, 'f')).toThrow(message);
+});
+
+test.each(['text', 'properties', 'verbatim'] as const)('refuses UTF-16 without a byte order mark as %s', (kind) => {
+  for (const text of [CLEAN, 'secret'])
+    for (const bytes of [utf16(text), utf16(text).swap16()])
+      expect(() => decodeText(bytes, 'f', kind)).toThrow(/^f, line \d: .* Save the file as UTF-8\.$/);
+});
+
+test('drops the byte order mark of properties whose first line is ISO-8859-1', () => {
+  expect(decodeText(Buffer.concat([Buffer.from('\uFEFF'), Buffer.from('a=ü', 'latin1')]), 'f', 'properties')).toBe('a=ü');
 });

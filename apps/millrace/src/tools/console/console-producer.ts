@@ -8,7 +8,7 @@ import { ToolError, type Tool } from '../../cli/tool.js';
 import { readSchemaFile } from '../schema/schema-type.js';
 import { isUndecided } from './ambiguous-decimals.js';
 import { consoleProducerOptions, producerCommand, type ConsoleProducerOptions } from './console-producer-options.js';
-import { linesOf, type Line, unmarkedUtf16 } from './input-lines.js';
+import { linesOf, type Line } from './input-lines.js';
 import { recordOfJsonLine, type PartEncoder } from './json-line.js';
 import { isBlankWithoutSeparator, parseBinaryLine, parseLine, withChosenSeparator } from './line-reader.js';
 import type { ProducerPort, RecordPlace, RecordToSend } from './ports.js';
@@ -167,15 +167,12 @@ async function* lineRecords(options: ConsoleProducerOptions, io: ToolIo, encoder
   let held: { line: Line; number: number }[] = [];
   let heldBytes = 0;
   let number = 0;
-  let hasContent = false;
   const attempt = (line: Line, at: number): Promise<RecordToSend | Error> =>
     encodeLine(line, at, options, encoders).catch((error: Error) => error);
   prompt();
   for await (const line of linesOf(io.input)) {
     if (++number === 1 && Buffer.from(line.slice(0, 4)).toString() === 'Obj\u0001')
       io.err('The input looks like an Avro container file, but is read as lines. To send its records, add --avro-container.');
-    if (!hasContent) checkEncoding(line, options, io);
-    hasContent ||= line.length > 0;
     if (options.reader.otherKeySeparator !== undefined)
       options = { ...options, reader: withChosenSeparator(line, number, options.reader, io) };
     if (isSkipped(line, options, encoders)) {
@@ -199,17 +196,6 @@ async function* lineRecords(options: ConsoleProducerOptions, io: ToolIo, encoder
   }
   // The input has ended undecided, so this throws the error of the line.
   for (const one of held) yield await encodeLine(one.line, one.number, options, encoders);
-}
-
-/** A value can be any bytes. So the input is refused only if its separator is in UTF-16 too, which would be split in the middle. */
-function checkEncoding(line: Line, { reader }: ConsoleProducerOptions, io: ToolIo): void {
-  const encode = unmarkedUtf16(line);
-  if (encode === null) return;
-  const cause = 'looks like UTF-16 without a byte order mark';
-  const separators = [reader.parseKey ? reader.keySeparator : [], reader.parseHeaders ? reader.headersDelimiter : []].flat();
-  if (separators.some((separator) => Buffer.from(line).includes(encode(separator))))
-    throw new ToolError(`The input ${cause}. Save it as UTF-8. No record was sent.`);
-  io.err(`Warning: the input ${cause}, but is read as bytes. If it is text, save it as UTF-8.`);
 }
 
 /** A blank line is a record only where a value may be any text. */

@@ -1,6 +1,6 @@
 /** The lines of standard input. It is a stream and may hold binary records, so it cannot be decoded as a whole like a file. */
 import { isUtf8 } from 'node:buffer';
-import { TextFileError } from '@millrace/text/decode-text';
+import { encodingOf, TextFileError } from '@millrace/text/decode-text';
 
 /** Bytes only if they are not UTF-8. */
 export type Line = string | Uint8Array;
@@ -51,9 +51,7 @@ class OpenLine {
     const bytes = this.#start.length > 0 ? Buffer.concat(this.#start.splice(0)).toString('latin1') : this.#rest;
     this.length = 0;
     this.#rest = '';
-    const line = lineOf(bytes);
-    // Files that were joined have a byte order mark at the start of each part.
-    return typeof line === 'string' && line.startsWith('\uFEFF') ? line.replace(/^\uFEFF+/, '') : line;
+    return lineOf(bytes);
   }
 
   #moveRest(): void {
@@ -69,14 +67,7 @@ export function lineOf(bytes: string): Line {
   return isUtf8(buffer) ? buffer.toString() : buffer;
 }
 
-/** If the line starts with two ASCII characters in UTF-16, returns a function that encodes other text in the same byte order. */
-export function unmarkedUtf16(line: Line): ((text: string) => Buffer) | null {
-  const start = Buffer.from(line.slice(0, 4)).toString('latin1');
-  if (/^(?:[\t -~]\0){2}/.test(start)) return (text) => Buffer.from(text, 'utf16le');
-  return /^(?:\0[\t -~]){2}/.test(start) ? (text) => Buffer.from(text, 'utf16le').swap16() : null;
-}
-
-/** Drops a byte order mark. After one of UTF-16, it converts the input to UTF-8. */
+/** Drops a byte order mark at the start. After one of UTF-16, it converts the input to UTF-8. */
 async function* withoutMark(input: AsyncIterable<Uint8Array>, line: () => number): AsyncGenerator<Uint8Array> {
   let start: Buffer | null = Buffer.alloc(0);
   let wide: InstanceType<typeof TextDecoder> | null = null;
@@ -84,7 +75,7 @@ async function* withoutMark(input: AsyncIterable<Uint8Array>, line: () => number
     try {
       return wide === null ? bytes : Buffer.from(wide.decode(bytes, { stream }));
     } catch {
-      throw new TextFileError(INPUT, line(), 'the input starts as UTF-16, but from here on it is not valid UTF-16');
+      throw new TextFileError(INPUT, line(), 'the input starts as UTF-16, but from here on it is not valid UTF-16. Save it as UTF-8.');
     }
   };
   for await (let chunk of input) {
@@ -92,7 +83,7 @@ async function* withoutMark(input: AsyncIterable<Uint8Array>, line: () => number
       start = Buffer.concat([start, chunk]);
       const hex = start.toString('hex', 0, 3);
       if (['', 'ef', 'efbb', 'ff', 'fe'].includes(hex)) continue;
-      if (/^(fffe|feff)/.test(hex)) wide = new TextDecoder(hex.startsWith('fffe') ? 'utf-16le' : 'utf-16be', { fatal: true });
+      if (encodingOf(start) !== 'utf-8') wide = new TextDecoder(encodingOf(start), { fatal: true });
       chunk = hex === 'efbbbf' ? start.subarray(3) : start;
       start = null;
     }
