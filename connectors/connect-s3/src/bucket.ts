@@ -1,21 +1,19 @@
 /** Uploads files. Each is one request, so a crash leaves neither half a file nor parts of an upload. */
-import { createHash } from 'node:crypto';
-import {
-  GetObjectCommand,
-  ObjectCannedACL,
-  PutObjectCommand,
-  S3Client,
-  ServerSideEncryption,
-  type S3ServiceException,
-} from '@aws-sdk/client-s3';
 import { ConfigError, RetriableError } from '@millrace/connect';
 import { readPrefixedHttpSettings, type HttpSettings } from '@millrace/key-stores/http-settings';
-import { httpAgents } from '@millrace/platform/http-agents';
+import {
+  GetObjectCommand,
+  NOT_IMPLEMENTED,
+  ObjectCannedACL,
+  PutObjectCommand,
+  ServerSideEncryption,
+  statusOf,
+  StoreClient,
+} from '@millrace/remote-storage-s3/internal';
 import type { Fingerprint } from './fingerprint.js';
 import { hasPrefix, type Format } from './format.js';
 import type { Context, Options } from './options.js';
 
-const CONNECT_TIMEOUT_MS = 10_000;
 /** A connection without traffic for this long is dead. */
 const IDLE_TIMEOUT_MS = 60_000;
 /** These come with a status below 500, but the next attempt can succeed. */
@@ -41,7 +39,7 @@ type Stored = 'nothing' | 'same records' | 'more records' | 'other records' | 'u
 
 /** It must not be named `Bucket`: TypeScript 7 would then rename the property `Bucket` of each request in its output. */
 export class S3Bucket {
-  readonly #client: S3Client;
+  readonly #client: StoreClient;
   readonly #signal: AbortSignal;
   readonly #common: Omit<PutObjectCommand['input'], 'Key'>;
   readonly #protectsFiles: boolean;
@@ -66,21 +64,15 @@ export class S3Bucket {
       SSEKMSKeyId: options['s3.sse.kms.key.id'] || undefined,
     };
     const http = httpSettingsOf(context);
-    this.#client = new S3Client({
+    this.#client = new StoreClient({
       region: options['s3.region'],
       forcePathStyle: options['s3.path.style.access.enabled'],
       // Later attempts come from the worker, which has to poll in between.
       maxAttempts: 1,
-      responseChecksumValidation: 'WHEN_REQUIRED',
-      // All stores know Content-MD5, but some refuse the newer checksums.
-      requestChecksumCalculation: 'WHEN_REQUIRED',
-      requestHandler: {
-        ...httpAgents(http),
-        connectionTimeout: http.connectTimeoutMs ?? CONNECT_TIMEOUT_MS,
-        socketTimeout: http.readTimeoutMs ?? IDLE_TIMEOUT_MS,
-      },
-      ...(endpoint !== '' && { endpoint }),
-      ...(accessKeyId !== '' && { credentials: { accessKeyId, secretAccessKey } }),
+      endpoint,
+      accessKeyId,
+      secretAccessKey,
+      http: { ...http, readTimeoutMs: http.readTimeoutMs ?? IDLE_TIMEOUT_MS },
     });
   }
 
@@ -119,8 +111,8 @@ export class S3Bucket {
     this.#client.destroy();
   }
 
-  #mayPass({ code, $metadata }: Failure): boolean {
-    if (code !== undefined || $metadata?.httpStatusCode !== undefined) return false;
+  #mayPass(failure: Failure): boolean {
+    if (failure.code !== undefined || statusOf(failure) !== undefined) return false;
     const nowMs = this.#context.platform.clock.now();
     this.#unexplainedSinceMs ??= nowMs;
     return nowMs - this.#unexplainedSinceMs < UNEXPLAINED_RETRY_MS;
@@ -140,7 +132,7 @@ export class S3Bucket {
       if (!isSame) return 'other records';
       return fingerprint.isShorterThan(text) ? 'more records' : 'same records';
     } catch (error) {
-      const status = (error as Failure).$metadata?.httpStatusCode;
+      const status = statusOf(error);
       if (status === undefined || isTemporary(error as Failure)) throw error;
       // Only an empty file has no byte in the range.
       if (status === 416) return 'same records';
@@ -158,34 +150,35 @@ export class S3Bucket {
   /** Returns false if the key exists and must not be replaced. */
   async #put(key: string, content: Uint8Array, fingerprint: Fingerprint, replaces: boolean): Promise<boolean> {
     const isConditional = !replaces && this.#hasConditions;
-    const command = new PutObjectCommand({
+    const object = {
       ...this.#common,
       Key: key,
-      Body: content,
-      ContentMD5: createHash('md5').update(content).digest('base64'),
       Metadata: { [FINGERPRINT]: fingerprint.text },
       ...(isConditional && { IfNoneMatch: '*' }),
-    });
+    };
     try {
-      await this.#client.send(command, { abortSignal: this.#signal });
+      await this.#client.upload(content, (body) =>
+        this.#client.send(new PutObjectCommand({ ...object, ...body }), { abortSignal: this.#signal }),
+      );
       return true;
     } catch (error) {
-      const status = (error as Failure).$metadata?.httpStatusCode;
+      const status = statusOf(error);
       if (status === 412) return false;
-      if (status !== 501 || !isConditional) throw error;
+      if (status !== NOT_IMPLEMENTED || !isConditional) throw error;
       this.#hasConditions = false;
       return this.#put(key, content, fingerprint, replaces);
     }
   }
 }
 
-type Failure = NodeJS.ErrnoException & Partial<S3ServiceException>;
+type Failure = NodeJS.ErrnoException;
 
-function isTemporary({ name, code = '', $metadata }: Failure): boolean {
-  const status = $metadata?.httpStatusCode;
+function isTemporary(failure: Failure): boolean {
+  const { name, code = '' } = failure;
+  const status = statusOf(failure);
   // Codes such as ECONNREFUSED come from the network. Missing credentials and invalid certificates have others.
   if (/^E(?!RR_|PROTO)/.test(code) || name === 'TimeoutError' || name === 'AbortError') return true;
-  return status !== undefined && ((status >= 500 && status !== 501) || status === 408 || status === 429 || temporary.has(name));
+  return status !== undefined && ((status >= 500 && status !== NOT_IMPLEMENTED) || status === 408 || status === 429 || temporary.has(name));
 }
 
 function choiceOf<Choice extends string>(

@@ -373,11 +373,23 @@ test('retries for five minutes while the SDK finds no credentials', async () => 
 });
 
 test('relies on the condition if it cannot read, and leaves it out if the store has none', async () => {
-  const { requests, config } = await scriptedStore([412, 412, 501, 200]);
+  const { requests, config } = await scriptedStore([412, 412, 501, 501, 200]);
   const { task } = await open(config);
   await expect(task.put(recordsOf('t', [0, 1]))).rejects.toThrow('s3:GetObject');
   await task.put([]);
-  expect(requests.map(({ headers }) => headers['if-none-match'])).toEqual(['*', '*', '*', undefined]);
+  expect(requests.map(({ headers }) => headers['if-none-match'])).toEqual(['*', '*', '*', '*', undefined]);
+  expect(requests.at(-1)!.headers).toHaveProperty('content-md5');
+});
+
+test('leaves out Content-MD5 and keeps the condition if the bucket refuses the checksum, as S3 Express One Zone does', async () => {
+  const { requests, config } = await scriptedStore([501, 200, 200]);
+  const { task } = await open(config);
+  await task.put(recordsOf('t', [0, 1, 2, 3]));
+  expect(requests.map(({ headers }) => `${headers['if-none-match']} ${'content-md5' in headers}`)).toEqual([
+    '* true',
+    '* false',
+    '* false',
+  ]);
 });
 
 test.each([

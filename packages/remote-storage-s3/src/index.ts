@@ -1,5 +1,4 @@
 /** The remote store `s3` of tiered storage. A broker loads this package only if `remote.log.storage.manager.class.name` names it. */
-import { createHash } from 'node:crypto';
 import {
   AbortMultipartUploadCommand,
   type CompletedPart,
@@ -8,23 +7,19 @@ import {
   DeleteObjectCommand,
   GetObjectCommand,
   PutObjectCommand,
-  S3Client,
-  S3ServiceException,
   UploadPartCommand,
 } from '@aws-sdk/client-s3';
 import { readPrefixedHttpSettings, type HttpSettings } from '@millrace/key-stores/http-settings';
 import { nodeClock, nodeFiles } from '@millrace/platform';
-import { httpAgents } from '@millrace/platform/http-agents';
 import type { ObjectContent, RemoteStore, StoreSettings } from '@millrace/remote-storage';
+import { statusOf, StoreClient } from './client.js';
 
-const CONNECT_TIMEOUT_MS = 10_000;
 /** Without this limit, a connection that stalls would stop the copies or reads of a partition for ever. */
 const REQUEST_TIMEOUT_MS = 120_000;
 /** S3 refuses smaller parts. */
 const MIN_PART_BYTES = 5_242_880;
 const DEFAULT_PART_BYTES = 8_388_608;
 const NOT_FOUND = 404;
-const NOT_IMPLEMENTED = 501;
 
 /** Does not connect yet, so that a broker also starts while the store is down. @throws Error that names the wrong setting */
 export function createRemoteStore(settings: StoreSettings): RemoteStore {
@@ -39,12 +34,11 @@ function httpSettingsOf(settings: StoreSettings): HttpSettings {
 }
 
 class S3Store implements RemoteStore {
-  readonly #client: S3Client;
+  readonly #client: StoreClient;
   readonly #bucket: string;
   readonly #prefix: string;
   readonly #partBytes: number;
   readonly #requests = new Set<AbortController>();
-  #takesMd5 = true;
   #isClosed = false;
 
   constructor(settings: StoreSettings) {
@@ -59,26 +53,21 @@ class S3Store implements RemoteStore {
     if (secretAccessKey !== '' && accessKeyId === '')
       throw settings.invalid('storage.aws.access.key.id', 'the ID of the secret access key');
     const http = httpSettingsOf(settings);
-    this.#client = new S3Client({
+    this.#client = new StoreClient({
       region: settings.string('storage.s3.region', endpoint === '' ? undefined : 'us-east-1'),
       forcePathStyle: settings.boolean('storage.s3.path.style.access.enabled', endpoint !== ''),
-      // Most stores know Content-MD5, but some refuse the newer checksums.
-      requestChecksumCalculation: 'WHEN_REQUIRED',
-      responseChecksumValidation: 'WHEN_REQUIRED',
-      requestHandler: {
-        ...httpAgents(http),
-        connectionTimeout: http.connectTimeoutMs ?? CONNECT_TIMEOUT_MS,
-        ...(http.readTimeoutMs !== undefined && { socketTimeout: http.readTimeoutMs }),
-      },
-      ...(endpoint !== '' && { endpoint }),
-      ...(accessKeyId !== '' && { credentials: { accessKeyId, secretAccessKey } }),
+      endpoint,
+      accessKeyId,
+      secretAccessKey,
+      http,
     });
   }
 
   async put(key: string, content: ObjectContent): Promise<void> {
     if (content.size > this.#partBytes) return this.#putInParts(key, content);
-    await this.#upload(await content.read(0, content.size), (body) =>
-      this.#request('write', key, (object, options) => this.#client.send(new PutObjectCommand({ ...object, ...body }), options)),
+    const bytes = await content.read(0, content.size);
+    await this.#request('write', key, (object, options) =>
+      this.#client.upload(bytes, (body) => this.#client.send(new PutObjectCommand({ ...object, ...body }), options)),
     );
   }
 
@@ -95,8 +84,8 @@ class S3Store implements RemoteStore {
       await this.#request('delete', key, (object, options) => this.#client.send(new DeleteObjectCommand(object), options));
     } catch (error) {
       // Google Cloud Storage reports a key that does not exist. A missing bucket is a wrong setting, and the object may still exist.
-      const { status, name } = responseOf(error);
-      if (status !== NOT_FOUND || name === 'NoSuchBucket') throw error;
+      const { cause } = error as Error;
+      if (statusOf(cause) !== NOT_FOUND || (cause as Error).name === 'NoSuchBucket') throw error;
     }
   }
 
@@ -116,10 +105,8 @@ class S3Store implements RemoteStore {
       for (let position = 0; position < content.size; position += this.#partBytes) {
         const bytes = await content.read(position, Math.min(this.#partBytes, content.size - position));
         const PartNumber = Parts.length + 1;
-        const { ETag } = await this.#upload(bytes, (body) =>
-          this.#request('write', key, (object, options) =>
-            client.send(new UploadPartCommand({ ...object, ...body, UploadId, PartNumber }), options),
-          ),
+        const { ETag } = await this.#request('write', key, (object, options) =>
+          client.upload(bytes, (body) => client.send(new UploadPartCommand({ ...object, ...body, UploadId, PartNumber }), options)),
         );
         Parts.push({ ETag, PartNumber });
       }
@@ -133,19 +120,6 @@ class S3Store implements RemoteStore {
       ).catch(() => {});
       throw error;
     }
-  }
-
-  /** Object Lock requires Content-MD5, and the directory buckets of S3 Express One Zone refuse it. */
-  async #upload<T>(Body: Uint8Array, send: (body: { Body: Uint8Array; ContentMD5?: string }) => Promise<T>): Promise<T> {
-    if (!this.#takesMd5) return send({ Body });
-    try {
-      return await send({ Body, ContentMD5: createHash('md5').update(Body).digest('base64') });
-    } catch (error) {
-      if (responseOf(error).status !== NOT_IMPLEMENTED) throw error;
-    }
-    const result = await send({ Body });
-    this.#takesMd5 = false;
-    return result;
   }
 
   async #request<T>(
@@ -167,10 +141,4 @@ class S3Store implements RemoteStore {
       this.#requests.delete(request);
     }
   }
-}
-
-/** The HTTP status and the error code behind an error of `#request`; empty if the store has not responded. */
-function responseOf(error: unknown): { status?: number | undefined; name?: string } {
-  const cause = error instanceof Error ? error.cause : undefined;
-  return cause instanceof S3ServiceException ? { status: cause.$metadata.httpStatusCode, name: cause.name } : {};
 }
