@@ -24,7 +24,10 @@ export interface Outcome {
 }
 
 interface DriverError extends Error {
-  readonly meta?: { readonly statusCode: number; readonly body: { readonly error?: ServerError | string } | null };
+  readonly meta?: {
+    readonly statusCode: number;
+    readonly body: { readonly error?: ServerError | string; readonly message?: string } | string | null;
+  };
 }
 
 /** These come with a status below 500, but end when an operator frees the disk or opens the index. */
@@ -32,9 +35,15 @@ const temporary = new Set(['cluster_block_exception', 'index_closed_exception', 
 /** These states of the cluster have status 400 and the same types as errors of a document. */
 const notReady =
   /^(?:no write index is defined|pipeline with id \[|only write ops with an op_type|Validation Failed: 1: this action would add)/;
+/** Amazon OpenSearch Service sends this text with status 403 while it is short of memory. */
+const throttled = /Request throttled due to too many requests/;
+/** The error page of a proxy can be long. */
+const MAX_TEXT_LENGTH = 500;
 
 export function isTemporary({ status, error }: Outcome): boolean {
-  return status >= 500 || status === 408 || status === 429 || temporary.has(error?.type ?? '') || notReady.test(error?.reason ?? '');
+  if (status >= 500 || status === 408 || status === 429) return true;
+  const { type = '', reason = '' } = error ?? {};
+  return temporary.has(type) || throttled.test(type) || notReady.test(reason);
 }
 
 /** The status and all causes in one line. */
@@ -137,8 +146,12 @@ export class Server {
       throw new RetriableError(`${failed}: ${message || name}`);
     }
     // The response of a proxy has no error object.
-    const error = meta.body?.error ?? '';
-    const outcome = { status: meta.statusCode, error: typeof error === 'string' ? { type: error } : error };
+    const { statusCode: status, body } = meta;
+    const error = typeof body === 'string' ? body : (body?.error ?? body?.message ?? '');
+    const outcome = {
+      status,
+      error: typeof error === 'string' ? { type: error.slice(0, MAX_TEXT_LENGTH).replace(/\s+/g, ' ').trim() } : error,
+    };
     if (isTemporary(outcome)) throw new RetriableError(`${failed}: ${reasonOf(outcome)}`);
     if (outcome.status === 401)
       throw new Error(`${failed}: ${reasonOf(outcome)}. Check connection.username and connection.password, or connection.api.key`);

@@ -132,6 +132,22 @@ async function openWith(outcome: object, config: Config) {
 }
 
 test.each([
+  ['text/plain', '403 Request throttled due to too many requests /_bulk', 'RetriableError', 'Request throttled'],
+  ['application/json', '{"message":"Request throttled due to too many requests"}', 'RetriableError', 'Request throttled'],
+  ['text/html', `<h1>Blocked\n  by policy</h1>${'x'.repeat(9_000)}`, 'Error', /status 403: <h1>Blocked by policy<.h1>x{1,500}$/],
+])('keeps the text of a 403 of type %s, and retries only throttling', async (type, body, name, message) => {
+  const server = createPlainServer((request, response) => {
+    request.resume();
+    if (request.url === '/_bulk') response.writeHead(403, { 'content-type': type }).end(body);
+    else response.end();
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  onTestFinished(() => void server.close());
+  const { task } = await openSink(elasticsearchSink, { 'connection.url': `http://127.0.0.1:${(server.address() as AddressInfo).port}` });
+  await expect(task.put(records)).rejects.toMatchObject({ name, message: expect.stringMatching(message) });
+});
+
+test.each([
   ['none', 0],
   ['all', 1],
 ])('reports a document in the failure store with errors.tolerance=%s', async (tolerance, deadLetters) => {
