@@ -11,8 +11,8 @@ const PROGRAM = '/usr/sbin/pgbouncer';
 /** Null if PgBouncer is installed, otherwise what is missing. */
 export const missingPgbouncer: string | null = existsSync(PROGRAM) ? null : 'missing: pgbouncer';
 
-/** Returns its port. It ends with the test. */
-export async function startPgbouncer(serverPort: number, mode: 'session' | 'transaction' | 'statement'): Promise<number> {
+/** Returns its port. It ends with the test. @param more further lines of its configuration */
+export async function startPgbouncer(serverPort: number, mode: 'session' | 'transaction' | 'statement', more = ''): Promise<number> {
   const [port, directory] = [await freePort(), mkdtempSync(join(tmpdir(), 'millrace-pgbouncer-'))];
   const settings = [
     '[databases]',
@@ -24,7 +24,7 @@ export async function startPgbouncer(serverPort: number, mode: 'session' | 'tran
     'auth_type = any',
     `pool_mode = ${mode}`,
     'default_pool_size = 1',
-    'ignore_startup_parameters = options',
+    more,
   ];
   chmodSync(directory, 0o755);
   writeFileSync(join(directory, 'pgbouncer.ini'), `${settings.join('\n')}\n`);

@@ -66,8 +66,8 @@ export class PostgresServer {
     }
   }
 
-  async connect(database = 'postgres'): Promise<pg.Client> {
-    const client = new pg.Client({ host: '127.0.0.1', port: this.port, user: 'postgres', database });
+  async connect(database = 'postgres', port = this.port): Promise<pg.Client> {
+    const client = new pg.Client({ host: '127.0.0.1', port, user: 'postgres', database });
     client.on('error', () => {});
     await client.connect();
     return client;

@@ -27,7 +27,6 @@ import { startRegistry } from '@millrace/schema-registry';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
 import { freePort } from '../processes/free-port.js';
-import { knownBug } from '../settings/known-bug.js';
 import { BinlogServer, missingServer } from './binlog-server.js';
 import { missingMongodb, MongodbServer } from './mongodb-server.js';
 import { silentPlatform } from './opened-sink.js';
@@ -284,12 +283,12 @@ describe.skipIf(missing !== null).concurrent(titled('a silent server', missing),
     await until(async () => (await taskOf(name)).trace === undefined, MARGIN_MS);
   });
 
-  knownBug('a PostgreSQL source notices lost connections while new ones work', 'the change has not arrived', async () => {
+  test('is noticed by a PostgreSQL source that has lost its connections while new ones work', async () => {
     const { proxy, write, delivered } = await start('from_lost', postgresCapture);
     proxy.silence();
     proxy.recover();
     await write('second');
-    await delivered('second', 45_000).catch(() => expect.unreachable('the change has not arrived'));
+    await delivered('second', 45_000);
   });
 
   test('is not assumed while the server of a capture is idle, or waits for a transaction', async () => {

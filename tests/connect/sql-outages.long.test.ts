@@ -133,6 +133,17 @@ function testOutages(start: () => Promise<Database>, own: Statements): void {
     expect([...before, ...idsOf(await source.poll())]).toEqual(ids);
   });
 
+  test('sink and source report no outage that has ended before their next statement', async () => {
+    const sink = await startWarmSink(null, database.url);
+    const reportUndelivered = vi.fn();
+    const source = driveSource(database, { mode: 'bulk', 'table.whitelist': table }, null, { reportUndelivered });
+    await source.poll();
+    await database.server.kill();
+    await database.server.run();
+    expect([await sink.put(order(2, 2)), idsOf(await source.poll())]).toEqual([null, [1, 2]]);
+    expect(reportUndelivered.mock.calls.filter(([, reason]) => reason !== null)).toEqual([]);
+  });
+
   test('the sink leaves a connection that a NAT has forgotten', async () => {
     const link = await DatabaseLink.open(serverPort());
     const sink = await startWarmSink(link, urlAt('127.0.0.1', link.port));

@@ -31,8 +31,6 @@ export const connectionOptions = {
 
 export type ConnectionOptions = OptionsOf<typeof connectionOptions>;
 
-/** Values as text are always in the same form, whatever the settings of the server are. */
-const SESSION = '-c datestyle=ISO,YMD -c timezone=UTC -c bytea_output=hex -c extra_float_digits=3 -c intervalstyle=iso_8601';
 /** pg_hba.conf can allow a login only with TLS, or only without it. */
 const NO_RULE_FOR_LOGIN = '28000';
 
@@ -74,11 +72,14 @@ async function open(options: ConnectionOptions, more: ClientConfig): Promise<Cli
     connectionTimeoutMillis: 30_000,
     types: { getTypeParser: () => (text: unknown) => text },
     ...more,
-    options: `${more.options ?? ''} ${SESSION}`,
   });
   // Without a listener, a lost connection would end the process. The next query reports it.
   client.on('error', () => {});
-  await client.connect();
+  await client.connect().catch((error: Error) => {
+    // PgBouncer gives this refusal the code of its outages, but a later attempt cannot succeed.
+    if (!/^unsupported (?:options )?startup parameter/.test(error.message)) throw error;
+    throw new Error(`a pooler at ${client.host}:${client.port} refuses the connection: ${error.message}. Connect to PostgreSQL directly`);
+  });
   return client;
 }
 

@@ -2,13 +2,15 @@
 import type { SinkConnector, SourceConnector } from '@millrace/connect';
 import { defineSqlSink, defineSqlSource, type Connection, type Dialect, type Login } from '@millrace/connect-sql';
 import { onConflict, quoted } from '@millrace/connect-sql/internal';
+import type { QueryArrayResult } from 'pg';
 import { columnOf, columnType, DURATION } from './columns.js';
 import { connect, isTemporary, literal } from './connection.js';
 import { evolution } from './evolution.js';
-import { clientConfigOf, serverOf } from './jdbc-url.js';
+import { clientConfigOf, serverOf, settingsOf } from './jdbc-url.js';
 import { isOrigin } from './origin.js';
 import { scan } from './scan.js';
 import { identify, limitLocks } from './server-session.js';
+import { applySettings, VALUE_FORMATS } from './session-settings.js';
 
 /** The server cuts longer names. */
 const MAX_NAME_BYTES = 63;
@@ -82,37 +84,41 @@ async function open({ url, user, password, isReadOnly, createSocket }: Login): P
     },
     { ...clientConfigOf(server), pipeline: !isReadOnly, ...(createSocket !== undefined && { stream: createSocket }) },
   );
-  const query: Connection['query'] = async (text, values = []) => {
-    const { fields, rows } = await client.query<(string | null)[]>({ text, values: [...values], rowMode: 'array' });
+  const close = (): Promise<void> => client.end().catch(() => {});
+  const closeAndThrow = async (error: Error): Promise<never> => {
+    await close();
+    throw error;
+  };
+  const send = await applySettings(client, [...settingsOf(server), ...VALUE_FORMATS]).catch(closeAndThrow);
+  const run = (text: string, values: readonly unknown[] = []): Promise<QueryArrayResult<(string | null)[]>> =>
+    new Promise((resolve, reject) => {
+      send({ text, values: [...values], rowMode: 'array' }, (error, result) => (error === null ? resolve(result) : reject(error)));
+    });
+  const query: Connection['query'] = async (text, values) => {
+    const { fields, rows } = await run(text, values);
     return { columns: fields.map((field) => columnOf(field)), rows };
   };
-  const close = (): Promise<void> => client.end().catch(() => {});
-  const limitTransaction = isReadOnly
-    ? null
-    : await limitLocks(client, query, server.parameters.get('options') ?? '').catch(async (error: Error) => {
-        await close();
-        throw error;
-      });
+  const limitTransaction = isReadOnly ? null : await limitLocks(client, query).catch(closeAndThrow);
   return {
     isPipelined: !isReadOnly,
     ...(limitTransaction !== null && { limitTransaction }),
     identify: () => identify(client, query),
     query,
     async describe(text) {
-      const { fields } = await client.query({ text, rowMode: 'array' });
+      const { fields } = await run(text);
       const { rows } = await query(
         COLUMN_DETAILS,
         (['dataTypeID', 'tableID', 'columnID'] as const).map((part) => fields.map((field) => field[part])),
       );
       return fields.map((field, index) => ({ ...columnOf(field, String(rows[index]![0])), isRequired: rows[index]![1] === 't' }));
     },
-    scan: (sql, parameters, maxRows) => scan(client, sql, parameters, maxRows),
+    scan: (sql, parameters, maxRows) => scan(client, send, sql, parameters, maxRows),
     async *stream(sql, parameters, maxRows) {
       await query('BEGIN READ ONLY');
       await query(`DECLARE millrace_rows NO SCROLL CURSOR FOR ${sql}`, parameters);
       for (let hasRows = true; hasRows;) {
         hasRows = false;
-        for await (const part of scan(client, `FETCH ${maxRows} FROM millrace_rows`, [], maxRows)) {
+        for await (const part of scan(client, send, `FETCH ${maxRows} FROM millrace_rows`, [], maxRows)) {
           hasRows = true;
           yield part;
         }

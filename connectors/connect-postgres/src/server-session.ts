@@ -1,7 +1,8 @@
 /** The backend process of a connection: how another connection finds it, and how the server ends it if the worker is gone. */
-import type { Connection, Row, ServerSession } from '@millrace/connect-sql';
+import type { Result, Row } from '@millrace/connect-sql';
 import type { Client } from 'pg';
 import { isTemporary, literal } from './connection.js';
+import { announcedPid } from './session-settings.js';
 
 const IDLE_TIMEOUT = 'idle_in_transaction_session_timeout';
 const DEFAULT_IDLE_TIMEOUT = '90s';
@@ -16,15 +17,22 @@ const KEEP_ALIVE = `SELECT set_config(name, value, false) FROM pg_settings
 const SERVER_START = 'extract(epoch FROM pg_postmaster_start_time())::text';
 const SESSION_START = 'extract(epoch FROM backend_start)::text';
 const IDENTITY = `SELECT pid, ${SESSION_START}, ${SERVER_START} FROM pg_stat_activity
-  WHERE pid = pg_backend_pid() AND pid = $1 AND backend_start IS NOT NULL`;
+  WHERE pid = pg_backend_pid() AND backend_start IS NOT NULL`;
 const SESSION = `FROM pg_stat_activity WHERE pid = $1 AND ${SESSION_START} = $2`;
 const IS_IDLE = `SELECT 1 WHERE ${SERVER_START} = $3 AND NOT EXISTS (SELECT ${SESSION} AND wait_event IS DISTINCT FROM 'ClientRead')`;
 
-type Query = Connection['query'];
+type Query = (sql: string, parameters?: readonly unknown[]) => Promise<Pick<Result, 'rows'>>;
+
+/** A `ServerSession` that needs nothing but queries from the other connection. */
+export interface Backend {
+  isIdle(other: { readonly query: Query }): Promise<boolean>;
+  end(other: { readonly query: Query }): Promise<void>;
+}
 
 /** Null behind a pooler, where each transaction can have another backend. */
-export async function identify(client: Client, query: Query): Promise<ServerSession | null> {
-  const [identity] = await optionalRows(query, IDENTITY, [announcedPid(client)]);
+export async function identify(client: Client, query: Query): Promise<Backend | null> {
+  // A connection for replication takes no parameters.
+  const [identity] = await optionalRows(query, `${IDENTITY} AND pid = ${announcedPid(client)}`, []);
   if (identity === undefined) return null;
   return {
     isIdle: async (other) => (await other.query(IS_IDLE, identity)).rows.length > 0,
@@ -36,20 +44,12 @@ export async function identify(client: Client, query: Query): Promise<ServerSess
 
 /**
  * Makes the server free the locks of a worker that has become unreachable, and returns `Connection.limitTransaction`. The timeout is set
- * for each transaction, because a pooler refuses or ignores it at the login, and would pass a setting of the session on to other clients.
- * @param options those of the URL
+ * for each transaction, because a pooler would pass a setting of the session on to other clients.
  */
-export async function limitLocks(client: Client, query: Query, options: string): Promise<string | null> {
+export async function limitLocks(client: Client, query: Query): Promise<string | null> {
   await optionalRows(query, KEEP_ALIVE, [announcedPid(client)]);
-  // The URL can have a value that a pooler has not passed on.
-  const value = new RegExp(`${IDLE_TIMEOUT}=(\\w+)`, 'i').exec(options)?.[1] ?? DEFAULT_IDLE_TIMEOUT;
-  const accepted = await optionalRows(query, TRY_UNLESS_SET, [IDLE_TIMEOUT, value]);
-  return accepted.length === 0 ? null : `SET LOCAL ${IDLE_TIMEOUT} = ${literal(value)}`;
-}
-
-/** The process ID from the login. A pooler makes one up. The types of the driver lack it. */
-function announcedPid(client: Client): unknown {
-  return (client as { readonly processID?: unknown }).processID ?? null;
+  const accepted = await optionalRows(query, TRY_UNLESS_SET, [IDLE_TIMEOUT, DEFAULT_IDLE_TIMEOUT]);
+  return accepted.length === 0 ? null : `SET LOCAL ${IDLE_TIMEOUT} = ${literal(DEFAULT_IDLE_TIMEOUT)}`;
 }
 
 /** Access to these views can be revoked, and other servers with this protocol may lack them. */

@@ -1,7 +1,7 @@
 /** The options that name a database, and the connection to it. */
 import type { OptionRow, OptionsOf, OptionTable } from '@millrace/connect';
-import type { Connection, Dialect } from './dialect.js';
-import { connectWatched, type WatchOptions } from './watched-connection.js';
+import type { Dialect } from './dialect.js';
+import { connectWatched, type WatchedConnection, type WatchOptions } from './watched-connection.js';
 
 const options = {
   'connection.url': { type: 'STRING', importance: 'HIGH', doc: 'The database as a JDBC URL. `jdbc:` can be left out.' },
@@ -52,7 +52,7 @@ export function connect(
   given: OptionsOf<ConnectionTable>,
   isReadOnly: boolean,
   watch: WatchOptions,
-): Promise<Connection> {
+): Promise<WatchedConnection> {
   const login = { url: given['connection.url'], user: given['connection.user'], password: given['connection.password'], isReadOnly };
   return connectWatched(dialect, login, watch);
 }

@@ -75,8 +75,6 @@ export interface Connection {
   readonly tableOptions?: string;
   /** Whether `query` can be called before earlier calls have ended. After an error, the rest of a transaction must fail. */
   readonly isPipelined?: boolean;
-  /** @internal Whether a statement can be given up while the server runs it. Outside a transaction, it would commit all the same. */
-  readonly canGiveUp?: boolean;
   /** The statement after BEGIN that makes the server end the transaction if its client is gone. */
   readonly limitTransaction?: string;
   /** Null if the connection has no session of its own, as behind a pooler. */

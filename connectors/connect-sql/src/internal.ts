@@ -19,7 +19,6 @@ export * from './capture/refresh.js';
 export * from './capture/renames.js';
 export * from './capture/vacated-names.js';
 export * from './capture/reselect.js';
-export * from './capture/server-watch.js';
 export * from './capture/sessions.js';
 export * from './capture/setup.js';
 export * from './capture/signal-topic.js';
@@ -34,6 +33,7 @@ export { documentOf, JSON_SCHEMA, scalarOf, standardType, wholeNumber, type Stan
 export { isNetworkError } from './connection.js';
 export { inBatches, onConflict, quoted } from './dialect.js';
 export { parseServerUrl, type DriverParameters, type Server, type ServerUrl } from './server-url.js';
+export { ServerWatch } from './server-watch.js';
 export type { TableName } from './table-filter.js';
 export { jdbcTimeType, type ValueType } from './times.js';
 export { UNAVAILABLE } from './unavailable.js';

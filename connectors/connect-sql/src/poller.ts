@@ -6,6 +6,7 @@ import type { Connection, Dialect } from './dialect.js';
 import { findOrigins, type Origin } from './origins.js';
 import { RowReader } from './row-reader.js';
 import type { SourceSettings } from './source-options.js';
+import type { WatchedConnection } from './watched-connection.js';
 
 type Context = Omit<SourceContext<OptionTable>, 'options'>;
 
@@ -21,7 +22,7 @@ export class Poller {
   /** They outlive connections, because their positions are ahead of the stored offsets. Null before the first search. */
   #readers: Map<string, RowReader> | null = null;
   #nextSearchMs = -Infinity;
-  #connection: Connection | null = null;
+  #connection: WatchedConnection | null = null;
 
   constructor(dialect: Dialect, settings: SourceSettings, context: Context) {
     this.#dialect = dialect;
@@ -135,6 +136,8 @@ export class Poller {
 
   async #connect(): Promise<Connection> {
     const { platform, logger } = this.#context;
+    // A connection that has ended between two polls says nothing about the database, which may be back.
+    if (this.#connection?.isClosed() === true) await this.#disconnect();
     return (this.#connection ??= await connect(this.#dialect, this.#settings, true, { timers: platform.timers, logger }));
   }
 

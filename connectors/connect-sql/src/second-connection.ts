@@ -5,7 +5,7 @@ import type { Findings } from './silence.js';
 /** Other errors of a socket are refusals, or local problems that say nothing against the server. */
 const unreachableCodes = /^E(?:TIMEDOUT|HOSTUNREACH|HOSTDOWN|NETUNREACH|NETDOWN)$/;
 
-interface Closable {
+export interface Closable {
   close(): Promise<void>;
 }
 
@@ -32,10 +32,10 @@ export class SecondConnection<Connection extends Closable = Closable> implements
   }
 
   /** Connects unless an attempt is running or has got a response. It is a full login, because MySQL blocks hosts that abandon many. */
-  check(session: { isIdle(other: Connection): Promise<boolean> } | null): void {
+  check(isIdle?: (other: Connection) => Promise<boolean>): void {
     if (this.#isBusy || this.hasResponded) return;
     void this.run(async (connection) => {
-      this.isSessionIdle = (await session?.isIdle(connection)) === true;
+      this.isSessionIdle = (await isIdle?.(connection)) === true;
     });
   }
 

@@ -24,9 +24,14 @@ export type Verdict = 'wait' | 'check' | 'silent' | 'lost';
 
 /** One period in which a connection waits and receives nothing. */
 export class Silence {
+  readonly #ticksBeforeCheck: number;
   #ticks = 0;
   /** A single check can overtake a statement that the network has delayed. */
   #wasIdle = false;
+
+  constructor(ticksBeforeCheck: number = TICKS_BEFORE_CHECK) {
+    this.#ticksBeforeCheck = ticksBeforeCheck;
+  }
 
   get seconds(): number {
     return (this.#ticks * TICK_MS) / 1_000;
@@ -34,7 +39,7 @@ export class Silence {
 
   /** @param findings of the current check, or null before the first */
   onTick(findings: Findings | null, sentBytes: number): Verdict {
-    const sinceFirstCheck = ++this.#ticks - TICKS_BEFORE_CHECK;
+    const sinceFirstCheck = ++this.#ticks - this.#ticksBeforeCheck;
     if (findings === null) return sinceFirstCheck === 0 ? 'check' : 'wait';
     if (findings.isSessionIdle && this.#wasIdle && this.#ticks * SLOWEST_BYTES_PER_TICK >= sentBytes) return 'lost';
     if (sinceFirstCheck % TICKS_PER_CHECK !== 0) return 'wait';

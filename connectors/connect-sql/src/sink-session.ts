@@ -44,6 +44,10 @@ export class SinkSession {
     return this.#tables.size > 0;
   }
 
+  get isClosed(): boolean {
+    return this.#target.connection.isClosed();
+  }
+
   /** Writes the first steps, or none and returns the reason. @throws Error if the database is not available */
   async write(steps: readonly Step[]): Promise<Outcome> {
     const { connection, dialect, notes, isShared } = this.#target;
@@ -185,7 +189,7 @@ export class SinkSession {
     await this.#run([...opening, ...statements]);
     if (isShared) await notes.refreshOrRetry();
     const isStale = isShared && tables.some((table) => table.cutoffs.isStale);
-    if (isTransaction) await connection.query(isStale ? 'ROLLBACK' : 'COMMIT');
+    if (isTransaction) await (isStale ? connection.query('ROLLBACK') : connection.commit());
     if (isStale) return null;
     this.#offsets?.onCommitted();
     return repeated.size;

@@ -92,7 +92,7 @@ export class TableCutoffs {
       if (needsTransaction && !dialect.isTemporary(error)) await connection.query('ROLLBACK');
       throw error;
     }
-    if (needsTransaction) await connection.query('COMMIT');
+    if (needsTransaction) await connection.commit();
   }
 
   /** A TRUNCATE statement has emptied the dependent tables in the source too. A snapshot may refill only its own table. @throws TableError */

@@ -12,7 +12,7 @@ import { isDataObject, memberOf } from '@millrace/connect/internal';
 import { scalarOf, type Cell } from './cells.js';
 import type { ColumnNotes } from './column-notes.js';
 import { ColumnReview } from './column-review.js';
-import { columnsOf, type Column, type Connection, type Dialect } from './dialect.js';
+import { columnsOf, type Column, type Dialect } from './dialect.js';
 import type { ColumnDefinition } from './evolution.js';
 import { eventOf, hasSchemas, skippingRemedy, type Cells } from './row-changes.js';
 import { fitted, modelOf } from './sink-cells.js';
@@ -20,10 +20,11 @@ import type { SinkSettings } from './sink-options.js';
 import type { TableChange } from './statements.js';
 import { TableCutoffs } from './table-cutoffs.js';
 import { TableKey } from './table-key.js';
+import type { WatchedConnection } from './watched-connection.js';
 
 export interface Target {
   readonly dialect: Dialect;
-  readonly connection: Connection;
+  readonly connection: WatchedConnection;
   readonly settings: SinkSettings;
   readonly notes: ColumnNotes;
   /** Whether other tasks may empty a table while this one writes to it. */
@@ -228,7 +229,7 @@ export class TargetTable {
           await connection.query(connection.limitTransaction);
       }
       await work();
-      await connection.query(release);
+      await (release === 'COMMIT' ? connection.commit() : connection.query(release));
     } catch (error) {
       if (!isInterruption(error, dialect)) await connection.query(abort);
       throw error;

@@ -1,14 +1,14 @@
 /**
- * A connection whose waits end if its server is silent, or if its task is cancelled. To give up a statement, it resets the socket, so that
- * the system sends nothing more when the link returns. It also ends the session on the server, which may hold locks or wait for one.
+ * A connection whose waits end if its server is silent, or if its task is cancelled. When it gives up a statement, it also ends the
+ * session on the server, which may hold locks or wait for one.
  */
-import { Socket } from 'node:net';
-import type { Logger, Timer, Timers } from '@millrace/platform';
+import type { Socket } from 'node:net';
+import type { Logger, Timers } from '@millrace/platform';
 import { withTimeout } from '@millrace/platform/waiting';
 import { AbandonedSessions } from './abandoned-sessions.js';
 import type { Connection, Dialect, Login, Result, ServerSession } from './dialect.js';
-import { SecondConnection } from './second-connection.js';
-import { Silence, TICK_MS } from './silence.js';
+import { SecondConnection, type LogIn } from './second-connection.js';
+import { ServerWatch } from './server-watch.js';
 
 /** How long a close waits for the server. */
 const CLOSE_TIMEOUT_MS = 2_000;
@@ -20,29 +20,34 @@ export interface WatchOptions {
   readonly cancelSignal?: AbortSignal | undefined;
 }
 
-/** Returns the dialect's own connection if that has no socket, because its statements cannot be given up. */
-export function connectWatched(dialect: Dialect, login: Login, options: WatchOptions): Promise<Connection> {
-  return new Watch(dialect, login, options).connect();
+/** The connection of a dialect, as a task uses it. */
+export interface WatchedConnection extends Connection {
+  /** Whether a statement can be given up while the server runs it. Outside a transaction, it would commit all the same. */
+  readonly canGiveUp: boolean;
+  /** Whether the socket has closed, as after a restart of the server. */
+  isClosed(): boolean;
+  /** A COMMIT cannot be taken back. So a cancelled task waits until the server has ended it in one way or the other, or is silent. */
+  commit(): Promise<void>;
 }
 
-class Watch {
+export function connectWatched(dialect: Dialect, login: Login, options: WatchOptions): Promise<WatchedConnection> {
+  return new Calls(dialect, login, options).connect();
+}
+
+/** The calls of one connection. */
+class Calls {
   readonly #dialect: Dialect;
   readonly #login: Login;
   readonly #options: WatchOptions;
   readonly #abandoned: AbandonedSessions;
+  readonly #watch: ServerWatch<Connection>;
   /** The functions that reject the calls that wait. */
   readonly #waiting = new Set<(error: Error) => void>();
   #socket: Socket | null = null;
   #session: ServerSession | null = null;
-  #timer: Timer | null = null;
-  #silence = new Silence();
-  #check: SecondConnection<Connection> | null = null;
-  /** The counters of the socket at the last tick, and at the start of the wait. */
-  #bytesRead = 0;
+  /** The counter of the socket at the start of the wait. */
   #bytesWritten = 0;
   #isCommitting = false;
-  /** Every later call fails with it. */
-  #failure: Error | null = null;
   /** Whether the server may not learn that the connection has ended. */
   #isInterrupted = false;
   #endingSession: Promise<void> | null = null;
@@ -52,17 +57,24 @@ class Watch {
     this.#login = login;
     this.#options = options;
     this.#abandoned = new AbandonedSessions(dialect, login, options.logger);
+    this.#watch = new ServerWatch(options.timers, {
+      logIn: this.#logInAgain,
+      isIdle: async (other) => (await this.#session?.isIdle(other)) === true,
+      sentBytes: () => this.#socket!.bytesWritten - this.#bytesWritten,
+      onGivenUp: (failure) => {
+        this.#isInterrupted = true;
+        for (const fail of this.#waiting) fail(failure);
+      },
+    });
   }
 
-  async connect(): Promise<Connection> {
+  async connect(): Promise<WatchedConnection> {
     this.#options.cancelSignal?.throwIfAborted();
     this.#options.cancelSignal?.addEventListener('abort', this.#cancel);
     try {
       const inner = await this.#wait(() => this.#dialect.connect({ ...this.#login, createSocket: this.#createSocket }));
-      if (this.#socket === null) {
-        this.#release();
-        return inner;
-      }
+      // Without a socket, no statement can be given up.
+      if (this.#socket === null) this.#release();
       const connection = this.#watched(inner);
       this.#session = await this.#wait(async () => (await inner.identify?.()) ?? null);
       await this.#abandoned.endAll(connection);
@@ -74,20 +86,22 @@ class Watch {
   }
 
   readonly #createSocket = (): Socket => {
-    if (this.#failure !== null) throw this.#failure;
     this.#socket?.destroy();
-    return (this.#socket = new Socket());
+    return (this.#socket = this.#watch.createSocket());
   };
 
-  #watched(inner: Connection): Connection {
+  readonly #logInAgain: LogIn<Connection> = (createSocket) => this.#dialect.connect({ ...this.#login, isReadOnly: true, createSocket });
+
+  #watched(inner: Connection): WatchedConnection {
     return {
       ...inner,
-      canGiveUp: true,
-      query: (sql, parameters) =>
-        this.#wait(() => {
-          this.#isCommitting = sql === 'COMMIT';
-          return inner.query(sql, parameters);
-        }),
+      canGiveUp: this.#socket !== null,
+      isClosed: () => this.#socket?.destroyed === true,
+      query: (sql, parameters) => this.#wait(() => inner.query(sql, parameters)),
+      commit: async () => {
+        this.#isCommitting = true;
+        await this.#wait(() => inner.query('COMMIT')).finally(() => (this.#isCommitting = false));
+      },
       stream: (...query) => this.#watchedParts(inner.stream(...query)),
       ...(inner.scan !== undefined && { scan: (...query) => this.#watchedParts(inner.scan!(...query)) }),
       ...(inner.describe !== undefined && { describe: (sql) => this.#wait(() => inner.describe!(sql)) }),
@@ -103,14 +117,14 @@ class Watch {
       for (let part = await next(); part.done !== true; part = await next()) yield part.value;
     } finally {
       // This would queue behind the call that was given up.
-      if (this.#failure === null) await iterator.return?.();
+      if (this.#watch.failure === null) await iterator.return?.();
     }
   }
 
   async #wait<Value>(call: () => Promise<Value>): Promise<Value> {
-    if (this.#failure !== null) throw this.#failure;
+    if (this.#watch.failure !== null) throw this.#watch.failure;
     if (this.#waiting.size === 0) this.#bytesWritten = this.#socket?.bytesWritten ?? 0;
-    this.#scheduleTick();
+    this.#watch.isPaused = false;
     let fail!: (error: Error) => void;
     try {
       return await new Promise<Value>((resolve, reject) => {
@@ -122,72 +136,25 @@ class Watch {
       throw error;
     } finally {
       this.#waiting.delete(fail);
-      this.#isCommitting = false;
-      this.#endSilence();
+      this.#watch.isPaused = this.#waiting.size === 0;
     }
-  }
-
-  #scheduleTick(): void {
-    this.#timer ??= this.#options.timers.schedule(TICK_MS, () => this.#onTick(), { keepAlive: false });
-  }
-
-  #onTick(): void {
-    this.#timer = null;
-    if (this.#waiting.size === 0) return;
-    this.#scheduleTick();
-    const { bytesRead = 0, bytesWritten = 0, remoteAddress: address } = this.#socket ?? {};
-    if (bytesRead !== this.#bytesRead) this.#endSilence();
-    this.#bytesRead = bytesRead;
-    // The user's connectTimeout limits the wait for the first response.
-    if (bytesRead === 0 || address === undefined) return;
-    const verdict = this.#silence.onTick(this.#check, bytesWritten - this.#bytesWritten);
-    if (verdict === 'silent' || verdict === 'lost') {
-      const cause = verdict === 'silent' ? 'and none on a new connection' : 'although the server is not running the statement';
-      const message = `no response from ${address} for ${this.#silence.seconds} seconds, ${cause}`;
-      return this.#giveUp(Object.assign(new Error(message), { code: 'ETIMEDOUT' }));
-    }
-    if (verdict === 'check') {
-      this.#check?.close();
-      this.#check = this.#secondConnection(address);
-    }
-    this.#check?.check(this.#session);
-  }
-
-  #secondConnection(address: string): SecondConnection<Connection> {
-    return new SecondConnection((createSocket) => this.#dialect.connect({ ...this.#login, isReadOnly: true, createSocket }), address);
-  }
-
-  #endSilence(): void {
-    this.#check?.close();
-    this.#check = null;
-    this.#silence = new Silence();
   }
 
   readonly #cancel = (): void => {
     const reason = this.#options.cancelSignal!.reason as Error;
-    this.#failure ??= reason;
+    this.#watch.failure ??= reason;
     if (this.#waiting.size === 0 || this.#socket === null) return;
     this.#endingSession = this.#endSession(this.#socket.remoteAddress);
-    // A COMMIT cannot be taken back. So it waits until the server has ended it in one way or the other, or is silent.
-    if (!this.#isCommitting) this.#giveUp(reason);
+    if (!this.#isCommitting) this.#watch.giveUp(reason);
   };
 
   /** A server does not notice a closed connection while its statement waits for a lock. */
   async #endSession(address: string | undefined): Promise<void> {
     const session = this.#session;
     if (session === null || address === undefined) return;
-    const second = this.#secondConnection(address);
+    const second = new SecondConnection(this.#logInAgain, address);
     const ending = second.run((connection) => session.end(connection));
     await withTimeout(this.#options.timers, CLOSE_TIMEOUT_MS, ending, () => second.close());
-  }
-
-  #giveUp(error: Error): void {
-    this.#failure ??= error;
-    this.#isInterrupted = true;
-    // A reset would wait for the end of the TCP handshake.
-    if (this.#socket!.connecting || this.#socket!.destroyed) this.#socket!.destroy();
-    else this.#socket!.resetAndDestroy();
-    for (const fail of this.#waiting) fail(this.#failure);
   }
 
   async #close(inner: Connection): Promise<void> {
@@ -199,7 +166,6 @@ class Watch {
 
   #release(): void {
     this.#options.cancelSignal?.removeEventListener('abort', this.#cancel);
-    this.#timer?.cancel();
     this.#socket?.destroy();
   }
 }

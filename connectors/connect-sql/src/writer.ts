@@ -10,12 +10,13 @@ import {
 } from '@millrace/connect';
 import { ColumnNotes } from './column-notes.js';
 import { connect, reasonOf } from './connection.js';
-import type { Connection, Dialect } from './dialect.js';
+import type { Dialect } from './dialect.js';
 import { joinKeyChanges, placeOf, type Step } from './key-changes.js';
 import { OffsetsTable } from './offsets-table.js';
 import type { SinkSettings } from './sink-options.js';
 import { SinkSession, SKIPPED_REASON } from './sink-session.js';
 import { isInterruption, tableOf, type Target } from './target-table.js';
+import type { WatchedConnection } from './watched-connection.js';
 
 type Context = Omit<SinkContext<OptionTable>, 'options'>;
 type Place = Pick<SinkRecord, 'topic' | 'originalTopic' | 'partition' | 'offset'>;
@@ -58,6 +59,8 @@ export class Writer implements SinkTask {
   async put(records: readonly SinkRecord[]): Promise<void> {
     const { steps, held } = this.#stepsOf([...this.#held.keys(), ...records].filter((record) => !this.#done.has(record)));
     this.#offsets?.note(records);
+    // A connection that has ended between two writes says nothing about the database, which may be back.
+    if (this.#session?.isClosed === true) await this.stop();
     try {
       for (let start = 0; start < steps.length; start += this.#maxSteps)
         await this.#write(this.#session ?? (await this.#connect()), steps.slice(start, start + this.#maxSteps));
@@ -137,7 +140,7 @@ export class Writer implements SinkTask {
     });
   }
 
-  #targetOf(connection: Connection): Target {
+  #targetOf(connection: WatchedConnection): Target {
     const context = this.#context;
     return {
       dialect: this.#dialect,
@@ -145,7 +148,7 @@ export class Writer implements SinkTask {
       settings: this.#settings,
       notes: this.#notes,
       isShared: this.#settings['truncate.enabled'] === true && Number(context.config['tasks.max'] ?? 1) > 1,
-      avoidsAutocommit: connection.canGiveUp === true && this.#allowsTransactions,
+      avoidsAutocommit: connection.canGiveUp && this.#allowsTransactions,
       layoutOf: (topic) => this.#layoutOf(topic),
       report: (subject, reason) => context.reportUndelivered?.(subject, reason),
       reportDamage: async (subject, reason, options) => context.reportDamage?.(subject, reason, options),

@@ -3,7 +3,14 @@ import { readFileSync } from 'node:fs';
 import { isIP, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import type { SourceRecord } from '@millrace/connect';
-import { CaptureSession, type CaptureTask, type Change, ServerWatch, type TableName } from '@millrace/connect-sql/internal';
+import {
+  CAPTURE_QUIET_TICKS,
+  CaptureSession,
+  type CaptureTask,
+  type Change,
+  ServerWatch,
+  type TableName,
+} from '@millrace/connect-sql/internal';
 import { readTls } from '@millrace/key-stores';
 import { addressText } from '@millrace/text/address';
 import { Charsets } from '../binlog/charsets.js';
@@ -25,9 +32,12 @@ const PATIENCE_SECONDS = 2_147_483;
 export class Session extends CaptureSession<Task> {
   readonly hasKeylessTombstones = true;
   readonly address: string = addressText({ host: this.setup.options['database.hostname'], port: this.setup.options['database.port'] });
-  readonly watch: ServerWatch = new ServerWatch(this.context.platform.timers, async (createSocket) => {
-    const client = await this.#logIn(createSocket);
-    return { close: async () => this.disconnect(client) };
+  readonly watch: ServerWatch = new ServerWatch(this.context.platform.timers, {
+    logIn: async (createSocket) => {
+      const client = await this.#logIn(createSocket);
+      return { close: async () => this.disconnect(client) };
+    },
+    quietTicks: CAPTURE_QUIET_TICKS,
   });
   readonly history: HistoryTopic;
   readonly cascades: Cascades;

@@ -1,10 +1,12 @@
 /** The connections of a task, and what it knows while they last. After an error, a new session starts at the last offset that the worker got. */
-import { CaptureSession, ServerWatch, type CaptureTask } from '@millrace/connect-sql/internal';
+import { CAPTURE_QUIET_TICKS, CaptureSession, ServerWatch, type CaptureTask } from '@millrace/connect-sql/internal';
 import { addressText } from '@millrace/text/address';
 import type { Client } from 'pg';
 import { connect } from '../connection.js';
+import { checkSettings, VALUE_FORMATS, type Setting } from '../session-settings.js';
 import { select } from './catalog.js';
 import type { PostgresEnvelope } from './envelope.js';
+import { lossCheckOf, queriesOf, type LossCheck, type Queries } from './lost-connections.js';
 import type { Progress } from './progress.js';
 import { Selection } from './selection.js';
 import type { Setup } from './setup.js';
@@ -20,9 +22,13 @@ const NO_TIMEOUTS = `SELECT set_config(name, '0', false) FROM unnest('{idle_sess
 export class Session extends CaptureSession<Task> {
   readonly hasKeylessTombstones: boolean = this.setup.isDebezium;
   readonly address: string = addressText({ host: this.setup.options['database.hostname'], port: this.setup.options['database.port'] });
-  readonly watch: ServerWatch = new ServerWatch(this.context.platform.timers, async (stream) => {
-    const client = await connect(this.setup.options, { stream });
-    return { close: () => client.end() };
+  readonly watch: ServerWatch<Queries> = new ServerWatch(this.context.platform.timers, {
+    logIn: async (stream) => queriesOf(await connect(this.setup.options, { stream })),
+    quietTicks: CAPTURE_QUIET_TICKS,
+    isIdle: async (other) => {
+      for (const isLost of this.#clients.values()) if (await isLost?.(other)) return true;
+      return false;
+    },
   });
   /** `open` sets the next three, and the check of the slot the fourth. */
   client!: Client;
@@ -33,7 +39,8 @@ export class Session extends CaptureSession<Task> {
   readonly stamps: Map<number, string> = new Map();
   /** The last transaction that queries were found to see. It saves asking for each of its rows. */
   visibleXid: number | null = null;
-  readonly #clients = new Set<Client>();
+  /** Each with its check, once the server has identified it. */
+  readonly #clients = new Map<Client, LossCheck | null>();
   #isClosed = false;
 
   async open(): Promise<void> {
@@ -50,18 +57,17 @@ export class Session extends CaptureSession<Task> {
   /** The connection ends with the session at the latest. */
   async connect(purpose: 'queries' | 'snapshot' | 'replication'): Promise<Client> {
     const { options, reader } = this.setup;
-    const settings = {
-      statement_timeout: purpose === 'queries' ? options['database.query.timeout.ms'] : 0,
+    const settings: Setting[] = [
+      ['statement_timeout', String(purpose === 'queries' ? options['database.query.timeout.ms'] : 0)],
       // A new slot waits for the locks of all running transactions.
-      lock_timeout: purpose === 'replication' ? 0 : options['snapshot.lock.timeout.ms'],
-      idle_in_transaction_session_timeout: 0,
+      ['lock_timeout', String(purpose === 'replication' ? 0 : options['snapshot.lock.timeout.ms'])],
+      ['idle_in_transaction_session_timeout', '0'],
       // Compiling a query of the catalog takes far longer than running it.
-      jit: 'off',
-    };
+      ['jit', 'off'],
+      ...VALUE_FORMATS,
+    ];
     const client = await connect(options, {
-      options: Object.entries(settings)
-        .map(([name, value]) => `-c ${name}=${value}`)
-        .join(' '),
+      options: settings.map(([name, value]) => `-c ${name}=${value}`).join(' '),
       ...(purpose === 'replication' && { replication: 'database', application_name: reader }),
       stream: this.watch.createSocket,
     }).catch((error: Error) => {
@@ -69,17 +75,23 @@ export class Session extends CaptureSession<Task> {
       if (error.message === 'timeout expired') error.message += ': no response to a new connection';
       throw error;
     });
-    this.#clients.add(client);
+    this.#clients.set(client, null);
     client.on('end', () => this.#clients.delete(client));
-    if (this.#isClosed || this.context.signal.aborted) this.close();
-    else await client.query(NO_TIMEOUTS);
+    if (this.#isClosed || this.context.signal.aborted) {
+      this.close();
+      return client;
+    }
+    await checkSettings(client, settings);
+    await client.query(NO_TIMEOUTS);
+    const check = await lossCheckOf(client);
+    if (this.#clients.has(client)) this.#clients.set(client, check);
     return client;
   }
 
   readonly close = (): void => {
     this.#isClosed = true;
     this.context.signal.removeEventListener('abort', this.close);
-    for (const client of this.#clients) client.end().catch(() => {});
+    for (const client of this.#clients.keys()) client.end().catch(() => {});
     this.#clients.clear();
   };
 }

@@ -1,17 +1,19 @@
 /** A task is a series of sessions with its database. After an interruption, the next one starts at the last offset that the worker got. */
 import type { OptionTable, SourceContext, SourcePosition, SourceRecord, TaskContext } from '@millrace/connect';
 import { backoffMs } from '@millrace/platform/waiting';
+import type { ServerWatch } from '../server-watch.js';
 import type { Change } from './captured-table.js';
 import type { IncrementalSnapshot } from './incremental-snapshot.js';
 import { heartbeat } from './metadata-records.js';
 import type { CaptureOptions } from './options.js';
-import type { ServerWatch } from './server-watch.js';
 import type { CaptureSetup } from './setup.js';
 
 export type Batches = AsyncGenerator<readonly SourceRecord[], void>;
 
 const FIRST_RETRY_MS = 500;
 const LAST_RETRY_MS = 30_000;
+/** An idle PostgreSQL server responds every ten seconds by default. With fewer ticks, that would often start a check. */
+export const CAPTURE_QUIET_TICKS = 13;
 export const ALL_TABLES = 'all tables';
 
 /** Ends a session without being a failure. */
@@ -20,7 +22,7 @@ export class StartAgain extends Error {}
 interface Connections {
   /** `host:port` of the database server. */
   readonly address: string;
-  readonly watch: ServerWatch;
+  readonly watch: Pick<ServerWatch, 'failure' | 'isPaused'>;
   close(): void;
 }
 
@@ -38,6 +40,7 @@ export async function* reconnecting<Session extends Connections>(
     try {
       for await (const records of run(session, onConnected)) {
         if (records[0]!.isOffsetOnly !== true || platform.clock.monotonic() - startMs > LAST_RETRY_MS) failures = 0;
+        // While the worker takes no records, nothing is read from the server.
         session.watch.isPaused = true;
         yield records;
         session.watch.isPaused = false;
