@@ -2,6 +2,7 @@ import { nodeFiles } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
 import { defaultLogConfig, formatDirectory, LogManager, makeDurableDirectory, readMetaProperties } from '@millrace/storage';
 import { expect, test } from 'vitest';
+import { makeDurableDirectoryAsync } from '../src/directory/durable-directory.js';
 import { asClient, batchOf } from './world.js';
 
 const properties = { version: 1, clusterId: 'cluster', nodeId: 1, directoryId: 'AAAAAAAAAAAAAAAAAAAAAg' } as const;
@@ -86,4 +87,17 @@ test('accepts relative paths, trailing slashes and parents without read permissi
   expect(() => makeDurableDirectory(node.platform.files, '/srv/data')).not.toThrow();
   node.disk.failNext('syncDirectory', 'EIO');
   expect(() => makeDurableDirectory(node.platform.files, '/srv/data')).toThrow('EIO');
+});
+
+test.each([
+  ['EACCES', undefined],
+  ['EPERM', undefined],
+  ['EIO', 'EIO'],
+  ['ENOSPC', 'ENOSPC'],
+] as const)('in the thread pool, a sync that fails with %s rejects with %s', async (code, expected) => {
+  const simulation = new Simulation(1);
+  const node = simulation.node('node');
+  node.disk.failNext('syncDirectory', code);
+  const made = makeDurableDirectoryAsync(node.platform.files, '/srv/data');
+  expect(await simulation.complete(made.catch((error) => error.code))).toBe(expected);
 });

@@ -2,7 +2,7 @@
 import { ErrorCode, batchBaseSequence, batchProducerEpoch, isControlBatch, isTransactional } from '@millrace/protocol/internal';
 import { NO_PRODUCER_EPOCH } from '../segment/batch-fields.js';
 import { readEndTransactionMarker } from './end-transaction-marker.js';
-import { COORDINATOR_EPOCH, EPOCH, type ProducerTable, TRANSACTION_OFFSET } from './producer-table.js';
+import type { ProducerTable } from './producer-table.js';
 
 export interface ProducerRefusal {
   errorCode: number;
@@ -18,11 +18,11 @@ export function checkProducer(
   fromClient: boolean,
 ): ProducerRefusal | null {
   const epoch = batchProducerEpoch(bytes, at);
-  const currentEpoch = table.get(row, EPOCH);
+  const currentEpoch = table.epochOf(row);
   if (epoch < currentEpoch) {
     return refuse(ErrorCode.INVALID_PRODUCER_EPOCH, `producer epoch ${epoch} is older than the current epoch ${currentEpoch}`);
   }
-  if (isControlBatch(bytes, at)) return checkMarker(table.get(row, COORDINATOR_EPOCH), bytes, at);
+  if (isControlBatch(bytes, at)) return checkMarker(table.coordinatorEpochOf(row), bytes, at);
   if (fromClient) {
     const refusal = checkSequence(currentEpoch, table.lastSequenceOf(row), epoch, batchBaseSequence(bytes, at));
     if (refusal !== null) return refusal;
@@ -30,7 +30,7 @@ export function checkProducer(
   if (table.hasOpenTransaction(row) && !isTransactional(bytes, at)) {
     return refuse(
       ErrorCode.INVALID_TXN_STATE,
-      `expected a transactional batch: a transaction is open since offset ${table.getInt64(row, TRANSACTION_OFFSET)}`,
+      `expected a transactional batch: a transaction is open since offset ${table.transactionOffsetOf(row)}`,
     );
   }
   return null;

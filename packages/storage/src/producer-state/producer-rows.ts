@@ -4,22 +4,13 @@
  *
  * Rows have no gaps, so that memory returns when producers leave. Therefore a removal changes the number of the last row.
  */
+import { NEWER, NEXT_IN_BUCKET, OLDER, PRODUCER_ID, QUEUE, ROW_FIELDS } from './producer-fields.js';
 
 export const NO_ROW: number = -1;
 
 export const EVICTABLE_QUEUE = 0;
 /** The producers with an open transaction. */
 export const OPEN_QUEUE = 1;
-
-/** The fields of a row. An int64 takes two: the high half, then the low one. */
-export const PRODUCER_ID = 0;
-const NEXT_IN_BUCKET = 2;
-const QUEUE = 3;
-const OLDER = 4;
-const NEWER = 5;
-/** The fields from here on belong to the user of the table. */
-export const FIRST_FREE_FIELD = 6;
-const ROW_FIELDS = 45;
 
 const PAGE_BITS = 6;
 const PAGE_ROWS = 1 << PAGE_BITS;

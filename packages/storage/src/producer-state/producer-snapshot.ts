@@ -16,7 +16,7 @@ import { readRawInt64, writeInt16, writeInt32, writeInt64 } from '../raw-int64.j
 import { NO_SEQUENCE } from '../segment/batch-fields.js';
 import { StorageError } from '../storage-error.js';
 import { RETAINED_BATCHES, type ProducerEntry } from './producer-entry.js';
-import { EVICTABLE_QUEUE, NO_ROW, OPEN_QUEUE, PRODUCER_ID } from './producer-rows.js';
+import { EVICTABLE_QUEUE, NO_ROW, OPEN_QUEUE } from './producer-rows.js';
 import {
   BATCH_COUNT,
   batchField,
@@ -26,10 +26,11 @@ import {
   LAST_SEQUENCE,
   LAST_TIMESTAMP,
   OFFSET_DELTA,
-  ProducerTable,
+  PRODUCER_ID,
   TIMESTAMP,
   TRANSACTION_OFFSET,
-} from './producer-table.js';
+} from './producer-fields.js';
+import { ProducerTable } from './producer-table.js';
 
 const HEADER_BYTES = 10;
 const ENTRY_BYTES = 46;

@@ -22,9 +22,10 @@ import { OpenTransactions } from './open-transactions.js';
 import { checkFirstSequence, checkProducer, type ProducerRefusal } from './producer-checks.js';
 import type { ProducerEntry, RetainedBatch } from './producer-entry.js';
 import { LimitedProducers, PRODUCER_BYTES, ProducerLimit } from './producer-limit.js';
-import { NO_ROW, OPEN_QUEUE, PRODUCER_ID } from './producer-rows.js';
+import { PRODUCER_ID } from './producer-fields.js';
+import { NO_ROW, OPEN_QUEUE } from './producer-rows.js';
 import { checkProducerSnapshot, encodeProducerSnapshot, producersInLogOrder } from './producer-snapshot.js';
-import { APPENDED_MS, COORDINATOR_EPOCH, EPOCH, LAST_TIMESTAMP, ProducerTable, TRANSACTION_OFFSET } from './producer-table.js';
+import { ProducerTable } from './producer-table.js';
 import type { SnapshotFiles } from './snapshot-files.js';
 
 export interface CompletedTransaction {
@@ -125,7 +126,7 @@ export class ProducerState {
   /** Whether the producer of this batch has an open transaction in the epoch of the batch. */
   continuesTransaction(bytes: Uint8Array, at: number): boolean {
     const row = this.#rowAt(bytes, at);
-    return row !== NO_ROW && this.#table.hasOpenTransaction(row) && this.#table.get(row, EPOCH) === batchProducerEpoch(bytes, at);
+    return row !== NO_ROW && this.#table.hasOpenTransaction(row) && this.#table.epochOf(row) === batchProducerEpoch(bytes, at);
   }
 
   /** The batch that this one duplicates, if it is among the last five of its producer. */
@@ -188,23 +189,21 @@ export class ProducerState {
   #addBatch(row: number, bytes: Uint8Array, at: number): void {
     const table = this.#table;
     const epoch = batchProducerEpoch(bytes, at);
-    if (epoch >= table.get(row, EPOCH)) {
+    if (epoch >= table.epochOf(row)) {
       table.moveToEpoch(row, epoch);
       table.addBatch(row, bytes, at);
     }
     if (!isTransactional(bytes, at) || table.hasOpenTransaction(row)) return;
-    table.setInt64(row, TRANSACTION_OFFSET, batchBaseOffset(bytes, at));
+    table.setTransactionOffset(row, batchBaseOffset(bytes, at));
     this.transactions.begin(producerKeyAt(bytes, at), batchBaseOffset(bytes, at));
   }
 
   #endTransaction(row: number, marker: EndTransactionMarker, bytes: Uint8Array, at: number): CompletedTransaction | null {
     const table = this.#table;
-    const firstOffset = table.getInt64(row, TRANSACTION_OFFSET);
+    const firstOffset = table.transactionOffsetOf(row);
     const lastOffset = batchLastOffset(bytes, at);
-    table.moveToEpoch(row, Math.max(table.get(row, EPOCH), batchProducerEpoch(bytes, at)));
-    table.set(row, COORDINATOR_EPOCH, marker.coordinatorEpoch);
-    table.setTimestamp(row, LAST_TIMESTAMP, bytes, at);
-    table.setInt64(row, TRANSACTION_OFFSET, -1);
+    table.moveToEpoch(row, Math.max(table.epochOf(row), batchProducerEpoch(bytes, at)));
+    table.addMarker(row, marker.coordinatorEpoch, bytes, at);
     // The transaction has no records in this partition.
     if (firstOffset < 0) return null;
     const key = producerKeyAt(bytes, at);
@@ -218,8 +217,8 @@ export class ProducerState {
     const table = this.#table;
     while (table.openCount > 0) {
       const row = table.oldestIn(OPEN_QUEUE);
-      table.setInt64(row, TRANSACTION_OFFSET, -1);
-      this.#noteChanged(row, table.getInt64(row, APPENDED_MS));
+      table.setTransactionOffset(row, -1);
+      this.#noteChanged(row, table.appendedMsOf(row));
     }
     this.transactions.clear();
   }
@@ -233,7 +232,7 @@ export class ProducerState {
   *expirySteps(now: number): Generator<void, void, void> {
     for (let row = this.size - 1; row >= 0; row = Math.min(row, this.size) - 1) {
       const table = this.#table;
-      if (!table.hasOpenTransaction(row) && this.#isExpired(table.getInt64(row, APPENDED_MS), now)) {
+      if (!table.hasOpenTransaction(row) && this.#isExpired(table.appendedMsOf(row), now)) {
         table.remove(row);
         this.#limit.update(this.#producers);
       }

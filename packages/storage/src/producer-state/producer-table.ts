@@ -1,35 +1,27 @@
-/**
- * What a log knows about its producers, in one row each. A row has room for all retained batches, so every producer has the same size.
- *
- *     epoch · coordinatorEpoch · lastTimestamp (2) · first offset of the open transaction (2) · time of the last append (2) · number of batches
- *     · then for each batch, oldest first: lastSequence · lastOffset (2) · offsetDelta · timestamp (2)
- */
+/** What a log knows about its producers, in one row each. */
 import { batchLastOffset, batchLastOffsetDelta, batchLastSequence, readInt32 } from '@millrace/protocol/internal';
 import type { RawInt64 } from '../raw-int64.js';
 import { MAX_TIMESTAMP_AT, NO_PRODUCER_EPOCH, NO_SEQUENCE, sequenceBefore } from '../segment/batch-fields.js';
 import { type ProducerEntry, RETAINED_BATCHES, type RetainedBatch } from './producer-entry.js';
-import { FIRST_FREE_FIELD, EVICTABLE_QUEUE, NO_ROW, OPEN_QUEUE, PRODUCER_ID, ProducerRows, startOfRow } from './producer-rows.js';
-
-export const EPOCH: number = FIRST_FREE_FIELD;
-export const COORDINATOR_EPOCH: number = EPOCH + 1;
-export const LAST_TIMESTAMP: number = EPOCH + 2;
-export const TRANSACTION_OFFSET: number = EPOCH + 4;
-export const APPENDED_MS: number = EPOCH + 6;
-export const BATCH_COUNT: number = EPOCH + 8;
-const BATCHES = EPOCH + 9;
-
-/** The fields of a batch, from `batchField` on. */
-export const LAST_SEQUENCE = 0;
-export const LAST_OFFSET = 1;
-export const OFFSET_DELTA = 3;
-export const TIMESTAMP = 4;
-const BATCH_FIELDS = 6;
+import {
+  APPENDED_MS,
+  BATCH_COUNT,
+  BATCH_FIELDS,
+  BATCHES,
+  batchField,
+  COORDINATOR_EPOCH,
+  EPOCH,
+  LAST_OFFSET,
+  LAST_SEQUENCE,
+  LAST_TIMESTAMP,
+  OFFSET_DELTA,
+  PRODUCER_ID,
+  TIMESTAMP,
+  TRANSACTION_OFFSET,
+} from './producer-fields.js';
+import { EVICTABLE_QUEUE, NO_ROW, OPEN_QUEUE, ProducerRows, startOfRow } from './producer-rows.js';
 
 const TWO32 = 2 ** 32;
-
-export function batchField(index: number): number {
-  return BATCHES + index * BATCH_FIELDS;
-}
 
 export class ProducerTable extends ProducerRows {
   /** The producers that count as appended at the start of the node: see `AppendClock.ofStored`. */
@@ -72,10 +64,33 @@ export class ProducerTable extends ProducerRows {
     this.set(row, field + 1, low);
   }
 
-  /** Stores the largest timestamp of the batch at this position. */
-  setTimestamp(row: number, field: number, bytes: Uint8Array, at: number): void {
-    this.set(row, field, readInt32(bytes, at + MAX_TIMESTAMP_AT));
-    this.set(row, field + 1, readInt32(bytes, at + MAX_TIMESTAMP_AT + 4));
+  epochOf(row: number): number {
+    return this.get(row, EPOCH);
+  }
+
+  coordinatorEpochOf(row: number): number {
+    return this.get(row, COORDINATOR_EPOCH);
+  }
+
+  appendedMsOf(row: number): number {
+    return this.getInt64(row, APPENDED_MS);
+  }
+
+  /** The first offset of the open transaction, or -1. */
+  transactionOffsetOf(row: number): number {
+    return this.getInt64(row, TRANSACTION_OFFSET);
+  }
+
+  setTransactionOffset(row: number, offset: number): void {
+    this.setInt64(row, TRANSACTION_OFFSET, offset);
+  }
+
+  /** Ends the open transaction with the marker at this position. */
+  addMarker(row: number, coordinatorEpoch: number, bytes: Uint8Array, at: number): void {
+    this.set(row, COORDINATOR_EPOCH, coordinatorEpoch);
+    this.set(row, LAST_TIMESTAMP, readInt32(bytes, at + MAX_TIMESTAMP_AT));
+    this.set(row, LAST_TIMESTAMP + 1, readInt32(bytes, at + MAX_TIMESTAMP_AT + 4));
+    this.setTransactionOffset(row, -1);
   }
 
   hasOpenTransaction(row: number): boolean {
