@@ -36,7 +36,7 @@ export async function pack(
     for (const { manifest, files } of wanted) {
       const [name, version] = [nameOf(manifest), manifest.version];
       const file = join(directory, `${name.replace('@', '').replace('/', '-')}-${version}.tgz`);
-      writeTarball(file, { ...manifest, name }, files);
+      await writeTarball(file, { ...manifest, name }, files);
       tarballs.push({ name, version, file });
     }
   });

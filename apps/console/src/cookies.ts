@@ -1,4 +1,5 @@
 /** The cookies of the console. Scripts cannot read them. */
+import { parse, serialize } from 'cookie';
 import type { FastifyReply, FastifyRequest } from 'fastify';
 
 type Purpose = 'session' | 'openid' | 'problem';
@@ -12,20 +13,19 @@ interface CookieOptions {
 }
 
 export function setCookie(reply: FastifyReply, purpose: Purpose, text: string, options: CookieOptions): void {
-  const attributes = [
-    `${nameOf(reply.request, purpose)}=${Buffer.from(text).toString('base64url')}`,
-    ...(options.maxAgeS === undefined ? [] : [`Max-Age=${options.maxAgeS}`]),
-    `Path=/; HttpOnly; SameSite=${options.isSentFromOtherSites === true ? 'Lax' : 'Strict'}`,
-    ...(options.isSecure ? ['Secure'] : []),
-  ];
-  reply.header('set-cookie', attributes.join('; '));
+  const cookie = serialize(nameOf(reply.request, purpose), Buffer.from(text).toString('base64url'), {
+    ...(options.maxAgeS !== undefined && { maxAge: options.maxAgeS }),
+    path: '/',
+    httpOnly: true,
+    sameSite: options.isSentFromOtherSites === true ? 'lax' : 'strict',
+    secure: options.isSecure,
+  });
+  reply.header('set-cookie', cookie);
 }
 
 /** Empty if there is none. */
 export function cookieOf(request: FastifyRequest, purpose: Purpose): string {
-  const name = `${nameOf(request, purpose)}=`;
-  const cookie = (request.headers.cookie ?? '').split(/; */).find((one) => one.startsWith(name));
-  return Buffer.from(cookie?.slice(name.length) ?? '', 'base64url').toString();
+  return Buffer.from(parse(request.headers.cookie ?? '')[nameOf(request, purpose)] ?? '', 'base64url').toString();
 }
 
 /** Browsers share cookies between all ports of a host. */

@@ -4,8 +4,7 @@ export type { ParsedSchema, SchemaType } from './parsed-schema.js';
 export { SchemaError, type SchemaErrorCode } from './schema-error.js';
 export type { Metadata, Rule, RuleSet } from './data-contract.js';
 export type { ReferencedSchema, ResolveReference, SchemaReference } from './schema-reference.js';
-export { hashedBytes, type Md5, type SchemaContent, schemaGuid } from './schema-guid.js';
-export { md5 } from './md5.js';
+export { hashedBytes, md5, type Md5, type SchemaContent, schemaGuid } from './schema-guid.js';
 
 export {
   checkCompatibility,

@@ -1,6 +1,6 @@
 import { getTextEncoding } from '@bufbuild/protobuf/wire';
+import { md5 as portableMd5 } from '@noble/hashes/legacy.js';
 import type { Metadata, Rule, RuleSet } from './data-contract.js';
-import { md5 } from './md5.js';
 import type { SchemaReference } from './schema-reference.js';
 
 /** The content that identifies a schema. The same content has the same GUID in every registry, and one ID per context. */
@@ -14,6 +14,9 @@ export interface SchemaContent {
 
 /** Replaces the MD5 of this package if the platform has a faster one. */
 export type Md5 = (bytes: Uint8Array) => Uint8Array;
+
+/** This package is pure, so it cannot use the hash functions of the platform. */
+export const md5: Md5 = portableMd5;
 
 const hex: readonly string[] = Array.from({ length: 256 }, (_, byte) => byte.toString(16).padStart(2, '0'));
 
