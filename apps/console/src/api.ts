@@ -435,12 +435,28 @@ export interface RecordRow {
   readonly headers: readonly (readonly [string, Content])[];
 }
 
+export interface ListEnd {
+  readonly isAtLimit: boolean;
+  /** False if timestamps are out of order, so that records which were not read can belong in the list. */
+  readonly isExact: boolean;
+}
+
 /** The events of `GET /api/topics/:topic/records`. */
 export interface RecordEvents {
   readonly records: readonly RecordRow[];
-  readonly progress: { readonly scanned: number; readonly matched: number; readonly skipped: number; readonly misfits?: Misfits };
+  /** Rows that leave a full list, because records were found that come before them. */
+  readonly withdrawn: readonly Pick<RecordRow, 'partition' | 'offset'>[];
+  readonly progress: {
+    readonly scanned: number;
+    readonly matched: number;
+    readonly skipped: number;
+    readonly undecoded: { readonly count: number; readonly first: string | null };
+    readonly misfits?: Misfits;
+  };
   /** No more records follow. */
-  readonly end: { readonly isAtLimit: boolean };
+  readonly end: ListEnd;
+  /** A live list has its stored records. Only new ones follow. */
+  readonly listed: ListEnd;
   readonly failure: ApiError;
 }
 
@@ -477,6 +493,13 @@ export interface Draft {
   readonly value: DraftPart | null;
   readonly headers: readonly (readonly [string, DraftPart | null])[];
 }
+
+/** The code of the refusal to write a record without a schema of its topic. The parameter `plain=true` allows it. */
+export const OTHER_SCHEMA = 'OTHER_SCHEMA';
+
+export const MAX_IMPORT_BYTES: number = 32 * 1024 * 1024;
+export const IMPORT_TOO_LARGE =
+  'The file is larger than 32 MiB. Split it between lines, such as with "split -C 30m FILE", and import each part.';
 
 export interface TopicSchema {
   readonly subject: string;

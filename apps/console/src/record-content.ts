@@ -1,10 +1,11 @@
 /** Turns the bytes of keys, values and headers into text that people can read. That text is for display, and is never written back. */
 import type { ConsumerRecord } from '@millrace/client';
 import type { Clock } from '@millrace/platform';
-import type { Part, SchemaRegistryClient } from '@millrace/serde';
+import { type Part, RegistryError, type SchemaRegistryClient } from '@millrace/serde';
 import { schemaIdOf } from '@millrace/serde/internal';
 import { JsonNumber, readJson } from '@millrace/text';
 import type { Content, Decoder, RecordRow } from './api.js';
+import { ConsoleError } from './errors.js';
 import { isMaskedHeader, MASK, maskedTree, type PartMasks } from './masked-values.js';
 import type { TopicMasks } from './masks.js';
 import { recordWithoutSecrets } from './secrets.js';
@@ -27,6 +28,8 @@ export interface View {
 export interface Decoded extends Omit<Content, 'isCut'> {
   /** The value with the types that its text does not show; see values/trees.ts. */
   readonly tree?: unknown;
+  /** The registry's failure, if that is why the content is not decoded. */
+  readonly outage?: string | undefined;
 }
 
 export interface DecodedRecord {
@@ -97,7 +100,8 @@ export class RecordDecoder {
     try {
       if (decoder !== 'time-window' && decoder !== 'session-window') return chosenContent(asBuffer(bytes), decoder);
       const { inner, times } = windowOf(asBuffer(bytes), decoder);
-      return treeContent('window', bytes, { key: treeOf(await this.#automatic(part, record, inner)), ...times });
+      const key = await this.#automatic(part, record, inner);
+      return { ...treeContent('window', bytes, { key: treeOf(key), ...times }), outage: key.outage };
     } catch (error) {
       return { ...plainContent(bytes), problem: (error as Error).message };
     }
@@ -111,7 +115,7 @@ export class RecordDecoder {
       if (content.format === 'json') return { ...plain, ...content, bytes: bytes.length, schemaId };
       return { ...treeContent(content.format, bytes, content.tree), schemaId };
     } catch (error) {
-      return { ...plainContent(bytes), schemaId, problem: (error as Error).message };
+      return { ...plainContent(bytes), schemaId, problem: (error as Error).message, outage: outageOf(error) };
     }
   }
 
@@ -127,6 +131,19 @@ export class RecordDecoder {
     });
     return reader.read;
   }
+}
+
+/** An unknown ID is a problem of one record. Any other failure of the registry says nothing about the record. */
+function outageOf(error: unknown): string | undefined {
+  if (error instanceof RegistryError) return error.isNotFound ? undefined : error.message;
+  return error instanceof Error ? outageOf(error.cause) : undefined;
+}
+
+/** Without the schema, a search would miss the record and an export would lack its fields. @throws ConsoleError */
+export function requireSchemas(decoded: DecodedRecord, parts: readonly Part[]): void {
+  const outage = parts.map((part) => decoded[part].outage).find((text) => text !== undefined);
+  if (outage !== undefined)
+    throw new ConsoleError(503, 'UNREACHABLE_REGISTRY', `The records cannot be decoded without the schema registry: ${outage}`);
 }
 
 function plainContent(bytes: Uint8Array | null): Decoded {
@@ -190,7 +207,7 @@ function windowOf(bytes: Buffer, kind: 'time-window' | 'session-window'): { inne
 /** Also the size and the problem could tell something about a masked field. */
 function maskedContent(content: Decoded, paths: PartMasks): Decoded {
   const whole = treeOf(content);
-  if (content.problem !== null || (!Array.isArray(whole) && membersOf(whole) === null)) return masked;
+  if (content.problem !== null || (!Array.isArray(whole) && membersOf(whole) === null)) return { ...masked, outage: content.outage };
   try {
     const tree = maskedTree(whole, paths);
     if (tree === MASK) return masked;
@@ -207,7 +224,7 @@ export function typedContent({ tree }: Decoded): unknown {
 }
 
 export function recordRow({ record, key, value, headers }: DecodedRecord, maxChars: number): RecordRow {
-  const cut = ({ tree: _tree, ...decoded }: Decoded): Content => {
+  const cut = ({ tree: _tree, outage: _outage, ...decoded }: Decoded): Content => {
     const isShort = decoded.text.length <= maxChars;
     const isWhole = decoded.format !== 'binary' || decoded.text.length === 2 * decoded.bytes;
     return { ...decoded, text: isShort ? decoded.text : decoded.text.slice(0, maxChars), isCut: !isShort || !isWhole };

@@ -9,6 +9,7 @@ import { decoders, type Decoder } from './api.js';
 import { MAX_JSON_VALUES } from './json-bodies.js';
 import type { Decoded, DecodedRecord, RecordDecoder, ShownRecord, View } from './record-content.js';
 import { base64Bytes, codecs } from './values/encodings.js';
+import { shownText } from './values/trees.js';
 
 export type ImportedRecord = Pick<ShownRecord, 'key' | 'value' | 'headers'> & { readonly partition?: number; readonly timestamp?: number };
 
@@ -63,8 +64,11 @@ async function checkTexts(line: Record<string, unknown>, record: ShownRecord, de
   const decoderOf = (part: Part): Decoder =>
     decoders.find((name) => name === (line[`${part}Bytes`] as { decoder?: unknown })?.decoder) ?? 'hex';
   const decoded = await decoder.decode(record, { key: decoderOf('key'), value: decoderOf('value'), hidesSecrets: false, masks: null });
+  // A file can also have floats and times as the numbers that are stored.
+  const fits = ({ text, tree }: Decoded, given: unknown): boolean =>
+    given === text || (tree !== undefined && given === shownText(tree, 'stored'));
   for (const part of ['key', 'value'] as const)
-    if (`${part}Bytes` in line && decoded[part].text !== line[part])
+    if (`${part}Bytes` in line && !fits(decoded[part], line[part]))
       throw new TypeError(
         `${part} is not what ${part}Bytes holds: ${decoded[part].problem ?? 'the text was changed, or this console has another schema registry'}`,
       );

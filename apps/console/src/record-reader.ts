@@ -1,7 +1,8 @@
-/** Reads records of a topic for a page: the newest ones first, or onwards from a place, and then new ones as they come. */
+/** Reads records of a topic: ranges of offsets, new records as they come, or a single one. record-list.ts chooses those of a list. */
 import { Consumer, type Admin, type ClientOptions, type ConsumerRecord, type TopicDescription } from '@millrace/client';
 import { ConsoleError } from './errors.js';
-import type { DecodedRecord, View } from './record-content.js';
+import { type DecodedRecord, requireSchemas, type View } from './record-content.js';
+import type { RecordPlace } from './record-order.js';
 import type { RecordSearch } from './search/record-search.js';
 import type { Services } from './services.js';
 import { turns } from './turns.js';
@@ -13,79 +14,96 @@ export interface RecordQuery {
   readonly from: 'newest' | 'oldest' | 'offset' | 'time';
   /** The offset or the time. */
   readonly at?: number | undefined;
-  /** The maximum number of matching records, unless `isLive`. */
+  /** The maximum number of matching records in a list. At least 1. */
   readonly limit: number;
-  /** Continues with new records. */
-  readonly isLive: boolean;
   readonly filter: RecordSearch | null;
   readonly view: View;
 }
 
 export interface RecordBatch {
   readonly rows: readonly DecodedRecord[];
+  /** Rows of earlier batches that leave the list. */
+  readonly withdrawn: readonly RecordPlace[];
+  /** Why records could not be decoded, with an entry for each. */
+  readonly problems: readonly string[];
   readonly scanned: number;
   /** New records that were left out because they come faster than anybody can read. */
   readonly skipped: number;
 }
 
 /** Offsets from `start` to before `end`. */
-interface Range {
+export interface Range {
   readonly topic: string;
   readonly partition: number;
-  start: number;
-  end: number;
+  readonly start: number;
+  readonly end: number;
 }
 
 /** Whether the partitions of this leader are left out. */
 type IsSkipped = (leaderId: number) => boolean;
 
-const RECORDS_PER_STEP = 100;
-/** With a filter, the search goes back in steps of this size. */
-const SEARCH_STEP = 5_000;
+const RECORDS_PER_POLL = 100;
 const MAX_BEHIND = 2_000;
+/** A fetch that waits at the end of one partition delays the fetch of the next range, so ranges are read with a short wait. */
+const RANGE_WAIT_MS = 5;
+const LIVE_WAIT_MS = 500;
+/** Transaction markers move a position without ending a poll, so a range that ends with them is finished only after this time. */
+const RANGE_POLL_MS = 50;
+const POLLS_PER_TOPIC_CHECK = 10;
 
-export async function* readRecords(
-  services: Services,
-  query: RecordQuery,
+export function openConsumer(
+  { client }: Services,
   signal: AbortSignal,
-  isSkipped?: IsSkipped,
-): AsyncGenerator<RecordBatch, { isAtLimit: boolean }, void> {
-  const { admin, client } = services;
-  const ranges = await allRecords(admin, query, isSkipped);
+  fetchMaxWaitMs: number = RANGE_WAIT_MS,
+): { readonly consumer: Consumer; readonly close: () => Promise<void> } {
   const consumer = new Consumer({
     ...client,
     autoOffsetReset: 'earliest',
     isolationLevel: 'read_uncommitted',
     allowAutoCreateTopics: false,
-    maxPollRecords: RECORDS_PER_STEP,
+    maxPollRecords: RECORDS_PER_POLL,
     maxPartitionFetchBytes: 262_144,
+    fetchMaxWaitMs,
     defaultApiTimeoutMs: 10_000,
   });
   const onAbort = (): void => consumer.wakeup();
   signal.addEventListener('abort', onAbort);
+  const close = (): Promise<void> => {
+    signal.removeEventListener('abort', onAbort);
+    return consumer.close({ timeoutMs: 1_000 });
+  };
+  return { consumer, close };
+}
+
+/** All records that match, in the order of each partition. */
+export async function* exportRecords(services: Services, query: RecordQuery, signal: AbortSignal): AsyncGenerator<RecordBatch, void, void> {
+  const { admin } = services;
+  const ranges = await rangesOnwards(admin, await allRecords(admin, query), query);
+  const { consumer, close } = openConsumer(services, signal);
   try {
-    let matched = 0;
-    const steps = query.from === 'newest' ? backwards(ranges, query) : [await onwards(admin, ranges, query)];
-    for (const step of steps) {
-      for await (const records of readRanges(consumer, step, signal)) {
-        // The consumer would wait forever for the rest of a topic that was deleted.
-        if (records.length === 0) await describeTopic(admin, query.topic);
-        const rows = await matchingRows(services, records, query, signal);
-        // Going back, a step is read as a whole: its last records are the newest.
-        const wanted = query.from === 'newest' ? rows : rows.slice(0, query.limit - matched);
-        matched += wanted.length;
-        yield { rows: wanted, scanned: records.length, skipped: 0 };
-        if (query.from !== 'newest' && matched >= query.limit) return { isAtLimit: true };
-      }
-      // New records are awaited already: a search through the whole topic would delay them.
-      if (signal.aborted || matched >= query.limit || query.isLive) break;
+    for await (const records of readRanges(admin, consumer, ranges, signal)) {
+      const batch = await decodedBatch(services, records, query, signal);
+      for (const row of batch.rows) requireSchemas(row, ['key', 'value']);
+      yield batch;
     }
-    if (!query.isLive || signal.aborted) return { isAtLimit: matched >= query.limit };
+  } finally {
+    await close();
+  }
+}
+
+/** The records behind the ends of `ranges`, as they are written. */
+export async function* followRecords(
+  services: Services,
+  query: RecordQuery,
+  ranges: readonly Range[],
+  signal: AbortSignal,
+): AsyncGenerator<RecordBatch, void, void> {
+  const { consumer, close } = openConsumer(services, signal, LIVE_WAIT_MS);
+  try {
     consumer.assign(ranges);
     for (const range of ranges) consumer.seek(range, range.end);
     while (!signal.aborted) {
-      const records = (await consumer.poll({ timeoutMs: 1_000 })).records;
-      const rows = await matchingRows(services, records, query, signal);
+      const batch = await decodedBatch(services, (await consumer.poll({ timeoutMs: 1_000 })).records, query, signal);
       let skipped = 0;
       for (const range of query.filter === null ? ranges : []) {
         const behind = consumer.lag(range) ?? 0;
@@ -93,12 +111,10 @@ export async function* readRecords(
         consumer.seek(range, (await consumer.position(range)) + behind);
         skipped += behind;
       }
-      yield { rows, scanned: records.length, skipped };
+      yield { ...batch, skipped };
     }
-    return { isAtLimit: false };
   } finally {
-    signal.removeEventListener('abort', onAbort);
-    await consumer.close({ timeoutMs: 1_000 });
+    await close();
   }
 }
 
@@ -140,7 +156,7 @@ export async function describeTopic(admin: Admin, topic: string): Promise<TopicD
 }
 
 /** Leaves out partitions without a leader. */
-async function allRecords(
+export async function allRecords(
   admin: Admin,
   { topic, partition }: Pick<RecordQuery, 'topic' | 'partition'>,
   isSkipped: IsSkipped = () => false,
@@ -161,56 +177,63 @@ async function allRecords(
   return ends.map((end) => ({ topic, partition: end.partition, start: startOf.get(end.partition) ?? 0, end: end.offset }));
 }
 
-async function onwards(admin: Admin, ranges: readonly Range[], { from, at = 0 }: RecordQuery): Promise<Range[]> {
-  if (from === 'oldest') return [...ranges];
-  if (from === 'offset') return ranges.map((range) => ({ ...range, start: Math.min(range.end, Math.max(range.start, at)) }));
-  const found = await admin.listOffsets(ranges.map(({ topic, partition }) => ({ topic, partition, at: { timestamp: at } })));
+/** The part of each range from the query's offset or time. */
+export async function rangesOnwards(admin: Admin, ranges: readonly Range[], { from, at = 0 }: RecordQuery): Promise<Range[]> {
+  if (from === 'time') return firstOffsetsAt(admin, ranges, () => at);
+  return ranges.map((range) => ({ ...range, start: Math.max(range.start, from === 'offset' ? at : 0) }));
+}
+
+/** Lets each range begin with its first record at or after a time. */
+export async function firstOffsetsAt(admin: Admin, ranges: readonly Range[], timeOf: (range: Range) => number): Promise<Range[]> {
+  const found = await admin.listOffsets(ranges.map((range) => ({ ...range, at: { timestamp: timeOf(range) } })));
   const offsets = new Map(found.map(({ partition, offset }) => [partition, offset]));
   return ranges.map((range) => {
     const offset = offsets.get(range.partition) ?? -1;
-    return { ...range, start: offset < 0 ? range.end : offset };
+    return { ...range, start: offset < 0 ? range.end : Math.max(range.start, offset) };
   });
 }
 
-/** The ends of all partitions, then the parts before them, and so on. */
-function* backwards(ranges: readonly Range[], { limit, filter }: RecordQuery): Generator<Range[]> {
-  const size = Math.max(1, Math.ceil((filter === null ? limit : SEARCH_STEP) / Math.max(1, ranges.length)));
-  let ends = ranges.map((range) => range.end);
-  while (ranges.some((range, index) => (ends[index] ?? 0) > range.start)) {
-    const starts = ranges.map((range, index) => Math.max(range.start, (ends[index] ?? 0) - size));
-    yield ranges.map((range, index) => ({ ...range, start: starts[index] ?? 0, end: ends[index] ?? 0 }));
-    ends = starts;
-  }
-}
-
-async function* readRanges(consumer: Consumer, ranges: readonly Range[], signal: AbortSignal): AsyncGenerator<readonly ConsumerRecord[]> {
+/** @param isEnough ends a range early */
+export async function* readRanges(
+  admin: Admin,
+  consumer: Consumer,
+  ranges: readonly Range[],
+  signal: AbortSignal,
+  isEnough: (range: Range) => boolean = () => false,
+): AsyncGenerator<readonly ConsumerRecord[]> {
   let open = ranges.filter(({ start, end }) => start < end);
-  consumer.assign([]);
-  if (open.length === 0) return;
+  const ends = new Map(open.map(({ partition, end }) => [partition, end]));
   consumer.assign(open);
   for (const range of open) consumer.seek(range, range.start);
+  let emptyPolls = 0;
   while (open.length > 0 && !signal.aborted) {
-    const { records } = await consumer.poll({ timeoutMs: 500 });
-    const ends = new Map(open.map(({ partition, end }) => [partition, end]));
+    const { records } = await consumer.poll({ timeoutMs: RANGE_POLL_MS });
+    // The consumer would wait forever for the rest of a topic that was deleted.
+    if (records.length === 0 && ++emptyPolls % POLLS_PER_TOPIC_CHECK === 0) await describeTopic(admin, open[0]!.topic);
     yield records.filter(({ partition, offset }) => offset < (ends.get(partition) ?? 0));
     const unfinished: Range[] = [];
-    for (const range of open) if ((await consumer.position(range)) < range.end) unfinished.push(range);
+    for (const range of open) if (!isEnough(range) && (await consumer.position(range)) < range.end) unfinished.push(range);
     if (unfinished.length < open.length) consumer.assign(unfinished);
     open = unfinished;
   }
 }
 
-async function matchingRows(
+/** Decodes records, and keeps those that match the query. */
+export async function decodedBatch(
   { decoder, clock }: Services,
   records: readonly ConsumerRecord[],
-  { filter, view }: RecordQuery,
+  { filter, view, from, at = 0 }: RecordQuery,
   signal: AbortSignal,
-): Promise<DecodedRecord[]> {
-  const rows: DecodedRecord[] = [];
+): Promise<RecordBatch> {
+  const decoded: DecodedRecord[] = [];
   const takeTurn = turns(clock);
   for (const record of records) {
+    // Records behind the first one of that time can have earlier timestamps.
+    if (from === 'time' && record.timestamp < at) continue;
     await takeTurn();
-    rows.push(await decoder.decode(record, view));
+    decoded.push(await decoder.decode(record, view));
   }
-  return filter === null ? rows : filter.matching(rows, signal);
+  const problems = decoded.flatMap(({ key, value }) => value.outage ?? key.outage ?? value.problem ?? key.problem ?? []);
+  const rows = filter === null ? decoded : await filter.matching(decoded, signal);
+  return { rows, withdrawn: [], problems, scanned: records.length, skipped: 0 };
 }

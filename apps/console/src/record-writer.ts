@@ -2,9 +2,9 @@
 import type { Clock } from '@millrace/platform';
 import { messageNames, registryOf } from '@millrace/schema';
 import { type Part, RegistryError, type SchemaRegistryClient } from '@millrace/serde';
-import { JsonTextDecoder, jsonTextEncoder, parseRegistered } from '@millrace/serde/internal';
+import { contentOf, JsonTextDecoder, jsonTextEncoder, parseRegistered, schemaIdOf } from '@millrace/serde/internal';
 import { formatJson, type Json, writeJson } from '@millrace/text';
-import type { Draft, DraftPart, NewPart, NewRecord, TopicSchema, TypedPart } from './api.js';
+import { type Draft, type DraftPart, type NewPart, type NewRecord, OTHER_SCHEMA, type TopicSchema, type TypedPart } from './api.js';
 import { ConsoleError } from './errors.js';
 import type { DecodedRecord, ShownRecord, View } from './record-content.js';
 import { asBuffer, base64Bytes, codecs, editableText } from './values/encodings.js';
@@ -48,6 +48,35 @@ export class RecordWriter {
     const types = registryOf(parsed);
     const messages = messageNames(parsed.file).flatMap((name) => types.getMessage(name) ?? []);
     return { ...shared, samples: messages.slice(0, MAX_SAMPLES).map((desc) => sample(protobufSample(desc, now), desc.typeName)) };
+  }
+
+  /** Returns a check that a record has a version of the topic's subjects, where these exist. It throws a ConsoleError. */
+  async schemaCheck(topic: string): Promise<(record: Bytes) => Promise<void>> {
+    const registry = this.#registry;
+    if (registry === null) return async () => {};
+    const refuse = (message: string): never => {
+      throw new ConsoleError(409, OTHER_SCHEMA, message);
+    };
+    const found = <T>(lookup: Promise<T>): Promise<T | null> =>
+      lookup.catch((error: unknown) =>
+        error instanceof RegistryError && error.isNotFound
+          ? null
+          : refuse(`It is not known whether ${topic} has a schema: ${(error as Error).message}`),
+      );
+    const parts = ['key', 'value'] as const;
+    const latest = await Promise.all(parts.map((part) => found(registry.latestVersion(`${topic}-${part}`))));
+    return async (record) => {
+      for (const [index, part] of parts.entries()) {
+        const [bytes, subject] = [record[part], `${topic}-${part}`];
+        if (bytes === null || latest[index] === null) continue;
+        const id = schemaIdOf(bytes, record.headers, part);
+        if (id === latest[index]?.id) continue;
+        const schema =
+          id === null ? null : await found(typeof id === 'number' ? registry.schemaById(id, subject) : registry.schemaByGuid(id, subject));
+        if (schema !== null && (await found(registry.lookup(subject, contentOf(schema), { deleted: true }))) !== null) continue;
+        refuse(`The ${part} has ${schema === null ? 'no schema' : `schema ${id}`}, but consumers of ${topic} expect that of ${subject}.`);
+      }
+    };
   }
 
   async draftOf(decoded: DecodedRecord, view: View): Promise<Draft> {

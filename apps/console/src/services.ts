@@ -1,5 +1,5 @@
 /** What the routes use. */
-import type { Admin, ClientOptions, Producer } from '@millrace/client';
+import type { Admin, ClientOptions } from '@millrace/client';
 import type { Doctor } from '@millrace/doctor';
 import type { Clock } from '@millrace/platform';
 import type { SchemaRegistryClient } from '@millrace/serde/registry';
@@ -14,6 +14,7 @@ import type { RecordWriter } from './record-writer.js';
 import type { RetentionWatch } from './retention-watch.js';
 import type { FilterPool } from './search/filter-pool.js';
 import type { StreamsWatch } from './streams-watch.js';
+import type { TopicProducer } from './topic-producer.js';
 
 export interface Services {
   readonly bootstrapServers: string;
@@ -26,7 +27,7 @@ export interface Services {
   readonly reassignments: Admin;
   /** For changes, which may take longer. */
   readonly changes: Admin;
-  readonly producer: Producer;
+  readonly producer: TopicProducer;
   readonly brokers: BrokerWatch;
   readonly cluster: ClusterWatch;
   readonly doctor: Doctor;

@@ -1,5 +1,5 @@
 /** Starts the console: the pages, and the API that they use. */
-import { Admin, type ClientOptions, Producer } from '@millrace/client';
+import { Admin, type ClientOptions } from '@millrace/client';
 import { Doctor } from '@millrace/doctor';
 import { withAddressMap } from '@millrace/network-client';
 import { readStores } from '@millrace/network-client/properties';
@@ -47,6 +47,7 @@ import { FilterPool } from './search/filter-pool.js';
 import { isThisMachine, serviceUrl } from './service-address.js';
 import type { Services } from './services.js';
 import { StreamsWatch } from './streams-watch.js';
+import { TopicProducer } from './topic-producer.js';
 
 export interface ConsoleOptions {
   /** `host:port`, several separated by commas. */
@@ -136,7 +137,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const checks = new Admin(checkOptions);
   const reassignments = new Admin({ ...client, defaultApiTimeoutMs: 6_000, requestTimeoutMs: 6_000, bootstrapTimeoutMs: 3_000 });
   const changes = new Admin({ ...direct, bootstrapTimeoutMs: 3_000 });
-  const producer = new Producer({ ...direct, maxRequestSize: MAX_BODY_BYTES, deliveryTimeoutMs: 35_000, maxBlockMs: 5_000 });
+  const producer = new TopicProducer(admin, { ...direct, maxRequestSize: MAX_BODY_BYTES, deliveryTimeoutMs: 35_000, maxBlockMs: 5_000 });
   const registry =
     schemaRegistryUrl === undefined
       ? null
@@ -235,7 +236,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     await server.close();
     services.filters.close();
     await brokers.close();
-    await Promise.all([admin.close(), checks.close(), reassignments.close(), changes.close(), producer.close({ timeoutMs: 1_000 })]);
+    await Promise.all([admin.close(), checks.close(), reassignments.close(), changes.close(), producer.close()]);
   };
   let url: string;
   try {

@@ -427,7 +427,7 @@ test('a record is written with the schema of its topic, and without it only afte
   await page.getByLabel('Format of the value').selectOption('text');
   await see('Consumers that expect the schema will fail');
   expect(await page.locator('.dialog [type=submit]').isDisabled()).toBe(true);
-  await page.getByLabel('Send it without a schema').check();
+  await page.getByLabel('Send it without the schema of the topic').check();
   await submit({ Value: '{"id":"text"}' });
   await page.goto(`/topics/other-9?${new URLSearchParams({ expression: 'value.id > 1541815603606036480' })}`);
   await see('1 match in 2 records.');

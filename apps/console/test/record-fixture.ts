@@ -6,7 +6,7 @@ import type { RecordEvents, RecordRow } from '../src/api.js';
 import { type ConsoleOptions, startConsole } from '../src/index.js';
 
 export async function startFixture(options: Partial<ConsoleOptions> = {}) {
-  const broker = await startBroker({ logLevel: 'silent' });
+  const broker = await startBroker({ logLevel: 'silent', properties: { 'log.cleaner.backoff.ms': 100 } });
   const { bootstrapServers } = broker;
   const registry = await startRegistry({ bootstrapServers, properties: { 'kafkastore.timeout.ms': '300000' } });
   const console = await startConsole({ bootstrapServers, schemaRegistryUrl: registry.url, port: 0, ...options });
@@ -52,10 +52,12 @@ export async function startFixture(options: Partial<ConsoleOptions> = {}) {
     /** The rows of a search from the beginning, and the last event of each name. */
     async search(topic: string, query: Record<string, string> = {}, user?: string) {
       const text = await (
-        await request(`${topic}/records?from=oldest&${new URLSearchParams(query)}`, user === undefined ? {} : { user })
+        await request(`${topic}/records?${new URLSearchParams({ from: 'oldest', ...query })}`, user === undefined ? {} : { user })
       ).text();
       const events = Array.from(text.matchAll(/^event: (\w+)\ndata: (.*)$/gm), ([, name, data]) => [name, JSON.parse(data!)]);
-      const rows = events.flatMap(([name, data]) => (name === 'records' ? (data as RecordRow[]) : []));
+      const sent = (wanted: string): RecordRow[] => events.flatMap(([name, data]) => (name === wanted ? (data as RecordRow[]) : []));
+      const withdrawn = new Set(sent('withdrawn').map(({ partition, offset }) => `${partition}-${offset}`));
+      const rows = sent('records').filter(({ partition, offset }) => !withdrawn.has(`${partition}-${offset}`));
       return { ...(Object.fromEntries(events) as Partial<RecordEvents>), rows, offsets: rows.map(({ offset }) => offset) };
     },
 

@@ -23,3 +23,6 @@ export { formatChanges } from './json/format-changes.js';
 export { httpOf } from './registry/client-http.js';
 export { avroLogicalTypes } from './avro/logical-types/logical-types.js';
 export { registersEveryChange } from './key-schema.js';
+export { localText } from './avro/logical-types/calendar.js';
+export { UnionBranches } from './avro/union-branches.js';
+export { contentOf } from './registry/schema-content.js';

@@ -7,7 +7,16 @@ import { type Decoder, decoders, type RecordEvents, type RecordRow } from '../ap
 import { apiError, ConsoleError } from '../errors.js';
 import { type DecodedRecord, recordRow, type ShownRecord, type View } from '../record-content.js';
 import { exportedLine } from '../record-lines.js';
-import { describeTopic, readRecord, readRecords, type RecordQuery } from '../record-reader.js';
+import { listRecords } from '../record-list.js';
+import {
+  allRecords,
+  describeTopic,
+  exportRecords,
+  followRecords,
+  readRecord,
+  type RecordBatch,
+  type RecordQuery,
+} from '../record-reader.js';
 import { FilterError } from '../search/filter-messages.js';
 import { RecordSearch } from '../search/record-search.js';
 import { recordWithoutSecrets } from '../secrets.js';
@@ -39,47 +48,55 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
     output.on('close', () => closed.abort());
     output.writeHead(200, { 'content-type': 'text/event-stream', 'cache-control': 'no-store', ...pickHeaders(reply.getHeaders()) });
     const send = async <Name extends keyof RecordEvents>(name: Name, data: RecordEvents[Name]): Promise<void> => {
-      if (output.write(`event: ${name}\ndata: ${JSON.stringify(data)}\n\n`) || closed.signal.aborted) return;
+      if (closed.signal.aborted || output.write(`event: ${name}\ndata: ${JSON.stringify(data)}\n\n`)) return;
       // A browser that does not keep up must not fill the memory.
       await once(output, 'drain', { signal: closed.signal }).catch(() => {});
     };
-    const total = { scanned: 0, matched: 0, skipped: 0 };
+    const total = { scanned: 0, matched: 0, skipped: 0, undecoded: { count: 0, first: null as string | null } };
     // An EventSource does not see the body of an error response, so failures are events too.
     try {
       const query = await queryOf(services, request);
-      // The page says which partitions are missing. An export could not, so it leaves out none.
-      const reading = readRecords(services, query, closed.signal, (leaderId) => services.brokers.isDown(leaderId));
-      for (;;) {
-        const step = await reading.next();
-        if (step.done === true) {
-          await send('end', step.value);
-          break;
+      const isLive = request.query['live'] === 'true';
+      const sendAll = async <End>(batches: AsyncGenerator<RecordBatch, End, void>): Promise<End> => {
+        for (;;) {
+          const step = await batches.next();
+          if (step.done === true) return step.value;
+          const { rows, withdrawn, problems, scanned, skipped } = step.value;
+          total.scanned += scanned;
+          total.matched += rows.length - withdrawn.length;
+          total.skipped += skipped;
+          total.undecoded.count += problems.length;
+          total.undecoded.first ??= problems[0] ?? null;
+          if (withdrawn.length > 0) await send('withdrawn', withdrawn);
+          if (rows.length > 0)
+            await send(
+              'records',
+              rows.map((row) => recordRow(row, PREVIEW_CHARS)),
+            );
+          await send('progress', { ...total, ...(query.filter !== null && { misfits: query.filter.misfits }) });
+          // Decoding takes time: other requests get their turn.
+          await setImmediate();
         }
-        const { rows, scanned, skipped } = step.value;
-        total.scanned += scanned;
-        total.matched += rows.length;
-        total.skipped += skipped;
-        if (rows.length > 0)
-          await send(
-            'records',
-            rows.map((row) => recordRow(row, PREVIEW_CHARS)),
-          );
-        await send('progress', { ...total, ...(query.filter !== null && { misfits: query.filter.misfits }) });
-        // Decoding takes time: other requests get their turn.
-        await setImmediate();
-      }
+      };
+      // The page says which partitions are missing. An export could not, so it leaves out none.
+      const ranges = await allRecords(admin, query, (leaderId) => services.brokers.isDown(leaderId));
+      // New records have a consumer of their own, so that a search through the whole topic does not delay them.
+      await Promise.all([
+        sendAll(listRecords(services, query, ranges, closed.signal)).then((end) => send(isLive ? 'listed' : 'end', end)),
+        isLive && sendAll(followRecords(services, query, ranges, closed.signal)),
+      ]);
     } catch (error) {
       const { code, message } = apiError(error, bootstrapServers);
       await send('failure', { code, message });
     }
+    closed.abort();
     output.end();
   });
 
   /** All records that match, as a file with a line of JSON for each. It is read as fast as the client takes it. */
   server.get<OfTopic>('/api/topics/:topic/export', async (request, reply) => {
     const { topic } = request.params;
-    const wanted = await queryOf(services, request);
-    const query: RecordQuery = { ...wanted, from: wanted.from === 'newest' ? 'oldest' : wanted.from, limit: Infinity, isLive: false };
+    const query = await queryOf(services, request);
     const { partitions } = await describeTopic(admin, topic);
     const offline = partitions.find(({ leader, partition }) => leader === null && partition === (query.partition ?? partition));
     if (offline !== undefined)
@@ -87,7 +104,7 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
     const closed = new AbortController();
     reply.raw.on('close', () => closed.abort());
     async function* lines(): AsyncGenerator<string> {
-      for await (const { rows } of readRecords(services, query, closed.signal)) {
+      for await (const { rows } of exportRecords(services, query, closed.signal)) {
         if (rows.length > 0) yield rows.map((row) => exportedLine(row, query.view)).join('');
         await setImmediate();
       }
@@ -167,8 +184,7 @@ async function queryOf(services: Services, request: FastifyRequest<OfTopic>): Pr
     partition: wholeNumber('partition', query['partition']),
     from,
     at: wholeNumber('at', query['at']),
-    limit: Math.min(MAX_ROWS, wholeNumber('limit', query['limit']) ?? 200),
-    isLive: query['live'] === 'true',
+    limit: Math.max(1, Math.min(MAX_ROWS, wholeNumber('limit', query['limit']) ?? 200)),
     view: viewOf(services, request),
     filter: await RecordSearch.start(services.filters, query),
   };

@@ -1,6 +1,6 @@
 /** One search: applies its filter to records, and counts those that do not fit its expression. */
 import type { Misfits } from '../api.js';
-import { type Decoded, type DecodedRecord, typedContent } from '../record-content.js';
+import { type Decoded, type DecodedRecord, requireSchemas, typedContent } from '../record-content.js';
 import type { FilterQuery, SearchedPart, SearchedRecord } from './filter-messages.js';
 import type { FilterPool } from './filter-pool.js';
 
@@ -25,8 +25,10 @@ export class RecordSearch {
     return new RecordSearch(pool, query);
   }
 
-  /** @throws FilterError if a record takes too long */
+  /** @throws FilterError if a record takes too long, and ConsoleError if the registry fails */
   async matching(records: readonly DecodedRecord[], signal: AbortSignal): Promise<DecodedRecord[]> {
+    const { key, text, expression } = this.#query;
+    for (const record of records) requireSchemas(record, text || expression ? ['key', 'value'] : key ? ['key'] : []);
     const searched = records.map((record) => searchedRecord(record, Boolean(this.#query.expression)));
     const found: DecodedRecord[] = [];
     for (let next = 0; next < records.length && !signal.aborted;) {

@@ -2,9 +2,9 @@
 import { type DescField, type DescMessage, type Message, type Registry, ScalarType, toJson } from '@bufbuild/protobuf';
 import { isWrapperDesc } from '@bufbuild/protobuf/wkt';
 import type { ConsumerRecord } from '@millrace/client';
-import { registryOf } from '@millrace/schema';
+import { type AvroTypeNode, registryOf } from '@millrace/schema';
 import { avroDeserializer, type AvroLogicalType, type Part, protobufDeserializer, type SchemaRegistryClient } from '@millrace/serde';
-import { avroLogicalTypes, JsonTextDecoder, parseRegistered } from '@millrace/serde/internal';
+import { avroLogicalTypes, avroTypeOptions, JsonTextDecoder, localText, parseRegistered, UnionBranches } from '@millrace/serde/internal';
 import { TypedLeaf } from './trees.js';
 
 /** JSON Schema has its text, and the others a tree; see trees.ts. */
@@ -17,9 +17,11 @@ export type SchemaRead = (topic: string, bytes: Uint8Array, headers: ConsumerRec
 const logicalTypes = {
   decimal: withLeaves(avroLogicalTypes.decimal, (text) => TypedLeaf.decimal(text as string)),
   'big-decimal': withLeaves(avroLogicalTypes['big-decimal'], (text) => TypedLeaf.decimal(text as string)),
-  'timestamp-micros': withLeaves(avroLogicalTypes['timestamp-micros'], (time) => instant(time as bigint, 1_000n)),
-  'timestamp-nanos': withLeaves(avroLogicalTypes['timestamp-nanos'], (time) => instant(time as bigint, 1_000_000n)),
+  'timestamp-micros': withLeaves(avroLogicalTypes['timestamp-micros'], (time) => instant(time as bigint, 6)),
+  'timestamp-nanos': withLeaves(avroLogicalTypes['timestamp-nanos'], (time) => instant(time as bigint, 9)),
 };
+const avroOptions = { long: 'auto', logicalTypes } as const;
+const unions = new WeakMap<AvroTypeNode, UnionBranches>();
 
 const longs: ReadonlySet<ScalarType | undefined> = new Set([
   ScalarType.INT64,
@@ -45,8 +47,8 @@ export async function schemaReader(
     return async (...record) => ({ format: 'json', text: (await texts.decode(...record))?.text ?? 'null' });
   }
   if (parsed.schemaType === 'AVRO') {
-    const values = avroDeserializer<unknown>({ registry, part, long: 'auto', logicalTypes });
-    return async (...record) => ({ format: 'avro', tree: await values.deserialize(...record) });
+    const values = avroDeserializer<unknown>({ registry, part, ...avroOptions });
+    return async (...record) => ({ format: 'avro', tree: withFloats(parsed.type, await values.deserialize(...record)) });
   }
   const [messages, types] = [protobufDeserializer<object>({ registry, part }), registryOf(parsed)];
   return async (...record) => {
@@ -60,8 +62,27 @@ function withLeaves(type: AvroLogicalType, leafOf: (value: unknown) => TypedLeaf
   return { ...type, fromAvro: (base, place) => leafOf(type.fromAvro(base, place)) };
 }
 
-function instant(time: bigint, unitsPerMs: bigint): TypedLeaf {
-  return new TypedLeaf(time, new Date(Number(time / unitsPerMs)));
+function instant(time: bigint, digits: 6 | 9): TypedLeaf {
+  return new TypedLeaf(`${localText(time, digits)}Z`, new Date(Number(time / 10n ** BigInt(digits - 3))), time);
+}
+
+/** The deserializer returns a float as a double, so only the schema says which numbers are floats. Changes `value` in place. */
+function withFloats(type: AvroTypeNode, value: unknown): unknown {
+  if (type.kind === 'float' && typeof value === 'number') return TypedLeaf.float(value);
+  if (type.kind === 'union') {
+    if (!unions.has(type)) unions.set(type, new UnionBranches(type.branches, avroTypeOptions(avroOptions)));
+    const { branch, name, inner } = unions.get(type)!.branchOf(value);
+    if (branch === undefined) return value;
+    return name === undefined ? withFloats(branch, inner) : { [name]: withFloats(branch, inner) };
+  }
+  if (typeof value !== 'object' || value === null) return value;
+  const members = value as Record<string, unknown>;
+  if (type.kind === 'record')
+    for (const field of type.fields)
+      if (Object.hasOwn(members, field.name)) members[field.name] = withFloats(field.type, members[field.name]);
+  if (type.kind === 'array' || type.kind === 'map')
+    for (const name of Object.keys(members)) members[name] = withFloats(type.kind === 'map' ? type.values : type.items, members[name]);
+  return value;
 }
 
 /** Protobuf's JSON has 64-bit integers, times and NaN in quotes. */
@@ -86,5 +107,6 @@ function fieldTree(types: Registry, field: DescField, json: unknown): unknown {
 
 function scalarTree(type: ScalarType | undefined, json: unknown): unknown {
   if (longs.has(type)) return BigInt(json as string);
-  return type === ScalarType.DOUBLE || type === ScalarType.FLOAT ? Number(json) : json;
+  if (type === ScalarType.FLOAT) return TypedLeaf.float(Number(json));
+  return type === ScalarType.DOUBLE ? Number(json) : json;
 }

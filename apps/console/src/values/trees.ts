@@ -1,14 +1,24 @@
 /** What a deserializer returns has two forms in the console: JSON for people, and typed values for expressions. */
 import { JsonNumber, writeJson } from '@millrace/text';
+import { shortestFloat } from '@millrace/text/java-numbers';
 
 /** A leaf whose type the JSON for people does not show, such as a decimal number in quotes. */
 export class TypedLeaf {
   readonly shown: unknown;
   readonly typed: unknown;
+  /** The number that the bytes hold, if people see another form of it. */
+  readonly stored: unknown;
 
-  constructor(shown: unknown, typed: unknown) {
+  constructor(shown: unknown, typed: unknown, stored: unknown = shown) {
     this.shown = shown;
     this.typed = typed;
+    this.stored = stored;
+  }
+
+  /** 19.99, and not the 19.989999771118164 that its 32 bits are as a double. */
+  static float(stored: number): TypedLeaf {
+    const short = shortestFloat(stored);
+    return new TypedLeaf(short, short, stored);
   }
 
   /** For a search, the text becomes a `String` object, which keeps its kind on the way to another process. */
@@ -20,10 +30,10 @@ export class TypedLeaf {
 const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
 /** Bytes are text here, and long numbers have all their digits. */
-export function shownText(tree: unknown): string {
+export function shownText(tree: unknown, form: 'shown' | 'stored' = 'shown'): string {
   return writeJson(
     mapped(tree, (leaf) => {
-      const shown = leaf instanceof TypedLeaf ? leaf.shown : leaf;
+      const shown = leaf instanceof TypedLeaf ? leaf[form] : leaf;
       return typeof shown === 'bigint' || (typeof shown === 'number' && !Number.isFinite(shown)) ? String(shown) : shown;
     }),
   );

@@ -1,6 +1,6 @@
 /** Calls of the console's own API. */
 import { useMutation, useQuery, useQueryClient, type UseQueryOptions } from '@tanstack/react-query';
-import { useEffect, useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import { AGE_HEADER, type ApiError, type ConsoleSettings } from '../api.js';
 import { useToast } from './toasts.js';
 
@@ -102,6 +102,8 @@ export function useChange<Input, Result = unknown>(
 ): Change<Input> {
   const queries = useQueryClient();
   const toast = useToast();
+  // `isPending` disables a button only with the next render, which is too late for a double click.
+  const running = useRef(new Set<string>()).current;
   const { mutate, error, isPending } = useMutation<Result, RequestError, { input: Input; page: string; onDone: () => void }>({
     mutationFn: ({ input }) => change(input),
     // The new values may remove the component that started the change. A callback that is passed to `mutate` would not run then.
@@ -110,8 +112,14 @@ export function useChange<Input, Result = unknown>(
       await queries.invalidateQueries();
       if (location.pathname === page) onDone();
     },
+    onSettled: (_result, _error, { input }) => running.delete(JSON.stringify(input)),
   });
-  return { start: (input, onDone = () => {}) => mutate({ input, page: location.pathname, onDone }), error, isPending };
+  const start = (input: Input, onDone = (): void => {}): void => {
+    if (running.has(JSON.stringify(input))) return;
+    running.add(JSON.stringify(input));
+    mutate({ input, page: location.pathname, onDone });
+  };
+  return { start, error, isPending };
 }
 
 let changes = 0;

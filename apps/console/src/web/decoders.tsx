@@ -23,7 +23,9 @@ export function useDecoders(topic: string): [Decoders, (part: keyof Decoders, de
   const [address, setAddress] = useAddressState();
   const itemOf = (part: keyof Decoders): string => `millrace ${part} ${topic}`;
   const [remembered, setRemembered] = useState(() => ({ keyAs: stored(itemOf('keyAs')), valueAs: stored(itemOf('valueAs')) }));
-  const decoderOf = (part: keyof Decoders): Decoder => decoders.find((name) => name === (address[part] ?? remembered[part])) ?? 'auto';
+  // An address with a search or a decoder may be somebody's link, which must show what they saw.
+  const isLink = ['keyAs', 'valueAs', 'text', 'key', 'header', 'expression'].some((name) => name in address);
+  const decoderOf = (part: keyof Decoders): Decoder => decoders.find((name) => name === (isLink ? address : remembered)[part]) ?? 'auto';
   const choose = (part: keyof Decoders, decoder: Decoder): void => {
     setRemembered({ ...remembered, [part]: decoder });
     setAddress({ [part]: decoder === 'auto' ? null : decoder });

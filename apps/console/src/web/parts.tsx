@@ -1,6 +1,6 @@
 /** Parts that several pages use. */
 import { Dialog as BaseDialog } from '@base-ui/react/dialog';
-import { cloneElement, Fragment, useEffect, useId, type ReactElement, type ReactNode } from 'react';
+import { cloneElement, createContext, Fragment, useContext, useEffect, useId, useState, type ReactElement, type ReactNode } from 'react';
 import { Link } from 'wouter';
 import { usePathname } from 'wouter/use-browser-location';
 import type { Command } from '../commands.js';
@@ -242,6 +242,9 @@ export function Field({
   );
 }
 
+/** How often a field of the surrounding dialog has changed. */
+const Edits = createContext(0);
+
 export function Dialog({
   title,
   isWide = false,
@@ -253,13 +256,15 @@ export function Dialog({
   onClose: () => void;
   children: ReactNode;
 }) {
+  // A click beside the dialog is easily a slip, and must not discard what was typed.
+  const [edits, setEdits] = useState(0);
   return (
-    <BaseDialog.Root open onOpenChange={(isOpen) => !isOpen && onClose()}>
+    <BaseDialog.Root open disablePointerDismissal={edits > 0} onOpenChange={(isOpen) => !isOpen && onClose()}>
       <BaseDialog.Portal>
         <BaseDialog.Backdrop className="backdrop" />
-        <BaseDialog.Popup className={isWide ? 'dialog wide' : 'dialog'}>
+        <BaseDialog.Popup className={isWide ? 'dialog wide' : 'dialog'} onChange={() => setEdits(edits + 1)}>
           <BaseDialog.Title>{title}</BaseDialog.Title>
-          {children}
+          <Edits.Provider value={edits}>{children}</Edits.Provider>
         </BaseDialog.Popup>
       </BaseDialog.Portal>
     </BaseDialog.Root>
@@ -280,9 +285,13 @@ export function FormEnd({
   isDisabled?: boolean;
   onClose: () => void;
 }) {
+  // An error is about what was submitted, so it goes when the form changes.
+  const edits = useContext(Edits);
+  const [failed, setFailed] = useState({ error: change.error, edits });
+  if (failed.error !== change.error) setFailed({ error: change.error, edits });
   return (
     <>
-      {change.error !== null && (
+      {change.error !== null && failed.edits === edits && (
         <p className="notice error" role="alert">
           {change.error.message}
         </p>

@@ -7,7 +7,15 @@ import { JsonNumber, plainJson, type Json } from '@millrace/text';
 import { doubleText, floatText } from '@millrace/text/java-numbers';
 import type { AvroBase } from '../avro/logical-types/logical-types.js';
 import { ValueError } from '../serde-error.js';
-import { fitsReadable, logicalBase, logicalJson, logicalOf, type LogicalForm, type LogicalReading } from './logical-json.js';
+import {
+  checkTypedString,
+  fitsReadable,
+  logicalBase,
+  logicalJson,
+  logicalOf,
+  type LogicalForm,
+  type LogicalReading,
+} from './logical-json.js';
 import { floatingOf, integerOf, within } from './numbers.js';
 
 const notFinite: ReadonlySet<Json> = new Set(['NaN', 'Infinity', '-Infinity']);
@@ -71,6 +79,9 @@ export function fromAvroJson(type: AvroTypeNode, json: Json, reading: LogicalRea
     case 'bytes':
     case 'fixed':
       return typeof json === 'string' ? bytesOf(json) : plainJson(json);
+    case 'string':
+      checkTypedString(type, json, reading);
+      return plainJson(json);
     case 'array':
       return Array.isArray(json)
         ? json.map((item, index) => within(index, () => fromAvroJson(type.items, item, reading)))

@@ -46,6 +46,12 @@ export function logicalOf(type: AvroTypeNode): LogicalValue | undefined {
   return type.kind === 'string' ? undefined : logicalValueOf(type, allLogicalTypes);
 }
 
+/** The two forms are the same for a UUID in a string, but people mistype one. @throws ValueError */
+export function checkTypedString(type: AvroTypeNode, json: Json, reading: LogicalReading): void {
+  const logical = reading.form === 'text' ? logicalValueOf(type, allLogicalTypes) : undefined;
+  if (logical !== undefined) logicalBase(logical, json, reading);
+}
+
 /** The JSON for a stored value. Undefined if Avro's JSON encoding is to be used. */
 export function logicalJson(logical: LogicalValue, base: AvroBase, form: LogicalForm): string | undefined {
   const readable = form === 'text' ? readableOf(logical, base) : undefined;

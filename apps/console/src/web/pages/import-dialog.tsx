@@ -1,5 +1,6 @@
 /** Writes the records of an exported file to a topic. */
-import { call, path, useChange } from '../api-client.js';
+import { IMPORT_TOO_LARGE, MAX_IMPORT_BYTES } from '../../api.js';
+import { call, path, RequestError, useChange } from '../api-client.js';
 import { plural } from '../format.js';
 import { Dialog, Field, FormEnd } from '../parts.js';
 import { useTopicSchemas } from './produce.js';
@@ -10,6 +11,8 @@ export function ImportDialog({ topic, onClose }: { topic: string; onClose: () =>
     (form: FormData) => {
       const query = new URLSearchParams(['partitions', 'timestamps', 'plain'].map((name) => [name, String(form.has(name))]));
       const file = new Blob([form.get('file')!], { type: 'application/jsonl' });
+      // The server closes the connection during such an upload, so a browser may not get its response.
+      if (file.size > MAX_IMPORT_BYTES) throw new RequestError({ code: 'WRONG_REQUEST', message: IMPORT_TOO_LARGE });
       return call<{ records: number }>('POST', `/api${path('topics', topic, 'import')}?${query}`, file);
     },
     (_, { records }) => `Imported ${plural(records, 'record')}.`,

@@ -1,9 +1,9 @@
 /** The dialog that writes a record: a new one, or an edited copy of a stored one. */
 import { useQuery, type UseQueryResult } from '@tanstack/react-query';
-import { useState } from 'react';
-import type { Draft, NewRecord, TopicSchema, TopicSchemas, TypedPart } from '../../api.js';
-import { type EditedPart, type EditedRecord, editedRecord, newRecord } from '../../draft.js';
-import { call, path, type RequestError, useChange } from '../api-client.js';
+import { type ReactNode, useState } from 'react';
+import { type Draft, type NewRecord, OTHER_SCHEMA, type TopicSchema, type TopicSchemas, type TypedPart } from '../../api.js';
+import { type EditedRecord, editedRecord, newRecord } from '../../draft.js';
+import { call, type Change, path, type RequestError, useChange } from '../api-client.js';
 import { type Decoders, useDecoders } from '../decoders.js';
 import { Dialog, Field, FormEnd } from '../parts.js';
 import { HeadersEditor, PartEditor } from './part-editor.js';
@@ -46,7 +46,6 @@ export function ProduceDialog({ record, ...place }: Place & { record?: string })
         <ProduceForm
           {...place}
           schemas={schemas.data ?? { key: null, value: null }}
-          schemaProblem={schemas.error?.message ?? null}
           initial={draft.data === undefined ? blankRecord(schemas.data, decoders) : editedRecord(draft.data)}
         />
       )}
@@ -68,37 +67,26 @@ function blankRecord(schemas: TopicSchemas | undefined, { keyAs, valueAs }: Deco
   };
 }
 
-function ProduceForm({
-  topic,
-  partitions,
-  onClose,
-  schemas,
-  schemaProblem,
-  initial,
-}: Place & { schemas: TopicSchemas; schemaProblem: string | null; initial: EditedRecord }) {
+function ProduceForm({ topic, partitions, onClose, schemas, initial }: Place & { schemas: TopicSchemas; initial: EditedRecord }) {
   const [record, setRecord] = useState(initial);
   const [partition, setPartition] = useState('');
-  const [acceptedWarning, setAcceptedWarning] = useState('');
   const produce = useChange(
-    (written: NewRecord) => call<{ partition: number; offset: number }>('POST', `/api${path('topics', topic, 'records')}`, written),
+    ({ written, isPlain }: { written: NewRecord; isPlain: boolean }) =>
+      call<{ partition: number; offset: number }>('POST', `/api${path('topics', topic, 'records')}?plain=${isPlain}`, written),
     (_, written) => `Written to partition ${written.partition}, offset ${written.offset}.`,
   );
-  const lacksSchema = ({ now }: EditedPart): boolean => now !== null && now.encoding !== 'schema';
-  const warning = [
-    ...(schemaProblem !== null && lacksSchema(record.value) ? [`It is not known whether this topic has a schema: ${schemaProblem}`] : []),
-    ...(['key', 'value'] as const).flatMap((part) =>
-      schemas[part] !== null && lacksSchema(record[part])
-        ? [
-            `The ${part} is not written with the schema of ${schemas[part].subject}. Consumers that expect the schema will fail at this record.`,
-          ]
-        : [],
-    ),
-  ].join(' ');
+  const expected = (['key', 'value'] as const).flatMap((part) =>
+    schemas[part] !== null && (record[part].now?.encoding ?? 'schema') !== 'schema'
+      ? `The ${part} is not written with the schema of ${schemas[part].subject}. Consumers that expect the schema will fail at this record.`
+      : [],
+  );
+  const warning = useSchemaWarning(produce, expected.join(' '));
   return (
     <form
       onSubmit={(event) => {
         event.preventDefault();
-        produce.start({ ...newRecord(record), ...(partition !== '' && { partition: Number(partition) }) }, onClose);
+        const written = { ...newRecord(record), ...(partition !== '' && { partition: Number(partition) }) };
+        produce.start({ written, isPlain: warning.isAccepted }, onClose);
       }}
     >
       <PartEditor label="Key" part={record.key} schema={schemas.key} onChange={(key) => setRecord({ ...record, key })} />
@@ -112,20 +100,29 @@ function ProduceForm({
           ))}
         </select>
       </Field>
-      {warning !== '' && (
-        <div className="notice stack" role="alert">
-          <p>{warning}</p>
-          <label>
-            <input
-              type="checkbox"
-              checked={acceptedWarning === warning}
-              onChange={(event) => setAcceptedWarning(event.target.checked ? warning : '')}
-            />{' '}
-            Send it without a schema
-          </label>
-        </div>
-      )}
-      <FormEnd action="Produce" change={produce} isDisabled={warning !== '' && acceptedWarning !== warning} onClose={onClose} />
+      {warning.notice}
+      <FormEnd action="Produce" change={warning.change} isDisabled={expected.length > 0 && !warning.isAccepted} onClose={onClose} />
     </form>
   );
+}
+
+/** Shows the server's refusal of a record without the topic's schema, or else `expected`, with a box to send the record all the same. */
+export function useSchemaWarning<Input>(
+  change: Change<Input>,
+  expected: string = '',
+): { notice: ReactNode; isAccepted: boolean; change: Change<Input> } {
+  const [accepted, setAccepted] = useState('');
+  const refusal = change.error?.code === OTHER_SCHEMA ? change.error.message : '';
+  const text = expected || refusal;
+  const isAccepted = text !== '' && accepted === text;
+  const notice = text !== '' && (
+    <div className="notice stack" role="alert">
+      <p>{text}</p>
+      <label>
+        <input type="checkbox" checked={isAccepted} onChange={(event) => setAccepted(event.target.checked ? text : '')} /> Send it without
+        the schema of the topic
+      </label>
+    </div>
+  );
+  return { notice, isAccepted, change: refusal === '' ? change : { ...change, error: null } };
 }

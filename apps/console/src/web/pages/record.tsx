@@ -1,15 +1,15 @@
 import { formatJson, type Json, JsonNumber, readJson } from '@millrace/text';
 import { useQuery } from '@tanstack/react-query';
-import { useEffect, useMemo, useState } from 'react';
+import { useEffect, useMemo, useRef, useState } from 'react';
 import type { Content, RecordRow, TopicDetails } from '../../api.js';
 import { splitAtMatches } from '../../matches.js';
-import { call, path, useChange, usePaused, useSettings, type RequestError } from '../api-client.js';
+import { call, path, useChange, useSettings, type RequestError } from '../api-client.js';
 import type { Decoders } from '../decoders.js';
 import { bytes, count, time } from '../format.js';
 import { Marked, Marks, Searched } from '../marks.js';
 import { CloseButton, Dialog, Field, FormEnd } from '../parts.js';
 import { useToast } from '../toasts.js';
-import { ProduceDialog, useTopicSchemas } from './produce.js';
+import { ProduceDialog, useSchemaWarning } from './produce.js';
 
 const MAX_HEX_BYTES = 16 * 1024;
 /** A list shows its first members, and then more on request. */
@@ -52,10 +52,20 @@ export function RecordPanel({
     addEventListener('keydown', onKey);
     return () => removeEventListener('keydown', onKey);
   }, [dialog, onClose]);
+  // The panel comes after all rows, so the keyboard is taken there, and back to the row when it closes.
+  const panel = useRef<HTMLElement>(null);
+  useEffect(() => {
+    const opener = document.activeElement;
+    if (!(opener instanceof HTMLElement) || !opener.matches('.row-button')) return undefined;
+    panel.current?.focus({ preventScroll: true });
+    return () => {
+      if (document.activeElement === document.body) opener.focus({ preventScroll: true });
+    };
+  }, []);
   const isMasked =
     record !== undefined && [record.key, record.value, ...record.headers.map(([, content]) => content)].some((part) => part.isMasked);
   return (
-    <aside className="panel record" aria-label="Record">
+    <aside className="panel record" aria-label="Record" tabIndex={-1} ref={panel}>
       <header>
         <h2>
           Partition {partition}, offset {count(offset)}
@@ -124,40 +134,37 @@ export function RecordPanel({
           {dialog === 'edit' && (
             <ProduceDialog topic={topic.name} partitions={topic.partitions} record={address} onClose={() => setDialog(null)} />
           )}
-          {dialog === 'copy' && <CopyDialog address={address} record={record} topic={topic.name} onClose={() => setDialog(null)} />}
+          {dialog === 'copy' && <CopyDialog address={address} topic={topic.name} onClose={() => setDialog(null)} />}
         </>
       )}
     </aside>
   );
 }
 
-function CopyDialog({ address, record, topic, onClose }: { address: string; record: RecordRow; topic: string; onClose: () => void }) {
+function CopyDialog({ address, topic, onClose }: { address: string; topic: string; onClose: () => void }) {
   const [target, setTarget] = useState(topic);
-  const { data: schemas } = useTopicSchemas(usePaused(target));
-  const missed = (['key', 'value'] as const).flatMap((part) =>
-    record[part].format !== 'null' && record[part].schemaId === null ? (schemas?.[part]?.subject ?? []) : [],
-  );
+  const [tried, setTried] = useState('');
   const copy = useChange(
-    (to: string) => call<{ partition: number; offset: number }>('POST', `${address}/copies`, { topic: to }),
-    (to, written) => `Written to ${to}, partition ${written.partition}, offset ${written.offset}.`,
+    ({ to, isPlain }: { to: string; isPlain: boolean }) =>
+      call<{ partition: number; offset: number }>('POST', `${address}/copies?plain=${isPlain}`, { topic: to }),
+    ({ to }, written) => `Written to ${to}, partition ${written.partition}, offset ${written.offset}.`,
   );
+  // A warning and its confirmation are for one topic.
+  const warning = useSchemaWarning(target === tried ? copy : { ...copy, error: null });
   return (
     <Dialog title="Send this record again" onClose={onClose}>
       <form
         onSubmit={(event) => {
           event.preventDefault();
-          copy.start(target, onClose);
+          setTried(target);
+          copy.start({ to: target, isPlain: warning.isAccepted }, onClose);
         }}
       >
         <Field label="To the topic" hint="Key, value and headers stay as they are, byte for byte.">
           <input value={target} onChange={(event) => setTarget(event.target.value)} required autoComplete="off" />
         </Field>
-        {missed.length > 0 && (
-          <p className="notice" role="alert">
-            This record is not written with the schema of {missed.join(' and ')}. Consumers that expect the schema will fail at it.
-          </p>
-        )}
-        <FormEnd action="Send" change={copy} onClose={onClose} />
+        {warning.notice}
+        <FormEnd action="Send" change={warning.change} onClose={onClose} />
       </form>
     </Dialog>
   );

@@ -1,6 +1,7 @@
-import { useContext, useState } from 'react';
+import { useContext, useEffect, useState } from 'react';
 import type { Content, RecordEvents, RecordRow, TopicDetails } from '../../api.js';
 import { searchPattern } from '../../matches.js';
+import { byOffset, byTime, newestFirst } from '../../record-order.js';
 import { useAddressState } from '../address.js';
 import { path, useChangeCount } from '../api-client.js';
 import { DataTable, type Column } from '../data-table.js';
@@ -8,7 +9,7 @@ import { DecoderChoice, useDecoders } from '../decoders.js';
 import { bytes, count, localTime, plural, time } from '../format.js';
 import { Marked, Searched } from '../marks.js';
 import { useStatus } from '../outage.js';
-import { useRecordStream } from '../record-stream.js';
+import { rowKey, useRecordStream } from '../record-stream.js';
 import { RecordPanel, type Wanted } from './record.js';
 
 const LIMIT = 200;
@@ -25,9 +26,14 @@ function columnsFor(rows: readonly RecordRow[], isNarrow: boolean, wanted: Wante
   const all: readonly Column<RecordRow>[] = [
     {
       title: 'Time',
-      width: hasDates ? '172px' : '92px',
+      width: hasDates ? '184px' : '104px',
       isCut: true,
-      show: ({ timestamp }) => time(timestamp),
+      // The click goes on to the row. The button is there for the keyboard.
+      show: (row) => (
+        <button type="button" className="row-button" title={`Open partition ${row.partition}, offset ${row.offset}`}>
+          {time(row.timestamp)}
+        </button>
+      ),
     },
     { title: 'Partition', width: '62px', isExtra: true, isNumber: true, show: ({ partition }) => partition },
     { title: 'Offset', width: '92px', isNumber: true, isSecondary: true, show: ({ offset }) => count(offset) },
@@ -120,7 +126,19 @@ export function Records({ topic }: { topic: TopicDetails }) {
   const wantedIn = (part: FilterKind): string => (kind === 'text' || kind === part ? filter : '');
   const wanted: Wanted = { key: wantedIn('key'), value: wantedIn('text'), headers: wantedIn('header') };
   const [draft, setDraft] = useState(filter);
+  // A link or the browser's history can change the address while this page stays.
+  const [applied, setApplied] = useState({ kind, filter });
+  if (applied.kind !== kind || applied.filter !== filter) {
+    setApplied({ kind, filter });
+    setDraft(filter);
+    if (filter !== '') setChosenKind(kind);
+  }
   const [decoders, chooseDecoder] = useDecoders(topic.name);
+  const [keyAs = '', valueAs = ''] = [decoders.keyAs, decoders.valueAs].map((decoder) => (decoder === 'auto' ? '' : decoder));
+  // A remembered decoder goes into the address too, or a link would show another result to somebody else.
+  useEffect(() => {
+    if (keyAs !== (address['keyAs'] ?? '') || valueAs !== (address['valueAs'] ?? '')) setAddress({ keyAs, valueAs });
+  });
   const isLive = live === 'true' && from === 'newest';
   const needsPlace = (from === 'offset' || from === 'time') && at === '';
   const query = new URLSearchParams({
@@ -133,6 +151,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
     ...(filter !== '' && { [kind]: filter }),
   });
   const isNewestFirst = from === 'newest' || needsPlace;
+  const order = isNewestFirst ? newestFirst : partition !== '' || topic.partitions === 1 ? byOffset : byTime;
   const { down } = useStatus();
   const cutOff = topic.partitionRows.filter(({ leader }) => down.some(({ nodeId }) => nodeId === leader)).length;
   // A topic that was deleted and created again has other records. So has one whose leaders fail or come back.
@@ -141,10 +160,12 @@ export function Records({ topic }: { topic: TopicDetails }) {
   const [searches, setSearches] = useState(0);
   // A live list gets new records by itself. Another one is read again at each Search, after this user has written some, and for a topic's first ones.
   const written = isLive ? '' : `&searches=${searches}&changes=${changes}&empty=${topic.records === 0}`;
-  const stream = useRecordStream(`/api${path('topics', topic.name, 'records')}?${query}&${version}${written}`, isNewestFirst);
+  const stream = useRecordStream(`/api${path('topics', topic.name, 'records')}?${query}&${version}${written}`, order);
+  const { scanned, matched, skipped, undecoded } = stream.progress;
+  const isReading = stream.end === null && stream.failure === null;
   const apply = (nextKind: FilterKind, text: string): void =>
     setAddress({ text: null, key: null, header: null, expression: null, [nextKind]: text.trim() });
-  const open = stream.rows.find((row) => `${row.partition}-${row.offset}` === record);
+  const open = stream.rows.find((row) => rowKey(row) === record);
   const [openPartition, openOffset] = record.split('-').map(Number);
   return (
     <>
@@ -225,6 +246,8 @@ export function Records({ topic }: { topic: TopicDetails }) {
               // The cross in the field empties it.
               if (event.target.value === '') apply(chosenKind, '');
             }}
+            // Otherwise Export, Live or a copied link would leave out a filter that the field shows.
+            onBlur={() => draft.trim() !== filter && apply(chosenKind, draft)}
             spellCheck={false}
           />
         </div>
@@ -260,36 +283,50 @@ export function Records({ topic }: { topic: TopicDetails }) {
           </span>
         </p>
       )}
+      {undecoded.count > 0 && (
+        <p className="notice" role="alert">
+          {plural(undecoded.count, 'record')} could not be decoded{filter !== '' && ', so matches can be missing'}: {undecoded.first}
+        </p>
+      )}
       <MisfitNotice progress={stream.progress} />
+      {stream.end?.isExact === false && (
+        <p className="notice" role="note">
+          The timestamps of this topic are out of order. This list is sorted from the {plural(scanned, 'record')} that were read at the{' '}
+          {isNewestFirst ? 'end' : 'chosen start'} of each partition, and {isNewestFirst ? 'newer' : 'earlier'} ones can be elsewhere.
+          Export has all records.
+        </p>
+      )}
       <div className={record === '' ? 'records' : 'records open'}>
         <div>
           <DataTable
             label="Records"
             rows={stream.rows}
             columns={columnsFor(stream.rows, record !== '', wanted)}
-            keyOf={({ partition: number, offset }) => `${number}-${offset}`}
-            onOpen={(row) => setAddress({ record: `${row.partition}-${row.offset}` })}
-            isOpen={(row) => `${row.partition}-${row.offset}` === record}
+            keyOf={rowKey}
+            onOpen={(row) => setAddress({ record: rowKey(row) })}
+            isOpen={(row) => rowKey(row) === record}
             empty={
               stream.failure !== null || cutOff + topic.withoutLeader === topic.partitions
                 ? 'No records were read.'
-                : stream.isReading
-                  ? isLive && stream.progress.scanned === 0
-                    ? 'Waiting for new records …'
-                    : 'Reading …'
-                  : filter === ''
-                    ? topic.records === 0
-                      ? 'This topic has no records.'
-                      : 'There are no records from here on.'
-                    : `None of ${plural(stream.progress.scanned, 'record')} matches.`
+                : isReading
+                  ? 'Reading …'
+                  : filter !== '' && scanned > 0
+                    ? `None of ${plural(scanned, 'record')} matches.`
+                    : isLive
+                      ? 'Waiting for new records …'
+                      : topic.records === 0
+                        ? 'This topic has no records.'
+                        : 'There are no records from here on.'
             }
           />
           <p className="muted" role="status" style={{ padding: '8px 14px' }}>
             {filter !== '' &&
-              `${plural(stream.progress.matched, 'match', 'matches')} in ${plural(stream.progress.scanned, 'record')}${stream.isReading ? ' so far' : ''}. `}
-            {filter === '' && !isLive && stream.rows.length > 0 && `${plural(stream.rows.length, 'record')}. `}
-            {stream.progress.skipped > 0 && `${count(stream.progress.skipped)} were left out, because they came too fast. `}
-            {stream.isAtLimit && Number(limit) < MORE && (
+              stream.failure === null &&
+              `${plural(matched, 'match', 'matches')} in ${plural(scanned, 'record')}${isReading || isLive ? ' so far' : ''}. `}
+            {filter === '' && !isLive && matched > 0 && `${plural(matched, 'record')}${isReading ? ' so far' : ''}. `}
+            {order === byTime && stream.end?.isAtLimit === true && 'Each partition was read up to the time of the last row. '}
+            {skipped > 0 && `${count(skipped)} were left out, because they came too fast. `}
+            {stream.end?.isAtLimit === true && Number(limit) < MORE && (
               <button type="button" className="button plain" onClick={() => setAddress({ limit: String(MORE) })}>
                 Show up to {count(MORE)}
               </button>
