@@ -8,6 +8,7 @@ import { byOffset, byTime, newestFirst, type RecordOrder, type RecordPlace } fro
 import {
   decodedBatch,
   firstOffsetsAt,
+  isFromStart,
   openConsumer,
   type Range,
   rangesOnwards,
@@ -21,6 +22,8 @@ import type { Services } from './services.js';
 const STEP = 5_000;
 /** One old record with a late timestamp must not make each visit read its whole partition. A search has no such limit. */
 const MAX_FRUITLESS_RECORDS = 10_000;
+/** Without a filter, only the records that enter the list are decoded, so a poll can have many. */
+const UNFILTERED_POLL = 1_000;
 
 export async function* listRecords(
   services: Services,
@@ -31,7 +34,7 @@ export async function* listRecords(
   const order = query.from === 'newest' ? newestFirst : ranges.length === 1 ? byOffset : byTime;
   const list = new RecordList(services, query, order, signal);
   const { admin } = services;
-  const { consumer, close } = openConsumer(services, signal);
+  const { consumer, close } = openConsumer(services, signal, query.filter === null ? { maxPollRecords: UNFILTERED_POLL } : {});
   try {
     const isExact = yield* query.from === 'newest'
       ? backwards(admin, consumer, list, query, ranges, signal)
@@ -66,11 +69,13 @@ class RecordList {
   }
 
   async add(records: readonly ConsumerRecord[]): Promise<RecordBatch> {
-    const candidates = records.filter((record) => this.hasRoomFor(record));
+    const { filter, limit } = this.#query;
+    const fitting = records.filter((record) => isFromStart(record, this.#query) && this.hasRoomFor(record));
+    const candidates = filter === null ? fitting.sort(this.order).slice(0, limit) : fitting;
     const batch = await decodedBatch(this.#services, candidates, this.#query, this.#signal);
     const known = this.#places;
     const found = batch.rows.map(({ record: { timestamp, partition, offset } }) => ({ timestamp, partition, offset }));
-    if (found.length > 0) this.#places = [...known, ...found].sort(this.order).slice(0, this.#query.limit);
+    if (found.length > 0) this.#places = [...known, ...found].sort(this.order).slice(0, limit);
     const { last } = this;
     const isOut = (place: RecordPlace): boolean => last !== undefined && this.order(place, last) > 0;
     const rows = batch.rows.filter(({ record }) => !isOut(record));

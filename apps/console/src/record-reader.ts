@@ -54,7 +54,7 @@ const POLLS_PER_TOPIC_CHECK = 10;
 export function openConsumer(
   { client }: Services,
   signal: AbortSignal,
-  fetchMaxWaitMs: number = RANGE_WAIT_MS,
+  options: { readonly fetchMaxWaitMs?: number; readonly maxPollRecords?: number } = {},
 ): { readonly consumer: Consumer; readonly close: () => Promise<void> } {
   const consumer = new Consumer({
     ...client,
@@ -63,8 +63,9 @@ export function openConsumer(
     allowAutoCreateTopics: false,
     maxPollRecords: RECORDS_PER_POLL,
     maxPartitionFetchBytes: 262_144,
-    fetchMaxWaitMs,
+    fetchMaxWaitMs: RANGE_WAIT_MS,
     defaultApiTimeoutMs: 10_000,
+    ...options,
   });
   const onAbort = (): void => consumer.wakeup();
   signal.addEventListener('abort', onAbort);
@@ -82,7 +83,8 @@ export async function* exportRecords(services: Services, query: RecordQuery, sig
   const { consumer, close } = openConsumer(services, signal);
   try {
     for await (const records of readRanges(admin, consumer, ranges, signal)) {
-      const batch = await decodedBatch(services, records, query, signal);
+      const wanted = records.filter((record) => isFromStart(record, query));
+      const batch = await decodedBatch(services, wanted, query, signal);
       for (const row of batch.rows) requireSchemas(row, ['key', 'value']);
       yield batch;
     }
@@ -98,7 +100,7 @@ export async function* followRecords(
   ranges: readonly Range[],
   signal: AbortSignal,
 ): AsyncGenerator<RecordBatch, void, void> {
-  const { consumer, close } = openConsumer(services, signal, LIVE_WAIT_MS);
+  const { consumer, close } = openConsumer(services, signal, { fetchMaxWaitMs: LIVE_WAIT_MS });
   try {
     consumer.assign(ranges);
     for (const range of ranges) consumer.seek(range, range.end);
@@ -183,6 +185,11 @@ export async function rangesOnwards(admin: Admin, ranges: readonly Range[], { fr
   return ranges.map((range) => ({ ...range, start: Math.max(range.start, from === 'offset' ? at : 0) }));
 }
 
+/** Records behind the first one of the query's time can have earlier timestamps. */
+export function isFromStart({ timestamp }: RecordPlace, { from, at = 0 }: RecordQuery): boolean {
+  return from !== 'time' || timestamp >= at;
+}
+
 /** Lets each range begin with its first record at or after a time. */
 export async function firstOffsetsAt(admin: Admin, ranges: readonly Range[], timeOf: (range: Range) => number): Promise<Range[]> {
   const found = await admin.listOffsets(ranges.map((range) => ({ ...range, at: { timestamp: timeOf(range) } })));
@@ -222,14 +229,12 @@ export async function* readRanges(
 export async function decodedBatch(
   { decoder, clock }: Services,
   records: readonly ConsumerRecord[],
-  { filter, view, from, at = 0 }: RecordQuery,
+  { filter, view }: RecordQuery,
   signal: AbortSignal,
 ): Promise<RecordBatch> {
   const decoded: DecodedRecord[] = [];
   const takeTurn = turns(clock);
   for (const record of records) {
-    // Records behind the first one of that time can have earlier timestamps.
-    if (from === 'time' && record.timestamp < at) continue;
     await takeTurn();
     decoded.push(await decoder.decode(record, view));
   }

@@ -83,7 +83,7 @@ test.each([
 ])('the search %j finds nothing for a masked role', async (query) => {
   expect((await fixture.search('shop.orders', query, 'ada')).rows.length).toBeGreaterThan(0);
   const found = await fixture.search('shop.orders', query, 'edith');
-  expect([found.rows, found.end]).toEqual([[], { isAtLimit: false }]);
+  expect([found.rows, found.end]).toEqual([[], { isAtLimit: false, isExact: true }]);
   expect(JSON.stringify(found)).not.toMatch(secret);
 });
 

@@ -113,7 +113,7 @@ describe('a long partition whose first record has a late timestamp', () => {
 
   test('is not read whole for a list, which says so', async () => {
     const { end, progress, offsets } = await fixture.search('late', { from: 'newest', limit: '2' });
-    expect([end, offsets]).toEqual([{ isAtLimit: true, isExact: false }, [39_998, 39_999]]);
+    expect([end, offsets]).toEqual([{ isAtLimit: true, isExact: false }, [39_999, 39_998]]);
     expect(progress?.scanned).toBeLessThan(20_000);
   });
 
@@ -128,5 +128,5 @@ test.each(['newest', 'oldest'])('from=%s reads only a few records of a large top
   await fixture.admin.createTopics([{ topic, partitions: 3, configs }]);
   const records = Array.from({ length: 30_000 }, (_, index) => ({ value: 'a', partition: index % 3, timestamp: START_MS + index }));
   await fixture.producer.sendBatch(topic, records);
-  expect((await fixture.search(topic, { from })).progress?.scanned).toBeLessThan(1_000);
+  expect((await fixture.search(topic, { from })).progress?.scanned).toBeLessThanOrEqual(3_000);
 });

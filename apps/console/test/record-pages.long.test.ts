@@ -115,6 +115,10 @@ test('without the registry, a search and an export fail, and the list says what 
     }
   }
   expect((await fetch(`${consoles[0]!.url}/api/topics/cities/export?valueAs=hex`)).status).toBe(200);
+
+  await fill('mixed', 1, 500, () => ({}));
+  await fixture.json('cities/records/0/0/copies', { body: { topic: 'mixed' } });
+  await expect(fetch(`${consoles[0]!.url}/api/topics/mixed/export`).then((response) => response.text())).rejects.toThrow();
 });
 
 test('the search field, the address and the export have the same filter and decoder', async () => {
@@ -198,8 +202,8 @@ test('every way of writing asks before it writes a record of another schema', as
   await page.getByLabel('File').setInputFiles({ name: 'cats.jsonl', mimeType: 'text/plain', buffer });
   await confirm('Also write records without the schema', 2);
 
-  const older = { type: 'record', name: 'Cat', fields: [{ name: 'lives', type: 'long' }] };
-  await fixture.register('cats-value', 'AVRO', older);
+  const newer = { type: 'record', name: 'Cat', fields: [{ name: 'lives', type: 'long' }] };
+  await fixture.register('cats-value', 'AVRO', newer);
   await expect.poll(() => fixture.json('cats/schemas')).toMatchObject({ value: { version: 2 } });
   expect(await fixture.json('cats/import', { body: buffer })).toEqual({ records: 1 });
 });
