@@ -105,6 +105,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Console: values in the JSON of a body or an imported line', `${SERVERS} > takes a body of 32 MiB, but not with more than a million values`, `${SERVERS} > imports a file of 32 MiB, whatever its lines are`],
   ['Console: wrong passwords for one user from one address', `${SERVERS} > limits logins and wrong passwords`],
   ['Console: rows in a list of records', 'apps/console/test/limits.long.test.ts > lists up to 5,000 records'],
+  ['Console: older records read to find the newest', 'apps/console/test/record-list.long.test.ts > is not read whole for a list, which says so'],
   ['Console: planned moves on the balance page', 'apps/console/test/balance-routes.long.test.ts > lists the first 1,000 moves of a plan, and counts all'],
   ['Console: a search for one record', 'apps/console/test/limits.long.test.ts > ends a search that takes more than a second for one record', 'apps/console/test/filter-pool.heap.ts > six searches take turns in four processes with a heap of 512 MB'],
   ['Console: search processes', 'apps/console/test/filter-pool.heap.ts > six searches take turns in four processes with a heap of 512 MB'],

@@ -1,11 +1,13 @@
 /** Lists of random topics against a plain sort: uneven partitions, gaps of compaction, transaction markers, and timestamps in any order. */
 import { Producer } from '@millrace/client';
+import { caseCount, firstSeed } from '@millrace/tests/settings/seeds.js';
 import fc from 'fast-check';
 import { setTimeout } from 'node:timers/promises';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { type Fixture, startFixture } from './record-fixture.js';
 
-const SEED = Number(process.env['SEED'] ?? 1);
+const SEED = firstSeed();
+const TOPICS = caseCount({ short: 18, full: 90 });
 const START_MS = 1_700_000_000_000;
 const configs = { 'retention.ms': '-1' };
 const compacted = { ...configs, 'cleanup.policy': 'compact', 'segment.ms': '1', 'min.cleanable.dirty.ratio': '0' };
@@ -27,7 +29,7 @@ const partitionShape = fc.record({
     maxLength: 37,
   }),
 });
-const partitionShapes = fc.sample(fc.array(partitionShape, { minLength: 1, maxLength: 12, size: 'max' }), { seed: SEED, numRuns: 18 });
+const partitionShapes = fc.sample(fc.array(partitionShape, { minLength: 1, maxLength: 12, size: 'max' }), { seed: SEED, numRuns: TOPICS });
 
 /** Returns the records that the topic has in the end. */
 async function fill(topic: string, shapes: (typeof partitionShapes)[number], kind: string, isInOrder: boolean) {
