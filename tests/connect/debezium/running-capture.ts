@@ -38,6 +38,7 @@ export class RunningCapture {
     const config = Object.assign(this.config, more);
     const { signal } = (this.#stopping = new AbortController());
     const warn = (message: string, fields = {}) => this.warnings.push([message, ...Object.values(fields)].join(' '));
+    const logged = new Set<string | null>();
     const platform = nodePlatform();
     const monotonic = () => platform.clock.monotonic() + this.skippedMs;
     const batches = this.#connector.read({
@@ -49,7 +50,12 @@ export class RunningCapture {
       sleep: (ms) => wait(Math.min(ms, 20)),
       offsetOf: () => this.offset,
       onWritten() {},
-      ...(this.undelivered !== null && { reportUndelivered: (table, reason) => void this.undelivered!.set(table, reason) }),
+      reportUndelivered: (table, reason) => {
+        this.undelivered?.set(table, reason);
+        // A worker logs the reason too. The sources log an outage of all tables themselves.
+        if (reason !== null && table !== 'all tables' && !logged.has(reason)) warn(reason);
+        logged.add(reason);
+      },
       reportDamage: async (subject, reason) => {
         this.reasons.set(subject, reason);
         if (reason === null) this.notes.delete(subject);

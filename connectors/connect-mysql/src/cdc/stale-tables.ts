@@ -2,7 +2,7 @@
  * The captured tables whose rows a foreign key may have changed. With `cascade.snapshot.max.rows`, they wait in the offset until
  * they are read again. Otherwise the status only names them.
  */
-import { fullName, refillRemedy, refreshTable, reportUndelivered, type TableName, VALUES_CHECK } from '@millrace/connect-sql/internal';
+import { fullName, refillRemedy, refreshTable, type TableName, VALUES_CHECK } from '@millrace/connect-sql/internal';
 import { quoted } from '../wire/client.js';
 import { ServerError } from '../wire/packets.js';
 import type { ForeignKey } from './foreign-keys.js';
@@ -166,7 +166,7 @@ export class StaleTables {
   }
 
   #report(table: string, reason: string | null): void {
-    reportUndelivered(this.#session, `cascades in ${table}`, reason);
+    this.#session.context.reportUndelivered?.(`cascades in ${table}`, reason);
   }
 }
 

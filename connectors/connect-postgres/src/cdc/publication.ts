@@ -6,7 +6,6 @@ import {
   quoted,
   reportDamage,
   reportStaleValues,
-  reportUndelivered,
   signalAdvice,
   type TableName,
 } from '@millrace/connect-sql/internal';
@@ -166,7 +165,7 @@ function reportMissing(session: Session, known: Selection['tables']): void {
   const { selection, setup } = session;
   const missing = selection.missing.filter(({ oid }) => known.has(oid));
   const names = new Set(missing.map(fullName));
-  for (const name of setup.undelivered) if (!names.has(name)) reportUndelivered(session, name, null);
+  for (const name of setup.undelivered) if (!names.has(name)) session.context.reportUndelivered?.(name, null);
   setup.undelivered = [...names];
   for (const table of missing) {
     const addition = `ALTER PUBLICATION ${quoted(setup.publication)} ADD TABLE ${quoted(table.schema, table.table)}`;
@@ -174,7 +173,7 @@ function reportMissing(session: Session, known: Selection['tables']): void {
     const lost = selection.isPublished(table) ? 'updates and deletes' : 'changes';
     const leftovers = selection.isPublished(table) ? ' Copies keep the rows that are deleted until then.' : '';
     const reason = `The publication ${setup.publication} lacks ${fullName(table)}, so its ${lost} are not captured. ${remedy}${leftovers}`;
-    reportUndelivered(session, fullName(table), reason);
+    session.context.reportUndelivered?.(fullName(table), reason);
   }
 }
 

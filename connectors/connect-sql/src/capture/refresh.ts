@@ -110,12 +110,6 @@ export interface Reporter {
   readonly progress: { readonly incremental: IncrementalSnapshot };
 }
 
-/** Shows a reason in the status of the task, or removes it if it is null. A context without a status gets a warning. */
-export function reportUndelivered({ context, setup }: Omit<Reporter, 'progress'>, subject: string, reason: string | null): void {
-  if (context.reportUndelivered !== undefined) context.reportUndelivered(subject, reason);
-  else if (reason !== null) setup.warn(reason);
-}
-
 /** Stores a note, or removes it if the reason is null. The log also gets the reasons that an option or an earlier note keeps out. */
 export function reportDamage(
   { context, setup }: Omit<Reporter, 'progress'>,

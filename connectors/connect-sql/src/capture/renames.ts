@@ -1,7 +1,7 @@
 /** A renamed table has a new topic. A sink cannot tell a topic that has ended from a quiet one, so only the source can show this. */
 import type { TableName } from '../table-filter.js';
 import { topicName } from './names.js';
-import { reportUndelivered, type Reporter } from './refresh.js';
+import type { Reporter } from './refresh.js';
 import type { VacatedName } from './vacated-names.js';
 
 export function warnOfRename({ setup }: Reporter, former: string, name: string): void {
@@ -11,8 +11,7 @@ export function warnOfRename({ setup }: Reporter, former: string, name: string):
 }
 
 /** Shows a renamed table in the status for as long as a sink of this cluster reads only its former topic. */
-export function reportMissedRenames(reporter: Reporter, vacated: readonly VacatedName[]): void {
-  const { context, setup } = reporter;
+export function reportMissedRenames({ context, setup }: Reporter, vacated: readonly VacatedName[]): void {
   const { options, missedRenames } = setup;
   const topicOf = (name: string): string => {
     const { schema, table } = tableNameOf(name);
@@ -28,11 +27,11 @@ export function reportMissedRenames(reporter: Reporter, vacated: readonly Vacate
     if (sinks.length === 0) continue;
     const problem = `it was renamed to ${name}, and the sink ${sinks.join(', ')} does not read the topic ${topicOf(name)}`;
     const remedy = `Give the sink a topics.regex that matches all topics of this source. If it should not have the table, leave ${topicOf(former)} out too`;
-    reportUndelivered(reporter, former, `${problem}. ${remedy}.`);
+    context.reportUndelivered?.(former, `${problem}. ${remedy}.`);
     missedRenames.add(former);
     ended.delete(former);
   }
-  for (const former of ended) reportUndelivered(reporter, former, null);
+  for (const former of ended) context.reportUndelivered?.(former, null);
 }
 
 function tableNameOf(name: string): TableName {

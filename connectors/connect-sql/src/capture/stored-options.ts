@@ -1,7 +1,7 @@
 /** Some options are a part of the format of a topic, so offsets keep them. */
 import { isAuto } from '@millrace/connect/internal';
 import { signalAdvice } from './advice.js';
-import { reportDamage, reportToCopies, reportUndelivered } from './refresh.js';
+import { reportDamage, reportToCopies } from './refresh.js';
 import type { CaptureTask } from './sessions.js';
 
 /** Call it at the start of a task. @param wasCopyMode what an offset without `ordered_partitions` shows, if anything */
@@ -42,7 +42,7 @@ function ordersKeys(task: CaptureTask, wasCopyMode: boolean | null): boolean {
     const problem = "Keys keep the partitions that they had before the copy mode, so a change of a key's schema moves them";
     const remedy =
       'If each topic has one partition, set ordered.partitions=true. Otherwise start a new connector with another topic.prefix';
-    reportUndelivered(task, 'order of changes', `${problem}. ${risk} ${remedy}.`);
+    context.reportUndelivered?.('order of changes', `${problem}. ${risk} ${remedy}.`);
   }
   return isSet ? wanted : earlier === true;
 }
