@@ -32,8 +32,9 @@ const options = {
   'behavior.on.null.values': {
     type: 'STRING',
     default: 'ignore',
+    fallback: (config) => (config['http.url']?.includes('${key}') === true ? 'fail' : undefined),
     check: '[ignore, delete, fail]',
-    doc: 'How to handle tombstones (records with a null value). `delete` sends a DELETE to the URL.',
+    doc: 'How to handle tombstones (records with a null value). `delete` sends a DELETE to the URL. If the URL has `${key}`, the default is `fail`.',
   },
   'decimal.format': {
     type: 'STRING',
@@ -117,7 +118,7 @@ class HttpSink implements SinkTask {
     const behavior = this.#context.options['behavior.on.null.values'];
     if (behavior === 'ignore') return;
     await this.#try([record], async () => {
-      if (behavior === 'fail') throw new DataError('The record has no value, and behavior.on.null.values=fail');
+      if (behavior === 'fail') throw new DataError('The record has no value. Set behavior.on.null.values to delete or ignore');
       await this.#requests.send({ url: this.#urlOf(record), method: 'DELETE' }).catch((error: unknown) => {
         // A repeated DELETE finds nothing.
         if (!(error instanceof RefusedError && notFound.has(error.status))) throw error;

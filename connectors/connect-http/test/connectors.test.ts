@@ -144,7 +144,10 @@ test('the sink skips what the target refuses, and fails if it refuses the login'
   const { sink, skipped } = await open({ 'behavior.on.null.values': 'fail' });
   replies.push({ status: 422, body: 'no such product' });
   await sink.put([record(1), record(2), record(null)]);
-  expect(skipped).toEqual([`POST ${url} returned 422: no such product`, 'The record has no value, and behavior.on.null.values=fail']);
+  expect(skipped).toEqual([
+    `POST ${url} returned 422: no such product`,
+    'The record has no value. Set behavior.on.null.values to delete or ignore',
+  ]);
   replies.push({ status: 401 });
   await expect(async () => sink.put([record(3)])).rejects.toThrow('returned 401');
   expect(skipped).toHaveLength(2);
@@ -412,4 +415,13 @@ test('the sink skips only the bad record of a batch, and keeps all digits', asyn
   replies.push({ status: 422 }, { status: 422 });
   await sink.put([record('bad'), record('1234.567890123456789012', { valueSchema: decimalSchema(18) }), record([NaN])]);
   expect([received.at(-1).body, skipped.length]).toEqual(['1234.567890123456789012\n["NaN"]\n', 1]);
+});
+
+test.each([
+  [{}, ['The record has no value. Set behavior.on.null.values to delete or ignore']],
+  [{ 'behavior.on.null.values': 'ignore' }, []],
+])('with ${key} in the URL and %j, a tombstone gives the errors %j', async (more, expected) => {
+  const { sink, skipped } = await open({ 'http.url': `${url}/\${key}`, ...more });
+  await sink.put([record(null, { key: 7 })]);
+  expect(skipped).toEqual(expected);
 });
