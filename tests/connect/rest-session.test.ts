@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { gunzipSync } from 'node:zlib';
+import { crc32, gunzipSync } from 'node:zlib';
 import { startBroker } from '@millrace/broker';
 import { startWorker } from '@millrace/connect';
 import { mirrorCheckpoint, mirrorHeartbeat, mirrorSource } from '@millrace/connect-mirror';
@@ -19,6 +19,10 @@ const withoutDebezium = (responses: Response[]): Response[] =>
     Array.isArray(json) ? json.filter((plugin) => !/^io\.(?:debezium|confluent)\./.test(String(plugin?.class ?? plugin))) : json,
   );
 
+/** The file source adds a checksum to the offsets that it stores itself. */
+const withChecksum = (response: Response): Response =>
+  JSON.parse(JSON.stringify(response), (_name, json) => (json?.position === 14 ? { ...json, checksum: crc32('one\ntwo\nthree\n') } : json));
+
 test('the REST API responds as that of an Apache worker', async () => {
   expectLoggedErrors('a request has failed (error="Offset objects should either be null');
   const directory = mkdtempSync(join(tmpdir(), 'millrace-connect-'));
@@ -31,7 +35,7 @@ test('the REST API responds as that of an Apache worker', async () => {
   try {
     const responses = withoutDebezium(await runSession(worker.url, directory));
     for (const [index, { request, body }] of steps('/directory').entries())
-      expect({ request, body, ...responses[index] }).toEqual({ request, body, ...recorded[index] });
+      expect({ request, body, ...responses[index] }).toEqual({ request, body, ...withChecksum(recorded[index]) });
   } finally {
     await worker.stop();
     await broker.stop();

@@ -3,43 +3,102 @@ import { memoryFiles } from '@millrace/platform/memory';
 import { expect, test } from 'vitest';
 import { fileStreamSource } from '../src/connectors/file-stream-source.js';
 
-/** Returns the lines and the warnings of a task whose file changes while it first waits. */
-async function readAround(change, position = 0) {
-  const platform = { ...nodePlatform(), files: memoryFiles() };
-  platform.files.replace('/lines', Buffer.from('a\nb\n'));
-  const stopping = new AbortController();
-  const warnings: string[] = [];
-  let waits = 0;
-  const context = {
-    options: { file: '/lines', topic: 't', 'batch.size': 10 },
-    platform,
-    logger: { warn: (message) => warnings.push(message) },
-    signal: stopping.signal,
-    offsetOf: () => ({ position }),
-    sleep: async () => {
-      waits++;
-      if (waits === 1) change(platform.files);
-      if (waits === 4) stopping.abort();
+function logFile(text = 'a\nb\n') {
+  const files = memoryFiles();
+  const write = (more, path = '/log', at?) => {
+    const file = files.open(path, 'create');
+    file.writeSync(Buffer.from(more), 0, more.length, at ?? file.size());
+    file.close();
+  };
+  write(text);
+  const log = {
+    offset: null as unknown,
+    notes: [] as string[],
+    write,
+    move: () => files.rename('/log', '/log.1'),
+    truncate: () => files.open('/log', 'truncate').close(),
+    /** Runs a task that makes one change in each of its waits, and returns its lines. */
+    async run(...changes) {
+      const stopping = new AbortController();
+      const steps = [...changes, () => {}, () => {}, () => stopping.abort()];
+      const context = {
+        options: { file: '/log', topic: 't', 'batch.size': 10 },
+        platform: { ...nodePlatform(), files },
+        signal: stopping.signal,
+        offsetOf: () => log.offset,
+        reportDamage: (_subject, reason) => log.notes.push(reason),
+        sleep: async () => steps.shift()(),
+      };
+      const lines: unknown[] = [];
+      for await (const records of fileStreamSource.read(context as never)) {
+        lines.push(...records.map(({ value }) => value));
+        log.offset = records.at(-1)!.sourceOffset;
+      }
+      return lines.join('');
     },
   };
-  const lines: unknown[] = [];
-  for await (const records of fileStreamSource.read(context as never)) lines.push(...records.map(({ value }) => value));
-  return { lines, warnings };
+  return log;
 }
 
-const warning = expect.stringContaining('the file was replaced or truncated');
+const texts = ['c\n', 'c\nd\n', 'c\nd\ne\n'];
+const letters = (text) => text.replaceAll('\n', '');
 
-test.each(['', 'c\n', 'c\nd\ne\n'])('warns once if the file is replaced by %j', async (text) => {
-  const { warnings } = await readAround((files) => files.replace('/lines', Buffer.from(text)));
-  expect(warnings).toEqual([warning]);
+test.each(texts.flatMap((text) => ['move', 'truncate'].map((how) => [how, text])))('reads on after a %s and %j', async (how, text) => {
+  const running = logFile();
+  expect(await running.run(() => (running[how](), running.write(text)))).toBe(`ab${letters(text)}`);
+  expect(await running.run(() => running.write('z\n'))).toBe('z');
+  expect(running.notes).toEqual([]);
+
+  const stopped = logFile();
+  await stopped.run();
+  stopped[how]();
+  stopped.write(text);
+  expect(await stopped.run()).toBe(letters(text));
+  expect(stopped.notes).toEqual([expect.stringContaining('lines after byte 4')]);
 });
 
-test('warns once if the file is truncated, or is shorter than the stored offset', async () => {
-  expect((await readAround((files) => files.open('/lines', 'truncate').close())).warnings).toEqual([warning]);
-  expect((await readAround(() => {}, 100)).warnings).toEqual([warning]);
+test('finishes a moved file first, including a last line without an end', async () => {
+  const log = logFile();
+  const toOld = (text) => () => log.write(text, '/log.1');
+  const idle = () => {};
+  expect(
+    await log.run(
+      log.move,
+      () => log.write(''),
+      idle,
+      idle,
+      toOld('c\n'),
+      () => log.write('f\n'),
+      toOld('d\ne'),
+    ),
+  ).toBe('abcdef');
 });
 
-test('does not warn of a file that grows, also by half a line', async () => {
-  const result = await readAround((files) => files.open('/lines', 'readWrite').writeSync(Buffer.from('c\nd'), 0, 3, 4));
-  expect(result).toEqual({ lines: ['a', 'b', 'c'], warnings: [] });
+test('skips the zeros that a writer leaves when it goes on at its position after a truncation', async () => {
+  const log = logFile();
+  expect(await log.run(log.truncate, () => log.write('c\n', '/log', 4))).toBe('abc');
+  expect(await log.run(() => log.write('d\n'))).toBe('d');
+});
+
+test('sends each line of a growing file once, across restarts on both sides of the bytes in the checksum', async () => {
+  const log = logFile('');
+  const line = 'x'.repeat(299);
+  for (let run = 0; run < 6; run++)
+    expect(
+      await log.run(
+        () => log.write(line),
+        () => log.write('\n'),
+      ),
+    ).toBe(line);
+  expect(log.notes).toEqual([]);
+});
+
+test.each([
+  [2, 'b'],
+  [4, ''],
+  [100, 'ab'],
+])('continues at the offset %i without a checksum, if the file is long enough', async (position, expected) => {
+  const log = logFile();
+  log.offset = { position };
+  expect(await log.run()).toBe(expected);
 });

@@ -1,15 +1,12 @@
 /** Each line of a file becomes a record. Lines that are appended later follow within a second. */
-import type { File, Files } from '@millrace/platform';
 import { defineSource, type SourceConnector, type SourceRecord } from '../connector.js';
 import { ConfigError } from '../errors.js';
 import { schemaOf } from '../data/schema.js';
 import { CONNECT_VERSION } from '../version.js';
+import { FollowedFile } from './followed-file.js';
 
 const string = schemaOf('string');
-const CHUNK_SIZE = 65_536;
 const WAIT_MS = 1_000;
-const REPLACED_WARNING =
-  'the file was replaced or truncated, so lines are skipped. To read it from the start, stop the connector, delete its offsets, and resume it';
 
 export const fileStreamSource: SourceConnector = defineSource({
   name: 'org.apache.kafka.connect.file.FileStreamSourceConnector',
@@ -28,29 +25,25 @@ export const fileStreamSource: SourceConnector = defineSource({
 
   check: ({ file }) => void requireFile(file),
 
-  async *read({ options, signal, sleep, offsetOf, platform, logger }) {
+  async *read({ options, signal, sleep, offsetOf, platform, reportDamage }) {
     const filename = requireFile(options.file);
     const sourcePartition = { filename };
-    let position = Number(offsetOf(sourcePartition)?.['position'] ?? 0);
-    let file: File | null = null;
-    let hasWarned = false;
-    try {
-      while (!signal.aborted) {
-        file ??= platform.files.exists(filename) ? platform.files.open(filename, 'read') : null;
-        const lines = file === null ? [] : await readLines(file, position, options['batch.size']);
-        if (file !== null && lines.length === 0 && !hasWarned && isReplaced(file, position, platform.files)) {
-          logger.warn(REPLACED_WARNING, { file: filename, position });
-          hasWarned = true;
-        }
-        if (lines.length === 0) await sleep(WAIT_MS);
-        else
-          yield lines.map(({ text, end }): SourceRecord => {
-            return { topic: options.topic, valueSchema: string, value: text, sourcePartition, sourceOffset: { position: end } };
-          });
-        position = lines.at(-1)?.end ?? position;
-      }
-    } finally {
-      file?.close();
+    const { position = 0, checksum } = offsetOf(sourcePartition) ?? {};
+    const start = { position: Number(position), checksum: typeof checksum === 'number' ? checksum : null };
+    using file = new FollowedFile(platform.files, filename, start, () => {
+      const problem = `${filename} was rotated while the task was not running, and is read from its start`;
+      void reportDamage?.(
+        `lines of ${filename}`,
+        `${problem}. If the old file has lines after byte ${start.position}, send them yourself.`,
+      );
+    });
+    while (!signal.aborted) {
+      const lines = await file.read(options['batch.size']);
+      if (lines.length === 0) await sleep(WAIT_MS);
+      else
+        yield lines.map(({ text, offset }): SourceRecord => {
+          return { topic: options.topic, valueSchema: string, value: text, sourcePartition, sourceOffset: offset };
+        });
     }
   },
 
@@ -68,38 +61,4 @@ export const fileStreamSource: SourceConnector = defineSource({
 export function requireFile(file: string | null): string {
   if (file === null || file === '') throw new ConfigError('file is not set: the standard input and output are not supported');
   return file;
-}
-
-/** Files have no identity here, but one that only grows has a size between that before and that after the call of `stat`. */
-function isReplaced(file: File, position: number, files: Files): boolean {
-  const sizeBefore = Math.max(position, file.size());
-  const size = files.stat(file.path)?.size;
-  return size !== undefined && (size < sizeBefore || size > file.size());
-}
-
-interface Line {
-  readonly text: string;
-  /** The offset in the file after the line. */
-  readonly end: number;
-}
-
-/** Reads complete lines from `position`. A line ends with \n, \r\n or \r. */
-async function readLines(file: File, position: number, max: number): Promise<Line[]> {
-  for (let size = CHUNK_SIZE; ; size *= 2) {
-    const chunk = Buffer.alloc(size);
-    const length = await file.read(chunk, 0, size, position);
-    const lines: Line[] = [];
-    let start = 0;
-    for (let at = 0; at < length && lines.length < max; at++) {
-      const byte = chunk[at];
-      if (byte !== 0x0a && byte !== 0x0d) continue;
-      // The \n of a \r\n may not be there yet.
-      if (byte === 0x0d && at + 1 === length) break;
-      const end = byte === 0x0d && chunk[at + 1] === 0x0a ? at + 2 : at + 1;
-      lines.push({ text: chunk.toString('utf8', start, at), end: position + end });
-      start = end;
-      at = end - 1;
-    }
-    if (lines.length > 0 || length < size) return lines;
-  }
 }
