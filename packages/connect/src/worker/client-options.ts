@@ -30,24 +30,15 @@ export function connectorClientOptions<Options extends ClientOptions>(
   // Unlike with Apache's worker, connectors log in as their worker does. Its password must not go to brokers that a connector names.
   const known = [...listOf(config['bootstrap.servers']), ...listOf(config[`${kind}.bootstrap.servers`])];
   const isElsewhere = listOf(connector[`${kind}.override.bootstrap.servers`]).some((server) => !known.includes(server));
-  const login = Object.fromEntries(
-    Object.entries(config).filter(([name]) => security.test(name) && !(isElsewhere && credentials.test(name))),
+  const login = Object.fromEntries(Object.entries(config).filter(([name]) => security.test(name)));
+  const inherited = Object.entries({ ...login, ...configWithPrefix(config, `${kind}.`) }).filter(
+    ([name]) => !(isElsewhere && credentials.test(name)),
   );
-  const own = { ...login, ...configWithPrefix(config, `${kind}.`), ...configWithPrefix(connector, `${kind}.override.`) };
+  const own: Config = { ...Object.fromEntries(inherited), ...configWithPrefix(connector, `${kind}.override.`) };
   const usesSasl = /^\s*sasl/i.test(own['security.protocol'] ?? '');
   if (isElsewhere && usesSasl && own['sasl.jaas.config'] === undefined)
     throw new ConfigError(
       `${kind}.override.bootstrap.servers names other brokers, which do not get the credentials of the worker. Set ${kind}.override.sasl.jaas.config`,
-    );
-  // Apache's worker sends these too, and the other address may be that of the same cluster, so they cannot be held back.
-  const inherited = Object.keys(configWithPrefix(config, `${kind}.`)).filter(
-    (name) => credentials.test(name) && connector[`${kind}.override.${name}`] === undefined,
-  );
-  if (isElsewhere && usesSasl && inherited.length > 0)
-    client.platform.logger.warn(
-      `${kind}.override.bootstrap.servers names other brokers, which get the credentials in ${kind}.sasl.* of the worker. ` +
-        `Set ${kind}.override.sasl.*, or forbid the override with connector.client.config.override.policy`,
-      { connector: connector['name'], settings: inherited.map((name) => `${kind}.${name}`).join() },
     );
   const { securityProtocol: _protocol, ssl: _ssl, sasl: _sasl, ...rest } = client;
   const options = clientOptionsOf<Options>(table, own);
