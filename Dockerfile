@@ -13,7 +13,7 @@ COPY --from=build /opt/millrace /opt/millrace
 COPY deploy/container/server.properties /etc/millrace/server.properties
 COPY deploy/container/run.sh /opt/millrace/run.sh
 ENV PATH=/opt/millrace/node_modules/.bin:$PATH
-# A schema registry without a login listens on all interfaces only here, where the published ports decide who can connect.
+# A schema registry or Connect worker without a login listens on all interfaces only here, where the published ports decide who can connect.
 ENV MILLRACE_IN_IMAGE=true
 # A new volume takes the owner of its directory. The other ones are where compose files mount volumes for other images.
 RUN mkdir -p /var/lib/millrace /var/lib/kafka/data /bitnami/kafka/data /tmp/kafka-logs /tmp/kraft-combined-logs \

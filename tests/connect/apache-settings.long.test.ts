@@ -18,6 +18,9 @@ test.skipIf(missing !== null)(titled("knows all of Apache's settings", missing),
   const worker = defaultsOf('worker');
   expect(worker.size).toBeGreaterThan(100);
   expect(unknownWorkerSettings([...worker.keys()])).toEqual([]);
+  // Sources and sinks have shorter defaults of their own, which connect-defaults.long.test.ts checks.
+  expect(worker.get('offset.flush.interval.ms')).toBe('60000');
+  worker.set('offset.flush.interval.ms', '');
   for (const { name, default: fallback } of distributedTable.values())
     if (worker.has(name)) expect(fallback ?? '', name).toBe(worker.get(name));
   for (const connector of connectors) {

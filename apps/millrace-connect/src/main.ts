@@ -67,7 +67,7 @@ async function connect(text: string, file: string, connectors: readonly string[]
     converters: builtInConverters,
     start: connectors.map(readConnector),
   });
-  console.log(`Kafka Connect listens on ${worker.url}`);
+  console.log(`Kafka Connect listens on ${worker.listeners.join(', ')}`);
   return worker;
 }
 

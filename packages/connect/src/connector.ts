@@ -94,6 +94,8 @@ export interface DamageOptions {
 export interface SourceContext<Table extends OptionTable> extends TaskContext<Table> {
   /** The last stored offset of this partition; null if there is none. */
   offsetOf(partition: SourcePosition): SourcePosition | null;
+  /** @internal The stored offsets of all partitions. */
+  storedOffsets?(): readonly { readonly partition: SourcePosition; readonly offset: SourcePosition | null }[];
   /** The names of the sinks in this cluster that subscribe to a topic. Only a worker has it. */
   sinksOf?(topic: string): readonly string[];
   /**

@@ -23,5 +23,6 @@ export { isDataObject, logicalNames, memberOf } from './data/schema.js';
 export { readOptions } from './options/option.js';
 export { simpleDateFormat } from './transforms/simple-date-format.js';
 export { clientOptionsOf } from './worker/client-options.js';
+export { deletedOffsets } from './worker/deleted-offsets.js';
 export { unclassifiedOptions } from './options/option-rules.js';
 export { startWorkerWithoutApi } from './start-worker.js';

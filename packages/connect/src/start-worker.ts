@@ -16,6 +16,7 @@ import { Herder } from './herder/herder.js';
 import { workerCaller } from './http/call-worker.js';
 import { advertisedListener, ALL_ADDRESSES, parseListener, readRestTls, serverOptionsOf, urlOf, type Listener } from './http/listeners.js';
 import { loggerRoutes } from './http/logger-routes.js';
+import { LOOPBACK, staysOnLoopback } from './http/loopback.js';
 import { apiRoutes, createServer, type ApiContext, type Route } from './http/server.js';
 import { SessionKeys } from './http/session-key.js';
 import { loadPlugins } from './load-plugins.js';
@@ -28,6 +29,7 @@ import { StopDeadline } from './stop-deadline.js';
 import { FileLog } from './store/file-log.js';
 import { SourceOffsets } from './store/source-offsets.js';
 import { securityOptionsOf } from './worker/client-options.js';
+import { hostCheck } from './http/host-check.js';
 import { readLogin } from './http/login.js';
 import { responseHeaders } from './http/response-headers.js';
 
@@ -62,6 +64,8 @@ const optionNames: OptionNames<StartWorkerOptions> = {
 export interface RunningWorker extends AsyncDisposable {
   /** The REST API. */
   readonly url: string;
+  /** The addresses that it listens on, such as `http://0.0.0.0:8083` for all interfaces. */
+  readonly listeners: readonly string[];
   /** Ends the tasks and stores their offsets. A second call waits for the first. */
   stop(): Promise<void>;
 }
@@ -79,7 +83,7 @@ export function startWorkerWithInternalApi(options: StartWorkerOptions, label?: 
 }
 
 /** For a simulated platform, which has no HTTP. Other workers cannot call this one, so only their leader can start new connectors. */
-export function startWorkerWithoutApi(options: StartWorkerOptions): Promise<Omit<RunningWorker, 'url'>> {
+export function startWorkerWithoutApi(options: StartWorkerOptions): Promise<Omit<RunningWorker, 'url' | 'listeners'>> {
   return runWorker(options, 'none');
 }
 
@@ -116,7 +120,9 @@ async function runWorker(
     ...securityOptionsOf(worker.config),
   };
   const routes = settings.isGiven('admin.listeners') ? apiRoutes : [...apiRoutes, ...loggerRoutes];
-  const endpoints = await endpointsOf('listeners', routes, worker, platform);
+  const isLoopbackOnly = api !== 'none' && staysOnLoopback(settings, login !== null, surroundings);
+  const configured = await endpointsOf('listeners', routes, worker, platform);
+  const endpoints = isLoopbackOnly ? configured.map((endpoint) => ({ ...endpoint, host: LOOPBACK })) : configured;
   const adminEndpoints = await endpointsOf('admin.listeners', loggerRoutes, worker, platform);
   const listener = advertisedListener(endpoints, settings.stringOrNull('rest.advertised.listener'));
   const callWorker = workerCaller(() => readRestTls('listeners', worker.config, platform));
@@ -124,6 +130,7 @@ async function runWorker(
     scheme: listener.scheme,
     host: settings.stringOrNull('rest.advertised.host.name') ?? (listener.host === ALL_ADDRESSES ? hostname() : listener.host),
     port: listener.port,
+    isLoopbackOnly,
   };
   const stopDeadline = new StopDeadline(platform, settings.long('task.shutdown.graceful.timeout.ms'));
   const offsets = new SourceOffsets(
@@ -150,6 +157,7 @@ async function runWorker(
       callWorker,
       login,
       setHeaders,
+      checkHost: hostCheck(settings, address.host),
       sessionKeys,
       platform,
       herder,
@@ -166,7 +174,7 @@ async function runWorker(
     };
     for (const endpoint of api !== 'none' ? [...endpoints, ...adminEndpoints] : []) {
       const served = endpoint.routes.filter(({ isInternal }) => api === 'all' || isInternal === true);
-      const server = createServer(context, served, endpoint.tls);
+      const server = createServer(context, served, endpoint);
       servers.set(endpoint, server);
       await server.listen({ host: endpoint.host, port: endpoint.port });
     }
@@ -176,12 +184,15 @@ async function runWorker(
     await herder.start(async () => {
       for (const config of start) await startConnector(config, herder);
     });
+    // Only the join shows whether the group has workers on other machines.
+    if (isLoopbackOnly) await herder.membership.joined;
   } catch (error) {
     await stopAll();
     throw error;
   }
   return {
-    url: urlOf({ ...listener, host: listener.host === ALL_ADDRESSES ? '127.0.0.1' : listener.host, port: portOf(listener, servers) }),
+    url: urlOf({ ...listener, host: listener.host === ALL_ADDRESSES ? LOOPBACK : listener.host, port: portOf(listener, servers) }),
+    listeners: endpoints.map((endpoint) => urlOf({ ...endpoint, port: portOf(endpoint, servers) })),
     stop: () => (stopping ??= stopAll()),
     [Symbol.asyncDispose]: () => (stopping ??= stopAll()),
   };

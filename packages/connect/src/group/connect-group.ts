@@ -5,6 +5,7 @@ import { Measurement, type Platform, type Timer } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import type { Decoded } from '@millrace/protocol';
 import type { JoinGroupResponse } from '@millrace/protocol/messages/join-group';
+import { ConfigError } from '../errors.js';
 import type { ConfigState } from '../herder/config-state.js';
 import type { Membership, MembershipListener } from '../herder/membership.js';
 import type { Runnable } from '../herder/status-state.js';
@@ -26,6 +27,8 @@ export interface ConnectGroupOptions {
   readonly groupId: string;
   /** Where the other workers reach this one. */
   url(): string;
+  /** Says why this worker cannot be in a group with these others. Null if it can. */
+  problemWith(otherUrls: readonly string[]): string | null;
   readonly protocols: readonly ProtocolName[];
   readonly sessionTimeoutMs: number;
   readonly heartbeatIntervalMs: number;
@@ -51,6 +54,9 @@ export class ConnectGroup implements Membership {
   readonly joined: Promise<void>;
   readonly #options: ConnectGroupOptions;
   #onJoined: () => void = () => {};
+  #onRefused: (error: Error) => void = () => {};
+  /** The other workers at the last assignment that this one computed. */
+  #followerUrls: readonly string[] = [];
   readonly #member: RejoiningMember;
   readonly #assignor: Assignor;
   readonly #owned = new Map<string, Runnable>();
@@ -71,8 +77,9 @@ export class ConnectGroup implements Membership {
   constructor(options: ConnectGroupOptions) {
     const { client, groupId, sessionTimeoutMs, heartbeatIntervalMs, rebalanceTimeoutMs, maxDelayMs } = options;
     this.#options = options;
-    this.joined = new Promise((resolve) => {
+    this.joined = new Promise((resolve, reject) => {
       this.#onJoined = resolve;
+      this.#onRefused = reject;
     });
     this.#assignor = new Assignor(maxDelayMs, options.stopTimeoutMs);
     this.#member = new RejoiningMember(clientSettings(client, 'millrace-connect'), {
@@ -189,6 +196,7 @@ export class ConnectGroup implements Membership {
     const { clock } = this.#options.client.platform;
     const version = protocolVersions[joined.protocolName as ProtocolName];
     const members = joined.members.map(({ memberId, metadata }): Member => ({ memberId, ...decodeState(metadata) }));
+    this.#followerUrls = members.filter(({ memberId }) => memberId !== joined.leader).map(({ url }) => url);
     const newest = Math.max(...members.map(({ configOffset }) => configOffset));
     if (offsetOf(this.#options.state()) < newest) await this.#options.readConfigs();
     this.#isChanged = false;
@@ -213,6 +221,10 @@ export class ConnectGroup implements Membership {
   }
 
   async #apply({ isMismatch, leader, leaderUrl, configOffset, assigned, revoked, delayMs }: Assignment): Promise<void> {
+    const problem = this.#options.problemWith(leader === this.#member.memberId ? this.#followerUrls : [leaderUrl]);
+    if (problem !== null && this.#leader === null) return this.#onRefused(new ConfigError(problem));
+    // A newcomer must not end a worker that runs connectors.
+    if (problem !== null) this.#options.client.platform.logger.error(problem);
     const isNew = this.#leader?.memberId !== leader;
     this.#leader = { memberId: leader, url: leaderUrl };
     if (this.isLeader) this.#options.onLead(isNew);

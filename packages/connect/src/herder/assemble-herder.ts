@@ -10,6 +10,7 @@ import { Herder } from './herder.js';
 import { alone, type Membership } from './membership.js';
 import type { CallWorker } from '../http/call-worker.js';
 import { urlOf } from '../http/listeners.js';
+import { unreachableFrom } from '../http/loopback.js';
 import { SessionKeys } from '../http/session-key.js';
 import { LogLevels } from '../log-levels.js';
 import { configWithPrefix, type Config } from '../options/option.js';
@@ -31,6 +32,8 @@ export interface Address {
   readonly scheme: string;
   readonly host: string;
   port: number;
+  /** The operator has not chosen the host, and other machines cannot reach it. */
+  readonly isLoopbackOnly: boolean;
 }
 
 interface Parts {
@@ -77,7 +80,7 @@ export function herderOf(worker: WorkerSettings, parts: Parts): Herder {
       config: worker.config,
       offsets,
       stopDeadline,
-      flushIntervalMs: settings.long('offset.flush.interval.ms'),
+      flushIntervalMs: settings.longOrNull('offset.flush.interval.ms'),
       stopTimeoutMs: settings.long('task.shutdown.graceful.timeout.ms'),
     },
     publishTasks: (leaderUrl, connector, configs) =>
@@ -146,6 +149,7 @@ function groupOf(
     client: ownClient(client, config, ''),
     groupId: settings.string('group.id'),
     url: () => `${urlOf(address)}/`,
+    problemWith: (otherUrls) => (address.isLoopbackOnly ? unreachableFrom(`${urlOf(address)}/`, otherUrls) : null),
     protocols,
     sessionTimeoutMs: settings.int('session.timeout.ms'),
     heartbeatIntervalMs: settings.int('heartbeat.interval.ms'),

@@ -17,7 +17,10 @@ export interface Membership {
   readonly isLeader: boolean;
   /** Null while it is not known. */
   readonly leaderUrl: string | null;
-  /** Resolves when the worker has become a member for the first time. Until then it does not know the leader. */
+  /**
+   * Resolves when the worker has become a member for the first time. Until then it does not know the leader. Rejects with a ConfigError if
+   * other members cannot reach it.
+   */
   readonly joined: Promise<void>;
   owns(runnable: Runnable): boolean;
   /** Whether the group still has this worker, according to a heartbeat that is sent now. `owns` can be out of date after a pause. */

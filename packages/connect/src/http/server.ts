@@ -21,6 +21,7 @@ import type { SharedServices } from '../worker/task.js';
 import type { CallWorker } from './call-worker.js';
 import { connectorRoutes } from './connector-routes.js';
 import { forward, ownerUrl, requireLeader } from './forward.js';
+import type { CheckHost } from './host-check.js';
 import { noteRoutes } from './note-routes.js';
 import { offsetRoutes } from './offset-routes.js';
 import { pluginRoutes } from './plugin-routes.js';
@@ -43,6 +44,7 @@ export interface ApiContext {
   readonly callWorker: CallWorker;
   readonly login: Login | null;
   readonly setHeaders: SetHeaders;
+  readonly checkHost: CheckHost;
   /** Null for a standalone worker. */
   readonly sessionKeys: SessionKeys | null;
   readonly clusterId: string;
@@ -96,7 +98,11 @@ const workerRoutes: readonly Route[] = [
 /** All but those of `/admin`, which can have listeners of their own. */
 export const apiRoutes: readonly Route[] = [...workerRoutes, ...connectorRoutes, ...offsetRoutes, ...noteRoutes, ...pluginRoutes];
 
-export function createServer(context: ApiContext, routes: readonly Route[], tls: TlsOptions | null): FastifyInstance {
+export function createServer(
+  context: ApiContext,
+  routes: readonly Route[],
+  { host, tls }: { readonly host: string; readonly tls: TlsOptions | null },
+): FastifyInstance {
   const { logger } = context.platform;
   const server = fastify({
     logger: false,
@@ -109,7 +115,9 @@ export function createServer(context: ApiContext, routes: readonly Route[], tls:
   addShutdown(server);
   // A hook would miss the responses to malformed URLs.
   server.server.prependListener('request', context.setHeaders);
-  server.addHook('onRequest', async ({ method, headers, routeOptions }, reply) => {
+  server.addHook('onRequest', async ({ method, headers, routeOptions, raw }, reply) => {
+    // A page under a foreign name has no credentials, and its TLS handshake fails.
+    if (context.login === null && tls === null) context.checkHost(raw, host);
     // Browsers send no login when they ask whether a page may call.
     if (method === 'OPTIONS' && reply.raw.hasHeader(ALLOW_ORIGIN)) return reply.code(204).send();
     if (routes.some((route) => route.isInternal === true && route.method === method && route.path === routeOptions.url)) return undefined;

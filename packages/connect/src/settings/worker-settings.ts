@@ -50,7 +50,7 @@ const common: readonly Setting[] = [
     type: 'LIST',
     default: 'http://:8083',
     importance: 'LOW',
-    doc: 'Where the REST API listens, as `http://host:port` or `https://host:port`.',
+    doc: 'Where the REST API listens, as `http://host:port` or `https://host:port`. If unset, the host is 127.0.0.1, except with authentication, with `rest.advertised.host.name`, and in the container image.',
   },
   {
     name: 'admin.listeners',
@@ -94,7 +94,13 @@ const common: readonly Setting[] = [
     importance: 'LOW',
     doc: 'Names for config providers. Each has a `config.providers.<name>.class`.',
   },
-  { name: 'offset.flush.interval.ms', type: 'LONG', default: '60000', importance: 'LOW', doc: 'The time between two commits of offsets.' },
+  {
+    name: 'offset.flush.interval.ms',
+    type: 'LONG',
+    default: null,
+    importance: 'LOW',
+    doc: 'The time between two commits of offsets. Default: 1000 for sources, and 5000 for sinks.',
+  },
   {
     name: 'task.shutdown.graceful.timeout.ms',
     type: 'LONG',

@@ -87,6 +87,7 @@ export class SourceUnderTest {
     let onEnd: (() => Promise<void>) | undefined;
     const batches = this.#connector.read({
       ...this.#task.contextOf(this.#stopping.signal),
+      storedOffsets: () => this.offsets,
       offsetOf: (partition) => this.#offsets.of(this.#connector.name, partition),
       onWritten: (listener, end) => {
         this.#listener = listener;

@@ -17,12 +17,17 @@ import { sinkNotes } from '../store/sink-notes.js';
 import { connectorClientOptions } from './client-options.js';
 import { Conversion } from './conversion.js';
 import { DeadLetters } from './dead-letters.js';
+import { deletedOffsets } from './deleted-offsets.js';
 import { RecordErrors } from './record-errors.js';
 import { errorSettings, waitOutOutage, type Task, type TaskId, type TaskServices } from './task.js';
 import { TopicLookup } from './topic-lookup.js';
 import { enforceRules } from '../options/option-rules.js';
 
 const LONGEST_POLL_MS = 1_000;
+/** A crash repeats the records of this time. */
+const FLUSH_INTERVAL_MS = 5_000;
+/** A sink with `topics.regex` finds a new topic within this time. */
+const TOPIC_SEARCH_MS = 5_000;
 /** The wait before a sink gets the same records again. */
 const REDELIVERY_MS = 1_000;
 const ALL_TOPICS = 'all topics';
@@ -47,6 +52,12 @@ export class SinkTask implements Task {
   readonly #read = new Map<string, OffsetToCommit>();
   /** The offsets after the records that the sink has taken, by partition. */
   readonly #taken = new Map<string, OffsetToCommit>();
+  /** The offsets that this task has committed, by partition. */
+  readonly #committed = new Map<string, number>();
+  /** The user has set `auto.offset.reset`, and so has said where the sink goes on behind deleted records. */
+  readonly #acceptsGaps: boolean;
+  /** The `missedOffsets` of the consumer at the last check. */
+  #missedOffsets = 0;
   /** The records as they were read, for the dead-letter topic. */
   readonly #originals = new WeakMap<SinkRecord, ConsumerRecord>();
   #hasLeftGroup = false;
@@ -87,12 +98,14 @@ export class SinkTask implements Task {
     });
     const client = connectorClientOptions<ConsumerOptions>('consumer', consumerOptionTable, config, services);
     const usefulRecords = connector.maxPollRecords?.(readOptions(connector.options, config)) ?? Infinity;
+    this.#acceptsGaps = client.autoOffsetReset !== undefined;
     this.#consumer = new Consumer({
       clientId: `connector-consumer-${id.connector}-${id.task}`,
       groupId: groupOf(id.connector),
       // These are the defaults of Apache's worker, which stored connectors rely on.
       autoOffsetReset: 'earliest',
       allowAutoCreateTopics: true,
+      ...(this.#options['topics.regex'] !== '' && { metadataMaxAgeMs: TOPIC_SEARCH_MS }),
       ...client,
       maxPollRecords: Math.min(usefulRecords, client.maxPollRecords ?? Number(consumerOptionTable['maxPollRecords']!.default)),
       enableAutoCommit: false,
@@ -130,7 +143,8 @@ export class SinkTask implements Task {
   }
 
   async #run(): Promise<void> {
-    const { platform, flushIntervalMs } = this.#services;
+    const { platform } = this.#services;
+    const flushIntervalMs = this.#services.flushIntervalMs ?? FLUSH_INTERVAL_MS;
     const { signal } = this.#stopping;
     // A sink cannot tell an outage of Kafka from other errors, so its calls wait.
     const patiently = <Result>(call: () => Promise<Result>): Promise<Result> =>
@@ -163,8 +177,10 @@ export class SinkTask implements Task {
         await this.#putNothing();
         if (platform.clock.monotonic() < nextFlushMs) continue;
         nextFlushMs = platform.clock.monotonic() + flushIntervalMs;
+        this.#takePositions();
         await this.#commit(this.#committable());
       }
+      this.#takePositions();
     } finally {
       await this.#close();
     }
@@ -188,6 +204,7 @@ export class SinkTask implements Task {
     if (isHeld) this.#consumer.pause(this.#consumer.assignment());
     else if (this.#consumer.paused().length > 0) this.#consumer.resume(this.#consumer.paused());
     const records = await this.#consumer.poll({ timeoutMs: this.#waiting.length > 0 ? REDELIVERY_MS : LONGEST_POLL_MS });
+    if (this.#mayHaveGap) await this.#checkGaps();
     for (const record of records) {
       if (this.#slice.isOver) await this.#slice.next();
       const converted = await this.#convert(record);
@@ -202,6 +219,46 @@ export class SinkTask implements Task {
     this.#services.metrics.active.record(this.#activeCount());
     if (!this.#isPaused) await this.#deliver();
     if (this.#waiting.length === 0) this.#services.undelivered.report(ALL_TOPICS, null);
+  }
+
+  get #mayHaveGap(): boolean {
+    return !this.#acceptsGaps && this.#consumer.missedOffsets > this.#missedOffsets;
+  }
+
+  /** @throws Error if records were deleted before the sink got them, unless it tolerates errors */
+  async #checkGaps(): Promise<void> {
+    this.#missedOffsets = this.#consumer.missedOffsets;
+    const gaps = await waitOutOutage(this.#services, this.#stopping.signal, 'deleted records', async () => {
+      const committed = await this.#consumer.committed(this.#consumer.assignment());
+      const positions = committed.map((one) => [partitionKey(one.topic, one.partition), one] as const);
+      return deletedOffsets(this.#consumer, [...new Map([...positions, ...this.#taken, ...this.#read]).values()]);
+    });
+    if (gaps.length === 0) return;
+    if (this.#options['errors.tolerance'] === 'all') {
+      const remedy = 'Send these records again, or compare the target with the origin of the topic';
+      for (const { topic, text } of gaps)
+        void this.#services.damage.report(`deleted records of ${topic}`, `Kafka deleted ${text} before the sink read them. ${remedy}.`);
+      return;
+    }
+    // A number would be out of date when retention deletes the next segment.
+    const offsets = gaps.map(({ topic, partition }) => ({ partition: { kafka_topic: topic, kafka_partition: partition }, offset: null }));
+    throw new Error(
+      `Kafka deleted ${gaps.map(({ text }) => text).join(', ')} before the sink read them. To go on without them, stop the connector, ` +
+        `send PATCH /connectors/${encodeURIComponent(this.#id.connector)}/offsets with ${JSON.stringify({ offsets })}, and resume it. ` +
+        'To skip deleted records every time, set consumer.override.auto.offset.reset=earliest.',
+    );
+  }
+
+  /**
+   * The consumer's positions also pass transaction markers and aborted records, whose deletion would otherwise look like a gap. They
+   * include partitions without records, where a gap would otherwise look like a first start.
+   */
+  #takePositions(): void {
+    if (this.#read.size > 0 || this.#mayHaveGap) return;
+    for (const { topic, partition, offset } of this.#consumer.consumedOffsets()) {
+      const key = partitionKey(topic, partition);
+      if (offset !== this.#committed.get(key)) this.#taken.set(key, { topic, partition, offset });
+    }
   }
 
   #activeCount(): number {
@@ -290,10 +347,12 @@ export class SinkTask implements Task {
         await this.#deadLetters?.flush();
         await this.#services.damage.flush();
         if (this.#hasLeftGroup) throw new Error('the task has left its group, because its last flush took too long');
-        await this.#services.stopDeadline.limit(this.#consumer.commit(offsets));
+        const changed = offsets.filter(({ topic, partition, offset }) => offset !== this.#committed.get(partitionKey(topic, partition)));
+        if (changed.length > 0) await this.#services.stopDeadline.limit(this.#consumer.commit(changed));
       });
       for (const { topic, partition, offset } of offsets) {
         const key = partitionKey(topic, partition);
+        this.#committed.set(key, offset);
         if (this.#taken.get(key)?.offset === offset) this.#taken.delete(key);
         this.#active.set(key, ((this.#read.get(key) ?? this.#taken.get(key))?.offset ?? offset) - offset);
       }
@@ -315,6 +374,7 @@ export class SinkTask implements Task {
       this.#taken.delete(key);
       this.#read.delete(key);
       this.#active.delete(key);
+      this.#committed.delete(key);
     }
     this.#waiting = this.#waiting.filter((one) => !keys.has(partitionKey(one.originalTopic ?? one.topic, one.partition)));
     this.#polled = this.#polled.filter(({ topic, partition }) => !keys.has(partitionKey(topic, partition)));

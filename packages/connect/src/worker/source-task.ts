@@ -9,6 +9,7 @@ import { logFailure } from '@millrace/platform/log-failure';
 import { sleep } from '@millrace/platform/waiting';
 import { Producer, type ProducerOptions, type ProducerRecord } from '@millrace/producer';
 import { producerOptionTable } from '@millrace/producer/internal';
+import { jsonText } from '@millrace/text';
 import type { SourceConnector, SourcePosition, SourceRecord } from '../connector.js';
 import type { Data } from '../data/schema.js';
 import { ConfigError } from '../errors.js';
@@ -31,6 +32,8 @@ import { enforceRules } from '../options/option-rules.js';
 /** Records that may wait for Kafka before the source has to pause. */
 const MAX_PENDING = 10_000;
 const MAX_PENDING_BYTES = 64 << 20;
+/** A crash repeats the records of this time. */
+const FLUSH_INTERVAL_MS = 1_000;
 const FOREVER_MS = 2_147_483_647;
 /** How often a task tries to take over from older ones, with a second in between. An outage of Kafka does not count. */
 const MAX_ATTEMPTS = 60;
@@ -105,7 +108,7 @@ export class SourceTask implements Task {
       onSkipped: ({ topic }, error) => services.undelivered.onSkipped(topic, error),
       originOf: ({ topic }) => ({ topic }),
     });
-    const boundary = boundaryOf(config, services.flushIntervalMs);
+    const boundary = boundaryOf(config, services.flushIntervalMs ?? FLUSH_INTERVAL_MS);
     const transactionTimeoutMs = producer.transactionTimeoutMs ?? boundary.intervalMs + TRANSACTION_TIMEOUT_MS;
     this.#producer = new Producer({
       clientId: `connector-producer-${id.connector}-${id.task}`,
@@ -304,6 +307,7 @@ export class SourceTask implements Task {
       reportDamage: this.#services.damage.report,
       sinksOf: this.#services.sinksOf,
       offsetOf: (partition: SourcePosition) => this.#offsets.of(partition),
+      storedOffsets: () => this.#offsets.all(),
       onWritten: (listener: (record: SourceRecord, offset: number) => void, onEnd?: () => Promise<void>) => {
         this.#onEnd = onEnd;
         this.#listener = listener;
@@ -476,7 +480,7 @@ export class SourceTask implements Task {
 
   #scheduleFlush(): void {
     const { platform, flushIntervalMs } = this.#services;
-    this.#flushTimer = platform.timers.schedule(flushIntervalMs, () => {
+    this.#flushTimer = platform.timers.schedule(flushIntervalMs ?? FLUSH_INTERVAL_MS, () => {
       this.#flushing = this.#flushing
         .then(() => this.#storeOffsets())
         .then(() => {
@@ -486,12 +490,13 @@ export class SourceTask implements Task {
   }
 
   async #storeOffsets(): Promise<void> {
-    const offsets = this.#submitted.take();
+    const offsets = this.#submitted.take().filter(({ partition, offset }) => jsonText(offset) !== jsonText(this.#offsets.of(partition)));
     if (offsets.length === 0) return;
     await this.#services.metrics
       .commit(() => this.#offsets.store(offsets))
       .catch((error: Error) => {
-        // The next flush has newer offsets. Until then, a restart repeats some records.
+        // A source that has gone quiet would not submit them again.
+        this.#submitted.putBack(offsets);
         logFailure(this.#services.platform.logger, 'warn', 'cannot store the offsets of a source', error, {
           connector: this.#id.connector,
         });

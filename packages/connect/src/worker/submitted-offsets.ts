@@ -65,6 +65,14 @@ export class SubmittedOffsets {
     return offsets;
   }
 
+  /** The next `take` returns these offsets again, unless there are newer ones. */
+  putBack(offsets: readonly SourceOffset[]): void {
+    for (const offset of offsets) {
+      const key = jsonText(offset.partition);
+      if (!this.#storable.has(key)) this.#storable.set(key, offset);
+    }
+  }
+
   #advance(key: string, queue: Queue): void {
     const { records, first } = queue;
     for (let next = records[first]; next?.notify; next = records[++queue.first]) {

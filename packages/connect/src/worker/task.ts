@@ -32,8 +32,8 @@ export interface TaskServices {
   /** The settings of the worker. */
   readonly config: Config;
   readonly offsets: SourceOffsets;
-  /** `offset.flush.interval.ms` */
-  readonly flushIntervalMs: number;
+  /** `offset.flush.interval.ms`; null if it is not set. */
+  readonly flushIntervalMs: number | null;
   /** `task.shutdown.graceful.timeout.ms` */
   readonly stopTimeoutMs: number;
   readonly stopDeadline: StopDeadline;
