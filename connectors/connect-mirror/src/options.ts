@@ -106,7 +106,6 @@ export class Clients {
   consumer(side: 'source' | 'target'): Consumer {
     return new Consumer({
       autoOffsetReset: 'earliest',
-      isolationLevel: 'read_uncommitted',
       allowAutoCreateTopics: true,
       ...clientOptionsOf<ConsumerOptions>(consumerOptionTable, clientProperties(this.#config, side, 'consumer')),
       platform: this.#platform,

@@ -2,6 +2,7 @@
 import type { Acl, Admin, ConfigDescription, ItemResult } from '@millrace/admin';
 import { defaultReplicas, possibleReplicas, registeredBrokers, resultsOf } from '@millrace/admin/internal';
 import { defineSource, type SourceConnector, type SourceContext, type SourceRecord } from '@millrace/connect';
+import { deletedOffsets } from '@millrace/connect/internal';
 import type { Consumer, ConsumerRecord } from '@millrace/consumer';
 import { ErrorCode, partitionKey, type TopicPartition } from '@millrace/network-client';
 import { MirrorMetrics } from './metrics.js';
@@ -53,6 +54,7 @@ const options = {
 type Context = SourceContext<typeof options>;
 
 const POLL_TIMEOUT_MS = 1_000;
+const POSITIONS_INTERVAL_MS = 500;
 const FLUSH_SYNCS_SECONDS = 10;
 /** The consumer delays a failed partition by itself, and a longer wait here would hold up the others. */
 const POLL_RETRY_MS = 10;
@@ -67,7 +69,7 @@ export const mirrorSource: SourceConnector = defineSource({
   },
   options,
   // Otherwise aborted records of the source would become committed ones.
-  isExactlyOnce: (config) => clientProperties(config, 'source', 'consumer')['isolation.level']?.trim() === 'read_committed',
+  isExactlyOnce: (config) => clientProperties(config, 'source', 'consumer')['isolation.level']?.trim().toLowerCase() !== 'read_uncommitted',
   tasks: ({ enabled }, maxTasks) =>
     Array.from({ length: enabled ? maxTasks : 0 }, (_, task) => ({ 'task.index': String(task), 'task.count': String(maxTasks) })),
   read: (context) => new Mirror(context).read(),
@@ -91,6 +93,13 @@ class Mirror {
   readonly #chores: Chores;
   readonly #missed: MissedTombstones;
   readonly #assigned = new Set<string>();
+  /** The offset after the last one that was yielded or stored, by partition. */
+  readonly #next = new Map<string, TopicPartition & { offset: number }>();
+  /** The user has set `auto.offset.reset`, and so has said where the copy goes on behind deleted records. */
+  readonly #acceptsGaps: boolean;
+  /** The `missedOffsets` of the consumer at the last check. */
+  #missedOffsets = 0;
+  #positionsAtMs = 0;
 
   constructor(context: Context) {
     const { options: given } = context;
@@ -105,6 +114,7 @@ class Mirror {
     this.#missed = new MissedTombstones(this.#source, (message) => context.logger.warn(message));
     this.#target = clients.admin('target');
     this.#consumer = clients.consumer('source');
+    this.#acceptsGaps = 'auto.offset.reset' in clientProperties(context.config, 'source', 'consumer');
     if (given['emit.offset-syncs.enabled']) {
       const producer = clients.producer(location);
       const topic = this.#policy.offsetSyncsTopic(location === 'source' ? given['target.cluster.alias'] : given['source.cluster.alias']);
@@ -148,6 +158,8 @@ class Mirror {
         for (const record of records) metrics.onRead(record, nowMs);
         if (records.length > 0) yield records;
         else this.#syncs?.flush();
+        const passed = this.#passedOffsets();
+        if (passed.length > 0) yield passed;
       }
     } finally {
       signal.removeEventListener('abort', stop);
@@ -165,17 +177,56 @@ class Mirror {
     );
   }
 
-  /** A cluster that is away must not end the task. */
   async #poll(): Promise<readonly SourceRecord[]> {
-    try {
-      const { records } = await this.#consumer.poll({ timeoutMs: POLL_TIMEOUT_MS });
-      await this.#missed.check(records, this.#context.platform.clock.now());
-      return records.map((record) => this.#copy(record));
-    } catch (error) {
-      this.#chores.warn('read from the source cluster', error as Error);
+    // A cluster that is away must not end the task.
+    const { records } = await this.#consumer.poll({ timeoutMs: POLL_TIMEOUT_MS }).catch(async (error: Error) => {
+      this.#chores.warn('read from the source cluster', error);
       await this.#context.sleep(POLL_RETRY_MS);
-      return [];
-    }
+      return { records: [] };
+    });
+    if (this.#mayHaveGap) await this.#chores.retryOutages('look for deleted records', () => this.#checkGaps());
+    // The stop may have ended the check.
+    if (this.#context.signal.aborted) return [];
+    await this.#missed.check(records, this.#context.platform.clock.now());
+    for (const { topic, partition, offset } of records)
+      this.#next.set(partitionKey(topic, partition), { topic, partition, offset: offset + 1 });
+    return records.map((record) => this.#copy(record));
+  }
+
+  get #mayHaveGap(): boolean {
+    return !this.#acceptsGaps && this.#consumer.missedOffsets > this.#missedOffsets;
+  }
+
+  /** @throws Error if records were deleted before they were copied, unless the connector tolerates errors */
+  async #checkGaps(): Promise<void> {
+    const { config, options: given, reportDamage } = this.#context;
+    this.#missedOffsets = this.#consumer.missedOffsets;
+    const gaps = await deletedOffsets(this.#consumer, [...this.#next.values()]);
+    if (gaps.length === 0) return;
+    if (config['errors.tolerance']?.trim() !== 'all')
+      throw new Error(
+        `The source cluster deleted ${gaps.map(({ text }) => text).join(', ')} before they were copied. To go on without them, set ` +
+          `${given['source.cluster.alias']}.consumer.auto.offset.reset=earliest in mm2.properties, or source.consumer.auto.offset.reset=earliest in a connector.`,
+      );
+    for (const { topic, text } of gaps)
+      void reportDamage?.(
+        `deleted records of ${topic}`,
+        `The source cluster deleted ${text} before they were copied, so the copy lacks them.`,
+      );
+  }
+
+  /** Stores the offsets of transaction markers and aborted records, whose deletion would otherwise look like a gap. */
+  #passedOffsets(): SourceRecord[] {
+    const { platform, signal } = this.#context;
+    const nowMs = platform.clock.monotonic();
+    if (nowMs < this.#positionsAtMs || this.#mayHaveGap || signal.aborted) return [];
+    this.#positionsAtMs = nowMs + POSITIONS_INTERVAL_MS;
+    return this.#consumer.consumedOffsets().flatMap(({ topic, partition, offset }) => {
+      const next = this.#next.get(partitionKey(topic, partition));
+      if (next === undefined || offset <= next.offset) return [];
+      next.offset = offset;
+      return [{ topic: '', isOffsetOnly: true, sourcePartition: this.#place(next), sourceOffset: { offset: offset - 1 } }];
+    });
   }
 
   #copy({ topic, partition, offset, key, value, timestamp, headers }: ConsumerRecord): SourceRecord {
@@ -233,10 +284,12 @@ class Mirror {
     this.#consumer.assign(own);
     this.#assigned.clear();
     for (const { topic, partition } of own) this.#assigned.add(partitionKey(topic, partition));
+    for (const key of this.#next.keys()) if (!this.#assigned.has(key)) this.#next.delete(key);
     for (const partition of added) {
       const copied = offsetOf(this.#place(partition))?.['offset'];
       if (typeof copied !== 'number') continue;
       this.#consumer.seek(partition, copied + 1);
+      this.#next.set(partitionKey(partition.topic, partition.partition), { ...partition, offset: copied + 1 });
       this.#missed.resume(partition, copied);
     }
     await this.#missed.prepare(added.map(({ topic }) => topic));

@@ -42,11 +42,13 @@ test('each committed record is copied once, in order', async () => {
     'metrics.port': port,
   };
   const text = Object.entries(properties).map((entry) => entry.join('='));
-  await expect(startMirrorMaker({ text: text.join('\n') })).rejects.toThrow('does not support exactly-once semantics');
+  await expect(startMirrorMaker({ text: [...text, 'primary.consumer.isolation.level=read_uncommitted'].join('\n') })).rejects.toThrow(
+    'does not support exactly-once semantics',
+  );
 
   const program = bundleProgram('millrace-connect');
   onTestFinished(() => program.remove());
-  const mirror = startConnect(program, { ...properties, 'primary.consumer.isolation.level': 'read_committed' });
+  const mirror = startConnect(program, properties);
   await valuesUntil(backup, 'primary.orders', '30000');
   await mirror.crash();
   await send(values.slice(80_000));
