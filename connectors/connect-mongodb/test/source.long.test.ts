@@ -40,6 +40,31 @@ describe.skipIf(missingMongodb !== null)(titled('the source', missingMongodb), (
     return source;
   }
 
+  test('continues at its offset after the hosts have changed, if the deployment is known to be the same', async () => {
+    const config = { 'offset.partition.name': '', 'startup.mode': 'copy_existing' };
+    await insert(1);
+    const first = await open(config);
+    await first.take(1);
+    await insert(2);
+    await first.take(1);
+    await first.stop();
+    await insert(3);
+    const [{ partition, offset }] = first.offsets;
+    const at = (host, stored = offset) => ({ partition: { ns: `mongodb://${host}/${items.dbName}.items` }, offset: stored });
+    const other = { partition: { ns: 'mongodb://old/other.items' }, offset };
+
+    const moved = await open(config, [other, at('old')]);
+    expect(eventsOf(await moved.take(1))).toEqual(['insert 3']);
+    expect(moved.offsets.map((one) => one.partition)).toEqual([other.partition, partition]);
+
+    const take = async (offsets, more = {}) => eventsOf(await (await open({ ...config, ...more }, offsets)).take(1));
+    const unknown = at('old', { _id: offset._id });
+    await expect(take([at('old', { ...offset, deployment: 'ff' })])).rejects.toThrow('belongs to the deployment');
+    await expect(take([at('old'), at('older')])).rejects.toThrow('which one is right');
+    await expect(take([unknown])).rejects.toThrow(`set offset.partition.name to ${unknown.partition.ns}.`);
+    expect(await take([unknown], { 'offset.partition.name': unknown.partition.ns })).toEqual(['insert 3']);
+  });
+
   test('delivers a delete between two attempts of a copy', async () => {
     await insert(1, 2, 3);
     const source = await open({ 'startup.mode': 'copy_existing' });

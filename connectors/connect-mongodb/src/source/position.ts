@@ -30,6 +30,30 @@ export function partitionOf(options: SourceOptions): SourcePosition {
   return { ns: options['offset.partition.name'] || `${scheme}://${hosts.toSorted().join(',')}/${namespace}` };
 }
 
+/**
+ * The Java connector names a partition after the hosts, so new hosts would lose the offset, and with it the changes since then.
+ * @returns the partition of the same namespace under other hosts, if there is one
+ * @throws Error if there are several
+ */
+export function formerPartitionOf(options: SourceOptions, stored: readonly SourcePosition[]): SourcePosition | null {
+  if (options['offset.partition.name']) return null;
+  const namespace = namespaceOf(partitionOf(options));
+  const found = stored.filter((partition) => namespaceOf(partition) === namespace);
+  if (found.length > 1) throw otherHostsError(found, 'it cannot tell which one is right');
+  return found[0] ?? null;
+}
+
+function namespaceOf({ ns }: SourcePosition): string | undefined {
+  return /^mongodb(?:\+srv)?:\/\/[^/]*\/(.*)$/.exec(String(ns))?.[1];
+}
+
+export function otherHostsError(partitions: readonly SourcePosition[], problem: string): Error {
+  return new Error(
+    `The connector has offsets only for other hosts than those of connection.uri, and ${problem}. ` +
+      `To continue, set offset.partition.name to ${partitions.map(({ ns }) => ns).join(' or ')}. ${RESTART_ADVICE}`,
+  );
+}
+
 /** @throws Error if the offset has no resume token */
 export function positionOf(offset: SourcePosition): Position {
   const isCopying = 'copy' in offset;

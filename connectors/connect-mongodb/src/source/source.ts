@@ -1,5 +1,5 @@
 /** Copies existing documents, then follows a change stream. After an outage it continues behind the last record that it has yielded. */
-import { defineSource, type SourceConnector, type SourceContext, type SourceRecord } from '@millrace/connect';
+import { defineSource, type SourceConnector, type SourceContext, type SourcePosition, type SourceRecord } from '@millrace/connect';
 import { MILLRACE_VERSION, readOptions } from '@millrace/connect/internal';
 import type { MongoClient } from 'mongodb';
 import { checkConnection, uriOf } from '../connection-options.js';
@@ -8,7 +8,16 @@ import { currentToken, lacksEventAt, readChanges, type Changes } from './change-
 import { copyExisting } from './copy-existing.js';
 import { EventRecords } from './event-records.js';
 import { sourceOptions, unsupported } from './options.js';
-import { checkDeployment, offsetOf, positionOf, RESTART_ADVICE, timeOf, type Position } from './position.js';
+import {
+  checkDeployment,
+  formerPartitionOf,
+  offsetOf,
+  otherHostsError,
+  positionOf,
+  RESTART_ADVICE,
+  timeOf,
+  type Position,
+} from './position.js';
 import { selectionOf, type Selection } from './selection.js';
 
 type Batches = AsyncGenerator<readonly SourceRecord[]>;
@@ -56,6 +65,8 @@ class Capture {
   readonly #records: EventRecords;
   readonly #position: Position;
   readonly #copied = new Set<string>();
+  /** The partition with other hosts that the position came from, until its offset has moved. */
+  #former: SourcePosition | null;
   #nextHeartbeatMs = 0;
 
   constructor(context: SourceContext<typeof sourceOptions>) {
@@ -63,10 +74,13 @@ class Capture {
     this.#context = context;
     this.#selection = selectionOf(options);
     this.#records = new EventRecords(options, config, (error) => logger.warn('skipping an event', { error }));
-    const stored = context.offsetOf(this.#records.partition);
+    const { partition } = this.#records;
+    const all = context.storedOffsets?.().map((one) => one.partition) ?? [];
+    this.#former = context.offsetOf(partition) === null ? formerPartitionOf(options, all) : null;
+    const stored = context.offsetOf(this.#former ?? partition);
     this.#position = stored === null ? { token: null, isCopying: true, deployment: null, eventTime: null } : positionOf(stored);
     this.#position.isCopying &&= this.#selection.copy !== null;
-    if (stored === null) logger.info('no offset is stored, so startup.mode applies', this.#records.partition);
+    if (stored === null) logger.info('no offset is stored, so startup.mode applies', partition);
   }
 
   async *read(): Batches {
@@ -105,6 +119,8 @@ class Capture {
   async *#readFrom(client: MongoClient): Batches {
     const position = this.#position;
     const deployment = await checkDeployment(client, position);
+    if (this.#former !== null && (deployment === null || position.deployment === null))
+      throw otherHostsError([this.#former], 'it cannot tell whether they belong to the same deployment');
     if (deployment === null)
       this.#context.logger.warn('cannot read the ID of the deployment, so another server may go unnoticed: grant the role clusterMonitor');
     position.deployment ??= deployment;
@@ -114,6 +130,12 @@ class Capture {
     if (position.token === null && this.#selection.startTime === null) {
       position.token = await currentToken(client, this.#selection);
       yield [this.#milestone()];
+    }
+    if (this.#former !== null && position.token !== null) {
+      yield [this.#milestone()];
+      // This is a batch of its own, so that a crash leaves at least one of the two offsets.
+      yield [{ ...this.#milestone(), sourcePartition: this.#former, sourceOffset: null }];
+      this.#former = null;
     }
     if (position.isCopying) yield* this.#copy(client);
     yield* this.#follow(client);
