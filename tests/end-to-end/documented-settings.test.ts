@@ -61,7 +61,6 @@ test('the connectors for SQL databases in their READMEs', () => {
     'connector.class',
     'topics',
     'topics.regex',
-    'consumer.override.metadata.max.age.ms',
     'key.converter',
     'value.converter',
     'value.converter.schemas.enable',
