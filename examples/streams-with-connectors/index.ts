@@ -53,7 +53,6 @@ const worker = await startWorker({
       'connection.url': url,
       topics: 'spending',
       'pk.fields': 'customer', // the column for the key
-      'consumer.override.isolation.level': 'read_committed',
     },
   ],
 });
