@@ -30,8 +30,13 @@ export async function flags(): Promise<string[]> {
           lines.push(...values.map((value) => `${name} ${flag} ${value}`.trim()));
       }
     }
-  for (const server of ['millrace-broker', 'millrace-connect', 'millrace-schema-registry'])
-    lines.push(...inSources(`apps/${server}/src`, /[!=]== '(--?[a-z][a-z-]*)'/g).map(([, flag]) => `${server} ${flag}`));
+  for (const server of ['millrace-broker', 'millrace-connect', 'millrace-schema-registry']) {
+    const sources = `apps/${server}/src`;
+    lines.push(...inSources(sources, /[!=]== '(--?[a-z][a-z-]*)'/g).map(([, flag]) => `${server} ${flag}`));
+    // The other flags are options of `parseArgs`.
+    for (const [, name, short] of inSources(sources, /([a-z][a-z-]*)'?: \{ type: '(?:string|boolean)'(?:, short: '(\w)')?/g))
+      lines.push(`${server} --${name}`, ...(short === undefined ? [] : [`${server} -${short}`]));
+  }
   return lines;
 }
 
