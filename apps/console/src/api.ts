@@ -129,6 +129,17 @@ export interface ConfigRequest {
   readonly isForAll?: boolean;
 }
 
+/** A change of one setting for several topics, or for a broker. Topics without a value of their own inherit that of the broker. */
+export type LossRequest = ConfigRequest & ({ readonly topics: readonly string[] } | { readonly broker: number });
+
+/** How a change of a setting can lose data of one topic. */
+export interface TopicLoss {
+  readonly topic: string;
+  readonly consequence: string;
+  /** The most records that it deletes at once. Null if the loss comes later, or if they cannot be counted. */
+  readonly records: number | null;
+}
+
 /** Values that were measured while a page was open. The lists have the same length. */
 export interface History {
   readonly times: readonly number[];
@@ -339,6 +350,9 @@ export interface UserRow {
   readonly credentials: readonly { readonly mechanism: string; readonly iterations: number }[];
 }
 
+/** Stands for a secret in the settings of a connector. A setting that is saved as it was shown keeps its secret. */
+export const HIDDEN = '••••••';
+
 export interface ConnectorRow {
   readonly name: string;
   /** `source` or `sink`. */
@@ -525,6 +539,8 @@ export interface SubjectDetails {
 
 export interface Compatibility {
   readonly isCompatible: boolean;
+  /** The version that the schema conflicts with, if the registry names it. */
+  readonly version: number | null;
   readonly messages: readonly string[];
 }
 

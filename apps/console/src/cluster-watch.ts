@@ -1,12 +1,12 @@
 /** Topics, partitions, offsets and sizes of the cluster, as one picture. */
+import { isInternalTopic } from '@millrace/admin/internal';
+import { bestEffortFactors, type ReplicationFactors } from '@millrace/admin/internal/current-factors';
 import { setTimeout } from 'node:timers/promises';
 import type { Admin, ClusterDescription, LogDirDescription, TopicDescription } from '@millrace/client';
 import type { Clock } from '@millrace/platform';
 import type { BrokerRow, PartitionRow, TopicRow } from './api.js';
 import type { BrokerWatch } from './broker-watch.js';
-import { isInternalTopic } from './internal-topics.js';
 import { Measurements } from './measurements.js';
-import { bestEffortFactors, type ReplicationFactors } from './replication-factors.js';
 import { SharedRead } from './shared-read.js';
 
 export interface WatchedTopic {

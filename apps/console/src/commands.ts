@@ -166,12 +166,14 @@ export function electLeaders(partitions: readonly { readonly topic: string; read
 export const endTransaction = (transactionalId: string): Command =>
   line('transactions', 'forceTerminateTransaction', '--transactionalId', transactionalId);
 
-export const putConnector =
-  (url: string, name: string, config: Readonly<Record<string, string>>): Command =>
+/** Only POST refuses a name that is in use. */
+export const saveConnector =
+  (url: string, name: string, config: Readonly<Record<string, string>>, isNew: boolean): Command =>
   ({ isOnWindows }) => {
-    const target = quoted(`${url}/connectors/${encodeURIComponent(name)}/config`, isOnWindows);
-    const body = quoted(JSON.stringify(config), isOnWindows);
+    const target = quoted(isNew ? `${url}/connectors` : `${url}/connectors/${encodeURIComponent(name)}/config`, isOnWindows);
+    const body = quoted(JSON.stringify(isNew ? { name, config } : config), isOnWindows);
     // Without the character set, PowerShell 5 sends Latin-1.
-    if (isOnWindows === true) return `Invoke-RestMethod -Method Put -ContentType "application/json; charset=utf-8" ${target} -Body ${body}`;
-    return `curl -X PUT -H 'Content-Type: application/json' ${target} -d ${body}`;
+    if (isOnWindows === true)
+      return `Invoke-RestMethod -Method ${isNew ? 'Post' : 'Put'} -ContentType "application/json; charset=utf-8" ${target} -Body ${body}`;
+    return `curl -X ${isNew ? 'POST' : 'PUT'} -H 'Content-Type: application/json' ${target} -d ${body}`;
   };

@@ -60,3 +60,9 @@ export function apiError(error: unknown, bootstrapServers: string): ApiError & {
   const status = typeof error === 'object' && error !== null && 'statusCode' in error ? Number(error.statusCode) : 500;
   return { status, code: status < 500 ? 'WRONG_REQUEST' : 'FAILED', message };
 }
+
+/** A name with such a space looks like the name without it, but no client would use it. @throws ConsoleError */
+export function refuseStraySpaces(what: string, name: unknown): void {
+  if (typeof name === 'string' && name !== name.trim())
+    throw new ConsoleError(400, 'WRONG_REQUEST', `The ${what} '${name}' begins or ends with a space. Remove it.`);
+}

@@ -105,7 +105,7 @@ export class GroupWatch {
     const endOf = (topic: string, partition: number): number | null => topics.get(topic)?.partitionRows[partition]?.endOffset ?? null;
     await mapConcurrently(listings, async ({ coordinatorId, ...listing }) => {
       const partitions = await this.#brokers
-        .unlessDown(coordinatorId, (signal) => this.#partitions(listing, endOf, signal))
+        .unlessDown(coordinatorId, (signal) => this.partitionsOf(listing, endOf, signal))
         .catch(() => []);
       const lag = partitions.length === 0 ? null : sum(partitions.map((partition) => partition.lag));
       const { groupId, state, type } = listing;
@@ -139,10 +139,11 @@ export class GroupWatch {
     return new Map([...groups].toSorted(([left], [right]) => (left < right ? -1 : 1)));
   }
 
-  async #partitions(
+  /** Asks the coordinator. `endOf` must not be newer than its response. */
+  async partitionsOf(
     { groupId, type, protocolType }: GroupListing,
     endOf: (topic: string, partition: number) => number | null,
-    signal: AbortSignal,
+    signal?: AbortSignal,
   ): Promise<GroupPartition[]> {
     if (type === 'share') {
       const offsets = await this.#admin.listShareGroupOffsets(groupId, undefined, { signal });
@@ -151,7 +152,8 @@ export class GroupWatch {
         return {
           topic,
           partition,
-          committed: startOffset,
+          // Brokers store the start offset from before the last acknowledgement. Only the lag counts the records that are done since.
+          committed: startOffset === null || end === null || lag === null ? startOffset : Math.max(startOffset, end - lag),
           end,
           lag: lag ?? (startOffset === null || end === null ? null : Math.max(0, end - startOffset)),
           memberId: null,

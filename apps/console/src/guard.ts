@@ -17,7 +17,11 @@ declare module 'fastify' {
 }
 
 /** These change nothing. They use POST because their parameters are too long for a URL. */
-const harmless: ReadonlySet<string | undefined> = new Set(['/api/groups/:group/preview', '/api/subjects/:subject/compatibility']);
+const harmless: ReadonlySet<string | undefined> = new Set([
+  '/api/losses',
+  '/api/groups/:group/preview',
+  '/api/subjects/:subject/compatibility',
+]);
 /** The routes of the pages themselves, which contain nothing of the cluster. */
 const pages: ReadonlySet<string | undefined> = new Set(['/*', '/assets/:name']);
 /** Changes that affect the whole cluster and all its users. */

@@ -1,10 +1,10 @@
 /**
- * What a viewer must not see: the secrets of Connect and of the schema registry. Their topics can have any name, and mirrors and restored
+ * Hides the secrets of Connect and of the schema registry. Their topics can have any name, and mirrors and restored
  * backups have copies of them, so records are recognized by their keys.
  */
+import { HIDDEN } from './api.js';
 import type { ShownRecord } from './record-content.js';
 
-const HIDDEN = '••••••';
 /** Shorter texts occur in a trace by accident. */
 const MIN_SECRET_CHARS = 4;
 const secretName =
@@ -34,24 +34,30 @@ const secretTopics = /(?:_dek_registry_keys|_schema_encoders|_exporter_configs|_
 const utf8 = new TextDecoder();
 const replacement = new TextEncoder().encode(`${HIDDEN} This value can contain secrets. It needs the role editor.`);
 
-/** The value of a setting of a connector. */
-export function settingWithoutSecrets(name: string, value: string | null): string | null {
-  if (secretName.test(name)) return HIDDEN;
-  return value === null ? null : textWithoutSecrets(value);
+/** The value of a setting of a connector. @param passwords the settings that its plugin declares as passwords */
+export function settingWithoutSecrets(name: string, value: string | null, passwords: readonly string[]): string | null {
+  // A variable of a config provider only says where the secret is.
+  if (value === null || /^(?:\$\{\w+:[^}]*\})?$/.test(value)) return value;
+  return secretName.test(name) || passwords.includes(name) ? HIDDEN : textWithoutSecrets(value);
 }
 
 /** Drivers quote their URL in errors, and connectors their settings. The worker may be Apache's, which hides neither. */
-export function traceWithoutSecrets(trace: string, config: Readonly<Record<string, string | null>>): string {
+export function traceWithoutSecrets(
+  trace: string,
+  config: Readonly<Record<string, string | null>>,
+  passwords: readonly string[] = [],
+): string {
   let shown = trace;
   for (const [name, value] of Object.entries(config)) {
     if (value === null) continue;
-    const isSecret = secretName.test(name);
+    const isSecret = secretName.test(name) || passwords.includes(name);
     // Of a value from a config provider, only the place in the usual errors is known.
     if (isSecret || value.includes('${')) {
       const setting = name.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&');
       shown = shown.replaceAll(new RegExp(`(?<=${setting} ?=).+|(?<=Invalid value ).+(?= for configuration ${setting})`, 'g'), HIDDEN);
     }
-    for (const part of isSecret ? [value, ...value.split(/[,:\s]+/)] : [])
+    const ofUrl = /:\/\/[^/:]*:([^/]*)@/.exec(value)?.slice(1) ?? [];
+    for (const part of [...(isSecret ? [value, ...value.split(/[,:\s]+/)] : []), ...ofUrl])
       if (part.length >= MIN_SECRET_CHARS) shown = shown.replaceAll(part, HIDDEN);
   }
   return shown.split('\n').map(textWithoutSecrets).join('\n');

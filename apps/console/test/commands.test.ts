@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { alterTopic, deleteGroup, electLeaders, putConnector } from '../src/commands.js';
+import { alterTopic, deleteGroup, electLeaders, saveConnector } from '../src/commands.js';
 
 const cluster = { bootstrapServers: 'a:9092,b:9092', isSecured: false };
 const ELECTION = '--bootstrap-server a:9092 --election-type preferred --path-to-json-file partitions.json';
@@ -19,7 +19,7 @@ test.each([
   ],
   [
     'a request',
-    putConnector('http://c', 'n', { a: "it's" }),
+    saveConnector('http://c', 'n', { a: "it's" }, false),
     `curl -X PUT -H 'Content-Type: application/json' http://c/connectors/n/config -d '{"a":"it'\\''s"}'`,
     `Invoke-RestMethod -Method Put -ContentType "application/json; charset=utf-8" http://c/connectors/n/config -Body '{"a":"it''s"}'`,
   ],

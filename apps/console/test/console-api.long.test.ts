@@ -1,5 +1,5 @@
 /** The API on a real broker in memory, called as the pages call it. */
-import { type RunningBroker, startBroker } from '@millrace/broker';
+import { startBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
 import { createCertificate } from '@millrace/key-stores';
 import { serveHttp } from '@millrace/platform';
@@ -8,14 +8,15 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { GroupDetails, ListedTopic, Overview, RecordRow, TopicDetails, TopicRow } from '../src/api.js';
 import { type ConsoleOptions, type RunningConsole, startConsole } from '../src/index.js';
 import { segmentOf } from '../src/segments.js';
+import { type ApiBroker, startApiBroker } from './api-broker.js';
 
-let broker: RunningBroker;
+let broker: ApiBroker;
 let kafka: Kafka;
 let console: RunningConsole;
 const others: RunningConsole[] = [];
 
 beforeAll(async () => {
-  broker = await startBroker({ logLevel: 'silent' });
+  broker = await startApiBroker();
   kafka = new Kafka({ bootstrapServers: broker.bootstrapServers, logLevel: 'silent' });
   console = await startConsole({ bootstrapServers: broker.bootstrapServers, port: 0 });
 });

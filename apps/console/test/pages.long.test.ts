@@ -74,6 +74,14 @@ async function seriousFindings(): Promise<string[]> {
   });
 }
 
+/** The elements that invite a click, but are not in the order of Tab and have nothing inside that is. */
+function onlyForTheMouse(): Promise<string[]> {
+  const focusable = 'a[href], button, input, select, textarea, summary, label, [tabindex]';
+  return page.evaluate(`[...document.querySelectorAll('main *')]
+    .filter((one) => getComputedStyle(one).cursor === 'pointer' && !one.closest('.clickable:has(${focusable}), ${focusable}'))
+    .map((one) => one.outerHTML.slice(0, 100))`);
+}
+
 const press = (name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
 const see = (text: string | RegExp): Promise<void> => page.getByText(text).first().waitFor();
 
@@ -124,7 +132,15 @@ test.each([
   expect(await seriousFindings()).toEqual([]);
   await page.emulateMedia({ colorScheme: 'dark' });
   expect(await seriousFindings()).toEqual([]);
+  expect(await onlyForTheMouse()).toEqual([]);
   expect(problems).toEqual([]);
+});
+
+test('a series of a chart is hidden from the keyboard', async () => {
+  await page.goto('/groups/billing');
+  const series = page.locator('.u-series', { hasText: 'orders-1' });
+  await series.locator('th').press('Enter');
+  await series.and(page.locator('.u-off')).waitFor();
 });
 
 test('the check of accessibility finds a planted mistake', async () => {
@@ -451,7 +467,10 @@ test('several topics get a retention, and are deleted', async () => {
   await page.goto('/topics?q=other-8');
   for (const topic of ['other-80', 'other-81']) await page.getByLabel(`Select ${topic}`).check();
   await press('Set retention');
-  await submit({ 'Keep records for (days)': '3' });
+  await page.getByLabel('Keep records for (days)').fill('3');
+  await page.keyboard.press('Enter');
+  await page.getByLabel('I accept this loss').check();
+  await submit();
   await expect.poll(() => page.getByRole('cell', { name: '3 days' }).count()).toBe(2);
   for (const topic of ['other-80', 'other-81']) await page.getByLabel(`Select ${topic}`).check();
   await press('Delete');

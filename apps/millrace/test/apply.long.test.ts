@@ -6,7 +6,6 @@ import { seeds } from '@millrace/tests/settings/seeds.js';
 import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from 'vitest';
 import { runTool } from '../src/run-tool.js';
 import { readClusterFile } from '../src/tools/apply/cluster-file.js';
-import { dataLossOf } from '../src/tools/apply/topic-settings.js';
 import { adminProperties, checkRandomFiles, securedSettings, tool } from './apply-suite.js';
 import { fakeIo } from './fake-io.js';
 import { startPatientCluster } from './test-cluster.js';
@@ -108,21 +107,6 @@ test('limits the size of a file and the expansion of its aliases', async () => {
   await expect(read('#'.repeat(2 ** 24 + 1))).rejects.toThrow('expected at most 16777216 bytes');
   const levels = Array.from({ length: 40 }, (_, at) => `x-${at + 1}: &a${at + 1} { <<: [*a${at}, *a${at}] }`);
   await expect(read(['x-0: &a0 { a: b }', ...levels].join('\n'))).rejects.toThrow('expected at most 1000000 keys and values');
-});
-
-test.each([
-  ['retention.ms', '-1', '1000', true],
-  ['retention.ms', '1000', '-1', false],
-  ['retention.ms', '-1', null, true],
-  ['retention.bytes', '900', '1000', false],
-  ['cleanup.policy', 'compact', 'delete', true],
-  ['cleanup.policy', 'delete', 'delete, compact', true],
-  ['cleanup.policy', 'compact,delete', 'compact', false],
-  ['unclean.leader.election.enable', 'false', 'TRUE', true],
-  ['remote.storage.enable', 'true', 'false', true],
-  ['compression.type', 'lz4', null, false],
-])('%s from %s to %s can lose data: %s', (name, before, after, canLose) => {
-  expect(dataLossOf(name, before, after) !== undefined).toBe(canLose);
 });
 
 test('prints a plan, changes replication factors, and spares the topics of programs', async () => {

@@ -215,6 +215,13 @@ test('topics alter marks a change that can lose data, and makes none with --dry-
   expect((await millrace('topics alter risky --delete-config retention.ms')).err).toContain('CAN LOSE DATA: depending on the default');
 });
 
+test('topics alter counts the records that a setting deletes', async () => {
+  await create('doomed');
+  await using producer = new Producer({ bootstrapServers: broker.bootstrapServers, logLevel: 'silent' });
+  await producer.sendBatch('doomed', [{ value: 'one' }, { value: 'two' }]);
+  expect((await millrace('topics alter doomed --config retention.ms=0 --dry-run')).out).toContain('are deleted, up to 2 at once]');
+});
+
 test('topics alter changes settings that it cannot read, and says that it has not checked them', async () => {
   await create('hidden');
   broker.faults.inject({ api: 'DescribeConfigs', error: 'TOPIC_AUTHORIZATION_FAILED', times: 1 });

@@ -15,3 +15,4 @@ export { findKip848Group } from './describe-consumer-groups.js';
 export { listGroups } from './list-groups.js';
 export { alterPartitionReassignments, listPartitionReassignments } from './partition-reassignments.js';
 export { adminOptionTable } from './admin.js';
+export { isInternalTopic } from './internal-topics.js';

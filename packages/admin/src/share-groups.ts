@@ -27,7 +27,7 @@ export interface ShareGroupDescription extends ItemResult {
 }
 
 export interface ShareGroupOffset extends TopicPartition {
-  /** The group is done with all records before it. Null if the group has not read the partition yet. */
+  /** The group is done with all records before it, and can be with later ones: `lag` is exact. Null if the group has not read the partition yet. */
   readonly startOffset: number | null;
   readonly leaderEpoch: number | null;
   /** The records that the group is not done with; null if unknown. */

@@ -1,7 +1,7 @@
 /** A day as timestamps count it, without leap seconds and changes of the clock. */
 export const DAY_MS = 86_400_000;
 
-/** Units are in lower case only, because `M` can mean months. */
+/** `M` is not a unit, because it can mean months. */
 const units: readonly (readonly [names: RegExp, ms: number])[] = [
   [/^(?:ms|milliseconds?)$/, 1],
   [/^(?:s|secs?|seconds?)$/, 1_000],
@@ -16,12 +16,12 @@ const units: readonly (readonly [names: RegExp, ms: number])[] = [
  * thousand seconds in many countries.
  */
 export function shortDurationMs(text: string): number | null {
-  const part = / *(\d{1,15}(?:\.\d{1,2})?) *([a-z]+) */y;
+  const part = / *(\d{1,15}(?:\.\d{1,2})?) *([a-zA-Z]+) */y;
   let total = 0;
   do {
     const [, count, name = ''] = part.exec(text) ?? [];
-    const unit = units.find(([names]) => names.test(name));
-    if (unit === undefined) return null;
+    const unit = units.find(([names]) => names.test(name.toLowerCase()));
+    if (unit === undefined || name === 'M') return null;
     total += Math.round(Number(count) * unit[1]);
   } while (part.lastIndex < text.length);
   return Number.isSafeInteger(total) ? total : null;

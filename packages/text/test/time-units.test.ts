@@ -7,6 +7,7 @@ test.each([
   ['1h30m', 5_400_000],
   [' 1 day 12 hours ', 129_600_000],
   ['1.5d', 129_600_000],
+  ['12H', 43_200_000],
   ['2w', 1_209_600_000],
 ])('reads %j as %i ms', (text, ms) => expect(shortDurationMs(text)).toBe(ms));
 

@@ -5,7 +5,7 @@ import { Lockouts } from '@millrace/doctor/lockouts';
 import { whyHostNeverMatches } from '@millrace/metadata/authorizer';
 import type { FastifyInstance } from 'fastify';
 import type { QuotaRequest, QuotaRow, UserRow } from '../api.js';
-import { ConsoleError } from '../errors.js';
+import { ConsoleError, refuseStraySpaces } from '../errors.js';
 import type { Services } from '../services.js';
 
 interface Forced {
@@ -23,6 +23,8 @@ export function addAccessRoutes(server: FastifyInstance, services: Services): vo
   server.post<Forced & { Body: readonly Acl[] }>('/api/acls', async ({ body, query }) => {
     // The client reports a body that is not a list of ACLs.
     for (const acl of [body].flat() as (Partial<Acl> | null | undefined)[]) {
+      refuseStraySpaces('name of the principal', typeof acl?.principal === 'string' && acl.principal.replace(/^\w+:/, ''));
+      refuseStraySpaces('name of the resource', acl?.resourceName);
       const reason = typeof acl?.host === 'string' ? whyHostNeverMatches(acl.host) : undefined;
       if (reason !== undefined)
         throw new ConsoleError(400, 'WRONG_REQUEST', `An ACL for the host ${acl?.host} would have no effect: ${reason}.`);
@@ -47,6 +49,14 @@ export function addAccessRoutes(server: FastifyInstance, services: Services): vo
     return described.map(({ entity, quotas }) => ({ entity, quotas: Object.fromEntries(quotas) }));
   });
 
+  server.post<{ Body: QuotaRequest }>('/api/quotas', async ({ body }) => {
+    for (const [type, name] of Object.entries(body.entity)) refuseStraySpaces(type, name);
+    if ((await changes.describeClientQuotas([])).some(({ entity }) => isDeepStrictEqual({ ...entity }, { ...body.entity })))
+      throw new ConsoleError(409, 'ALREADY_EXISTS', 'These clients already have a quota. To change it, open it in the list.');
+    await changes.alterClientQuotas([body]);
+    return {};
+  });
+
   server.patch<{ Body: QuotaRequest }>('/api/quotas', async ({ body }) => {
     await changes.alterClientQuotas([body]);
     return {};
@@ -55,6 +65,19 @@ export function addAccessRoutes(server: FastifyInstance, services: Services): vo
   server.get('/api/users', async (): Promise<UserRow[]> => {
     const described = await admin.describeUserScramCredentials(null);
     return described.filter(({ error }) => error === null).map(({ user, credentials }) => ({ user, credentials }));
+  });
+
+  server.post<OfUser & { Body: { password: string } }>('/api/users/:user/:mechanism', async ({ params: { user, mechanism }, body }) => {
+    refuseStraySpaces('user', user);
+    const existing = (await changes.describeUserScramCredentials(null)).find((one) => one.user === user);
+    if (existing?.credentials.some((credential) => credential.mechanism === mechanism) === true)
+      throw new ConsoleError(
+        409,
+        'ALREADY_EXISTS',
+        `${user} already has a password for ${mechanism}. To replace it, use Password in the list.`,
+      );
+    await changes.alterUserScramCredentials([{ user, mechanism, password: body.password }]);
+    return {};
   });
 
   server.put<OfUser & { Body: { password: string; iterations?: number } }>(

@@ -2,7 +2,7 @@
 import type { QuorumDescription } from '@millrace/client';
 import type { CheckName, ReportedFinding } from '@millrace/rules';
 import type { FastifyInstance } from 'fastify';
-import type { BrokerCharts, Overview, Problem, QuorumRow } from '../api.js';
+import type { BrokerCharts, ConnectorRow, Overview, Problem, QuorumRow } from '../api.js';
 import { type ClusterPicture, sum, unlessSlow } from '../cluster-watch.js';
 import type { ConnectWorker } from '../connect-worker.js';
 import type { WatchedGroup } from '../group-watch.js';
@@ -14,6 +14,7 @@ import type { Services } from '../services.js';
 import { connectorRows } from './connector-routes.js';
 
 const BUSIEST = 6;
+const WORKER = 'Connect worker';
 const TREND_MS = 60_000;
 /** An outage shows after this pause, a late reading and two polls of the page: 3.5 seconds at most, of the five that are allowed. */
 const DIAGNOSIS_PAUSE_MS = 1_000;
@@ -32,7 +33,11 @@ export function addClusterRoutes(
     ({ findings }) => findings.some(isSilence),
     DIAGNOSIS_PAUSE_MS,
   );
-  const connectors = new SharedRead(clock, () => failedConnectors(connect));
+  const connectors = new SharedRead(
+    clock,
+    () => failedConnectors(connect!),
+    (problems) => problems.some(({ title }) => title === WORKER),
+  );
 
   server.get('/api/metrics', (): Promise<BrokerCharts> => metrics.read());
 
@@ -40,7 +45,7 @@ export function addClusterRoutes(
     const ofGroups: Problem[] = [];
     const examining = brokers.unlessStuck(diagnosis.get(), MAX_DIAGNOSIS_WAIT_MS);
     const reading = cluster.readDated(examining.then((examined) => examined?.value.findings.some(isBrokerDown) ?? true));
-    const [dated, ofConnect, examined] = await Promise.all([reading, connectors.get(), examining]);
+    const [dated, ofConnect, examined] = await Promise.all([reading, connect === null ? [] : unlessSlow(connectors.get()), examining]);
     const { quorum = null, findings = [] } = examined?.value ?? {};
     const { picture } = dated;
     const isLate = examined === null || diagnosis.isLate || dated.isLate;
@@ -94,7 +99,7 @@ export function addClusterRoutes(
         ...findings.map(problemOf),
         ...laggingGroups(picture, [...(allGroups?.values() ?? [])], lagBefore),
         ...ofGroups,
-        ...ofConnect,
+        ...withSilentWorker(ofConnect, connectors.isLate),
         ...ofMasks,
       ].toSorted((left, right) => Number(left.severity === 'warning') - Number(right.severity === 'warning')),
     };
@@ -146,10 +151,21 @@ function laggingGroups(
   return problems;
 }
 
-async function failedConnectors(connect: ConnectWorker | null): Promise<Problem[]> {
-  if (connect === null) return [];
-  // The page of the connectors says why their worker does not respond. All roles share these rows, so they have no secrets.
-  const rows = await connectorRows(connect, true).catch(() => []);
+/** @param problems null while the first response is missing. The overview does not wait for it, or the cluster would seem slow. */
+function withSilentWorker(problems: readonly Problem[] | null, isLate: boolean): readonly Problem[] {
+  if (problems !== null && (!isLate || problems.some(({ title }) => title === WORKER))) return problems;
+  const detail = 'has not responded yet, so the state of its connectors is unknown';
+  return [...(problems ?? []), { severity: 'warning', title: WORKER, detail, link: '/connectors' }];
+}
+
+async function failedConnectors(connect: ConnectWorker): Promise<Problem[]> {
+  let rows: ConnectorRow[];
+  try {
+    rows = await connectorRows(connect);
+  } catch (error) {
+    const detail = 'does not list its connectors, so they may have stopped';
+    return [{ severity: 'error', title: WORKER, detail, error: (error as Error).message, link: '/connectors' }];
+  }
   return rows.flatMap(({ name, state, trace, tasks }) => {
     // A running task has a trace while it loses the records of a table.
     const failed = [{ state, trace }, ...tasks].find((one) => one.state === 'FAILED' || Boolean(one.trace));

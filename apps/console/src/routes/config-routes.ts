@@ -1,11 +1,14 @@
 /** Settings of topics and brokers, with the places where they are set. */
+import { dataLosses, defaultValue } from '@millrace/admin/internal/data-loss';
 import type { Admin, ConfigResource } from '@millrace/client';
+import { topicTable } from '@millrace/config';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import type { FastifyInstance } from 'fastify';
-import type { BrokerDetails, ConfigRequest, ConfigRow } from '../api.js';
+import type { BrokerDetails, ConfigRequest, ConfigRow, LossRequest, TopicLoss } from '../api.js';
 import { ConsoleError } from '../errors.js';
 import type { Services } from '../services.js';
 
-export function addConfigRoutes(server: FastifyInstance, { admin, brokers, changes, cluster, retention }: Services): void {
+export function addConfigRoutes(server: FastifyInstance, { admin, brokers, changes, clock, cluster, retention }: Services): void {
   server.get<{ Params: { broker: string } }>('/api/brokers/:broker', async ({ params }): Promise<BrokerDetails> => {
     const picture = await cluster.read();
     const broker = picture.brokers.find(({ nodeId }) => String(nodeId) === params.broker);
@@ -21,6 +24,29 @@ export function addConfigRoutes(server: FastifyInstance, { admin, brokers, chang
   server.patch<{ Params: { broker: string }; Body: ConfigRequest }>('/api/brokers/:broker/configs', ({ params, body }) =>
     change({ type: 'broker', name: body.isForAll === true ? '' : params.broker }, body),
   );
+
+  server.get<{ Params: { topic: string; name: string } }>('/api/topics/:topic/configs/:name/default', async ({ params }) => {
+    const resource = { type: 'topic', name: params.topic, names: [params.name] } as const;
+    const [described] = await admin.describeConfigs([resource], { includeSynonyms: true });
+    return { value: await defaultValue(admin, described?.configs[0]) };
+  });
+
+  /** Changes nothing. The pages call it before each change of a setting. */
+  server.post<{ Body: LossRequest }>('/api/losses', async ({ body }): Promise<TopicLoss[]> => {
+    const isOfTopics = 'topics' in body;
+    const name = isOfTopics ? body.name : [...topicTable.values()].find((one) => one.serverSynonyms?.[0]?.name === body.name)?.name;
+    if (name === undefined) return [];
+    const topics = isOfTopics ? body.topics : (await admin.describeTopics(null)).map(({ topic }) => topic);
+    const losses = await mapConcurrently(topics, async (topic): Promise<TopicLoss[]> => {
+      const { configs, error } = (await admin.describeConfigs([{ type: 'topic', name: topic }], { includeSynonyms: true }))[0]!;
+      if (error !== null)
+        return [{ topic, consequence: `its settings cannot be read, so the loss is unknown (${error.name})`, records: null }];
+      if (!isOfTopics && configs.some((entry) => entry.name === name && entry.source === 'DYNAMIC_TOPIC_CONFIG')) return [];
+      const loss = (await dataLosses(admin, topic, configs, [{ name, value: body.value }], clock.now())).get(name);
+      return loss === undefined ? [] : [{ topic, ...loss }];
+    });
+    return losses.flat().toSorted((left, right) => (right.records ?? 0) - (left.records ?? 0));
+  });
 
   async function change(resource: ConfigResource, { name, value }: ConfigRequest): Promise<object> {
     await changes.alterConfigs([{ ...resource, changes: [{ name, value }] }]);

@@ -1,12 +1,11 @@
 /** Connectors of a Kafka Connect worker. Any worker of a cluster knows all of them. */
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import type { FastifyInstance } from 'fastify';
 import type { ConnectorDetails, ConnectorPlugin, ConnectorRow, ConnectorSetting } from '../api.js';
 import type { ConnectWorker } from '../connect-worker.js';
+import { type Config, ConnectorSecrets, placeholderError } from '../connector-secrets.js';
 import { ConsoleError } from '../errors.js';
-import { settingWithoutSecrets, traceWithoutSecrets } from '../secrets.js';
 import type { Services } from '../services.js';
-
-type Config = Readonly<Record<string, string>>;
 
 interface OfConnector {
   Params: { connector: string };
@@ -44,7 +43,7 @@ interface Validation {
 }
 
 export function addConnectorRoutes(server: FastifyInstance, services: Services): void {
-  server.get('/api/connectors', ({ user }): Promise<ConnectorRow[]> => connectorRows(worker(), user.role === 'viewer'));
+  server.get('/api/connectors', (): Promise<ConnectorRow[]> => connectorRows(worker()));
 
   server.get<OfConnector>('/api/connectors/:connector', async ({ params: { connector }, user }): Promise<ConnectorDetails> => {
     const at = `/connectors/${encodeURIComponent(connector)}`;
@@ -61,26 +60,26 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
         .call<{ cleanup?: string | null }>('GET', `${at}/cleanup`)
         .catch(() => ({ cleanup: null })),
     ]);
-    const shown = Object.entries(config).map(([name, value]) => [
-      name,
-      user.role === 'viewer' ? settingWithoutSecrets(name, value) : value,
-    ]);
+    const secrets = await ConnectorSecrets.of(worker(), config);
     return {
-      ...rowOf(connector, config, status, user.role === 'viewer'),
-      config: Object.fromEntries(shown) as Config,
-      notes: notes.map(({ id, subject, reason }) => ({
-        id,
-        subject,
-        reason: user.role === 'viewer' ? traceWithoutSecrets(reason, config) : reason,
-      })),
+      ...rowOf(connector, config, status, secrets),
+      config: secrets.shown,
+      notes: notes.map(({ id, subject, reason }) => ({ id, subject, reason: secrets.hide(reason) })),
       cleanup: user.role === 'viewer' ? null : cleanup,
       topics: (topics[connector]?.topics ?? []).toSorted(),
     };
   });
 
+  /** The worker refuses a name that is in use. */
+  server.post<OfConnector & { Body: Config }>('/api/connectors/:connector', async ({ params, body }) => {
+    await worker().call('POST', '/connectors', { name: params.connector, config: complete(body) });
+    return {};
+  });
+
   /** Creates the connector, or replaces its settings. */
   server.put<OfConnector & { Body: Config }>('/api/connectors/:connector', async ({ params, body }) => {
-    await worker().call('PUT', `/connectors/${encodeURIComponent(params.connector)}/config`, body);
+    const secrets = await ConnectorSecrets.behind(worker(), params.connector, body);
+    await send('PUT', `/connectors/${encodeURIComponent(params.connector)}/config`, complete(secrets?.restore(body) ?? body), secrets);
     return {};
   });
 
@@ -117,7 +116,13 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
 
   server.post<{ Params: { plugin: string }; Body: Config }>('/api/connector-plugins/:plugin/validation', async ({ params, body }) => {
     const name = params.plugin.split('.').at(-1) ?? '';
-    const { configs } = await worker().call<Validation>('PUT', `/connector-plugins/${encodeURIComponent(name)}/config/validate`, body);
+    const secrets = await ConnectorSecrets.behind(worker(), body['name'] ?? '', body);
+    const config = secrets?.restore(body) ?? body;
+    const { configs } = await send<Validation>('PUT', `/connector-plugins/${encodeURIComponent(name)}/config/validate`, config, secrets);
+    const errorsOf = (setting: string, errors: readonly string[]): string[] => {
+      const own = placeholderError(setting, config[setting]);
+      return own === null ? errors.map((error) => secrets?.hide(error) ?? error) : [own];
+    };
     return configs
       .filter(({ value }) => value.visible)
       .map(({ definition, value }): ConnectorSetting => ({
@@ -130,9 +135,20 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
         defaultValue: definition.default_value,
         documentation: definition.documentation ?? '',
         choices: value.recommended_values,
-        errors: value.errors,
+        errors: errorsOf(definition.name, value.errors),
       }));
   });
+
+  /** The errors of a worker can quote the settings. */
+  function send<T>(method: string, path: string, config: Config, secrets: ConnectorSecrets | null): Promise<T> {
+    return worker()
+      .call<T>(method, path, config)
+      .catch((error: unknown) => {
+        throw error instanceof ConsoleError && secrets !== null
+          ? new ConsoleError(error.status, error.code, secrets.hide(error.message))
+          : error;
+      });
+  }
 
   function worker(): ConnectWorker {
     if (services.connect !== null) return services.connect;
@@ -140,14 +156,25 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
   }
 }
 
-export async function connectorRows(worker: ConnectWorker, hidesSecrets: boolean): Promise<ConnectorRow[]> {
+export async function connectorRows(worker: ConnectWorker): Promise<ConnectorRow[]> {
   const all = await worker.call<Record<string, { status: Status; info: { config: Config } }>>(
     'GET',
     '/connectors?expand=status&expand=info',
   );
-  return Object.entries(all)
-    .map(([name, { status, info }]) => rowOf(name, info.config, status, hidesSecrets))
-    .toSorted((left, right) => (left.name < right.name ? -1 : 1));
+  const rows = await mapConcurrently(Object.entries(all), async ([name, { status, info }]) => {
+    const hasTrace = [status.connector, ...status.tasks].some(({ trace }) => trace !== undefined);
+    return rowOf(name, info.config, status, hasTrace ? await ConnectorSecrets.of(worker, info.config) : null);
+  });
+  return rows.toSorted((left, right) => (left.name < right.name ? -1 : 1));
+}
+
+/** @throws ConsoleError if a value has the placeholder of a secret */
+function complete(config: Config): Config {
+  for (const [name, value] of Object.entries(config)) {
+    const error = placeholderError(name, value);
+    if (error !== null) throw new ConsoleError(400, 'WRONG_REQUEST', error);
+  }
+  return config;
 }
 
 /** Apache's workers keep no notes, and a proxy may not know the route. The trace of a running task shows them all the same. */
@@ -156,9 +183,9 @@ async function notesOf(worker: ConnectWorker, connectorPath: string): Promise<Co
   return response?.notes ?? [];
 }
 
-function rowOf(name: string, config: Config, { connector, tasks, type }: Status, hidesSecrets: boolean): ConnectorRow {
-  const shown = (trace: string | null = null): string | null =>
-    trace !== null && hidesSecrets ? traceWithoutSecrets(trace, config) : trace;
+/** @param secrets null if the status has no trace */
+function rowOf(name: string, config: Config, { connector, tasks, type }: Status, secrets: ConnectorSecrets | null): ConnectorRow {
+  const shown = (trace: string | null = null): string | null => (trace === null || secrets === null ? null : secrets.hide(trace));
   return {
     name,
     type,

@@ -116,11 +116,12 @@ export function addGroupRoutes(server: FastifyInstance, { admin, brokers, change
   }
 
   async function newOffsets(groupId: string, { topic, to, value }: ResetRequest): Promise<ResetPreview[]> {
-    const [committed, { topics }] = await Promise.all([existing(groupId), cluster.read()]);
+    const [{ listing }, { topics }] = await Promise.all([existing(groupId), cluster.read()]);
     const rows = topics.get(topic)?.partitionRows;
     if (rows === undefined) throw new ConsoleError(404, 'UNKNOWN_TOPIC_OR_PARTITION', `There is no topic '${topic}'.`);
     const needsValue = to === 'offset' || to === 'time' || to === 'shift';
     if (needsValue && !Number.isSafeInteger(value)) throw new ConsoleError(400, 'WRONG_REQUEST', `value=${value}: expected a whole number`);
+    if (to === 'time' && value! < 0) throw new ConsoleError(400, 'WRONG_REQUEST', 'Records have no time before 1970. Choose a later one.');
     const partitions = rows.map(({ partition }) => ({ topic, partition }));
     const look = async (at: OffsetSpec): Promise<Map<number, number>> =>
       new Map((await admin.listOffsets(partitions.map((one) => ({ ...one, at })))).map(({ partition, offset }) => [partition, offset]));
@@ -129,8 +130,12 @@ export function addGroupRoutes(server: FastifyInstance, { admin, brokers, change
       look('latest'),
       to === 'time' ? look({ timestamp: value ?? 0 }) : null,
     ]);
-    const fromOf = new Map(committed.partitions.filter((row) => row.topic === topic).map((row) => [row.partition, row.committed]));
-    return partitions.map(({ partition }) => {
+    const committed = await groups.partitionsOf(listing, (_, partition) => ends.get(partition) ?? null);
+    const fromOf = new Map(committed.filter((row) => row.topic === topic).map((row) => [row.partition, row.committed]));
+    // A partition without a committed offset has no position to shift.
+    const moved = partitions.filter(({ partition }) => to !== 'shift' || (fromOf.get(partition) ?? null) !== null);
+    if (moved.length === 0) throw new ConsoleError(400, 'WRONG_REQUEST', `Group '${groupId}' has no offset in ${topic} to shift.`);
+    return moved.map(({ partition }) => {
       const from = fromOf.get(partition) ?? null;
       const [start, end] = [starts.get(partition) ?? 0, ends.get(partition) ?? 0];
       const found = atTime?.get(partition) ?? -1;
@@ -139,7 +144,7 @@ export function addGroupRoutes(server: FastifyInstance, { admin, brokers, change
         latest: end,
         offset: value ?? 0,
         time: found < 0 ? end : found,
-        shift: (from ?? end) + (value ?? 0),
+        shift: from! + (value ?? 0),
       }[to];
       return { topic, partition, from, to: Math.min(end, Math.max(start, wanted)) };
     });

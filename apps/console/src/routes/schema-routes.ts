@@ -1,8 +1,8 @@
 /** Subjects of the schema registry. */
-import type { SchemaRegistryClient, SchemaToRegister } from '@millrace/serde/registry';
+import { RegistryError, type SchemaRegistryClient, type SchemaToRegister } from '@millrace/serde/registry';
 import type { FastifyInstance } from 'fastify';
 import type { Compatibility, SubjectDetails } from '../api.js';
-import { ConsoleError } from '../errors.js';
+import { ConsoleError, refuseStraySpaces } from '../errors.js';
 import type { Services } from '../services.js';
 
 interface OfSubject {
@@ -25,19 +25,20 @@ export function addSchemaRoutes(server: FastifyInstance, services: Services): vo
     };
   });
 
-  server.post<OfSubject & { Body: SchemaToRegister }>(
-    '/api/subjects/:subject/compatibility',
-    async ({ params, body }): Promise<Compatibility> => {
-      const response = await registry().checkCompatibility(params.subject, body);
-      return { isCompatible: response.is_compatible, messages: readableMessages(response.messages ?? []) };
-    },
+  server.post<OfSubject & { Body: SchemaToRegister }>('/api/subjects/:subject/compatibility', ({ params, body }) =>
+    check(params.subject, body),
   );
 
-  server.post<OfSubject & { Body: SchemaToRegister }>('/api/subjects/:subject/versions', async ({ params, body }) => {
-    const { id } = await registry().register(params.subject, body);
-    registry().forget();
-    return { id };
+  server.post<OfSubject & { Body: SchemaToRegister }>('/api/subjects/:subject', async ({ params: { subject }, body }) => {
+    refuseStraySpaces('subject', subject);
+    if ((await registry().subjects()).includes(subject))
+      throw new ConsoleError(409, 'ALREADY_EXISTS', `The subject ${subject} already exists. To add a version, open it in the list.`);
+    return register(subject, body);
   });
+
+  server.post<OfSubject & { Body: SchemaToRegister }>('/api/subjects/:subject/versions', ({ params, body }) =>
+    register(params.subject, body),
+  );
 
   server.put<OfSubject & { Body: { compatibility: string } }>('/api/subjects/:subject/compatibility', async ({ params, body }) => {
     await registry().updateConfig({ compatibility: body.compatibility }, params.subject);
@@ -50,6 +51,26 @@ export function addSchemaRoutes(server: FastifyInstance, services: Services): vo
     return {};
   });
 
+  /** Without a version, the registry compares with those that the level of the subject requires, as a registration does. */
+  async function check(subject: string, schema: SchemaToRegister): Promise<Compatibility> {
+    const { is_compatible: isCompatible, messages = [] } = await registry().checkCompatibility(subject, schema, 'all');
+    const version = messages.map((message) => /^\{oldSchemaVersion: (\d+)\}$/.exec(message)?.[1]).find(Boolean);
+    return { isCompatible, version: version === undefined ? null : Number(version), messages: readableMessages(messages) };
+  }
+
+  async function register(subject: string, schema: SchemaToRegister): Promise<{ id: number }> {
+    try {
+      const { id } = await registry().register(subject, schema);
+      registry().forget();
+      return { id };
+    } catch (error) {
+      // The refusal has the differences in one string with the whole old schema, and the check has them as a list.
+      const messages = error instanceof RegistryError && error.status === 409 ? (await check(subject, schema)).messages : [];
+      if (messages.length === 0) throw error;
+      throw new ConsoleError(409, 'INCOMPATIBLE', `The schema is not compatible, and was not registered. ${messages[0]}`);
+    }
+  }
+
   function registry(): SchemaRegistryClient {
     if (services.registry !== null) return services.registry;
     throw new ConsoleError(
@@ -60,11 +81,15 @@ export function addSchemaRoutes(server: FastifyInstance, services: Services): vo
   }
 }
 
-/** Registries describe each difference as `{errorType:'…', description:'…', additionalInfo:'…'}`, and repeat the old schema after them. */
+/**
+ * Registries describe each difference as `{errorType:'…', description:'…', additionalInfo:'…'}`, and repeat the old schema after them.
+ * Those of Protobuf and JSON Schema have other quotes, and no `additionalInfo`.
+ */
 function readableMessages(messages: readonly string[]): readonly string[] {
-  const described = messages.flatMap((message) => {
-    const [, description, detail = ''] = /description:\s*'([^]*?)',\s*additionalInfo:\s*'([^]*)'\s*}$/.exec(message) ?? [];
-    return description === undefined ? [] : [detail === '' ? description : `${description}: ${detail}`];
-  });
-  return described.length > 0 ? described : messages;
+  return messages
+    .filter((message) => !/^\{(?:oldSchema|validateFields)/.test(message))
+    .map((message) => {
+      const [, description, detail = ''] = /description:\s*['"]([^]*?)(?:',\s*additionalInfo:\s*'([^]*))?['"]\s*}$/.exec(message) ?? [];
+      return description === undefined ? message : detail === '' ? description : `${description}: ${detail}`;
+    });
 }

@@ -1,6 +1,7 @@
 /** Transactions, as their coordinators see them. */
 import type { FastifyInstance } from 'fastify';
 import type { TransactionRow } from '../api.js';
+import { ConsoleError } from '../errors.js';
 import type { Services } from '../services.js';
 
 const openStates: ReadonlySet<string> = new Set(['Ongoing', 'PrepareCommit', 'PrepareAbort', 'PrepareEpochFence']);
@@ -37,8 +38,16 @@ export function addTransactionRoutes(server: FastifyInstance, { admin, brokers, 
       );
   });
 
-  /** Aborts the open transaction, and refuses its producer from now on. */
-  server.delete<{ Params: { id: string } }>('/api/transactions/:id', async ({ params }) => {
+  /** Aborts the open transaction, and refuses its producer from now on. `startTimeMs` spares a later transaction of the same ID. */
+  server.delete<{ Params: { id: string }; Querystring: { startTimeMs?: string } }>('/api/transactions/:id', async ({ params, query }) => {
+    // Fencing succeeds in every state, also after a commit.
+    const { error, state, startTimeMs } = (await changes.describeTransactions([params.id]))[0]!;
+    if (error !== null) throw error;
+    const isSame = query.startTimeMs === undefined || query.startTimeMs === String(startTimeMs);
+    if (state !== 'Ongoing' || !isSame) {
+      const outcome = isSame && state.endsWith('Commit') ? 'has committed' : 'has already ended';
+      throw new ConsoleError(409, 'TRANSACTION_ENDED', `Nothing was aborted: this transaction of ${params.id} ${outcome}.`);
+    }
     await changes.fenceProducer(params.id);
     return {};
   });

@@ -60,6 +60,9 @@ export function App() {
   if (needsLogin) return <LoginPage />;
   return (
     <div className="shell">
+      <a href="#page" className="button skip">
+        Skip to the page
+      </a>
       <Side section={segments[0]} onSearch={() => setSearching(true)} />
       <WithStatus>
         <Guard key={pathname}>

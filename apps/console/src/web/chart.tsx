@@ -78,6 +78,7 @@ export function Chart({
         latest.current.data,
         element,
       );
+      addLegendKeys(plot.current);
     };
     create();
     const observer = new ResizeObserver(() => plot.current?.setSize(size()));
@@ -103,7 +104,7 @@ export function Chart({
   return (
     <div
       className={fills ? 'chart fills muted' : 'chart muted'}
-      role="img"
+      role={fills ? 'img' : 'group'}
       aria-label={`${label}. ${last.join(', ')}`}
       ref={place}
       style={{ minHeight: HEIGHT }}
@@ -115,6 +116,18 @@ export function Chart({
       )}
     </div>
   );
+}
+
+/** A click on a name in the legend hides or shows its series. uPlot has no keys for that. */
+function addLegendKeys(plot: UPlot): void {
+  for (const [index, name] of plot.root.querySelectorAll<HTMLElement>('.u-series th').entries()) {
+    name.tabIndex = 0;
+    name.addEventListener('keydown', (event) => {
+      if (event.key !== 'Enter' && event.key !== ' ') return;
+      event.preventDefault();
+      plot.setSeries(index + 1, { show: plot.series[index + 1]!.show !== true });
+    });
+  }
 }
 
 /** uPlot wants one list of times, in seconds. */

@@ -17,3 +17,8 @@ export function Marks({ pieces, show = (piece) => piece }: { pieces: readonly st
     index % 2 === 0 ? <Fragment key={index}>{show(piece)}</Fragment> : <mark key={index}>{show(piece)}</mark>,
   );
 }
+
+/** The descriptions of settings have code between backticks. */
+export function WithCode({ text }: { text: string }) {
+  return text.split(/`([^`]+)`/).map((piece, index) => (index % 2 === 0 ? piece : <code key={index}>{piece}</code>));
+}

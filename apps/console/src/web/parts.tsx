@@ -29,7 +29,7 @@ export function Page({
     document.title = `${title} – Millrace`;
   }, [title]);
   return (
-    <main className="page">
+    <main className="page" id="page">
       <div className="page-header">
         <div>
           {crumb !== undefined && (
@@ -366,11 +366,11 @@ export function SameInShell({ command, tool = "Kafka's tools", title }: { comman
         )}
       </header>
       <pre tabIndex={0} aria-label="Command">
-        {text.split(/([ \n])/).map((word, index) => (
-          // Its parts are always the same in number and order.
+        {text.split(/([ \n])/).map((word, index) =>
+          // Its parts are always the same in number and order. A line break in a span would end only the span's own line.
           // eslint-disable-next-line react/no-array-index-key
-          <span key={index}>{word}</span>
-        ))}
+          word === '\n' ? word : <span key={index}>{word}</span>,
+        )}
       </pre>
     </div>
   );

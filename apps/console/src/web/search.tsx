@@ -22,9 +22,9 @@ const pages: readonly Target[] = [
   { name: 'Connectors', kind: 'page', href: '/connectors' },
   { name: 'Streams', kind: 'page', href: '/streams' },
   { name: 'Transactions', kind: 'page', href: '/transactions' },
-  { name: 'ACLs', kind: 'page', href: '/access' },
-  { name: 'Users', kind: 'page', href: '/access/users' },
-  { name: 'Quotas', kind: 'page', href: '/access/quotas' },
+  { name: 'Access: ACLs', kind: 'page', href: '/access' },
+  { name: 'Access: users', kind: 'page', href: '/access/users' },
+  { name: 'Access: quotas', kind: 'page', href: '/access/quotas' },
   { name: 'Brokers', kind: 'page', href: '/brokers' },
   { name: 'Balance', kind: 'page', href: '/brokers/balance' },
 ];

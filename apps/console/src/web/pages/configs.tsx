@@ -3,11 +3,12 @@ import { shortDurationMs } from '@millrace/text/time-units';
 import { useState } from 'react';
 import type { ConfigRequest, ConfigRow } from '../../api.js';
 import { alterConfig, alterTopic } from '../../commands.js';
-import { call, path, useChange, useSettings } from '../api-client.js';
+import { call, path, useApi, useChange, useSettings } from '../api-client.js';
+import { useLossCheck } from '../data-loss.js';
 import type { Column } from '../data-table.js';
 import { FilteredTable } from '../filtered-table.js';
-import { configMeaning } from '../format.js';
-import { Marked } from '../marks.js';
+import { configMeaning, plural } from '../format.js';
+import { Marked, WithCode } from '../marks.js';
 import { Dialog, Field, FormEnd, Name, SameInShell } from '../parts.js';
 
 type Owner = { readonly topic: string } | { readonly broker: number };
@@ -117,7 +118,8 @@ function shownValue(value: string | null, isSensitive: boolean): string {
 }
 
 function durationHint(name: string, value: string): string {
-  const meaning = configMeaning(name, value);
+  // Somebody who types 7 may mean days.
+  const meaning = configMeaning(name, value) || (/^\d+$/.test(value) ? plural(Number(value), 'millisecond') : '');
   return `${meaning === '' ? '' : `This is ${meaning}. `}Enter milliseconds, or a duration such as 12h or 7d.`;
 }
 
@@ -137,15 +139,20 @@ function ConfigDialog({ owner, config, mayChange, onClose }: { owner: Owner; con
   const isDuration = name.endsWith('.ms') && !config.isSensitive;
   const newValue = isDuration ? String(shortDurationMs(value) ?? value) : value;
   const request: ConfigRequest = { name, value: isRemoving && isSetHere ? null : newValue, ...(isForAll && { isForAll }) };
+  const check = useLossCheck({ ...request, ...('topic' in owner ? { topics: [owner.topic] } : owner) }, change);
   return (
     <Dialog title={name} isWide onClose={onClose}>
       <form
         onSubmit={(event) => {
           event.preventDefault();
-          change.start(request, onClose);
+          check.submit(() => change.start(request, onClose));
         }}
       >
-        {config.documentation !== null && <p className="muted">{plainText(config.documentation)}</p>}
+        {config.documentation !== null && (
+          <p className="muted">
+            <WithCode text={plainText(config.documentation)} />
+          </p>
+        )}
         {synonyms.length > 0 && (
           <div>
             <h3>Where it is set</h3>
@@ -200,6 +207,7 @@ function ConfigDialog({ owner, config, mayChange, onClose }: { owner: Owner; con
             {isSetHere && (
               <label>
                 <input type="checkbox" checked={isRemoving} onChange={(event) => setRemoving(event.target.checked)} /> Reset to default
+                {'topic' in owner && <DefaultValue topic={owner.topic} name={name} />}
               </label>
             )}
             {!config.isSensitive &&
@@ -208,10 +216,14 @@ function ConfigDialog({ owner, config, mayChange, onClose }: { owner: Owner; con
               ) : (
                 <SameInShell command={alterConfig(owner, request)} />
               ))}
+            {check.notice}
             <FormEnd
               action={request.value === null ? 'Reset' : 'Save'}
-              change={change}
-              isDisabled={value === '' && config.value === null}
+              change={check.change}
+              isDangerous={Boolean(check.notice)}
+              isDisabled={
+                (value === '' && config.value === null) || (isDuration && request.value !== null && !/^\s*-?\d+\s*$/.test(newValue))
+              }
               onClose={onClose}
             />
           </>
@@ -228,6 +240,11 @@ function ConfigDialog({ owner, config, mayChange, onClose }: { owner: Owner; con
       </form>
     </Dialog>
   );
+}
+
+function DefaultValue({ topic, name }: { topic: string; name: string }) {
+  const value = useApi<{ value: string | null }>(`/api${path('topics', topic, 'configs', name, 'default')}`).data?.value ?? '';
+  return value !== '' && `: ${configMeaning(name, value) || value}`;
 }
 
 /** Brokers describe settings in HTML. */

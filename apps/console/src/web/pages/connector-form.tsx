@@ -2,12 +2,13 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useId, useState } from 'react';
 import { useLocation } from 'wouter';
-import type { ConnectorPlugin, ConnectorSetting } from '../../api.js';
-import { putConnector } from '../../commands.js';
+import { type ConnectorPlugin, type ConnectorSetting, HIDDEN } from '../../api.js';
+import { saveConnector } from '../../commands.js';
 import { settingLines, settingsOf } from '../../setting-lines.js';
 import { useAddressState } from '../address.js';
 import { call, path, useApi, useChange, usePaused, useSettings, type RequestError } from '../api-client.js';
 import { plural } from '../format.js';
+import { WithCode } from '../marks.js';
 import { Field, FormEnd, Loaded, Page, SameInShell } from '../parts.js';
 
 type Config = Readonly<Record<string, string>>;
@@ -35,7 +36,7 @@ export function NewConnectorPage() {
                     <select value={className} onChange={(event) => setAddress({ class: event.target.value })}>
                       {plugins.map((plugin) => (
                         <option key={`${plugin.className} ${plugin.version}`} value={plugin.className}>
-                          {plugin.className.split('.').at(-1)} ({plugin.type}, {plugin.version})
+                          {pluginName(plugin, plugins)} ({plugin.type}, {plugin.version})
                         </option>
                       ))}
                     </select>
@@ -49,6 +50,12 @@ export function NewConnectorPage() {
       </Loaded>
     </Page>
   );
+}
+
+/** Without its package, unless another plugin has the same name. */
+function pluginName({ className }: ConnectorPlugin, plugins: readonly ConnectorPlugin[]): string {
+  const short = className.split('.').at(-1)!;
+  return plugins.some((other) => other.className !== className && other.className.endsWith(`.${short}`)) ? className : short;
 }
 
 export function ConnectorForm({
@@ -80,7 +87,7 @@ export function ConnectorForm({
     placeholderData: keepPreviousData,
   });
   const save = useChange(
-    () => call('PUT', `/api${path('connectors', name)}`, config),
+    () => call(isNew ? 'POST' : 'PUT', `/api${path('connectors', name)}`, config),
     () => `Connector ${name} is ${isNew ? 'created' : 'changed'}.`,
   );
   if (isReadOnly) return <PlainConfig config={initial} />;
@@ -100,7 +107,9 @@ export function ConnectorForm({
     setValues(value === '' ? rest : { ...rest, [key]: value });
   };
   const secrets = new Set(settings.filter(({ type }) => type === 'PASSWORD').map((setting) => setting.name));
-  const withoutSecrets = Object.fromEntries(Object.entries(config).map(([key, value]) => [key, secrets.has(key) ? '…' : value]));
+  const withoutSecrets = Object.fromEntries(
+    Object.entries(config).map(([key, value]) => [key, secrets.has(key) && !value?.startsWith('${') ? HIDDEN : value]),
+  );
   return (
     <form
       className="panel form"
@@ -157,7 +166,15 @@ export function ConnectorForm({
           </ul>
         </div>
       )}
-      {connectUrl !== null && name !== '' && <SameInShell command={putConnector(connectUrl, name, withoutSecrets)} tool="the REST API" />}
+      {Object.values(initial).some((value) => value?.includes(HIDDEN)) && (
+        <p className="muted">{HIDDEN} stands for a stored secret. Save keeps it, unless you replace the whole value.</p>
+      )}
+      {connectUrl !== null && name !== '' && (
+        <SameInShell
+          command={saveConnector(connectUrl, name, withoutSecrets, isNew)}
+          tool={JSON.stringify(withoutSecrets).includes(HIDDEN) ? `the REST API, with the secrets in place of ${HIDDEN}` : 'the REST API'}
+        />
+      )}
       <FormEnd
         action={isNew ? 'Create connector' : 'Save'}
         change={save}
@@ -215,6 +232,7 @@ function SettingField({
             autoComplete="off"
             spellCheck={false}
             placeholder={placeholder}
+            onFocus={(event) => value === HIDDEN && event.target.select()}
             aria-invalid={isWrong}
             aria-describedby={id}
             value={value}
@@ -223,7 +241,7 @@ function SettingField({
         )}
       </label>
       <span className={isWrong ? 'hint wrong' : 'hint'} id={id}>
-        {isWrong ? errors.join(' ') : documentation}
+        <WithCode text={isWrong ? errors.join(' ') : documentation} />
       </span>
     </div>
   );

@@ -89,7 +89,7 @@ export function GroupPage({ groupId }: { groupId: string }) {
           <>
             <Figures
               items={[
-                ['Lag', shortCount(details.lag)],
+                ['Lag', count(details.lag)],
                 ['Members', count(details.coordinator === null ? null : details.members.length)],
                 ['Partitions', count(details.partitions.length)],
                 ['Type', details.type],
@@ -151,6 +151,11 @@ const previewColumns: readonly Column<ResetPreview>[] = [
   },
 ];
 
+const hints: Partial<Record<ResetRequest['to'], string>> = {
+  time: `In your time zone, ${Intl.DateTimeFormat().resolvedOptions().timeZone}.`,
+  shift: 'In each partition that has a committed offset.',
+};
+
 function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: () => void }) {
   const [topic, setTopic] = useState(group.topics[0] ?? '');
   const [to, setTo] = useState<ResetRequest['to']>('earliest');
@@ -208,7 +213,7 @@ function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: () => v
             </select>
           </Field>
           {needsValue && (
-            <Field label={to === 'time' ? 'Time' : to === 'offset' ? 'Offset' : 'Records (-100: go back by 100)'}>
+            <Field label={to === 'time' ? 'Time' : to === 'offset' ? 'Offset' : 'Records (-100: go back by 100)'} hint={hints[to]}>
               <input
                 type={to === 'time' ? 'datetime-local' : 'number'}
                 step={1}

@@ -3,7 +3,7 @@ import type { GroupRow } from '../../api.js';
 import { path, useApi } from '../api-client.js';
 import type { Column } from '../data-table.js';
 import { FilteredTable } from '../filtered-table.js';
-import { shortCount } from '../format.js';
+import { count } from '../format.js';
 import { Loaded, Name, NoneYet, Page } from '../parts.js';
 
 export function GroupState({ state }: { state: string }) {
@@ -24,7 +24,7 @@ export const groupColumns: readonly Column<GroupRow>[] = [
     ),
   },
   { title: 'State', width: '140px', by: ({ state }) => state, show: ({ state }) => <GroupState state={state} /> },
-  { title: 'Lag', width: '64px', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => shortCount(lag) },
+  { title: 'Lag', width: '92px', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => count(lag) },
   { title: 'Type', width: '70px', isSecondary: true, by: ({ type }) => type, show: ({ type }) => type },
   {
     title: 'Topics',

@@ -4,9 +4,9 @@ import { alterQuotas } from '../../commands.js';
 import { call, useApi, useChange, useSettings } from '../api-client.js';
 import type { Column } from '../data-table.js';
 import { FilteredTable } from '../filtered-table.js';
-import { bytes, count } from '../format.js';
+import { bytes } from '../format.js';
 import { Icon } from '../icons.js';
-import { Dialog, Field, FormEnd, Loaded, SameInShell } from '../parts.js';
+import { Confirm, Dialog, Field, FormEnd, Loaded, SameInShell } from '../parts.js';
 
 type Entity = QuotaRow['entity'];
 type EntityType = keyof Entity;
@@ -15,7 +15,7 @@ const names: Readonly<Record<EntityType, string>> = { user: 'user', 'client-id':
 const ofClients = {
   producer_byte_rate: { title: 'Produce', unit: 'bytes/s', show: (value: number) => `${bytes(value)}/s` },
   consumer_byte_rate: { title: 'Consume', unit: 'bytes/s', show: (value: number) => `${bytes(value)}/s` },
-  request_percentage: { title: 'Request time', unit: '%', show: (value: number) => `${count(value)} %` },
+  request_percentage: { title: 'Request time', unit: '%', show: (value: number) => `${value} %` },
   controller_mutation_rate: { title: 'Partition changes', unit: 'a second', show: (value: number) => `${value}/s` },
 } as const;
 const ofAddresses = {
@@ -31,10 +31,34 @@ function entityText(entity: Entity): string {
     .join(', ');
 }
 
+function removalOf({ entity, quotas }: QuotaRow): QuotaRequest {
+  return { entity, quotas: Object.fromEntries(Object.keys(quotas).map((name) => [name, null])) };
+}
+
 export function Quotas() {
   const query = useApi<QuotaRow[]>('/api/quotas');
   const { isAdmin } = useSettings();
   const [edited, setEdited] = useState<QuotaRow | null>(null);
+  const [removed, setRemoved] = useState<QuotaRow | null>(null);
+  const remove = useChange(
+    (row: QuotaRow) => call('PATCH', '/api/quotas', removalOf(row)),
+    ({ entity }) => `The quotas of ${entityText(entity)} are removed.`,
+  );
+  const removeColumn: Column<QuotaRow> = {
+    title: '',
+    width: '64px',
+    isNumber: true,
+    show: (row) => (
+      <button
+        type="button"
+        className="text-button danger"
+        aria-label={`Remove the quotas of ${entityText(row.entity)}`}
+        onClick={() => setRemoved(row)}
+      >
+        Remove
+      </button>
+    ),
+  };
   const columns: readonly Column<QuotaRow>[] = [
     {
       title: 'Applies to',
@@ -58,6 +82,7 @@ export function Quotas() {
           .map(([name, value]) => `${all[name]?.title ?? name} ${all[name]?.show(value) ?? value}`)
           .join(' · '),
     },
+    ...(isAdmin ? [removeColumn] : []),
   ];
   return (
     <Loaded query={query}>
@@ -86,6 +111,18 @@ export function Quotas() {
             }
           />
           {edited !== null && <QuotaDialog initial={edited} onClose={() => setEdited(null)} />}
+          {removed !== null && (
+            <Confirm
+              title={`Remove the quotas of ${entityText(removed.entity)}?`}
+              action="Remove"
+              command={alterQuotas(removalOf(removed))}
+              change={remove}
+              onClose={() => setRemoved(null)}
+              onConfirm={() => remove.start(removed, () => setRemoved(null))}
+            >
+              These clients get the next more general quota, or no limit if there is none.
+            </Confirm>
+          )}
         </>
       )}
     </Loaded>
@@ -122,7 +159,7 @@ function QuotaDialog({ initial, onClose }: { initial: QuotaRow; onClose: () => v
     types.every((type) => entity[type] !== '') &&
     Object.values(quotas).every((value) => value === null || value >= 0);
   const change = useChange(
-    () => call('PATCH', '/api/quotas', request),
+    () => call(isNew ? 'POST' : 'PATCH', '/api/quotas', request),
     () => `The quotas of ${entityText(entity)} are changed.`,
   );
   const scope = Object.keys(scopes).find((text) => scopes[text]?.join() === types.join());

@@ -207,6 +207,9 @@ export function MoveDialog({ topics, leaving, onClose }: { topics: readonly Topi
               {plural(changes.length, 'partition')} {changes.length === 1 ? 'changes' : 'change'}. The brokers copy{' '}
               {bytes(changes.reduce((sum, { copied }) => sum + copied, 0))} while everything goes on.
             </p>
+            {changes.some(({ now, replicas }) => replicas.length < now.length) && (
+              <p className="notice">This change can lose data: fewer copies survive the loss of a disk.</p>
+            )}
             <ChangeTable
               title="Brokers"
               rows={changes.map(({ topic, partition, now, replicas }) => ({

@@ -13,7 +13,7 @@ const examples = {
 } as const;
 type SchemaType = keyof typeof examples;
 
-/** Registers a schema, and checks while typing whether it is compatible with the latest version. */
+/** Registers a schema, and checks while typing whether it is compatible with the registered ones. */
 export function SchemaDialog({ latest, onClose }: { latest?: SubjectDetails; onClose: () => void }) {
   const [, navigate] = useLocation();
   const last = latest?.versions.at(-1);
@@ -31,7 +31,12 @@ export function SchemaDialog({ latest, onClose }: { latest?: SubjectDetails; onC
     staleTime: Infinity,
   });
   const register = useChange(
-    () => call<{ id: number }>('POST', `/api${path('subjects', subject, 'versions')}`, { schema, schemaType, references }),
+    () =>
+      call<{ id: number }>('POST', `/api${path('subjects', subject)}${latest === undefined ? '' : '/versions'}`, {
+        schema,
+        schemaType,
+        references,
+      }),
     (_, { id }) => `${subject} has the schema with ID ${id}.`,
   );
   return (
@@ -77,10 +82,10 @@ export function SchemaDialog({ latest, onClose }: { latest?: SubjectDetails; onC
         {check.error === null && check.data !== undefined && (
           <div className={check.data.isCompatible ? 'notice good' : 'notice'} role="status">
             {check.data.isCompatible ? (
-              `Compatible with version ${last?.version} (${latest?.compatibility}).`
+              `Compatible with ${latest?.compatibility.endsWith('_TRANSITIVE') === true ? 'all versions' : `version ${last?.version}`} (${latest?.compatibility}).`
             ) : (
               <div>
-                Not compatible with version {last?.version} ({latest?.compatibility}):
+                Not compatible{check.data.version !== null && ` with version ${check.data.version}`} ({latest?.compatibility}):
                 <ul>
                   {check.data.messages.slice(0, 5).map((message) => (
                     <li key={message}>{message}</li>

@@ -3,7 +3,7 @@ import type { StreamsDetails, StreamsList, StreamsRow } from '../../api.js';
 import { path, useApi } from '../api-client.js';
 import type { Column } from '../data-table.js';
 import { FilteredTable } from '../filtered-table.js';
-import { count, shortCount } from '../format.js';
+import { count } from '../format.js';
 import { Figures, Loaded, Page, Panel, State } from '../parts.js';
 import { TopologyPicture } from '../topology-picture.js';
 import { GroupState } from './groups.js';
@@ -17,7 +17,7 @@ const columns: readonly Column<StreamsRow>[] = [
     show: ({ applicationId }) => <Link href={path('streams', applicationId)}>{applicationId}</Link>,
   },
   { title: 'State', width: '140px', by: ({ state }) => state, show: ({ state }) => <GroupState state={state} /> },
-  { title: 'Lag', width: '64px', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => shortCount(lag) },
+  { title: 'Lag', width: '92px', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => count(lag) },
   {
     title: 'Instances',
     width: 'minmax(120px, 3fr)',
@@ -95,7 +95,7 @@ function Application({ details: { lag, members, instances, boxes, problems } }: 
       <Problems texts={[...problems, ...stopped]} />
       <Figures
         items={[
-          ['Lag', shortCount(lag)],
+          ['Lag', count(lag)],
           ['Members', count(members)],
           ['State stores', count(new Set(boxes.flatMap(({ stores }) => stores)).size)],
         ]}

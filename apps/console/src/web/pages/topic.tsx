@@ -220,7 +220,14 @@ function Partitions({ topic }: { topic: TopicDetails }) {
       <Moves topic={topic.name} />
       {!isReadOnly && (
         <div className="toolbar">
-          <button type="button" className="button" onClick={() => setDialog('add')}>
+          <button
+            type="button"
+            className="button"
+            onClick={() => {
+              setTotal(topic.partitions + 1);
+              setDialog('add');
+            }}
+          >
             Add partitions
           </button>
           {isAdmin && (

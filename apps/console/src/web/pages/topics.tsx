@@ -107,6 +107,8 @@ export function TopicsPage() {
         )
       }
     >
+      {/* It shows below the list, but Tab must not have to pass every topic to reach it. */}
+      {selected.length > 0 && <TopicSelection topics={selected} onClear={() => setKeys(new Set())} />}
       <Loaded query={query}>
         {() => (
           <FilteredTable
@@ -144,7 +146,6 @@ export function TopicsPage() {
           />
         )}
       </Loaded>
-      {selected.length > 0 && <TopicSelection topics={selected} onClear={() => setKeys(new Set())} />}
       {isCreating && <CreateTopic onClose={() => setCreating(false)} />}
     </Page>
   );

@@ -79,7 +79,8 @@ export function TransactionsPage() {
   const { down } = useStatus();
   const [ending, setEnding] = useState<TransactionRow | null>(null);
   const end = useChange(
-    ({ transactionalId }: TransactionRow) => call('DELETE', `/api${path('transactions', transactionalId)}`),
+    ({ transactionalId, startTimeMs }: TransactionRow) =>
+      call('DELETE', `/api${path('transactions', transactionalId)}?startTimeMs=${startTimeMs}`),
     ({ transactionalId }) => `The transaction of ${transactionalId} is aborted.`,
   );
   return (

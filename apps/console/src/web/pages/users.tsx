@@ -126,7 +126,11 @@ function PasswordDialog({ initial, onClose }: { initial: Credential | null; onCl
   const [mechanism, setMechanism] = useState(initial?.mechanism ?? 'SCRAM-SHA-512');
   const [password, setPasswordText] = useState('');
   const change = useChange(
-    () => call('PUT', `/api${path('users', user, mechanism)}`, { password, ...(initial !== null && { iterations: initial.iterations }) }),
+    () =>
+      call(initial === null ? 'POST' : 'PUT', `/api${path('users', user, mechanism)}`, {
+        password,
+        ...(initial !== null && { iterations: initial.iterations }),
+      }),
     () => `${user} can authenticate with ${mechanism}.`,
   );
   return (

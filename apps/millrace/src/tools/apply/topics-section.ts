@@ -1,13 +1,14 @@
 /** `topics` of a cluster file. */
 import type { Admin, ConfigChange, ConfigEntry, TopicDescription } from '@millrace/admin';
 import { describePlan, type Goal } from '@millrace/balancer';
-import { isInternalTopic } from '@millrace/console/internal-topics';
-import { replicationFactors } from '@millrace/console/replication-factors';
+import { isInternalTopic } from '@millrace/admin/internal';
+import { replicationFactors } from '@millrace/admin/internal/current-factors';
+import { inheritedValue } from '@millrace/admin/internal/data-loss';
 import { oneLine } from '../../cli/one-line.js';
 import { bytesText, runGoal } from '../balance/run-goal.js';
 import { describeEachConfig } from '../batches.js';
 import { type Change, type Entry, type Plan, type Section, sortedBy, type Step, type Target } from './section.js';
-import { FEWER_COPIES, hasValue, inheritedValue, partitionsChange, settingChange } from './topic-settings.js';
+import { FEWER_COPIES, hasValue, partitionsChange, settingChanges } from './topic-settings.js';
 import { MIN_IN_SYNC_REPLICAS, PlannedRisks } from './planned-risks.js';
 import type { Field } from './yaml-field.js';
 
@@ -202,7 +203,7 @@ async function planUpdate(wanted: WantedTopic, found: ExistingTopic, target: Tar
 }
 
 /** One request, because a setting can be valid or harmless only together with another. */
-async function settingsUpdate(wanted: WantedTopic, { configs }: ExistingTopic, { admin, prunes }: Target, plan: Plan): Promise<Step[]> {
+async function settingsUpdate(wanted: WantedTopic, { configs }: ExistingTopic, { admin, io, prunes }: Target, plan: Plan): Promise<Step[]> {
   const { resource, topic } = wanted;
   const current = new Map(configs.map((entry) => [entry.name, entry]));
   const changes: ConfigChange[] = wanted.config.flatMap(({ name, value }) => {
@@ -215,7 +216,7 @@ async function settingsUpdate(wanted: WantedTopic, { configs }: ExistingTopic, {
     else plan.kept.push(`${name} of ${resource}`);
   }
   if (changes.length === 0) return [];
-  const shown = changes.map((change) => settingChange(resource, change, current.get(change.name)));
+  const shown = await settingChanges(admin, topic, configs, changes, io.nowMs());
   return [
     await validated(wanted, shown, (validateOnly) => admin.alterConfigs([{ type: 'topic', name: topic, changes }], { validateOnly })),
   ];

@@ -2,7 +2,7 @@
 import { join } from 'node:path';
 import type { Platform } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol/internal';
-import { bestEffortFactors } from '@millrace/console/replication-factors';
+import { bestEffortFactors } from '@millrace/admin/internal/current-factors';
 import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
 import { topicPattern } from '../../cli/topic-filter.js';

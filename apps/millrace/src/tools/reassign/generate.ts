@@ -1,7 +1,7 @@
 /** `kafka-reassign-partitions --generate`: proposes an assignment as the controller would make it for new topics. */
 import type { Admin } from '@millrace/admin';
 import { brokersOfNodes, describeMachines, type Machine } from '@millrace/balancer';
-import { bestEffortFactors, type ReplicationFactors } from '@millrace/console/replication-factors';
+import { bestEffortFactors, type ReplicationFactors } from '@millrace/admin/internal/current-factors';
 import { placeReplicas } from '@millrace/controller';
 import { ImmutableMap, machineFeature, MetadataImage, type BrokerRegistration } from '@millrace/metadata';
 import type { ClusterNode } from '../../cli/cluster.js';

@@ -1,5 +1,6 @@
 /** `millrace topics alter`, which does the jobs of `topics --alter` and `configs --alter` for one topic. */
 import type { Admin, ConfigEntry } from '@millrace/admin';
+import { inheritedValue } from '@millrace/admin/internal/data-loss';
 import type { ClusterPlan, Goal } from '@millrace/balancer';
 import { describedConfigs, describedTopics, succeeded, withoutQuotaRetry } from '../../cli/admin-results.js';
 import { withAdmin } from '../../cli/cluster.js';
@@ -9,7 +10,7 @@ import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
 import { changeLine } from '../apply/change-line.js';
 import type { Change } from '../apply/section.js';
-import { FEWER_COPIES, inheritedValue, partitionsChange, settingChange } from '../apply/topic-settings.js';
+import { FEWER_COPIES, partitionsChange, settingChanges } from '../apply/topic-settings.js';
 import { moveFlagNames, type MoveFlags } from '../balance/move-flags.js';
 import type { ConfigChange } from '../configs/config-changes.js';
 
@@ -85,11 +86,11 @@ async function checked(topic: string, settings: readonly ConfigChange[], flags: 
   const unknown = deleteConfig?.find((name) => current?.has(name) !== true);
   if (unknown !== undefined) throw new ToolError(`--delete-config ${unknown}: topic ${topic} has no such setting`);
   await Promise.all([changeSettings(topic, settings, admin, true), addPartitions(topic, partitions, admin, true)]);
-  const shown = settings.flatMap((change) => {
-    const entry = current?.get(change.name);
-    if (current === null) return { action: 'update', resource: `topic ${topic}`, detail: `${change.name} -> ${change.value}` } as const;
-    return change.value === null && entry?.source !== 'DYNAMIC_TOPIC_CONFIG' ? [] : settingChange(`topic ${topic}`, change, entry);
-  });
+  const effective = settings.filter(({ name, value }) => value !== null || current?.get(name)?.source === 'DYNAMIC_TOPIC_CONFIG');
+  const shown =
+    current === null
+      ? settings.map(({ name, value }): Change => ({ action: 'update', resource: `topic ${topic}`, detail: `${name} -> ${value}` }))
+      : await settingChanges(admin, topic, [...current.values()], effective, io.nowMs());
   if (partitions !== undefined) shown.push(partitionsChange(`topic ${topic}`, described!.partitions.length, partitions));
   return { topic, settings, shown, move: await checkedMove(topic, settings, current?.get(MINIMUM), flags, admin) };
 }

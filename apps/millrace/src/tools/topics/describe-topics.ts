@@ -1,6 +1,6 @@
 /** `kafka-topics --describe`. */
 import type { Admin, ConfigEntry, PartitionDescription, TopicDescription, TopicListing } from '@millrace/admin';
-import { bestEffortFactors, type ReplicationFactors } from '@millrace/console/replication-factors';
+import { bestEffortFactors, type ReplicationFactors } from '@millrace/admin/internal/current-factors';
 import { describedTopics } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson } from '../../cli/output.js';

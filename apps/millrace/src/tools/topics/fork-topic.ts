@@ -5,7 +5,7 @@ import type { ConsumerRecord } from '@millrace/consumer';
 import type { TopicPartition } from '@millrace/network-client';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { ErrorCode } from '@millrace/protocol/internal';
-import { replicationFactors } from '@millrace/console/replication-factors';
+import { replicationFactors } from '@millrace/admin/internal/current-factors';
 import { CHECKS_AT_ONCE, type CopiedRange, hasGrown, MAX_ROUNDS, mayBeCleaned, tombstoneLifeMs } from '../backup/compaction.js';
 import { consistentCut } from '../backup/consistent-cut.js';
 import { readRanges, type Range } from '../backup/read-ranges.js';

@@ -1,6 +1,6 @@
 /** During a reassignment, a partition lists its old and its new replicas together, so their number is not its replication factor. */
-import type { Admin, PartitionDescription, PartitionReassignment, TopicDescription } from '@millrace/client';
 import { nodeTimers, type Timers } from '@millrace/platform';
+import type { Admin, PartitionDescription, PartitionReassignment, TopicDescription } from './index.js';
 
 /** Both are the same unless a reassignment is changing the replication factor. */
 export type ReplicationFactors = (

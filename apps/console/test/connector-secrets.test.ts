@@ -1,0 +1,32 @@
+import { expect, test } from 'vitest';
+import { ConnectorSecrets, placeholderError } from '../src/connector-secrets.js';
+
+const stored = {
+  'connector.class': 'Mongo',
+  'connection.uri': 'hush-1',
+  'redis.uri': 'redis://ann:hush-2@cache',
+  'db.password': '${env:DB}',
+  'key.password': '',
+  topics: 'orders',
+};
+const worker = { call: async () => [{ name: 'connection.uri', type: 'PASSWORD' }] } as never;
+
+test('hides what the plugin declares as a password, but not the variables of config providers', async () => {
+  const secrets = await ConnectorSecrets.of(worker, stored);
+  expect(secrets.shown).toEqual({ ...stored, 'connection.uri': '••••••', 'redis.uri': 'redis://••••••@cache' });
+  expect(secrets.hide('hush-1 and hush-2 are wrong')).toBe('•••••• and •••••• are wrong');
+});
+
+test('restores only the values that are unchanged', async () => {
+  const secrets = await ConnectorSecrets.of(worker, stored);
+  expect(secrets.restore(secrets.shown)).toEqual(stored);
+  const edited = { 'connection.uri': 'new', 'redis.uri': 'redis://••••••@other', topics: '••••••' };
+  expect(secrets.restore(edited)).toEqual(edited);
+});
+
+test.each([
+  ['••••••', true],
+  ['•••••new', true],
+  ['redis://•••@cache', true],
+  ['a • b', false],
+])('%s has a placeholder: %s', (value, has) => expect(placeholderError('name', value) !== null).toBe(has));
