@@ -40,7 +40,7 @@ export interface ConsumerOptions extends ClientOptions {
   fetchMaxWaitMs?: number | undefined;
   /** The most bytes that are fetched ahead in all; one batch is always returned. Default 52428800. */
   fetchMaxBytes?: number | undefined;
-  /** The largest share of one partition in a fetch response. Default 1048576. */
+  /** The largest share of one partition in a fetch response. Default: 1 MiB, and up to 16 MiB for a backlog on a remote broker. */
   maxPartitionFetchBytes?: number | undefined;
   /** The most records that one `poll` returns. Default 500. */
   maxPollRecords?: number | undefined;
@@ -98,6 +98,8 @@ export interface ConsumerSettings {
   fetchMaxWaitMs: number;
   fetchMaxBytes: number;
   maxPartitionFetchBytes: number;
+  /** The application has not set `maxPartitionFetchBytes`, which is then the size of the first fetch. */
+  growsFetches: boolean;
   maxPollRecords: number;
   readCommitted: boolean;
   assignors: readonly Assignor[];
@@ -165,8 +167,10 @@ export const consumerOptionTable: OptionTable<ConsumerOptions> = {
   maxPartitionFetchBytes: {
     type: 'number',
     default: 1_048_576,
+    isAutomatic: true,
     kafka: 'max.partition.fetch.bytes',
-    about: 'The maximum number of bytes per partition in a fetch response.',
+    about:
+      'The maximum number of bytes per partition in a fetch response. If you leave it out, that is 1 MiB, and up to 16 MiB while round trips slow down the reading of a backlog.',
   },
   maxPollRecords: { type: 'number', default: 500, min: 1, about: 'The maximum number of records that one `poll` returns.' },
   isolationLevel: {
@@ -241,6 +245,7 @@ export function consumerSettings(options: ConsumerOptions): ConsumerSettings {
     fetchMaxWaitMs: number('fetchMaxWaitMs'),
     fetchMaxBytes: number('fetchMaxBytes'),
     maxPartitionFetchBytes: number('maxPartitionFetchBytes'),
+    growsFetches: (options.maxPartitionFetchBytes ?? null) === null,
     maxPollRecords: number('maxPollRecords'),
     readCommitted: isolationLevel === 'read_committed',
     assignors: chosen,

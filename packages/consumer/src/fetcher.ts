@@ -23,6 +23,7 @@ import type { ConsumerSettings } from './consumer-options.js';
 import { FetchMetrics } from './consumer-metrics.js';
 import { FetchMemory } from './fetch-memory.js';
 import { fetchRequestOf, LAST_VERSION_BY_NAME } from './fetch-request.js';
+import { FetchSizes, type ResponseTimes } from './fetch-sizes.js';
 import { FetchedRecords } from './fetched-records.js';
 import { UNKNOWN_END, type FetchedResponse, type PartitionState } from './partition-state.js';
 import { PositionValidator } from './position-validator.js';
@@ -44,6 +45,7 @@ export class Fetcher {
   readonly #retryTopics: ReadonlySet<string>;
   readonly #brokers = new Map<number, BrokerFetches>();
   readonly #metrics: FetchMetrics;
+  readonly #sizes: FetchSizes;
   readonly #validator: PositionValidator;
   /** The failure of a partition is void after a seek, and when the partition is gone. */
   #failure: { readonly error: Error; readonly state?: PartitionState; readonly position?: number } | null = null;
@@ -68,6 +70,7 @@ export class Fetcher {
     this.#changed = changed;
     this.#metrics = new FetchMetrics(client, metrics, assigned, (state) => this.#lagOf(state));
     this.memory = new FetchMemory(settings, assigned);
+    this.#sizes = new FetchSizes(settings, assigned, client.platform.clock);
     this.#refresh = pacedRefresh(client, {
       onReady: () => changed.raise(),
       onFailure: (error) => {
@@ -170,7 +173,7 @@ export class Fetcher {
       partition: state.partition,
       fetchOffset: state.position,
       leaderEpoch: this.#client.metadata.view.partition(state.topic, state.partition)?.leaderEpoch ?? -1,
-      maxBytes: this.#settings.maxPartitionFetchBytes,
+      maxBytes: this.#sizes.of(state),
       turn: state.turn,
       isEndKnown: state.highWatermark >= 0,
     });
@@ -215,6 +218,7 @@ export class Fetcher {
         const taken = fetched.take(maxRecords - records.length, state.endOffset);
         state.advance(fetched);
         if (taken === undefined) {
+          this.#sizes.onUsed(state);
           state.fetched = null;
           return false;
         }
@@ -261,12 +265,14 @@ export class Fetcher {
 
   async #fetchFrom(broker: BrokerFetches, maxBytes: number): Promise<void> {
     const { node, session } = broker;
+    const { clock } = this.#client.platform;
     broker.isBusy = true;
     try {
       const connection = await this.#client.connection(node, CHANNEL);
       // While the connection was opened, a partition may have been revoked, paused or moved by a seek, or got another leader. A former
       // leader is a follower in the new epoch: it would serve the fetch, and a log that ends before the position would reset the position.
-      this.#placeChanged(this.#client.platform.clock.monotonic());
+      const startedMs = clock.monotonic();
+      this.#placeChanged(startedMs);
       if (broker.targets.size === 0) return;
       const request = broker.nextRequest();
       const hasIds = !broker.topicNames.has(ZERO_TOPIC_ID);
@@ -275,10 +281,16 @@ export class Fetcher {
         ...(hasIds ? {} : { maxVersion: LAST_VERSION_BY_NAME }),
       });
       const response = await broker.timeouts.count(this.#client, connection.where, fetching);
-      if (session.onResponse(response.errorCode, response.sessionId)) this.#take(response, broker);
+      const arrivedMs = clock.monotonic();
+      const { roundTripMs } = connection;
+      const times = { arrivedMs, roundTripMs, transferMs: arrivedMs - startedMs - roundTripMs };
+      if (response.throttleTimeMs > 0) this.#onThrottled(arrivedMs + response.throttleTimeMs, broker);
+      if (session.onResponse(response.errorCode, response.sessionId)) this.#take(response, broker, times);
       else this.#onSessionOver(response.errorCode, this.#statesAt(broker));
     } catch (error) {
       session.onFailure();
+      // A connection that breaks often may never complete a large response.
+      this.#sizes.keepSmall(clock.monotonic());
       this.#onRequestFailure(error as Error, this.#statesAt(broker));
     } finally {
       broker.isBusy = false;
@@ -298,11 +310,17 @@ export class Fetcher {
     return fetchMaxWaitMs;
   }
 
+  /** A broker refuses a whole response that exceeds the quota, so a large fetch could lose to the small ones of other clients for ever. */
+  #onThrottled(untilMs: number, broker: BrokerFetches): void {
+    this.#sizes.keepSmall(untilMs);
+    for (const state of this.#statesAt(broker)) this.#assigned.changed.add(state);
+  }
+
   #statesAt(broker: BrokerFetches): PartitionState[] {
     return [...this.#assigned.values()].filter(({ key }) => broker.targets.has(key));
   }
 
-  #take(response: Decoded<FetchResponse>, broker: BrokerFetches): void {
+  #take(response: Decoded<FetchResponse>, broker: BrokerFetches, times: ResponseTimes): void {
     const { node, session, topicNames } = broker;
     const memory: FetchedResponse = { bytes: 0 };
     for (const topic of response.responses) {
@@ -316,6 +334,7 @@ export class Fetcher {
         // After a seek or a new assignment the records belong to another position: returning them would skip or repeat records.
         if (state?.fetchingFrom !== broker || state.position !== target?.fetchOffset) continue;
         this.#assigned.changed.add(state);
+        const wasAtEnd = this.#lagOf(state) === 0;
         if (partition.currentLeader.leaderId >= 0) {
           const { leaderId, leaderEpoch } = partition.currentLeader;
           this.#client.metadata.learnLeader(state.topic, state.partition, leaderId, leaderEpoch, response.nodeEndpoints);
@@ -325,6 +344,7 @@ export class Fetcher {
         else if (partition.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) this.#validator.onOutOfRange(state, target.leaderEpoch);
         else if (partition.errorCode !== ErrorCode.NONE) this.#onPartitionError(state, partition.errorCode);
         else if (this.#keep(state, partition, node, target)) {
+          this.#sizes.onReceived(state, target.maxBytes, times, wasAtEnd);
           state.fetchedIn = memory;
           state.turn = ++this.#turns;
           broker.delete(key);

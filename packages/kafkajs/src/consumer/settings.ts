@@ -39,6 +39,7 @@ export function groupSettings(config: ConsumerConfig): ConsumerSettings {
     // The fetcher gives half of its memory to the responses in flight.
     fetchMaxBytes: Math.min(2 * amount('maxBytes', config.maxBytes ?? 10_485_760), MAX_INT32),
     maxPartitionFetchBytes: amount('maxBytesPerPartition', config.maxBytesPerPartition ?? 1_048_576),
+    growsFetches: false,
     readCommitted: !config.readUncommitted,
     clientRack: config.rackId ?? '',
     // The option `retry` limits commits and lookups.
