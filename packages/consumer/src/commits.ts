@@ -51,7 +51,8 @@ export interface CommitCall {
   readonly signal?: AbortSignal | undefined;
 }
 
-interface Waiting extends CommitCall {
+interface Waiting {
+  readonly call: CommitCall;
   readonly committer: Committer;
   readonly deadlineMs: number;
   readonly resolve: () => void;
@@ -142,15 +143,13 @@ export class Commits {
   enqueue(call: CommitCall): Promise<void> {
     const { committer } = this;
     const deadlineMs = this.#client.platform.clock.monotonic() + (call.timeoutMs ?? this.#settings.defaultApiTimeoutMs);
-    const kindOf = ({ timeoutMs, isAutomatic }: CommitCall, { memberId, generation }: Committer): string =>
-      `${timeoutMs} ${isAutomatic} ${generation} ${memberId}`;
     const first = this.#open?.[0];
     this.isInUse = true;
-    if (first === undefined || kindOf(first, first.committer) !== kindOf(call, committer)) {
+    if (first === undefined || kindOf(first.call, first.committer) !== kindOf(call, committer)) {
       const calls = (this.#open = []);
       this.#last = this.#last.then(() => this.#send(calls));
     }
-    return new Promise((resolve, reject) => void this.#open!.push({ ...call, committer, deadlineMs, resolve, reject }));
+    return new Promise((resolve, reject) => void this.#open!.push({ call, committer, deadlineMs, resolve, reject }));
   }
 
   async #commit(offsets: readonly OffsetToCommit[], timeoutMs: number, isAutomatic: boolean, signal?: AbortSignal): Promise<void> {
@@ -166,15 +165,19 @@ export class Commits {
   /** Settles the calls, and never rejects. The last offset of each partition counts. */
   async #send(calls: readonly Waiting[]): Promise<void> {
     if (this.#open === calls) this.#open = null;
-    const { committer, deadlineMs, timeoutMs, isAutomatic, signal } = calls[0]!;
+    const { committer, deadlineMs, call: first } = calls[0]!;
+    const { timeoutMs, isAutomatic, signal } = first;
     const { platform, settings } = this.#client;
     const groupId = this.#settings.groupId!;
-    const client = this.#client.withSignal(calls.every((call) => call.signal === signal) ? signal : undefined);
-    const lists = calls.map((call) => call.offsets());
+    const client = this.#client.withSignal(calls.every(({ call }) => call.signal === signal) ? signal : undefined);
+    const lists = calls.map(({ call }) => call.offsets());
     const identified = lists.map((list) => this.identify(list));
     const attempt = async (): Promise<void> => {
-      const wanted = identified.filter((_, index) => calls[index]!.signal?.aborted !== true).flat();
-      const latest = [...new Map(wanted.map((one) => [partitionKey(one.topic, one.partition), one])).values()];
+      const byPartition = new Map<string, IdentifiedOffset>();
+      for (const [index, { call }] of calls.entries())
+        if (call.signal?.aborted !== true)
+          for (const one of identified[index]!) byPartition.set(partitionKey(one.topic, one.partition), one);
+      const latest = [...byPartition.values()];
       // A deleted topic may be back, and older brokers take offsets by its name.
       if (latest.some(({ topic }) => isMissing(client.metadata.view, topic))) await client.metadata.refresh();
       const offsets = currentOffsets(client.metadata.view, latest);
@@ -190,9 +193,9 @@ export class Commits {
     try {
       const leftMs = Math.max(0, deadlineMs - platform.clock.monotonic());
       await (timeoutMs === ONCE ? attempt() : client.retry(`OffsetCommit for group '${groupId}'`, leftMs, attempt));
-      for (const [index, call] of calls.entries()) {
+      for (const [index, { call, resolve }] of calls.entries()) {
         call.onCommitted?.(lists[index]!, committer);
-        call.resolve();
+        resolve();
       }
     } catch (error) {
       if (calls.length > 1 && error instanceof KafkaError && offsetCodes.has(error.code)) {
@@ -241,4 +244,9 @@ export class Commits {
     if (membership !== null) return membership.renewed(committer);
     return committer.generation < 0 ? committer : null;
   }
+}
+
+/** Only commits of one kind can share a request. */
+function kindOf({ timeoutMs, isAutomatic }: CommitCall, { memberId, generation }: Committer): string {
+  return `${timeoutMs} ${isAutomatic} ${generation} ${memberId}`;
 }

@@ -25,6 +25,7 @@ export function isUnknownTopic(error: unknown): error is KafkaError {
 /** Leaves out the offsets of recreated topics. A request has IDs for all topics or for none, so offsets without one get the current one. */
 export function currentOffsets(view: ClusterView, offsets: readonly IdentifiedOffset[]): IdentifiedOffset[] {
   const current = offsets.filter(({ topic, ofTopicId }) => !isRecreated(view, topic, ofTopicId));
-  if (!current.some(({ ofTopicId }) => typeof ofTopicId === 'string')) return current;
+  const hasId = ({ ofTopicId }: IdentifiedOffset): boolean => typeof ofTopicId === 'string';
+  if (current.every(hasId) || !current.some(hasId)) return current;
   return current.map((offset) => ({ ...offset, ofTopicId: offset.ofTopicId ?? topicIdIn(view, offset.topic) }));
 }

@@ -17,8 +17,8 @@ export class RequestEvents implements Omit<ConnectionHooks, 'authenticator' | 'r
   readonly #events: Events;
   readonly #clock: Clock;
   readonly #clientId: string;
-  /** By the monotonic clock. */
-  readonly #sentMs = new WeakMap<ObservedRequest, number>();
+  /** Only for requests that have waited in a queue, because an entry for each request takes measurable CPU time. */
+  readonly #pendingMs = new WeakMap<ObservedRequest, number>();
   readonly #backlogs = new WeakMap<BrokerConnection, number>();
 
   constructor(events: Events, clock: Clock, clientId: string) {
@@ -38,7 +38,8 @@ export class RequestEvents implements Omit<ConnectionHooks, 'authenticator' | 'r
   };
 
   readonly onSent = (connection: BrokerConnection, request: ObservedRequest): void => {
-    this.#sentMs.set(request, this.#clock.monotonic());
+    const pendingMs = this.#clock.monotonic() - request.startedMs;
+    if (pendingMs >= 1) this.#pendingMs.set(request, pendingMs);
     this.watcher?.onSent(connection, request);
   };
 
@@ -66,7 +67,7 @@ export class RequestEvents implements Omit<ConnectionHooks, 'authenticator' | 'r
     const { api, version: apiVersion, correlationId, startedMs } = request;
     const nowMs = this.#clock.monotonic();
     const createdAt = this.#clock.now() - Math.round(nowMs - startedMs);
-    const pendingDuration = Math.floor((this.#sentMs.get(request) ?? nowMs) - startedMs);
+    const pendingDuration = Math.floor(correlationId < 0 ? nowMs - startedMs : (this.#pendingMs.get(request) ?? 0));
     // Kafka has renamed this API since kafkajs took its names.
     const apiName = api.name === 'FindCoordinator' ? 'GroupCoordinator' : api.name;
     return {
