@@ -20,7 +20,8 @@ export async function saveRecords(
   store: () => void,
 ): Promise<void> {
   const firsts = await offsetsAt(transfer, partitions, 'earliest');
-  const known = new Set(last?.topics.map(({ topic }) => topic));
+  // The manifest of an unfinished first run lists topics that no run has reached, so their starts are no loss.
+  const known = new Set(last?.completeAsOf === '' ? [] : last?.topics.map(({ topic }) => topic));
   const ranges = partitions.map((file, index): FileRange => {
     const { topic, partition, saved } = file;
     const end = ends[index]!;
