@@ -9,7 +9,11 @@ import { bootstrapServers, simulatedBroker } from './connect-broker.js';
 
 const { 'offset.flush.interval.ms': _interval, ...properties } = workerProperties(bootstrapServers);
 
-test('a source stores an offset after a second, and does not store it again', async () => {
+// With exactly-once, each of the two offsets is followed by a transaction marker.
+test.each([
+  { support: 'disabled', written: 2 },
+  { support: 'enabled', written: 4 },
+])('a source stores an offset within a second, and only once, with exactly-once $support', async ({ support, written }) => {
   const simulation = await simulatedBroker(1);
   let [offset, stored]: unknown[] = [null, null];
   const source = defineSource({
@@ -25,7 +29,12 @@ test('a source stores an offset after a second, and does not store it again', as
   });
   const start = [{ name: 'a', 'connector.class': 'Idle' }];
   await simulation.complete(
-    startWorkerWithoutApi({ platform: simulation.node('worker').platform, properties, connectors: [source], start }),
+    startWorkerWithoutApi({
+      platform: simulation.node('worker').platform,
+      properties: { ...properties, 'exactly.once.source.support': support },
+      connectors: [source],
+      start,
+    }),
   );
   await simulation.run({ until: () => stored !== null, maxTimeMs: 60_000 });
   offset = 1;
@@ -36,7 +45,7 @@ test('a source stores an offset after a second, and does not store it again', as
   const ends = await simulation.complete(
     admin.listOffsets([0, 1, 2].map((partition) => ({ topic: 'connect-offsets', partition, at: 'latest' }))),
   );
-  expect(ends.reduce((sum, end) => sum + end.offset, 0)).toBe(2);
+  expect(ends.reduce((sum, end) => sum + end.offset, 0)).toBe(written);
 });
 
 test('a sink finds a new topic of its pattern, and commits, within seconds', async () => {

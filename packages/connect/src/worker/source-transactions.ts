@@ -47,6 +47,8 @@ export class SourceTransactions {
   readonly #options: SourceTransactionsOptions;
   readonly #offsets = new Map<string, SourceOffset>();
   readonly #watched: (readonly [SourceRecord, Promise<RecordMetadata> | null])[] = [];
+  /** The offsets at the last commit, as JSON by partition. The worker's store cannot tell them, because it reads them back later. */
+  #committed = new Map<string, string>();
   #open: Transaction | null = null;
   #timer: Timer | null = null;
   /** Batches and the commits of the timer take turns. After a failure nothing runs any more, so no later offset is committed. */
@@ -121,8 +123,10 @@ export class SourceTransactions {
       this.#open = await producer.beginTransaction();
     }
     const open = this.#open;
+    const texts = new Map(Array.from(this.#offsets, ([key, { offset }]) => [key, jsonText(offset)]));
+    const changed = [...this.#offsets].filter(([key]) => texts.get(key) !== this.#committed.get(key)).map(([, offset]) => offset);
     await services.metrics.commit(() =>
-      offsets.store([...this.#offsets.values()], (records) => {
+      offsets.store(changed, (records) => {
         for (const record of records) void open.send(producerRecordOf(offsetsTopic, record));
         return open.commit();
       }),
@@ -130,6 +134,7 @@ export class SourceTransactions {
     if (outcome === 'commit') services.metrics.transactionSize.record(this.size);
     onCommit();
     this.#open = null;
+    this.#committed = texts;
     this.#offsets.clear();
     this.size = 0;
     for (const [record, sent] of this.#watched.splice(0)) onDone(record, sent === null || outcome === 'abort' ? null : (await sent).offset);
