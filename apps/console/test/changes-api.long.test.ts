@@ -98,6 +98,10 @@ test.each([
   expect((await call('POST', path, body)).message).toContain('begins or ends with a space');
 });
 
+test('refuses an ACL for a host that is not an address', async () => {
+  expect((await call('POST', 'acls', [{ ...acl, resourceName: 'orders', host: 'not a host' }])).message).toContain('only as an IP address');
+});
+
 test('aborts only the transaction that was shown', async () => {
   await fill('invoices', {}, []);
   await using producer = kafka.producer({ transactionalId: 'invoices' });
