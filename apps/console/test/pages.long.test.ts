@@ -136,16 +136,16 @@ test.each([
   expect(problems).toEqual([]);
 });
 
-test('a series of a chart is hidden from the keyboard', async () => {
+test('the check of accessibility finds a planted mistake', async () => {
+  await page.evaluate(`document.querySelector('main').append(document.createElement('select'))`);
+  expect(await seriousFindings()).toEqual([expect.stringContaining('select-name')]);
+});
+
+test('a series of a chart can be hidden with the keyboard', async () => {
   await page.goto('/groups/billing');
   const series = page.locator('.u-series', { hasText: 'orders-1' });
   await series.locator('th').press('Enter');
   await series.and(page.locator('.u-off')).waitFor();
-});
-
-test('the check of accessibility finds a planted mistake', async () => {
-  await page.evaluate(`document.querySelector('main').append(document.createElement('select'))`);
-  expect(await seriousFindings()).toEqual([expect.stringContaining('select-name')]);
 });
 
 test('the list of topics draws only what is on the screen', async () => {
