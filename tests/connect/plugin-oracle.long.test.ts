@@ -58,7 +58,10 @@ async function runInJava(cases) {
 function runHere(plugin, { config, record, data, bytes }) {
   let made;
   try {
-    made = plugin.create({ ...config, 'converter.type': 'key' }, { clock: Date });
+    // This is Java's default, and the only behaviour of its Flatten.
+    const name = 'replace.null.with.default';
+    const nulls = (config[name] === undefined || plugin.name.includes('Flatten')) && { [name]: 'true' };
+    made = plugin.create({ ...config, ...nulls, 'converter.type': 'key' }, { clock: Date });
     if (data !== undefined) return { bytes: base64(made.toBytes(data.schema, data.value, 't')) };
     if (bytes !== undefined) return { data: dataWire(made.fromBytes(bytes, 't')) };
     const result = made(record);

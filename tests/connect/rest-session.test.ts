@@ -11,7 +11,16 @@ import { runSession, steps, type Response } from './rest-session.js';
 import { workerProperties } from './worker-properties.js';
 import { expectLoggedErrors } from '../settings/logged-errors.js';
 
-const recorded = JSON.parse(gunzipSync(readFileSync(new URL('rest-session.json.gz', import.meta.url))).toString()) as Response[];
+/** Apache's default replaces the nulls of values too. Ours is a mode of its own. */
+function withAutoForNulls(_name: string, json) {
+  if (!String(json?.name).endsWith('replace.null.with.default')) return json;
+  return 'default_value' in json ? { ...json, type: 'STRING', default_value: 'auto' } : { ...json, value: null };
+}
+
+const recorded = JSON.parse(
+  gunzipSync(readFileSync(new URL('rest-session.json.gz', import.meta.url))).toString(),
+  withAutoForNulls,
+) as Response[];
 
 /** Apache's worker was recorded without the plugins of Debezium and Confluent, so its lists of plugins lack them. */
 const withoutDebezium = (responses: Response[]): Response[] =>

@@ -98,7 +98,7 @@ export function testJdbcClasses(database: () => Database): void {
     await sink.put(row(1), row(1));
     await sink.put(typedRecord(2, { at: [timestampSchema(), new Date(noon)], size: [schemaOf('int32', { defaultValue: 7 }), 8] }));
     expect(sink.skipped).toEqual([expect.stringMatching(/unique|duplicate/i)]);
-    expect(await run('SELECT note, size FROM made ORDER BY id')).toEqual([`${text}|7`, `${text}|8`]);
+    expect(await run('SELECT note, size FROM made ORDER BY id')).toEqual(['null|7', `${text}|8`]);
     expect(String(await run('SELECT at, micros FROM made WHERE id = 1'))).toMatch(
       /^2024-02-29 21:00:00.1230*\|2024-02-29 21:00:00.000001$/,
     );

@@ -71,7 +71,8 @@ const wrongRequest = new Set([405, 406, 411, 415, 417, 426, 428, 431]);
 class HttpSink implements SinkTask {
   readonly #context: SinkContext<typeof options>;
   readonly #requests: Requests;
-  readonly #data: JsonData;
+  readonly #keys: JsonData;
+  readonly #values: JsonData;
   readonly #isPerKey: boolean;
   /** Records that were sent before another one of the same call failed. The worker puts all of them again. */
   readonly #sent = new WeakSet<SinkRecord>();
@@ -81,7 +82,9 @@ class HttpSink implements SinkTask {
     this.#context = context;
     this.#requests = new Requests(context);
     this.#isPerKey = given['http.url'].includes('${key}');
-    this.#data = new JsonData({ isNumeric: given['decimal.format'].toUpperCase() === 'NUMERIC', usesDefaults: true });
+    const isNumeric = given['decimal.format'].toUpperCase() === 'NUMERIC';
+    this.#keys = new JsonData({ isNumeric, usesDefaults: true });
+    this.#values = new JsonData({ isNumeric, usesDefaults: true, keepsOptionalNull: true });
   }
 
   async put(records: readonly SinkRecord[]): Promise<void> {
@@ -152,7 +155,7 @@ class HttpSink implements SinkTask {
     const url = this.#context.options['http.url'].replaceAll('${topic}', () => segmentOf(topic));
     if (!this.#isPerKey) return url;
     if (key === null) throw new DataError('The record has no key for ${key} in http.url');
-    const text = typeof key === 'string' ? key : jsonText(this.#data.toJson(keySchema, key));
+    const text = typeof key === 'string' ? key : jsonText(this.#keys.toJson(keySchema, key));
     return url.replaceAll('${key}', () => segmentOf(text));
   }
 
@@ -165,7 +168,7 @@ class HttpSink implements SinkTask {
     } = this.#context.options;
     const bodies = records.map(({ value, valueSchema }) => {
       if (value instanceof Uint8Array) return value;
-      return Buffer.from(typeof value === 'string' ? value : jsonText(this.#data.toJson(valueSchema, value)));
+      return Buffer.from(typeof value === 'string' ? value : jsonText(this.#values.toJson(valueSchema, value)));
     });
     if (!isBatching) return bodies[0]!;
     const between = Buffer.from(unescaped(separator));

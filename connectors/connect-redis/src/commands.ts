@@ -7,7 +7,7 @@ import { commandOf, isCollection, keyspaceOf, type Options } from './sink-option
 type Argument = Command[number];
 type Member = readonly [name: Data, value: Data];
 
-const data = new JsonData({ isNumeric: true, usesDefaults: true });
+const data = new JsonData({ isNumeric: true, usesDefaults: true, keepsOptionalNull: true });
 
 /** @throws DataError if the record does not fit the command */
 export function commandsOf(record: SinkRecord, given: Options): readonly Command[] {

@@ -28,7 +28,7 @@ export const avroConverter: ConverterPlugin = registryConverter({
     },
   },
   unsupported: avroRules,
-  create(options, given) {
+  create(options, given, keepsNull) {
     const { registry, part = 'value' } = options;
     const deserializer = avroDeserializer({ registry, part, idIn: 'prefix', ...valueOptions });
     const parse = async (registered: RegisteredSchema): Promise<ReturnType<typeof readerOf>> => {
@@ -40,7 +40,7 @@ export const avroConverter: ConverterPlugin = registryConverter({
       writerOf(schema) {
         const writer = writerOf(schema, {
           hasMetadata: given['connect.meta.data'],
-          keepsNull: given['ignore.default.for.nullables'],
+          keepsNull,
           scrubsNames: given['scrub.invalid.names'],
         });
         const serializer = avroSerializer({ ...options, ...valueOptions, schema: jsonText(writer.avro) });

@@ -51,13 +51,13 @@ export const jsonSchemaConverter: ConverterPlugin = registryConverter({
     },
   },
   unsupported: jsonSchemaRules,
-  create(serializerOptions, options) {
+  create(serializerOptions, options, keepsNull) {
     const isOpen = options['object.additional.properties'];
     const isLenient = options['use.optional.for.nonrequired'];
     const data = new JsonData({
       isNumeric: options['decimal.format'].toUpperCase() === 'NUMERIC',
       usesDefaults: true,
-      keepsOptionalNull: options['ignore.default.for.nullables'],
+      keepsOptionalNull: keepsNull,
       unionName: UNION_NAME,
     });
     return {

@@ -50,9 +50,10 @@ export const protobufConverter: ConverterPlugin = registryConverter({
   options: {
     'optional.for.nullables': {
       type: 'BOOLEAN',
-      default: false,
+      default: null,
+      hasAuto: true,
       importance: 'MEDIUM',
-      doc: 'Whether fields that can be null are `optional`. Otherwise a null number is read as 0, and a null string as empty.',
+      doc: 'Whether fields that can be null are `optional`. Otherwise a null number is read as 0. With `auto`, they are in written values. With `true`, also in keys, and a sink gets all other fields as required.',
     },
     'enhanced.protobuf.schema.support': {
       type: 'BOOLEAN',
@@ -62,14 +63,15 @@ export const protobufConverter: ConverterPlugin = registryConverter({
     },
   },
   unsupported: protobufRules,
-  create(serializerOptions, options) {
+  create(serializerOptions, options, keepsNull) {
     const { registry, part = 'value' } = serializerOptions;
-    const keepsNull = options['optional.for.nullables'];
+    // Another schema would give a key another ID, and so another partition.
+    const marksOptional = options['optional.for.nullables'] ?? part === 'value';
     const deserializer = protobufDeserializer<Message>({ registry, part, idIn: 'prefix' });
     return {
       writerOf(schema) {
         if (schema.type === 'struct') {
-          const message = messageWriter(schema, keepsNull, options['ignore.default.for.nullables']);
+          const message = messageWriter(schema, marksOptional, keepsNull);
           const serializer = protobufSerializer({ ...serializerOptions, schema: message.text, messageName: message.name });
           return (topic, value) => serializer.serialize(topic, message.write(value));
         }
@@ -82,7 +84,7 @@ export const protobufConverter: ConverterPlugin = registryConverter({
         const { schema, references } = registered;
         const resolve = await fetchReferences(registry, registered);
         const types = registryOf(parseSchema('PROTOBUF', { schema, references, resolve }));
-        const messages = new Messages(types, keepsNull, options['enhanced.protobuf.schema.support']);
+        const messages = new Messages(types, options['optional.for.nullables'] === true, options['enhanced.protobuf.schema.support']);
         return (topic, bytes) => {
           const message = deserializer.deserialize(topic, bytes);
           return message instanceof Promise ? message : messages.read(message);

@@ -22,8 +22,9 @@ import { registryOptions, serializerOptions } from './registry-options.js';
 const dataOptions = {
   'ignore.default.for.nullables': {
     type: 'BOOLEAN',
-    default: false,
-    doc: 'Whether an optional field that is null stays null although it has a default.',
+    default: null,
+    hasAuto: true,
+    doc: 'Whether an optional field that is null stays null although it has a default. With `auto`, it does in values, but not in keys.',
   },
 } as const;
 
@@ -48,7 +49,8 @@ export interface FormatPlugin<Table extends OptionTable> {
   /** The options that only this format has. */
   readonly options: Table;
   readonly unsupported: readonly UnsupportedOption[];
-  create(serializer: SerializerOptions, options: OptionsOf<Table> & { readonly 'ignore.default.for.nullables': boolean }): Format;
+  /** @param keepsNull whether an optional field that is null stays null although it has a default */
+  create(serializer: SerializerOptions, options: OptionsOf<Table>, keepsNull: boolean): Format;
 }
 
 export function registryConverter<const Table extends OptionTable>(plugin: FormatPlugin<Table>): ConverterPlugin {
@@ -62,11 +64,9 @@ export function registryConverter<const Table extends OptionTable>(plugin: Forma
     isForRecords: true,
     create: (config) => {
       const serializer = serializerOptions(config);
-      return new RegistryConverter(
-        plugin,
-        serializer,
-        plugin.create(serializer, { ...readOptions(plugin.options, config), ...readOptions(dataOptions, config) }),
-      );
+      // Other bytes would move a key to another partition.
+      const keepsNull = readOptions(dataOptions, config)['ignore.default.for.nullables'] ?? serializer.part !== 'key';
+      return new RegistryConverter(plugin, serializer, plugin.create(serializer, readOptions(plugin.options, config), keepsNull));
     },
   };
 }

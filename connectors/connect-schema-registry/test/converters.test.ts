@@ -12,7 +12,7 @@ import {
   timestampSchema,
 } from '@millrace/connect';
 import { NotLoaded } from '@millrace/connect/internal';
-import { parseSchema } from '@millrace/schema';
+import { checkCompatibility, parseSchema } from '@millrace/schema';
 import { protobufSerializer, SchemaRegistryClient, type RegisteredSchema, type SchemaToRegister } from '@millrace/serde';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { avroConverter, jsonSchemaConverter, protobufConverter } from '../src/index.js';
@@ -167,7 +167,7 @@ test('the README names the converters and their options', () => {
   expect(readme.match(/io\.confluent\.connect\.\w+\.\w+Converter/g)!.toSorted()).toEqual(plugins.map(({ name }) => name).toSorted());
   const table = readme.split('\n').flatMap((line) => (line.startsWith('| `') ? [line.split('|')[1]!] : []));
   const options = table.flatMap((cell) => Array.from(cell.matchAll(/`([\w.]+)/g), ([, name]) => name));
-  expect(options).toHaveLength(8);
+  expect(options).toHaveLength(7);
   for (const name of options) expect(plugins.some((plugin) => name! in plugin.options)).toBe(true);
 });
 
@@ -236,7 +236,7 @@ describe('JSON Schema', () => {
       { name: 'shop.Note' },
     );
     const bytes = await write(create(jsonSchemaConverter), schema, { id: 1, note: null });
-    expect(Buffer.from(bytes!).toString('latin1')).toBe('\0\0\0\0\x01{"id":1,"note":"-"}');
+    expect(Buffer.from(bytes!).toString('latin1')).toBe('\0\0\0\0\x01{"id":1,"note":null}');
     expect(JSON.parse(stored[0]!.schema)).toEqual({
       type: 'object',
       title: 'shop.Note',
@@ -292,12 +292,29 @@ describe('Protobuf', () => {
     expect(schema).toContain('message Address {');
   });
 
-  test('loses null only without optional.for.nullables', async () => {
+  test('loses null only with optional.for.nullables=false', async () => {
     const schema = structOf({ n: schemaOf('int32', { isOptional: true }) }, { name: 'N' });
-    expect((await readBack(create(protobufConverter), schema, { n: null })).value).toEqual({ n: 0 });
-    expect((await readBack(create(protobufConverter, { 'optional.for.nullables': 'true' }), schema, { n: null })).value).toEqual({
-      n: null,
-    });
+    expect((await readBack(create(protobufConverter), schema, { n: null })).value).toEqual({ n: null });
+    expect((await readBack(create(protobufConverter, { 'optional.for.nullables': 'false' }), schema, { n: null })).value).toEqual({ n: 0 });
+  });
+
+  test('gives a sink the same schema for values with and without `optional`', async () => {
+    const schema = structOf(
+      {
+        id: schemaOf('int32'),
+        n: schemaOf('int32', { isOptional: true }),
+        address,
+        counts: schemaOf('map', { keySchema: schemaOf('string'), valueSchema: schemaOf('int32') }),
+      },
+      { name: 'N' },
+    );
+    const value = { id: 1, n: 2, address: null, counts: {} };
+    const before = await readBack(create(protobufConverter, { 'optional.for.nullables': 'false' }), schema, value);
+    expect(await readBack(create(protobufConverter), schema, value)).toEqual(before);
+    expect(before.schema!.fields.map((field) => field.schema.isOptional)).toEqual([true, true, true, true]);
+    expect(stored.map((one) => one.schema.includes('optional'))).toEqual([false, true]);
+    const [older, newer] = stored.map(({ schema: text }) => parseSchema('PROTOBUF', { schema: text }));
+    expect(checkCompatibility(newer!, [{ schema: older!, version: 1 }], 'FULL')).toMatchObject({ isCompatible: true });
   });
 
   test('of other programs is read with enums, choices and wrappers', async () => {
@@ -392,12 +409,42 @@ describe('Avro', () => {
   });
 });
 
+// The bytes and the schemas are those of release 0.9.
+test.each([
+  [
+    'Avro',
+    avroConverter,
+    '00000000010e000465750200',
+    '{"type":"record","name":"Key","fields":[{"name":"id","type":"int"},{"name":"region","type":[{"type":"string","connect.default":"eu"},"null"],"default":"eu"},{"name":"shard","type":["null","int"],"default":null}],"connect.name":"Key"}',
+  ],
+  [
+    'JSON',
+    jsonSchemaConverter,
+    '00000000017b226964223a372c22726567696f6e223a226575222c227368617264223a307d',
+    '{"type":"object","properties":{"id":{"type":"integer","connect.type":"int32","connect.index":0},"region":{"oneOf":[{"type":"null"},{"type":"string","default":"eu"}],"connect.index":1},"shard":{"oneOf":[{"type":"null"},{"type":"integer","connect.type":"int32"}],"connect.index":2}},"title":"Key"}',
+  ],
+  [
+    'Protobuf',
+    protobufConverter,
+    '000000000100080712026575',
+    'syntax = "proto3"; message Key { int32 id = 1; string region = 2; int32 shard = 3; }',
+  ],
+])('%s keeps the bytes and the schema of a key with a null, and the null of a value', async (type, plugin, hex, text) => {
+  const region = schemaOf('string', { isOptional: true, defaultValue: 'eu' });
+  const schema = structOf({ id: schemaOf('int32'), region, shard: schemaOf('int32', { isOptional: true }) }, { name: 'Key' });
+  const value = { id: 7, region: null, shard: 0 };
+  expect(Buffer.from((await write(create(plugin, { 'converter.type': 'key' }), schema, value))!).toString('hex')).toBe(hex);
+  expect(stored[0]!.schema).toBe(parseSchema(type.toUpperCase(), { schema: text, isNew: true }).canonicalString);
+  expect((await readBack(create(plugin), schema, value)).value).toEqual(value);
+});
+
 describe.each([avroConverter, jsonSchemaConverter, protobufConverter])('the options of $name', (plugin) => {
   const schema = structOf({ a: schemaOf('string', { isOptional: true, defaultValue: '-' }) });
 
   test.each([
     ['false', '-'],
     ['true', null],
+    ['auto', null],
   ])('with ignore.default.for.nullables=%s, null becomes %s', async (ignores, a) => {
     const converter = create(plugin, { 'ignore.default.for.nullables': ignores, 'optional.for.nullables': 'true' });
     expect((await readBack(converter, schema, { a: null })).value).toEqual({ a });

@@ -14,7 +14,6 @@ const confluentDefaults = {
   'delete.enabled': false,
   'auto.create': false,
   'auto.evolve': false,
-  'replace.null.with.default': true,
   'string.output.value.column.name': 'record_value',
   'date.timezone': 'DB_TIMEZONE',
   'date.calendar.system': 'LEGACY',

@@ -9,8 +9,10 @@ import { Plugins } from '../src/plugins.js';
 import { cases, type Case, type Envelope, type RecordCase } from './apache/cases.js';
 
 const plugins = new Plugins();
+/** Apache's default. Ours keeps nulls, which null-defaults.test.ts covers. */
+const replacesNull = { 'replace.null.with.default': 'true' };
 /** Carries data with its schema into the cases and out of them. */
-const envelopes = jsonConverter.create({});
+const envelopes = jsonConverter.create(replacesNull);
 
 /** Apache's classes get it too, and ignore it. */
 const TOPIC = 'topic';
@@ -37,7 +39,7 @@ function recordOf({ topic, partition, offset, timestamp, key, value, headers }: 
 
 function run(one: Case): unknown {
   if (one.kind === 'transform') {
-    const record = plugins.transformations.find(one.class)!.create(one.config)(recordOf(one.record));
+    const record = plugins.transformations.find(one.class)!.create({ ...replacesNull, ...one.config })(recordOf(one.record));
     if (record === null) return { record: null };
     const { topic, partition, timestamp, keySchema, key, valueSchema, value, headers } = record;
     return {
@@ -51,7 +53,7 @@ function run(one: Case): unknown {
       },
     };
   }
-  const converter = plugins.converters.find(one.class)!.create(one.config);
+  const converter = plugins.converters.find(one.class)!.create({ ...replacesNull, ...one.config });
   if (one.kind === 'decode')
     return { data: envelopeOf(converter.fromBytes(one.bytes === null ? null : Buffer.from(one.bytes, 'base64'), TOPIC)) };
   const { schema, value } = dataOf(one.data);

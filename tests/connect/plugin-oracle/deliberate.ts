@@ -29,7 +29,20 @@ function isSameText({ path, ours, java }, hole = /(?!)/, filler = '') {
   return new RegExp(`^${fixed.join(filler)}$`).test(spelled(ours));
 }
 
+/** Whether an optional field is null although it has a default. */
+function hasNullForDefault(schema, value): boolean {
+  if (schema === null || schema === undefined || value === null) return false;
+  if (schema.type === 'struct')
+    return schema.fields.some(({ name, schema: own }) =>
+      (value[name] ?? null) === null ? own.isOptional && own.defaultValue !== null : hasNullForDefault(own, value[name]),
+    );
+  const elements = schema.valueSchema === null ? [] : value instanceof Map ? [...value.values()] : Object.values(value);
+  return elements.some((element) => hasNullForDefault(schema.valueSchema, element));
+}
+
 export const deliberate = {
+  Nulls: ({ name, data, ours }) =>
+    name === 'SimpleHeaderConverter' && String(ours).includes(':null') && hasNullForDefault(data?.schema, data?.value),
   'Spelling of numbers': (one) =>
     /Converter$|^Cast$/.test(one.name) && /\dE[+-]?\d/.test(String(one.java).replaceAll('\0', '')) && isSameText(one),
   'Numbers without a schema': (one) =>

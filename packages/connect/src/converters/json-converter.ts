@@ -61,13 +61,14 @@ const options = {
   },
   'replace.null.with.default': {
     type: 'BOOLEAN',
-    default: true,
+    default: null,
+    hasAuto: true,
     importance: 'LOW',
     group: 'Serialization',
     order: 1,
     width: 'MEDIUM',
     displayName: 'Replace null with default',
-    doc: 'Whether a field that is null gets its default value.',
+    doc: 'Whether a field that is null gets its default value. With `auto`, only the fields of keys and required fields do.',
   },
 } as const satisfies OptionTable;
 
@@ -124,7 +125,9 @@ class JsonConverter implements Converter {
     this.#data = new JsonData({
       isNumeric,
       keepsZeros: true,
-      usesDefaults: given['replace.null.with.default'],
+      usesDefaults: given['replace.null.with.default'] ?? true,
+      // Other bytes would move a key to another partition.
+      keepsOptionalNull: given['replace.null.with.default'] === null && !this.#isKey,
     });
     this.#cacheSize = given['schemas.cache.size'];
     const content = given['schema.content'];

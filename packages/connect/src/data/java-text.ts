@@ -35,7 +35,8 @@ export function valueText(schema: Schema | null, value: Data): string {
   const members =
     schema?.type === 'struct' && isDataObject(value)
       ? schema.fields.map(
-          ({ name, schema: own }) => `${innerText(null, name)}:${innerText(own, memberOf(value, name) ?? own.defaultValue)}`,
+          ({ name, schema: own }) =>
+            `${innerText(null, name)}:${innerText(own, memberOf(value, name) ?? (own.isOptional ? null : own.defaultValue))}`,
         )
       : entriesOf(value).map(
           ([key, member]) => `${innerText(schema?.keySchema ?? null, key)}:${innerText(schema?.valueSchema ?? null, member)}`,

@@ -14,7 +14,7 @@ export interface JsonDataOptions {
   readonly isNumeric: boolean;
   /** Whether null gets the default value of its schema. */
   readonly usesDefaults: boolean;
-  /** Whether that applies only to required schemas. */
+  /** Whether that applies only to required schemas, and to members that the JSON lacks. */
   readonly keepsOptionalNull?: boolean;
   /**
    * For JSON Schema: a struct with this name has one field for each type of a value, of which one is set. And the entries of maps whose keys
@@ -30,14 +30,14 @@ const notFinite: ReadonlySet<unknown> = new Set(['NaN', 'Infinity', '-Infinity']
 
 export class JsonData {
   readonly #isNumeric: boolean;
-  readonly #usesDefault: (schema: Schema) => boolean;
+  readonly #usesDefault: (schema: Schema, isMissing?: boolean) => boolean;
   readonly #unionName: string | undefined;
   readonly #keepsZeros: boolean;
 
   constructor({ isNumeric, usesDefaults, keepsOptionalNull = false, unionName, keepsZeros = false }: JsonDataOptions) {
     this.#keepsZeros = keepsZeros;
     this.#isNumeric = isNumeric;
-    this.#usesDefault = ({ isOptional }) => usesDefaults && !(keepsOptionalNull && isOptional);
+    this.#usesDefault = ({ isOptional }, isMissing = false) => usesDefaults && (isMissing || !(keepsOptionalNull && isOptional));
     this.#unionName = unionName;
   }
 
@@ -96,7 +96,7 @@ export class JsonData {
     // Kafka's converter defines a fraction without a schema as a FLOAT64.
     if (schema === null) return (replaceLongFractions(json, Number) ?? null) as Data;
     if (json === null || json === undefined) {
-      if (schema.defaultValue !== null && this.#usesDefault(schema)) return schema.defaultValue;
+      if (schema.defaultValue !== null && this.#usesDefault(schema, json === undefined)) return schema.defaultValue;
       if (schema.isOptional) return null;
       throw new DataError(`Invalid null value for required ${schema.type.toUpperCase()} field`);
     }
@@ -123,7 +123,7 @@ export class JsonData {
         return dataObject(
           schema.fields.map((field) => [
             field.name,
-            this.fromJson(field.schema, Object.hasOwn(json, field.name) ? json[field.name] : null),
+            this.fromJson(field.schema, Object.hasOwn(json, field.name) ? json[field.name] : undefined),
           ]),
         );
       default:

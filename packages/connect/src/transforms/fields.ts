@@ -16,7 +16,9 @@ import {
   type Schema,
 } from '../data/schema.js';
 import {
+  changedDefaults,
   fieldValue,
+  forKey,
   keyAndValue,
   replaceNullWithDefault,
   requireObject,
@@ -163,8 +165,8 @@ const replaceField = keyAndValue(
 
 const flatten = keyAndValue(
   'Flatten',
-  { delimiter: { type: 'STRING', default: '.', doc: 'The text between the names of nested fields.' } },
-  ({ delimiter }) => {
+  { delimiter: { type: 'STRING', default: '.', doc: 'The text between the names of nested fields.' }, ...replaceNullWithDefault },
+  ({ delimiter, 'replace.null.with.default': usesDefault }) => {
     const nameOf = (parent: string, name: string): string => (parent === '' ? name : parent + delimiter + name);
     const flatMap = (value: DataObject, parent: string): [string, Data][] =>
       Object.entries(value).flatMap(([name, member]) =>
@@ -183,7 +185,7 @@ const flatten = keyAndValue(
       });
     const flatStruct = (value: DataObject, fields: readonly Field[], parent: string): [string, Data][] =>
       fields.flatMap((field) => {
-        const member = fieldValue(value, field, true);
+        const member = fieldValue(value, field, usesDefault);
         if (field.schema.type !== 'struct') return [[nameOf(parent, field.name), member] satisfies [string, Data]];
         return isDataObject(member) ? flatStruct(member, field.schema.fields, nameOf(parent, field.name)) : [];
       });
@@ -203,7 +205,8 @@ const valueToKey = transformation(
     fields: { type: 'LIST', validate: nonEmptyList, importance: 'HIGH', doc: 'The fields of the value that become the key.' },
     ...replaceNullWithDefault,
   },
-  ({ fields, 'replace.null.with.default': usesDefault }) => {
+  (options) => {
+    const { fields, 'replace.null.with.default': usesDefault } = forKey(options);
     const keySchema = schemaCache((schema) =>
       schemaOf('struct', {
         fields: fields.map((name) => {
@@ -218,7 +221,9 @@ const valueToKey = transformation(
       if (record.valueSchema === null)
         return { ...record, keySchema: null, key: dataObject(fields.map((name) => [name, memberOf(value, name)])) };
       const schema = keySchema(record.valueSchema);
-      return { ...record, keySchema: schema, key: dataObject(structValues(value, schema.fields, usesDefault)) };
+      const memberFor = (field: Field): Data =>
+        memberOf(value, field.name) ?? changedDefaults.get(field.schema)?.() ?? fieldValue(value, field, usesDefault);
+      return { ...record, keySchema: schema, key: dataObject(schema.fields.map((field) => [field.name, memberFor(field)])) };
     };
   },
 );

@@ -4,7 +4,16 @@ import { ConfigError, DataError } from '../errors.js';
 import { parseText } from '../data/parse-text.js';
 import { dataObject, fieldOf, memberOf, type SchemaAndValue } from '../data/schema.js';
 import { nonEmptyList } from './fields.js';
-import { fieldValue, replaceNullWithDefault, requireObject, schemaCache, structValues, transformation, withFields } from './parts.js';
+import {
+  fieldValue,
+  forKey,
+  replaceNullWithDefault,
+  requireObject,
+  schemaCache,
+  structValues,
+  transformation,
+  withFields,
+} from './parts.js';
 import type { TransformationPlugin } from './transformation.js';
 
 const insertHeader = transformation(
@@ -34,7 +43,8 @@ const headerFromOptions = {
 } as const;
 
 const headerFrom = (['Key', 'Value'] as const).map((side) =>
-  transformation(`HeaderFrom$${side}`, headerFromOptions, ({ fields, headers, operation, 'replace.null.with.default': usesDefault }) => {
+  transformation(`HeaderFrom$${side}`, headerFromOptions, (options) => {
+    const { fields, headers, operation, 'replace.null.with.default': usesDefault } = side === 'Key' ? forKey(options) : options;
     if (fields.length !== headers.length)
       throw new ConfigError("'fields' config must have the same number of elements as 'headers' config.");
     const isMove = operation === 'move';

@@ -7,7 +7,7 @@ import { isDecimal, scaleOf, typeName } from '../data/logical.js';
 import { dataObject, isDataObject, memberOf, type Data, type Schema } from '../data/schema.js';
 import { DataError } from '../errors.js';
 import { nonEmptyList } from './fields.js';
-import { fieldValue, keyAndValue, replaceNullWithDefault, requireObject } from './parts.js';
+import { changedDefaults, fieldValue, keyAndValue, replaceNullWithDefault, requireObject, schemaCache } from './parts.js';
 import type { TransformationPlugin } from './transformation.js';
 
 export const maskField: readonly TransformationPlugin[] = keyAndValue(
@@ -29,6 +29,15 @@ export const maskField: readonly TransformationPlugin[] = keyAndValue(
       if (schema !== null && isDecimal(schema)) return plainText(withScale(requireDecimal(replacement ?? '0'), scaleOf(schema)));
       return replacement === null ? emptyOf(value) : replacementFor(schema, value, replacement);
     };
+    const masked = schemaCache((schema) => ({
+      ...schema,
+      fields: schema.fields.map((field) => {
+        if (usesDefault !== null || !fields.includes(field.name)) return field;
+        const own = { ...field.schema };
+        changedDefaults.set(own, () => mask(own, own.defaultValue));
+        return { name: field.name, schema: own };
+      }),
+    }));
     return (part) => {
       const value = requireObject(part, 'mask fields');
       if (part.schema === null)
@@ -40,7 +49,7 @@ export const maskField: readonly TransformationPlugin[] = keyAndValue(
         const member = fieldValue(value, field, usesDefault);
         return [field.name, fields.includes(field.name) ? mask(field.schema, member) : member];
       });
-      return { schema: part.schema, value: dataObject(members) };
+      return { schema: masked(part.schema), value: dataObject(members) };
     };
   },
 );

@@ -3,15 +3,32 @@ import type { ConnectRecord } from '../connector.js';
 import { DataError } from '../errors.js';
 import { typeName } from '../data/logical.js';
 import { isDataObject, memberOf, type Data, type DataObject, type Field, type Schema, type SchemaAndValue } from '../data/schema.js';
-import { readOptions, type Config, type OptionsOf, type OptionTable, type Rows } from '../options/option.js';
+import { readOptions, type Config, type OptionsOf, type OptionTable } from '../options/option.js';
 import { CONNECT_VERSION } from '../version.js';
 import type { Transform, TransformationPlugin, TransformServices } from './transformation.js';
 
 export const PREFIX = 'org.apache.kafka.connect.transforms.';
 
-export const replaceNullWithDefault: Rows<{ 'replace.null.with.default': 'BOOLEAN' }> = {
-  'replace.null.with.default': { type: 'BOOLEAN', default: true, doc: 'Whether a field that is null gets its default value.' },
-};
+export const replaceNullWithDefault = {
+  'replace.null.with.default': {
+    type: 'BOOLEAN',
+    default: null,
+    hasAuto: true,
+    doc: 'Whether a field that is null gets its default value. With `auto`, only the fields of keys and required fields do.',
+  },
+} as const;
+
+/** Whether a field that is null gets its default value. Null: only if it is required. */
+export type UsesDefault = boolean | null;
+
+/** The options for a change of the key. Its nulls get their defaults, because other bytes would move it to another partition. */
+export function forKey<Options extends object>(options: Options): Options {
+  const name = 'replace.null.with.default';
+  return name in options && options[name] === null ? { ...options, [name]: true } : options;
+}
+
+/** What the default of a field has become, if its new schema does not show that. A null in the field gets it when it becomes a key. */
+export const changedDefaults: WeakMap<Schema, () => Data> = new WeakMap();
 
 /** Changes the key or the value of a record. */
 export type Change = (part: SchemaAndValue, record: ConnectRecord) => SchemaAndValue;
@@ -41,7 +58,7 @@ export function keyAndValue<const Table extends OptionTable>(
 ): TransformationPlugin[] {
   return [
     transformation(`${name}$Key`, options, (given, context) => {
-      const change = create(given, context);
+      const change = create(forKey(given), context);
       return (record) => {
         const { schema, value } = change({ schema: record.keySchema, value: record.key }, record);
         return { ...record, keySchema: schema, key: value };
@@ -68,12 +85,12 @@ export function requireObject({ schema, value }: SchemaAndValue, purpose: string
 }
 
 /** The value of a field, or its default. */
-export function fieldValue(value: DataObject, field: Field, usesDefault: boolean): Data {
-  return memberOf(value, field.name) ?? (usesDefault ? field.schema.defaultValue : null);
+export function fieldValue(value: DataObject, field: Field, usesDefault: UsesDefault): Data {
+  return memberOf(value, field.name) ?? ((usesDefault ?? !field.schema.isOptional) ? field.schema.defaultValue : null);
 }
 
 /** All fields of a struct, with defaults for those that are null. */
-export function structValues(value: DataObject, fields: readonly Field[], usesDefault: boolean): [string, Data][] {
+export function structValues(value: DataObject, fields: readonly Field[], usesDefault: UsesDefault): [string, Data][] {
   return fields.map((field) => [field.name, fieldValue(value, field, usesDefault)]);
 }
 

@@ -18,7 +18,7 @@ import {
   type Data,
   type Schema,
 } from '../data/schema.js';
-import { keyAndValue, replaceNullWithDefault, requireObject, schemaCache, structValues } from './parts.js';
+import { changedDefaults, keyAndValue, replaceNullWithDefault, requireObject, schemaCache, structValues } from './parts.js';
 import { simpleDateFormat } from './simple-date-format.js';
 import type { TransformationPlugin } from './transformation.js';
 
@@ -97,9 +97,12 @@ export const timestampConverter: readonly TransformationPlugin[] = keyAndValue(
     const changed = schemaCache((schema) => ({
       ...schema,
       defaultValue: null,
-      fields: schema.fields.map((one) =>
-        one.name === field ? { name: field, schema: schemaOfType(target as TimestampType, one.schema.isOptional) } : one,
-      ),
+      fields: schema.fields.map((one) => {
+        if (one.name !== field) return one;
+        const converted = schemaOfType(target as TimestampType, one.schema.isOptional);
+        if (usesDefault === null) changedDefaults.set(converted, () => convert(one.schema.defaultValue, one.schema));
+        return { name: field, schema: converted };
+      }),
     }));
 
     return (part) => {

@@ -22,10 +22,11 @@ export function findMember({ schema, value }: Typed, name: string): Typed | null
   return field === undefined ? null : { schema: field.schema, value: isDataObject(value) ? memberOf(value, name) : null };
 }
 
-/** A field or its default. @param origin the option that has the name. @throws DataError */
+/** A field, or its default if it is required. @param origin the option that has the name. @throws DataError */
 export function requireMember(struct: Typed, name: string, origin: string = 'a change event'): Typed {
   const member = findMember(struct, name);
-  if (member !== null) return { schema: member.schema, value: member.value ?? member.schema.defaultValue };
+  if (member !== null)
+    return { schema: member.schema, value: member.value ?? (member.schema.isOptional ? null : member.schema.defaultValue) };
   const names = struct.schema.fields.map((field) => field.name).join(', ');
   throw new DataError(`The field ${name} is needed for ${origin}, but ${struct.schema.name ?? 'the record'} has only: ${names}`);
 }

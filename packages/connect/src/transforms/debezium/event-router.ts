@@ -168,7 +168,8 @@ class EventRouter {
       // A sink commits its offsets by the partition that the record came from.
       partition: record.offset === null ? (partitions.at(-1) ?? null) : record.partition,
       keySchema: key.schema,
-      key: key.value,
+      // Other bytes would move a key to another partition.
+      key: key.value ?? key.schema.defaultValue,
       valueSchema: isTombstone ? null : value.schema,
       value: isTombstone ? null : value.value,
       timestamp: this.#timestamp(row) ?? (requireMember(envelope, 'ts_ms').value as number | null),

@@ -3,7 +3,7 @@ import type { ConnectHeader, ConnectRecord } from '../../connector.js';
 import { dataObject, schemaOf, type Data, type Schema, type SchemaAndValue } from '../../data/schema.js';
 import { ConfigError, DataError, TableError } from '../../errors.js';
 import type { OptionsOf } from '../../options/option.js';
-import { requireObject, schemaCache, schemaVariants, structValues, transformation, withFields } from '../parts.js';
+import { requireObject, schemaCache, schemaVariants, structValues, transformation, withFields, type UsesDefault } from '../parts.js';
 import type { Transform, TransformationPlugin } from '../transformation.js';
 import { DEBEZIUM, envelopeOf, findMember, requireMember, typedMember, withValue, type Typed } from './envelope.js';
 
@@ -27,7 +27,12 @@ const options = {
   'drop.fields.header.name': { type: 'STRING', default: null, doc: 'The header with a list of fields to remove.' },
   'drop.fields.from.key': { type: 'BOOLEAN', default: false, doc: 'Whether these fields are removed from the key too.' },
   'drop.fields.keep.schema.compatible': { type: 'BOOLEAN', default: true, doc: 'Whether only optional fields are removed.' },
-  'replace.null.with.default': { type: 'BOOLEAN', default: true, doc: 'Whether a null field of a rewritten row gets its default value.' },
+  'replace.null.with.default': {
+    type: 'BOOLEAN',
+    default: null,
+    hasAuto: true,
+    doc: 'Whether a null field of a rewritten row gets its default value. With `auto`, only required fields do.',
+  },
   'drop.tombstones': { type: 'BOOLEAN', default: true, doc: 'Older option: whether tombstones are dropped.' },
   'delete.handling.mode': {
     type: 'STRING',
@@ -166,14 +171,14 @@ function rowExtender(given: Options, marksDeletes: boolean): (envelope: Typed, r
 function fieldDropper(given: Options): (record: ConnectRecord) => ConnectRecord {
   const { 'drop.fields.header.name': header, 'drop.fields.keep.schema.compatible': keepsRequired } = given;
   const variantOf = schemaVariants();
-  const without = (part: SchemaAndValue, names: readonly Data[]): SchemaAndValue => {
+  const without = (part: SchemaAndValue, names: readonly Data[], usesDefault: UsesDefault): SchemaAndValue => {
     const { schema } = part;
     if (schema === null || part.value === null) return part;
     const kept = schema.fields.filter((field) => !names.includes(field.name) || (keepsRequired && !field.schema.isOptional));
     if (keepsRequired && kept.length === schema.fields.length) return part;
     return {
       schema: variantOf(schema, JSON.stringify(kept.map(({ name }) => name)), () => withFields(schema, kept)),
-      value: dataObject(structValues(requireObject(part, 'dropping fields'), kept, true)),
+      value: dataObject(structValues(requireObject(part, 'dropping fields'), kept, usesDefault)),
     };
   };
   return (record) => {
@@ -181,10 +186,10 @@ function fieldDropper(given: Options): (record: ConnectRecord) => ConnectRecord 
     if (!Array.isArray(names)) throw new DataError(`drop.fields.header.name=${header}: expected a list of names in this header`);
     if (names.length === 0) return record;
     const whole = { schema: record.keySchema, value: record.key };
-    const key = given['drop.fields.from.key'] ? without(whole, names) : whole;
+    const key = given['drop.fields.from.key'] ? without(whole, names, true) : whole;
     return withValue(
       { ...record, keySchema: key.schema, key: key.value },
-      without({ schema: record.valueSchema, value: record.value }, names),
+      without({ schema: record.valueSchema, value: record.value }, names, given['replace.null.with.default']),
     );
   };
 }
