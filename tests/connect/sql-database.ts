@@ -167,6 +167,11 @@ export function event(op: string, id: Data, after: Data, headers: Record<string,
   return { ...record(id, value), headers: Object.entries(headers).map(([key, value]) => ({ key, schema: null, value })) };
 }
 
+/** An event whose envelope has a schema, so that a sink may create a table for it. */
+export function envelopedEvent(op: string, id: Data, after: Data): SinkRecord {
+  return { ...event(op, id, after), valueSchema: structOf({}, { name: 'Origin.Envelope' }) };
+}
+
 /** Copies a table with source and sink, and returns the records. */
 export async function copy(database: Database, from: string, to: string): Promise<SourceRecord[]> {
   const records = await driveSource(database, { mode: 'bulk', 'table.whitelist': from }).poll();

@@ -8,7 +8,18 @@ import { seeds } from '../settings/seeds.js';
 import { missingMariadb } from './mariadb-server.js';
 import { openSink } from './opened-sink.js';
 import { missingPostgres } from './postgres-server.js';
-import { driveSink, event, record, sql, startMariadb, startPostgres, startSqlite, typedRecord, type Database } from './sql-database.js';
+import {
+  driveSink,
+  envelopedEvent,
+  event,
+  record,
+  sql,
+  startMariadb,
+  startPostgres,
+  startSqlite,
+  typedRecord,
+  type Database,
+} from './sql-database.js';
 import { testDrops } from './sql-sink-drops.js';
 import { checkMigrations } from './sql-sink-migrations.js';
 import { testTruncations } from './sql-sink-truncations.js';
@@ -74,7 +85,7 @@ function testMigrations(start: () => Promise<Database>): void {
 
   test.each([
     ['false', ['public'], [/takes the records of shop.public.users.*shop.auth.users.*merge.enabled=true/], []],
-    [null, ['auth'], [], [/several topics.*shop.auth.users.*merge.enabled/]],
+    [null, ['public'], [/takes the records of shop.public.users.*shop.auth.users.*merge.enabled=true/], []],
     ['true', ['auth'], [], []],
   ])('treats a second topic for a table as merge.enabled=%s says, also after a restart', async (merges, rows, skipped, warnings) => {
     const config = {
@@ -87,6 +98,7 @@ function testMigrations(start: () => Promise<Database>): void {
       ...record(1, { op: 'c', before: null, after: { id: 1, name: schema }, source: { schema, table: 'users' } }),
       topic: `shop.${schema}.users`,
     });
+    await sql(database, `CREATE TABLE users_${merges} (id int PRIMARY KEY, name text)`);
     await (await openSink(database.sink, config, Infinity, notes)).task.put([userOf('public')]);
     const sink = await openSink(database.sink, config, Infinity, notes);
     await sink.task.put([userOf('public'), userOf('auth')]);
@@ -265,7 +277,7 @@ function testMigrations(start: () => Promise<Database>): void {
 
   test('lengthens the key of a table that it has created', async () => {
     const sink = await driveSink(database, 'own_slugs');
-    for (const id of ['i', 'i'.repeat(300)]) await sink.put(event('c', id, { id }));
+    for (const id of ['i', 'i'.repeat(300)]) await sink.put(envelopedEvent('c', id, { id }));
     expect([sink.skipped, await sql(database, 'SELECT length(id) FROM own_slugs ORDER BY 1')]).toEqual([[], ['1', '300']]);
   });
 
@@ -398,7 +410,7 @@ describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () =
 
   test('advises sharing the index differently if a value is too long for a wide key', async () => {
     const sink = await driveSink(database, 'long_key', { 'pk.mode': 'record_value', 'pk.fields': 'a,b,c,d' });
-    const row = () => event('c', 1, { a: 'x'.repeat(200), b: 'b', c: 'c', d: 'd' });
+    const row = () => envelopedEvent('c', 1, { a: 'x'.repeat(200), b: 'b', c: 'c', d: 'd' });
     await sink.put(row());
     expect(sink.skipped).toEqual([expect.stringMatching(/column a: .*Remedy: in one ALTER TABLE, give the columns of the key/)]);
     await sql(database, 'ALTER TABLE long_key MODIFY a varchar(200), MODIFY b varchar(9), MODIFY c varchar(9), MODIFY d varchar(9)');
@@ -411,7 +423,7 @@ describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () =
     const config = { 'connection.url': database.url, 'keyless.skip.topics': 'journal' };
     const sink = await openSink(database.sink, config, Infinity, new Map(), { reportUndelivered: (_, reason) => reasons.push(reason) });
     expect(reasons).toEqual([expect.stringContaining('keyless.skip.topics')]);
-    await sink.task.put([{ ...event('c', 1, { id: 1 }), topic: 'journal' }]);
+    await sink.task.put([{ ...envelopedEvent('c', 1, { id: 1 }), topic: 'journal' }]);
     expect(reasons.at(-1)).toBeNull();
   });
 

@@ -158,14 +158,6 @@ export class ColumnNotes {
     this.#warnOnce(table, 'the key of the records has no unique index, so the sink must search for each row', { table, remedy });
   }
 
-  warnOfMerge(table: string, topics: readonly string[], remedy: string): void {
-    this.#warnOnce(table, 'several topics write to one table, so their rows can replace each other', {
-      table,
-      topics: topics.join(),
-      remedy,
-    });
-  }
-
   #warnOnce(subject: string, message: string, fields: Readonly<Record<string, string>>): void {
     const id = `${message}:${subject}`;
     if (this.#warned.has(id)) return;

@@ -74,7 +74,7 @@ export const sinkOptions = {
     type: 'BOOLEAN',
     default: null,
     hasAuto: true,
-    doc: 'Whether several topics may write to one table. With `auto`, they may, with a warning unless the name of the table is fixed.',
+    doc: 'Whether several topics may write to one table. With `auto`, they may only if the name of the table is fixed.',
   },
   'offsets.table': {
     type: 'STRING',

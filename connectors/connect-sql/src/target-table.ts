@@ -170,6 +170,7 @@ export class TargetTable {
     const isOfTable = changes.every(hasSchemas);
     if (!this.exists && typed.length > 0 && !settings['auto.create'])
       throw this.errorOf({ problem: 'the table does not exist', remedy: `set ${settings.terms.create} or create it` }, isOfTable);
+    if (!this.exists || settings['auto.evolve']) this.#refuseGuessedTypes(changes);
     if (!this.exists && typed.length > 0)
       await this.#create(
         typed,
@@ -188,6 +189,20 @@ export class TargetTable {
     const written = changes.find(({ row }) => row !== null);
     if (written !== undefined) await this.key?.moveIfEmpty(written);
     await this.#review?.check(changes);
+  }
+
+  /** Without its schema, a change event has a decimal as base64 and a date as a number. A column for those values would keep them so. */
+  #refuseGuessedTypes(changes: readonly TableChange[]): void {
+    if (this.#target.settings.flavor !== 'millrace') return;
+    for (const { origin, row } of changes) {
+      if (origin.valueSchema !== null || eventOf(origin) === null) continue;
+      const [column] = [...(row ?? [])].find(([name, cell]) => hasType(cell) && !this.#has(name)) ?? [];
+      if (column === undefined) continue;
+      const missing = this.exists ? `the column ${column}` : 'the table';
+      const problem = `${missing} does not exist, and a change event without a schema does not show the types of its columns`;
+      const remedy = `set value.converter.schemas.enable=true for the source and the sink, and send the rows again to a new topic. Or create ${missing} yourself`;
+      throw this.errorOf({ problem, remedy }, true);
+    }
   }
 
   /**

@@ -173,7 +173,6 @@ export class Pipeline {
     const avro = (side: string) => ({
       [`${side}.converter`]: guideWorker[`${side}.converter`],
       [`${side}.converter.schema.registry.url`]: registry.url,
-      [`${side}.converter.ignore.default.for.nullables`]: 'true',
     });
     const converters = { ...avro('key'), ...avro('value') };
     const source = from.source(name, this.#seed, bootstrapServers);
@@ -202,7 +201,6 @@ export class Pipeline {
     await this.#configure(`${name}-sink`, {
       ...converters,
       'truncate.enabled': guideSink['truncate.enabled'],
-      'merge.enabled': guideSink['merge.enabled'],
       'tasks.max': String(1 + random.below(3)),
       'consumer.override.heartbeat.interval.ms': '100',
       ...(this.#setup === 'tolerant sink' && { 'errors.tolerance': 'all' }),
