@@ -19,6 +19,10 @@ const setup = [
   'CREATE DATABASE IF NOT EXISTS shop CHARACTER SET utf8mb4;',
   "CREATE USER IF NOT EXISTS app@'127.0.0.1' IDENTIFIED BY 'secret';",
   "GRANT ALL ON shop.* TO app@'127.0.0.1';",
+  "CREATE USER IF NOT EXISTS reader@'127.0.0.1', monitor@'127.0.0.1', admin@'127.0.0.1';",
+  "GRANT SELECT ON shop.* TO reader@'127.0.0.1', monitor@'127.0.0.1';",
+  "GRANT PROCESS ON *.* TO app@'127.0.0.1', monitor@'127.0.0.1';",
+  "GRANT ALL ON *.* TO admin@'127.0.0.1';",
 ];
 
 export class MariadbServer {

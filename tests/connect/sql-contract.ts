@@ -1,7 +1,7 @@
 /** Tests of the polling source and the sink that every database must pass. */
 import type { Config, DataObject, SourceRecord } from '@millrace/connect';
 import { expect, test } from 'vitest';
-import { driveSink, driveSource, record, sql, type Database } from './sql-database.js';
+import { driveSink, driveSource, event, record, sql, type Database } from './sql-database.js';
 
 const HOUR_MS = 3_600_000;
 
@@ -124,12 +124,27 @@ export function testSource(database: () => Database): void {
     await expect(read('id')).rejects.toThrow('odd: incrementing.column.name=id: expected one of the columns same, absent, word');
     await expect(read('same')).rejects.toThrow(/odd: several rows have 1 in .*same/);
     await expect(read('absent')).rejects.toThrow(/odd: rows with NULL in .*absent/);
-    await expect(read('word')).rejects.toThrow('has the value a: expected a whole number');
+    await expect(read('word')).rejects.toThrow(/word.? has the value [ab]: expected a whole number/);
   });
 }
 
 export function testSink(database: () => Database): void {
   const run = (...statements: string[]): Promise<string[]> => sql(database(), ...statements);
+
+  test('creates no table or column from a change event without a schema, but writes to those that exist', async () => {
+    const put = async (row: DataObject): Promise<unknown> => {
+      const sink = await driveSink(database(), 'untyped');
+      await sink.put(event('c', 1, row));
+      return sink.skipped;
+    };
+    expect(await put({ name: 'lamp' })).toEqual([expect.stringMatching(/the table does not exist.*schemas.enable=true/)]);
+    await run('CREATE TABLE untyped (id int PRIMARY KEY, name text)');
+    expect(await put({ name: 'lamp', price: 'BOI=' })).toEqual([
+      expect.stringMatching(/the column price does not exist.*schemas.enable=true/),
+    ]);
+    expect(await put({ name: 'lamp' })).toEqual([]);
+    expect(await run('SELECT * FROM untyped')).toEqual(['1|lamp']);
+  });
 
   test('creates and extends a table, and applies the changes of a key in order', async () => {
     const sink = await driveSink(database(), 'users');

@@ -3,11 +3,10 @@ import { readFileSync } from 'node:fs';
 import { schemaOf } from '@millrace/connect';
 import { defineJdbcSource } from '@millrace/connect-sql';
 import { UNAVAILABLE } from '@millrace/connect-sql/internal';
-import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
 import { Certificates } from '../end-to-end/certificates.js';
 import { missingMariadb } from './mariadb-server.js';
-import { silentPlatform } from './opened-sink.js';
 import { missingPostgres } from './postgres-server.js';
 import { idsOf, testSink, testSource } from './sql-contract.js';
 import {
@@ -146,14 +145,31 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
     expect(await sql(database, 'SELECT parent FROM codes WHERE id = 3')).toEqual(['a']);
   });
 
-  test('warns once for each column that loses a value', async () => {
-    using warn = vi.spyOn(silentPlatform.logger, 'warn');
-    const query =
-      "SELECT 'NaN'::numeric(5, 2) a, '{{1}}'::int[] b, '{NaN}'::numeric(5)[] c, '{NaN}'::real[] d, NULL e FROM generate_series(1, 2)";
-    await driveSource(database, { mode: 'bulk', query, 'topic.prefix': 't' }).poll();
-    expect(warn.mock.calls.flat()).toEqual(
-      [/column a .*null/, /column b .*flat/, /column c .*null/].map((one) => expect.stringMatching(one)),
+  test.each([
+    ["'NaN'::numeric(5, 2)", 'NaN would become null', 'NaN'],
+    ["'{{1}}'::int[]", 'would become flat', '{{1}}'],
+    ["'{NaN}'::numeric(5)[]", 'NaN would become null', '{NaN}'],
+  ])('fails at %s, and reads it as text', async (value, loss, text) => {
+    for (const source of [database.source, defineJdbcSource([database.dialect])]) {
+      const read = (column: string) =>
+        driveSource({ ...database, source }, { mode: 'bulk', query: `SELECT ${column} a`, 'topic.prefix': 't' }).poll();
+      await expect(read(value)).rejects.toThrow(new RegExp(`column a, .*${loss}.*cast the column to text`));
+      expect(await read(`${value}::text`)).toMatchObject([{ value: { a: text } }]);
+    }
+  });
+
+  test.each(['incrementing', 'timestamp'])('with mode=%s skips no row of a batch with such a value', async (mode) => {
+    const [table, other] = [`nan_${mode}`, `sound_${mode}`];
+    await sql(
+      database,
+      `CREATE TABLE ${table} (id int PRIMARY KEY, price numeric(5, 2))`,
+      `CREATE TABLE ${other} (id int PRIMARY KEY)`,
+      `INSERT INTO ${table} VALUES (1, 1), (2, 'NaN'), (3, 3)`,
     );
+    const source = driveSource(database, { mode, 'timestamp.column.name': 'id', 'table.whitelist': `${table},${other}` });
+    expect(await source.poll()).toEqual([]);
+    await sql(database, `UPDATE ${table} SET price = 2 WHERE id = 2`);
+    expect(idsOf(await source.poll())).toEqual([1, 2, 3]);
   });
 
   test.each(['', '&socketTimeout=600'])('fails at an error in the middle of a result, with the parameters "%s"', async (more) => {
@@ -166,10 +182,10 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
     ).rejects.toThrow('division by zero');
   });
 
-  test('has a value for NaN, for two dimensions and for infinity', async () => {
-    const query = "SELECT 'NaN'::numeric(5, 2) a, '{{1},{2}}'::int[] b, 1.5::numeric c, 'infinity'::timestamptz d, '01:00+02'::timetz e";
+  test('has a value for NaN in a float, and for infinity', async () => {
+    const query = "SELECT '{NaN}'::real[] a, NULL b, 1.5::numeric c, 'infinity'::timestamptz d, '01:00+02'::timetz e";
     const [found] = await driveSource({ ...database, source: defineJdbcSource([database.dialect]) }, { mode: 'bulk', query }).poll();
-    expect(found!.value).toEqual({ a: null, b: [1, 2], c: '1.5'.padEnd(129, '0'), d: new Date(8.64e15), e: new Date(23 * 3_600_000) });
+    expect(found!.value).toEqual({ a: [NaN], b: null, c: '1.5'.padEnd(129, '0'), d: new Date(8.64e15), e: new Date(23 * 3_600_000) });
   });
 
   test('retries after a time-out', () =>
@@ -269,7 +285,6 @@ describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () =
       ['json', `'["ž", 12345678901234567890]'`, '["ž", 12345678901234567890]'],
       ['year', '2024', 2024],
       ['date', "'2024-02-29'", 19_782],
-      ['date', "'0000-00-00'", null],
       ['time(6)', "'-800:00:00.000010'", -2_880_000_000_010],
       ['datetime', "'1970-01-02 00:00:00'", 86_400_000],
       ['datetime(6)', "'1969-12-31 23:59:59.999999'", -1],
@@ -288,6 +303,14 @@ describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () =
     await copy(database, 'shop.created', 'same');
     const [found] = await driveSource(database, { mode: 'bulk', 'table.whitelist': 'same' }).poll();
     expect(Object.values(found!.value!)).toEqual(cases.map(([, , value]) => value));
+  });
+
+  test('fails at a zero date, unless the URL asks for null', async () => {
+    await sql(database, 'CREATE TABLE zeros (day date)', "INSERT INTO zeros VALUES ('0000-00-00')");
+    const config = { mode: 'bulk', 'table.whitelist': 'zeros' };
+    await expect(driveSource(database, config).poll()).rejects.toThrow('column day, 0000-00-00 would become null');
+    const lenient = withUrl((url) => `${url}${url.includes('?') ? '&' : '?'}zeroDateTimeBehavior=CONVERT_TO_NULL`);
+    expect(await driveSource(lenient, config).poll()).toMatchObject([{ value: { day: null } }]);
   });
 
   test("stores the values of Debezium's types", () =>

@@ -5,6 +5,7 @@ import { columnType, literal } from './columns.js';
 import { connect, FAILURE, isSystemFailure, isTemporary } from './connection.js';
 import { evolution, quoted } from './evolution.js';
 import { serverOf } from './jdbc-url.js';
+import { openWrites } from './open-writes.js';
 import { isOrigin } from './origin.js';
 
 const TABLES = 'SELECT table_schema, table_name, table_type FROM information_schema.tables';
@@ -29,6 +30,8 @@ export const mysqlDialect: Dialect = {
   otherTables: `${TABLES} WHERE table_schema <> DATABASE() AND ${OF_USERS}`,
   primaryKey: `SELECT column_name FROM information_schema.statistics
     WHERE table_name = ? AND table_schema = ? AND index_name = 'PRIMARY' ORDER BY seq_in_index`,
+  openWrites,
+  allowsNullForInvalid: (url) => serverOf(url).parameters.has('zerodatetimebehavior'),
   isOrigin,
   columnType,
   onConflict,

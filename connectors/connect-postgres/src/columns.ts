@@ -51,8 +51,8 @@ export function columnOf({ name, dataTypeID: oid, dataTypeModifier: typeMod }: F
 }
 
 function lossInArray(text: string, { valueSchema }: Schema): string | null {
-  if (valueSchema?.name === logicalNames.decimal && text.includes('NaN')) return 'NaN becomes null';
-  return /^[^{]*\{\{/.test(text) ? 'an array with several dimensions becomes flat' : null;
+  if (valueSchema?.name === logicalNames.decimal && text.includes('NaN')) return 'NaN would become null';
+  return /^[^{]*\{\{/.test(text) ? 'an array with several dimensions would become flat' : null;
 }
 
 function jdbcOf(oid: number, typeMod: number): NonNullable<Column['jdbc']> {

@@ -7,6 +7,7 @@ import { columnOf, columnType, DURATION } from './columns.js';
 import { connect, isTemporary, literal } from './connection.js';
 import { evolution } from './evolution.js';
 import { clientConfigOf, serverOf, settingsOf } from './jdbc-url.js';
+import { openWrites, POLLER_NAME } from './open-writes.js';
 import { isOrigin } from './origin.js';
 import { scan } from './scan.js';
 import { identify, limitLocks } from './server-session.js';
@@ -50,6 +51,7 @@ export const postgresDialect: Dialect = {
     WHERE indisprimary AND indrelid = to_regclass(format('%I.%I', $2::text, $1::text)) ORDER BY array_position(indkey, attnum)`,
   lateEffects: `SELECT 1 FROM pg_trigger WHERE tgrelid = to_regclass($1) AND NOT tgisinternal
     UNION ALL SELECT 1 FROM pg_constraint WHERE conrelid = to_regclass($1) AND confrelid = conrelid AND confupdtype IN ('c', 'n', 'd')`,
+  openWrites,
   isOrigin,
   columnType,
   onConflict,
@@ -82,7 +84,12 @@ async function open({ url, user, password, isReadOnly, createSocket }: Login): P
       'database.sslkey': server.parameters.get('sslkey') ?? null,
       'database.sslpassword': server.parameters.get('sslpassword') ?? null,
     },
-    { ...clientConfigOf(server), pipeline: !isReadOnly, ...(createSocket !== undefined && { stream: createSocket }) },
+    {
+      ...(isReadOnly && { application_name: POLLER_NAME }),
+      ...clientConfigOf(server),
+      pipeline: !isReadOnly,
+      ...(createSocket !== undefined && { stream: createSocket }),
+    },
   );
   const close = (): Promise<void> => client.end().catch(() => {});
   const closeAndThrow = async (error: Error): Promise<never> => {

@@ -3,6 +3,7 @@ import type { Socket } from 'node:net';
 import type { Data, Schema } from '@millrace/connect';
 import type { Cell } from './cells.js';
 import type { Evolution } from './evolution.js';
+import type { OpenWrites } from './open-writes.js';
 import type { TableName } from './table-filter.js';
 
 export interface Dialect {
@@ -45,6 +46,10 @@ export interface Dialect {
   readonly primaryKey: string;
   /** A query that finds a row if triggers or cascades of a table run only at the end of a statement. Its parameter is the quoted name. */
   readonly lateEffects?: string;
+  /** A database needs it if several transactions can write at once. Otherwise its source misses rows that commit late. */
+  readonly openWrites?: OpenWrites;
+  /** @internal Whether the URL asks for null in place of a value that its schema cannot hold. */
+  allowsNullForInvalid?(url: string): boolean;
   /** @internal Whether a quoted table is the one from which a source for change data capture with this header has read. */
   isOrigin?(connection: Connection, table: string, origin: string, source: TableName): Promise<boolean>;
   /** The type of a new column for this cell. @param key all cells of the key, which share the size of an index */

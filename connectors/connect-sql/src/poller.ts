@@ -1,5 +1,5 @@
 /** The task of a source. It continues after each interruption of the connection, and a table that fails does not stop the others. */
-import { ConfigError, type OptionTable, type SourceContext, type SourceRecord } from '@millrace/connect';
+import { ConfigError, RetriableError, type OptionTable, type SourceContext, type SourceRecord } from '@millrace/connect';
 import { backoffMs } from '@millrace/platform/waiting';
 import { connect, reasonOf } from './connection.js';
 import type { Connection, Dialect } from './dialect.js';
@@ -65,7 +65,7 @@ export class Poller {
           await sleep(0);
         }
         this.#failures.delete(reader);
-        this.#context.reportUndelivered?.(reader.origin.label, null);
+        this.#context.reportUndelivered?.(reader.origin.label, reader.longWait);
       } catch (error) {
         const named = new Error(`Cannot read ${reader.origin.label}: ${reasonOf(error)}`, { cause: error });
         const failures = this.#failures.get(reader) ?? 0;
@@ -115,13 +115,14 @@ export class Poller {
   }
 
   #readerOf(origin: Origin): RowReader {
-    const { offsetOf, logger } = this.#context;
+    const { offsetOf } = this.#context;
     const partition = origin.knownAs.find((one) => offsetOf(one) !== null) ?? origin.partition;
-    return new RowReader({ ...origin, partition }, this.#dialect, this.#settings, offsetOf(partition), (message) => logger.warn(message));
+    return new RowReader({ ...origin, partition }, this.#dialect, this.#settings, offsetOf(partition));
   }
 
   /** Whether the error ends by itself, or with the next search for tables. */
   #passes(error: unknown): boolean {
+    if (error instanceof RetriableError) return true;
     return this.#dialect.isTemporary(error) || (this.#settings.query === '' && this.#dialect.isMissingTable(error));
   }
 

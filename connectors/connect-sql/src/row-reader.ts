@@ -1,33 +1,20 @@
 /** Reads the new rows of one table or query. The offset of a record never covers a row that comes after it. */
-import type { SourcePosition, SourceRecord } from '@millrace/connect';
+import { RetriableError, type SourcePosition, type SourceRecord } from '@millrace/connect';
+import { Bound, nowMsOf } from './bound.js';
 import { Calendar } from './calendar.js';
 import { standardType } from './cells.js';
 import { mappedColumns } from './column-mappings.js';
 import { columnsOf, type Column, type Connection, type Dialect, type Row } from './dialect.js';
 import { jdbcOffsetOf, positionOf } from './jdbc-offsets.js';
+import { DELAY_REMEDY } from './open-writes.js';
 import type { Origin } from './origins.js';
 import { fittingRows, readPage } from './pages.js';
-import { recordMaker, type Warn, type RecordMaker } from './row-records.js';
+import { idOf, isWhole, rangeOf, storable, type Limits, type Period, type Plan } from './row-range.js';
+import { recordMaker, type RecordMaker } from './row-records.js';
 import type { SourceSettings } from './source-options.js';
 
-/** How one poll finds its rows. */
-interface Plan {
-  readonly keyNames: readonly string[];
-  /** The columns without nulls. */
-  readonly required: readonly string[];
-  /** Expressions for the timestamp and the ID. Null if the mode has none. */
-  readonly time: string | null;
-  readonly id: string | null;
-  /** Those of the two that are not null. Their values are appended to each row. */
-  readonly order: readonly string[];
-}
-
-/** The timestamps that a poll may read, in the form of their column. `end` is excluded. */
-interface Period {
-  readonly start: string | number | null;
-  readonly end: string | number;
-}
-
+/** An application can read the clock shortly before its transaction begins. */
+const CLOCK_MARGIN_MS = 1_000;
 /** After these, the other tables have their turn. */
 const MAX_PAGES = 50;
 /** As seconds this is the year 5138, and as milliseconds 1973. */
@@ -47,44 +34,77 @@ export class RowReader {
   readonly origin: Origin;
   /** Whether the last poll has left rows for the next one. */
   isBehind = false;
+  /** Why rows have been held back for a long time. Null if they have not. */
+  longWait: string | null = null;
   readonly #dialect: Dialect;
   readonly #options: SourceSettings;
-  readonly #warn: Warn;
   /** The worker has all rows up to here. */
   #position: SourcePosition | null;
   #initialMs: number | null;
   /** Of the timestamps. Null until the first one is read. */
   #calendar: Calendar | null = null;
+  /** Kept until all rows within it are read. A newer one would wait for newer transactions, possibly forever. */
+  #bound: Bound | null = null;
   #isValidated = false;
   #fittingRows = Infinity;
   /** Kept while the columns stay the same, because converters cache by the identity of a schema. */
   #maker: { readonly shape: string; readonly make: RecordMaker } | null = null;
 
-  constructor(origin: Origin, dialect: Dialect, options: SourceSettings, offset: SourcePosition | null, warn: Warn) {
+  constructor(origin: Origin, dialect: Dialect, options: SourceSettings, offset: SourcePosition | null) {
     this.origin = origin;
     this.#dialect = dialect;
     this.#options = options;
-    this.#warn = warn;
     this.#position = options.mode === 'bulk' ? null : offset;
     this.#initialMs = options['timestamp.initial'];
   }
 
   async *poll(connection: Connection): AsyncGenerator<readonly SourceRecord[]> {
     this.isBehind = false;
+    this.longWait = null;
     if (this.#position !== null) checkOffset(this.#options.mode, this.#position);
     const plan = await this.#plan(connection);
+    await this.#refuseStandby(connection, plan);
     if (!this.#isValidated && this.#options['validate.non.null']) await this.#validate(connection, plan);
     this.#isValidated = true;
-    const period = plan.time === null ? null : await this.#period(connection, plan.time);
-    if (plan.time !== null && period === null) return;
-    yield* plan.id === null ? this.#stream(connection, plan, period) : this.#pages(connection, plan, period);
+    if (this.#bound !== null) yield* this.#read(connection, plan, this.#bound);
+    if (this.#bound !== null) return;
+    this.#bound = await this.#takeBound(connection, plan);
+    if (this.#bound !== null) yield* this.#read(connection, plan, this.#bound);
+  }
+
+  /** Reads nothing while a transaction can still add rows within the bound. */
+  async *#read(connection: Connection, plan: Plan, bound: Bound): AsyncGenerator<readonly SourceRecord[]> {
+    const isSettled = await bound.isSettled(connection);
+    this.longWait = bound.longWait;
+    if (!isSettled) return;
+    yield* plan.id === null ? this.#stream(connection, plan, bound.limits) : this.#pages(connection, plan, bound.limits);
+    if (!this.isBehind) this.#bound = null;
+  }
+
+  /** Null if there is nothing to read. */
+  async #takeBound(connection: Connection, plan: Plan): Promise<Bound | null> {
+    const nowMs = await nowMsOf(connection, this.#dialect);
+    const period = plan.time === null ? null : await this.#period(connection, plan.time, nowMs);
+    const delayMs = this.#options['timestamp.delay.interval.ms'];
+    const start = { dialect: this.#dialect, origin: this.origin, plan, position: this.#position, delayMs };
+    if (plan.time !== null) return period === null ? null : Bound.ofPeriod(start, period, nowMs);
+    return Bound.ofLastId(start, connection);
+  }
+
+  /** @throws Error if the source must wait for transactions, but cannot see them */
+  async #refuseStandby(connection: Connection, { order }: Plan): Promise<void> {
+    if (order.length === 0 || this.#options['timestamp.delay.interval.ms'] > 0) return;
+    if ((await this.#dialect.openWrites?.isStandby(connection)) !== true) return;
+    const message = `the server is a read-only standby, so the source cannot see open transactions and would miss their rows. Read from the primary, or ${DELAY_REMEDY}`;
+    // During a switchover, a new connection may find the new primary.
+    throw this.#isValidated ? new RetriableError(message) : new Error(message);
   }
 
   /** With an ID, each row has its own position. So each batch is a query, and no lock is held while the worker is busy. */
-  async *#pages(connection: Connection, plan: Plan, period: Period | null): AsyncGenerator<readonly SourceRecord[]> {
+  async *#pages(connection: Connection, plan: Plan, limits: Limits): AsyncGenerator<readonly SourceRecord[]> {
     for (let count = 0; count < MAX_PAGES; count++) {
       const maxRows = Math.min(this.#options['batch.max.rows'], this.#fittingRows);
-      const { sql, parameters } = this.#select(plan, period);
+      const { sql, parameters } = this.#select(plan, limits);
       const page = await readPage(connection, `${sql} LIMIT ${maxRows + 1} ${this.#suffix()}`, parameters, maxRows);
       const { columns, rows, next } = page;
       if (rows.length === 0) return;
@@ -98,28 +118,35 @@ export class RowReader {
       if (JSON.stringify(last) === JSON.stringify(offsets[rows.length]))
         throw new Error(`several rows have ${last.incrementing} in ${plan.id}. Set incrementing.column.name to a unique column`);
       const make = this.#makerOf(columns, plan);
+      const records = rows.map((row, index) => make(row, this.#offsetOf(offsets[index]!)));
       this.#position = last;
-      yield rows.map((row, index) => make(row, this.#offsetOf(offsets[index]!)));
+      yield records;
       if (next === null) return;
     }
     this.isBehind = true;
   }
 
   /** Rows can share a timestamp, and only the last of them may move the offset. So each row waits until the next one is known. */
-  async *#stream(connection: Connection, plan: Plan, period: Period | null): AsyncGenerator<readonly SourceRecord[]> {
-    const { sql, parameters } = this.#select(plan, period);
-    const recordOf = (row: Row, next: Row | null): SourceRecord => {
-      if (plan.time !== null && row.at(-1) !== next?.at(-1)) this.#position = { timestamp: storable(row.at(-1)) };
-      return this.#maker!.make(row, this.#offsetOf(this.#position));
+  async *#stream(connection: Connection, plan: Plan, limits: Limits): AsyncGenerator<readonly SourceRecord[]> {
+    const { sql, parameters } = this.#select(plan, limits);
+    /** The position moves only if every row has become a record. */
+    const recordsOf = (rows: readonly Row[], after: Row | null): SourceRecord[] => {
+      let position = this.#position;
+      const records = rows.map((row, index) => {
+        if (plan.time !== null && row.at(-1) !== (rows[index + 1] ?? after)?.at(-1)) position = { timestamp: storable(row.at(-1)) };
+        return this.#maker!.make(row, this.#offsetOf(position));
+      });
+      this.#position = position;
+      return records;
     };
     let held: Row[] = [];
     for await (const { columns, rows } of connection.stream(`${sql} ${this.#suffix()}`, parameters, this.#options['batch.max.rows'])) {
       if (held.length === 0) this.#makerOf(columns, plan);
       const known = [...held, ...rows];
       held = known.slice(-1);
-      if (known.length > 1) yield known.slice(0, -1).map((row, index) => recordOf(row, known[index + 1]!));
+      if (known.length > 1) yield recordsOf(known.slice(0, -1), held[0]!);
     }
-    if (held.length > 0) yield held.map((row) => recordOf(row, null));
+    if (held.length > 0) yield recordsOf(held, null);
   }
 
   #offsetOf(position: SourcePosition | null): SourcePosition | null {
@@ -132,23 +159,11 @@ export class RowReader {
     return mode === 'bulk' ? suffix : suffix.replace(/^(?:LIMIT\s+\d+|FETCH\s+(?:FIRST|NEXT)\s+\d+\s+ROWS?\s+ONLY)/i, '');
   }
 
-  #select({ time, id, order }: Plan, period: Period | null): { sql: string; parameters: unknown[] } {
-    const parameters: unknown[] = [];
-    if (order.length === 0) return { sql: `SELECT * FROM ${this.origin.from} t`, parameters };
-    const bind = (value: unknown): string => this.#dialect.placeholder(parameters.push(value));
-    const conditions = id === null ? [] : [`${id} IS NOT NULL`];
-    if (period !== null) conditions.push(`${time} < ${bind(period.end)}`);
-    if (this.#position !== null) {
-      // The ID is checked to be a whole number. As a parameter, it could be compared as text or as a floating-point number.
-      const { timestamp, incrementing } = this.#position;
-      if (time === null) conditions.push(`${id} > ${incrementing}`);
-      else if (id === null) conditions.push(`${time} > ${bind(timestamp)}`);
-      else conditions.push(`${time} >= ${bind(timestamp)} AND (${time} > ${bind(timestamp)} OR ${id} > ${incrementing})`);
-    } else if (period !== null && period.start !== null) conditions.push(`${time} >= ${bind(period.start)}`);
-    return {
-      sql: `SELECT t.*, ${order.join()} FROM ${this.origin.from} t WHERE ${conditions.join(' AND ')} ORDER BY ${order.join()}`,
-      parameters,
-    };
+  #select(plan: Plan, limits: Limits): { sql: string; parameters: unknown[] } {
+    const order = plan.order.join();
+    if (order === '') return { sql: `SELECT * FROM ${this.origin.from} t`, parameters: [] };
+    const { where, parameters } = rangeOf(this.#dialect, plan, this.#position, limits);
+    return { sql: `SELECT t.*, ${order} FROM ${this.origin.from} t WHERE ${where} ORDER BY ${order}`, parameters };
   }
 
   async #plan(connection: Connection): Promise<Plan> {
@@ -187,8 +202,7 @@ export class RowReader {
   }
 
   /** Null if there are no rows. The newest row shows the form of the timestamps, for which SQLite has no type. */
-  async #period(connection: Connection, time: string): Promise<Period | null> {
-    const nowMs = Number((await connection.query(`SELECT ${this.#dialect.now}`)).rows[0]![0]) * 1_000;
+  async #period(connection: Connection, time: string, nowMs: number): Promise<Period | null> {
     if (this.#initialMs === -1) this.#initialMs = nowMs;
     const { columns, rows } = await connection.query(
       `SELECT ${time} FROM ${this.origin.from} t WHERE ${time} IS NOT NULL ORDER BY 1 DESC LIMIT 1`,
@@ -203,7 +217,7 @@ export class RowReader {
     const like = (ms: number): string | number => timeLike(sample, ms, calendar);
     return {
       start: this.#initialMs === null ? null : like(this.#initialMs),
-      end: like(nowMs - this.#options['timestamp.delay.interval.ms']),
+      end: like(nowMs - (this.#options['timestamp.delay.interval.ms'] || (this.#dialect.openWrites === undefined ? 0 : CLOCK_MARGIN_MS))),
     };
   }
 
@@ -212,7 +226,7 @@ export class RowReader {
       .slice(0, selected.length - order.length)
       .map((column) => ({ ...column, isRequired: required.includes(column.name) }));
     const shape = JSON.stringify([columns, keyNames]);
-    if (this.#maker?.shape !== shape) this.#maker = { shape, make: recordMaker(this.origin, columns, keyNames, this.#options, this.#warn) };
+    if (this.#maker?.shape !== shape) this.#maker = { shape, make: recordMaker(this.origin, columns, keyNames, this.#options) };
     return this.#maker.make;
   }
 }
@@ -222,21 +236,4 @@ function timeLike(sample: string, ms: number, calendar: Calendar): string | numb
   if (!Number.isNaN(Number(sample))) return Math.floor(ms / 1_000) * (Number(sample) > MAX_EPOCH_SECONDS ? 1_000 : 1);
   const [day = '', clock] = new Date(calendar.wallOf(ms)).toISOString().split(/[T.]/);
   return sample.length === day.length ? day : `${day}${sample[day.length] === 'T' ? 'T' : ' '}${clock}`;
-}
-
-function idOf(row: Row, { id }: Plan): string | number {
-  const value = storable(row.at(-1));
-  if (!isWhole(value)) throw new Error(`${id} has the value ${value}: expected a whole number for incrementing.column.name`);
-  return value;
-}
-
-function isWhole(value: SourcePosition[string] | undefined): boolean {
-  return /^-?\d+$/.test(String(value));
-}
-
-/** Offsets are JSON, so large numbers are text. */
-function storable(value: Row[number] | undefined): string | number {
-  if (typeof value === 'number') return value;
-  const text = String(value);
-  return isWhole(text) && Number.isSafeInteger(Number(text)) ? Number(text) : text;
 }

@@ -7,7 +7,6 @@ import type { Origin } from './origins.js';
 import type { SourceSettings } from './source-options.js';
 
 export type RecordMaker = (row: Row, offset: SourcePosition | null) => SourceRecord;
-export type Warn = (message: string) => void;
 
 /** The smallest type that holds all whole numbers with this many digits. */
 const wholeTypes = [
@@ -18,14 +17,8 @@ const wholeTypes = [
 ] as const;
 
 /** @param keyNames the primary key; without one, records have no key */
-export function recordMaker(
-  origin: Origin,
-  found: readonly Column[],
-  keyNames: readonly string[],
-  settings: SourceSettings,
-  warn: Warn,
-): RecordMaker {
-  const columns = found.map((column) => withWarnings(converted(column, settings), origin, warn));
+export function recordMaker(origin: Origin, found: readonly Column[], keyNames: readonly string[], settings: SourceSettings): RecordMaker {
+  const columns = found.map((column) => lossless(converted(column, settings), settings));
   const twice = columns.find(({ name }, index) => columns.findIndex((other) => other.name === name) !== index);
   if (twice !== undefined) throw new Error(`two columns are named ${twice.name}. Rename one with AS`);
   const keys = keyNames.flatMap((key) => columns.filter(({ name }) => name === key));
@@ -51,17 +44,13 @@ export function recordMaker(
   };
 }
 
-/** Some values have no form in their schema, such as NaN in a decimal and the date 0000-00-00. Each kind of loss is logged once. */
-function withWarnings(column: Column, { label }: Origin, warn: Warn): Column {
-  const logged = new Set<string>();
+/** Some values have no form in their schema, such as NaN in a decimal and the date 0000-00-00. Reading one throws. */
+function lossless(column: Column, { allowsNullForInvalid }: SourceSettings): Column {
   const read: Column['read'] = (value) => {
     const data = column.read(value);
-    const loss = data === null ? 'NaN, an infinity or an invalid date becomes null' : (column.lossOf?.(value) ?? null);
-    if (loss !== null && !logged.has(loss)) {
-      logged.add(loss);
-      warn(`In the column ${column.name} of ${label}, ${loss}. To keep such values, cast the column to text in a view or query`);
-    }
-    return data;
+    const loss = data === null && !allowsNullForInvalid ? `${String(value)} would become null` : (column.lossOf?.(value) ?? null);
+    if (loss === null) return data;
+    throw new Error(`in the column ${column.name}, ${loss}. Correct the value, or cast the column to text in a view or query`);
   };
   return { ...column, read };
 }

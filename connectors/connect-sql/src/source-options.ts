@@ -74,7 +74,7 @@ export const sourceOptions = {
     type: 'LONG',
     default: 0,
     check: '[0,...]',
-    doc: 'How old a timestamp must be before its row is read. Set it above the time of your longest transaction.',
+    doc: 'Above 0, the source waits this long before it reads a row, and does not wait for open transactions. It misses the rows of longer ones.',
   },
   'db.timezone': {
     type: 'STRING',
@@ -127,4 +127,6 @@ export type SourceOptions = OptionsOf<ConnectionTable & typeof sourceOptions>;
 export interface SourceSettings extends SourceOptions {
   /** Whether records and offsets are those of Confluent's source. */
   readonly isJdbc: boolean;
+  /** Whether a value that its schema cannot hold may become null. */
+  readonly allowsNullForInvalid: boolean;
 }

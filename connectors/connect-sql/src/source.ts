@@ -38,12 +38,10 @@ function sourceOf(name: string, dialects: readonly Dialect[], isJdbc: boolean): 
     unsupported: otherSourceOptions,
     check: (options) => void divide(options, 1),
     tasks: divide,
-    read: (context) =>
-      new Poller(
-        dialectOf(dialects, context.options['connection.url']),
-        settingsOf(context.options, context.config, isJdbc),
-        context,
-      ).read(),
+    read(context) {
+      const dialect = dialectOf(dialects, context.options['connection.url']);
+      return new Poller(dialect, settingsOf(context.options, context.config, dialect, isJdbc), context).read();
+    },
     checkOffset(options, partition, offset) {
       if (offset === null) return;
       if (typeof (partition['table'] ?? partition['query']) !== 'string')
@@ -53,13 +51,14 @@ function sourceOf(name: string, dialects: readonly Dialect[], isJdbc: boolean): 
   });
 }
 
-function settingsOf(options: SourceOptions, config: Config, isJdbc: boolean): SourceSettings {
+function settingsOf(options: SourceOptions, config: Config, dialect: Dialect, isJdbc: boolean): SourceSettings {
   const usesOlderForm = options['numeric.precision.mapping'] && config['numeric.mapping'] === undefined;
   return {
     ...options,
     query: options.query || options['query.masked'],
     'numeric.mapping': usesOlderForm ? 'precision_only' : options['numeric.mapping'].toLowerCase(),
     isJdbc,
+    allowsNullForInvalid: dialect.allowsNullForInvalid?.(options['connection.url']) === true,
   };
 }
 
