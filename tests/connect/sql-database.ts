@@ -167,9 +167,9 @@ export function event(op: string, id: Data, after: Data, headers: Record<string,
   return { ...record(id, value), headers: Object.entries(headers).map(([key, value]) => ({ key, schema: null, value })) };
 }
 
-/** An event whose envelope has a schema, so that a sink may create a table for it. */
-export function envelopedEvent(op: string, id: Data, after: Data): SinkRecord {
-  return { ...event(op, id, after), valueSchema: structOf({}, { name: 'Origin.Envelope' }) };
+/** Gives an event the schema of an envelope, without which a sink creates no table for it. */
+export function enveloped(change: SinkRecord): SinkRecord {
+  return { ...change, valueSchema: structOf({}, { name: 'Origin.Envelope' }) };
 }
 
 /** Copies a table with source and sink, and returns the records. */

@@ -10,7 +10,7 @@ import { openSink } from './opened-sink.js';
 import { missingPostgres } from './postgres-server.js';
 import {
   driveSink,
-  envelopedEvent,
+  enveloped,
   event,
   record,
   sql,
@@ -135,7 +135,7 @@ function testMigrations(start: () => Promise<Database>): void {
 
   test('follows the deletes and updates of a table without a key', async () => {
     const sink = await driveSink(database, 'links', { 'pk.mode': 'record_value', 'pk.fields': 'a,b', 'delete.enabled': 'true' });
-    const change = (op, before, after) => ({ ...record(0, { op, before, after, source: {} }), key: null });
+    const change = (op, before, after) => ({ ...enveloped(record(0, { op, before, after, source: {} })), key: null });
     await sink.put(...[1, 2, 3].map((b) => change('c', null, { a: 1, b, note: 'old' })));
     const changes = () => [
       change('d', { a: 1, b: 1, note: 'old' }, null),
@@ -158,7 +158,7 @@ function testMigrations(start: () => Promise<Database>): void {
       'delete.enabled': 'true',
     };
     const notes = new Map();
-    const change = (key, op, before, after) => ({ ...record(0, { op, before, after, source: {} }), key });
+    const change = (key, op, before, after) => ({ ...enveloped(record(0, { op, before, after, source: {} })), key });
     const first = await openSink(database.sink, config, Infinity, notes);
     await first.task.put([1, 2, 3].map((b) => change(null, 'c', null, { a: 1, b })));
     const second = await openSink(database.sink, config, Infinity, notes);
@@ -183,7 +183,7 @@ function testMigrations(start: () => Promise<Database>): void {
 
   test('has a remedy that works if the deletes of a table have only its new key', async () => {
     const sink = await driveSink(database, 'tags', { 'pk.mode': 'record_value', 'pk.fields': 'a,b', 'delete.enabled': 'true' });
-    const change = (offset, key, op, before, after) => ({ ...record(0, { op, before, after, source: {} }), key, offset });
+    const change = (offset, key, op, before, after) => ({ ...enveloped(record(0, { op, before, after, source: {} })), key, offset });
     const rest = () => [
       change(4, { id: 2 }, 'd', { id: 2, a: null, b: null }, null),
       change(5, { id: 3 }, 'r', null, { id: 3, a: 1, b: 3 }),
@@ -227,7 +227,7 @@ function testMigrations(start: () => Promise<Database>): void {
     const config = { 'connection.url': database.url, 'table.name.format': table };
     const open = () => openSink(database.sink, config, Infinity, notes, { layoutOf: async () => ({ topicId: 'a', partitionCount }) });
     const change = (offset, before, after, partition = 0) => ({
-      ...record(0, { op: after === null ? 'd' : 'c', before, after, source: {} }),
+      ...enveloped(record(0, { op: after === null ? 'd' : 'c', before, after, source: {} })),
       key: Object.fromEntries(Object.entries(after ?? before).slice(0, 1)),
       partition,
       offset,
@@ -277,7 +277,7 @@ function testMigrations(start: () => Promise<Database>): void {
 
   test('lengthens the key of a table that it has created', async () => {
     const sink = await driveSink(database, 'own_slugs');
-    for (const id of ['i', 'i'.repeat(300)]) await sink.put(envelopedEvent('c', id, { id }));
+    for (const id of ['i', 'i'.repeat(300)]) await sink.put(enveloped(event('c', id, { id })));
     expect([sink.skipped, await sql(database, 'SELECT length(id) FROM own_slugs ORDER BY 1')]).toEqual([[], ['1', '300']]);
   });
 
@@ -285,7 +285,7 @@ function testMigrations(start: () => Promise<Database>): void {
     const reports = [];
     const config = { 'connection.url': database.url, 'table.name.format': 'archive', 'pk.mode': 'record_value', 'pk.fields': 'a' };
     const sink = await openSink(database.sink, config, Infinity, new Map(), { reportDamage: async (_, reason) => reports.push(reason) });
-    const change = (op, before, after) => ({ ...record(0, { op, before, after, source: {} }), key: null });
+    const change = (op, before, after) => ({ ...enveloped(record(0, { op, before, after, source: {} })), key: null });
     await sink.task.put([change('c', null, { a: 1 }), change('u', { a: 1 }, { a: 2 }), change('d', { a: 2 }, null)]);
     expect((await sql(database, 'SELECT a FROM archive ORDER BY a')).map(Number)).toEqual([1, 2]);
     expect(reports).toEqual([expect.stringContaining('Set delete.enabled=true')]);
@@ -410,7 +410,7 @@ describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () =
 
   test('advises sharing the index differently if a value is too long for a wide key', async () => {
     const sink = await driveSink(database, 'long_key', { 'pk.mode': 'record_value', 'pk.fields': 'a,b,c,d' });
-    const row = () => envelopedEvent('c', 1, { a: 'x'.repeat(200), b: 'b', c: 'c', d: 'd' });
+    const row = () => enveloped(event('c', 1, { a: 'x'.repeat(200), b: 'b', c: 'c', d: 'd' }));
     await sink.put(row());
     expect(sink.skipped).toEqual([expect.stringMatching(/column a: .*Remedy: in one ALTER TABLE, give the columns of the key/)]);
     await sql(database, 'ALTER TABLE long_key MODIFY a varchar(200), MODIFY b varchar(9), MODIFY c varchar(9), MODIFY d varchar(9)');
@@ -423,7 +423,7 @@ describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () =
     const config = { 'connection.url': database.url, 'keyless.skip.topics': 'journal' };
     const sink = await openSink(database.sink, config, Infinity, new Map(), { reportUndelivered: (_, reason) => reasons.push(reason) });
     expect(reasons).toEqual([expect.stringContaining('keyless.skip.topics')]);
-    await sink.task.put([{ ...envelopedEvent('c', 1, { id: 1 }), topic: 'journal' }]);
+    await sink.task.put([{ ...enveloped(event('c', 1, { id: 1 })), topic: 'journal' }]);
     expect(reasons.at(-1)).toBeNull();
   });
 

@@ -3,7 +3,7 @@ import { schemaOf, structOf } from '@millrace/connect';
 import { cutoffHeader } from '@millrace/connect/internal';
 import { expect, test } from 'vitest';
 import { openSink } from './opened-sink.js';
-import { envelopedEvent, event, sql, type Database } from './sql-database.js';
+import { enveloped, event, sql, type Database } from './sql-database.js';
 
 export function testTruncations(databaseOf: () => Database): void {
   function setUp(table: string) {
@@ -17,7 +17,7 @@ export function testTruncations(databaseOf: () => Database): void {
     const ids = async () => (await sql(database, `SELECT id FROM ${table} ORDER BY id`)).map(Number);
     return { database, config, layout, notes, reports, open, ids };
   }
-  const row = (partition, offset, id) => ({ ...envelopedEvent('c', id, { id }), partition, offset });
+  const row = (partition, offset, id) => ({ ...enveloped(event('c', id, { id })), partition, offset });
   const truncate = (partition, offsets) => ({
     ...event('t', null, null),
     key: null,
@@ -79,7 +79,7 @@ export function testTruncations(databaseOf: () => Database): void {
     const sink = await open();
     const withKey = (record, value) => ({ ...record, keySchema: structOf({ [field]: schemaOf('string') }), key: { [field]: value } });
     await sink.task.put([{ ...row(0, 0, 1), keySchema: structOf({ id: schemaOf('int32') }) }, truncate(0, [1, 0])]);
-    await sink.task.put([withKey({ ...envelopedEvent('d', 1, null), offset: 2 }, 'u1')]);
+    await sink.task.put([withKey({ ...enveloped(event('d', 1, null)), offset: 2 }, 'u1')]);
     expect([sink.skipped, await sql(database, `SELECT ${field} FROM rekeyed_${field}`)]).toEqual([[], []]);
   });
 

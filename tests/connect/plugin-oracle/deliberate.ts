@@ -41,8 +41,12 @@ function hasNullForDefault(schema, value): boolean {
 }
 
 export const deliberate = {
-  Nulls: ({ name, data, ours }) =>
-    name === 'SimpleHeaderConverter' && String(ours).includes(':null') && hasNullForDefault(data?.schema, data?.value),
+  Nulls: ({ name, data, record, ours }) =>
+    (name === 'SimpleHeaderConverter' && String(ours).includes(':null') && hasNullForDefault(data?.schema, data?.value)) ||
+    (name === 'EventRouter' &&
+      ours === null &&
+      hasNullForDefault(record.valueSchema.fields.find((field) => field.name === 'after').schema, record.value.after)),
+  'Truncate events': (one) => onlyOursFails(one, /the source table was truncated/) && one.record.value.op === 't',
   'Spelling of numbers': (one) =>
     /Converter$|^Cast$/.test(one.name) && /\dE[+-]?\d/.test(String(one.java).replaceAll('\0', '')) && isSameText(one),
   'Numbers without a schema': (one) =>
