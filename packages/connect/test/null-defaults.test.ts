@@ -37,6 +37,14 @@ test('JsonConverter gives the default to a required field, and to a member that 
   expect(json('value', { 'schemas.enable': 'true' }).fromBytes(bytes, 't').value).toEqual({ required: 1, missing: 2 });
 });
 
+test('StringConverter keeps the bytes of a key, also behind a transformation', () => {
+  const converter = plugins.converters.find('StringConverter').create({ 'converter.type': 'key' });
+  const textOf = ({ keySchema, key }) => String(converter.toBytes(keySchema, key, 't'));
+  expect(textOf(record)).toBe('Struct{id=7}');
+  expect(textOf(transform('ReplaceField$Key', { exclude: 'at' }))).toBe('Struct{id=7,region=eu}');
+  expect(textOf(transform('ValueToKey', { fields: 'id,region' }))).toBe('Struct{id=7,region=eu}');
+});
+
 test('a struct in a header keeps its nulls', () => {
   expect(String(plugins.converters.find('SimpleHeaderConverter').create({}).toBytes(schema, row, 't'))).toBe(nulls);
 });
