@@ -67,6 +67,10 @@ export const pipelines: Changes<PipelineProgram, PipelineResult> = {
       entry: 'The copy mode is the default of `PostgresCdcSource`.',
       upgrade: (program) => ({ ...program, options: { 'keep.copies.equal': 'false', ...program.options } }),
     },
+    {
+      entry: 'NULL stays NULL',
+      upgrade: (program) => ({ ...program, options: { 'value.converter.replace.null.with.default': 'true', ...program.options } }),
+    },
   ],
   corrections: [],
 };
