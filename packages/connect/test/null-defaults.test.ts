@@ -68,6 +68,16 @@ test.each([
   expect(made.key).toEqual(transform(`${name}$Key`, config).key);
 });
 
+test.each([
+  ['MaskField', { fields: 'region' }, 'Cast', { spec: 'region:string' }, '{"region":"","at":5}'],
+  ['MaskField', { fields: 'region' }, 'Flatten', {}, '{"region":"","at":5}'],
+  ['TimestampConverter', { field: 'at', 'target.type': 'unix' }, 'MaskField', { fields: 'at' }, '{"region":"eu","at":0}'],
+  ['MaskField', { fields: 'at' }, 'TimestampConverter', { field: 'at', 'target.type': 'unix' }, '{"region":"eu","at":0}'],
+])('a key keeps its bytes if %s with %j and then %s have changed its value', (first, firstConfig, second, secondConfig, key) => {
+  const changed = transform(`${second}$Value`, secondConfig, transform(`${first}$Value`, firstConfig));
+  expect(keyOf(transform('ValueToKey', { fields: 'region,at' }, changed))).toBe(key);
+});
+
 test('ExtractField keeps a null value, and gives a key the default', () => {
   expect(transform('ExtractField$Value', { field: 'region' }).value).toBeNull();
   expect(transform('ExtractField$Key', { field: 'region' }).key).toBe('eu');

@@ -6,7 +6,7 @@ import { integerOf, nearestFloat, requireDecimal } from '../data/decimal.js';
 import { isFloating, valueText } from '../data/java-text.js';
 import { isDecimal, primitiveOf, typeName } from '../data/logical.js';
 import { dataObject, logicalNames, memberOf, schemaOf, type Data, type Schema, type SchemaType } from '../data/schema.js';
-import { fieldValue, keyAndValue, replaceNullWithDefault, requireObject, schemaCache } from './parts.js';
+import { changedDefaults, currentDefault, fieldValue, keyAndValue, replaceNullWithDefault, requireObject, schemaCache } from './parts.js';
 import type { TransformationPlugin } from './transformation.js';
 
 const targets: readonly SchemaType[] = ['int8', 'int16', 'int32', 'int64', 'float32', 'float64', 'boolean', 'string'];
@@ -49,7 +49,10 @@ export const cast: readonly TransformationPlugin[] = keyAndValue(
         };
       const fields = schema.fields.map((field) => {
         const type = types.get(field.name);
-        return type === undefined ? field : { name: field.name, schema: castSchema(field.schema, type) };
+        if (type === undefined) return field;
+        const own = castSchema(field.schema, type);
+        if (changedDefaults.has(field.schema)) changedDefaults.set(own, () => castTo(field.schema, currentDefault(field.schema), type));
+        return { name: field.name, schema: own };
       });
       return { ...schema, fields, defaultValue: null };
     });

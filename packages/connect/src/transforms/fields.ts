@@ -179,9 +179,11 @@ const flatten = keyAndValue(
         const optional = isOptional || schema.isOptional;
         if (schema.type === 'map')
           throw new DataError(`Flatten transformation does not support MAP for record with schemas (for field ${name}).`);
-        return schema.type === 'struct'
-          ? flatFields(schema.fields, name, optional, defaultValue)
-          : [{ name, schema: { ...schema, isOptional: optional, defaultValue } }];
+        if (schema.type === 'struct') return flatFields(schema.fields, name, optional, defaultValue);
+        const moved = { ...schema, isOptional: optional, defaultValue };
+        const changed = changedDefaults.get(schema);
+        if (changed !== undefined) changedDefaults.set(moved, changed);
+        return [{ name, schema: moved }];
       });
     const flatStruct = (value: DataObject, fields: readonly Field[], parent: string): [string, Data][] =>
       fields.flatMap((field) => {

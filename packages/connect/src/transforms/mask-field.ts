@@ -7,7 +7,7 @@ import { isDecimal, scaleOf, typeName } from '../data/logical.js';
 import { dataObject, isDataObject, memberOf, type Data, type Schema } from '../data/schema.js';
 import { DataError } from '../errors.js';
 import { nonEmptyList } from './fields.js';
-import { changedDefaults, fieldValue, keyAndValue, replaceNullWithDefault, requireObject, schemaCache } from './parts.js';
+import { changedDefaults, currentDefault, fieldValue, keyAndValue, replaceNullWithDefault, requireObject, schemaCache } from './parts.js';
 import type { TransformationPlugin } from './transformation.js';
 
 export const maskField: readonly TransformationPlugin[] = keyAndValue(
@@ -34,7 +34,7 @@ export const maskField: readonly TransformationPlugin[] = keyAndValue(
       fields: schema.fields.map((field) => {
         if (usesDefault !== null || !fields.includes(field.name)) return field;
         const own = { ...field.schema };
-        changedDefaults.set(own, () => mask(own, own.defaultValue));
+        changedDefaults.set(own, () => mask(own, currentDefault(field.schema)));
         return { name: field.name, schema: own };
       }),
     }));

@@ -30,6 +30,11 @@ export function forKey<Options extends object>(options: Options): Options {
 /** What the default of a field has become, if its new schema does not show that. A null in the field gets it when it becomes a key. */
 export const changedDefaults: WeakMap<Schema, () => Data> = new WeakMap();
 
+/** The default of a field after the changes of all earlier transformations. */
+export function currentDefault(schema: Schema): Data {
+  return changedDefaults.get(schema)?.() ?? schema.defaultValue;
+}
+
 /** Changes the key or the value of a record. */
 export type Change = (part: SchemaAndValue, record: ConnectRecord) => SchemaAndValue;
 

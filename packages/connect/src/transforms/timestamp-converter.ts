@@ -18,7 +18,7 @@ import {
   type Data,
   type Schema,
 } from '../data/schema.js';
-import { changedDefaults, keyAndValue, replaceNullWithDefault, requireObject, schemaCache, structValues } from './parts.js';
+import { changedDefaults, currentDefault, keyAndValue, replaceNullWithDefault, requireObject, schemaCache, structValues } from './parts.js';
 import { simpleDateFormat } from './simple-date-format.js';
 import type { TransformationPlugin } from './transformation.js';
 
@@ -100,7 +100,7 @@ export const timestampConverter: readonly TransformationPlugin[] = keyAndValue(
       fields: schema.fields.map((one) => {
         if (one.name !== field) return one;
         const converted = schemaOfType(target as TimestampType, one.schema.isOptional);
-        if (usesDefault === null) changedDefaults.set(converted, () => convert(one.schema.defaultValue, one.schema));
+        if (usesDefault === null) changedDefaults.set(converted, () => convert(currentDefault(one.schema), one.schema));
         return { name: field, schema: converted };
       }),
     }));
