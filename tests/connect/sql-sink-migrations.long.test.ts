@@ -3,7 +3,6 @@ import { decimalSchema, schemaOf } from '@millrace/connect';
 import { cutoffHeader } from '@millrace/connect/internal';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
-import { knownBug } from '../settings/known-bug.js';
 import { seeds } from '../settings/seeds.js';
 import { missingMariadb } from './mariadb-server.js';
 import { openSink } from './opened-sink.js';
@@ -126,9 +125,25 @@ function testMigrations(start: () => Promise<Database>): void {
     expect(sink.skipped).toEqual([expect.stringMatching(/column n: the field is null .* Remedy: run `ALTER TABLE/)]);
   });
 
+  test.each([
+    ['with', (n: string) => typedRecord(1, { n: [decimalSchema(4), n] })],
+    ['without', (n: string) => record(1, { n })],
+  ])('refuses to round the first value of a column %s a schema, and has a remedy that works', async (name, recordOf) => {
+    const table = `narrow_${name}`;
+    await sql(database, `CREATE TABLE ${table} (id int PRIMARY KEY, n decimal(30,2))`);
+    const digits = '12345678901234567890.0049';
+    const sink = await driveSink(database, table);
+    const failure = await Promise.resolve(sink.put(recordOf(digits))).then(() => sink.skipped[0], String);
+    const pattern = /column n: .*would round.*Remedy: run `(.+)` in the target database, or set rounding.enabled=true/s;
+    expect([failure, await sql(database, `SELECT n FROM ${table}`)]).toEqual([expect.stringMatching(pattern), []]);
+    await sql(database, ...pattern.exec(failure!)![1]!.split('; '));
+    await (await driveSink(database, table)).put(recordOf(digits));
+    expect(await sql(database, `SELECT n FROM ${table}`)).toEqual([digits]);
+  });
+
   test('warns once of a column that rounds values without a schema, and never changes it', async () => {
     await sql(database, 'CREATE TABLE loose (id int PRIMARY KEY, n float4)');
-    const sink = await driveSink(database, 'loose');
+    const sink = await driveSink(database, 'loose', { 'rounding.enabled': 'true' });
     for (const n of [1.5, 2n ** 62n + 1n, 2n ** 62n + 3n]) await sink.put(record(1, { n }));
     expect([sink.skipped, sink.warnings]).toEqual([[], [expect.stringMatching(/rounds its values.*"column":"n"/)]]);
   });
@@ -428,14 +443,6 @@ describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () =
   });
 
   test('recommends no double for a float that became a decimal', () => checkMigrations(database, 122));
-
-  // Release 0.4 has stored no field types, so the sink takes the column for one that was narrower from the start.
-  knownBug('widens a column of 0.4 whose first record follows a migration', "expected [ '0.00' ]", async () => {
-    await sql(database, 'CREATE TABLE prices (id int PRIMARY KEY, price decimal(65,2))');
-    const sink = await driveSink(database, 'prices');
-    await sink.put(typedRecord(1, { price: [decimalSchema(4), '0.0049'] }));
-    expect(await sql(database, 'SELECT price FROM prices')).toEqual([expect.stringMatching(/^0\.0049/)]);
-  });
 
   test('replaces a row although its key has no unique index, and warns once', async () => {
     await sql(database, 'CREATE TABLE unindexed (id int, n int PRIMARY KEY)');

@@ -186,7 +186,7 @@ export async function checkMigrations(database: Database, seed: number): Promise
   const own =
     origin === 'debezium'
       ? { 'schema.evolution': 'basic', 'insert.mode': 'upsert', 'primary.key.mode': 'record_key' }
-      : { 'auto.evolve': String(evolves) };
+      : { 'auto.evolve': String(evolves), 'rounding.enabled': String(origin === 'user') };
   const chosen = origin === 'debezium' ? defineDebeziumJdbcSink([database.dialect]) : database.sink;
   // As with errors.tolerance=none, the first refused record ends the task.
   const connector = { ...chosen, open: (context) => chosen.open({ ...context, skip: (_record, error) => Promise.reject(error) }) };

@@ -176,7 +176,7 @@ export class ColumnNotes {
     this.#hasNews = true;
   }
 
-  /** Rows can be written without notes. A migration then gets the warning of a narrow column. */
+  /** Rows can be written without notes. A migration then looks like a column that was always too narrow. */
   #onFailure(error: Error): void {
     this.#logger.warn('cannot keep the types of columns in the offset store', { error: error.message });
   }

@@ -1,6 +1,6 @@
 /**
  * Compares the cells of rows with the columns of their table. If a value does not fit and its field has changed its type since the sink
- * first wrote the column, that is a migration: the column is widened, or the task fails. Any other rounding gets a warning.
+ * first wrote the column, that is a migration: the column is widened, or the task fails. Any other rounding needs `rounding.enabled`.
  */
 import { isUtf8 } from 'node:buffer';
 import { decimalSchema, type Schema, schemaOf } from '@millrace/connect';
@@ -14,7 +14,7 @@ import { fitted, modelOf } from './sink-cells.js';
 import type { TableChange } from './statements.js';
 import type { Target, TargetColumn, TargetTable } from './target-table.js';
 
-type Action = 'none' | 'note' | 'warn' | 'widen';
+type Action = 'none' | 'note' | 'refuse' | 'warn' | 'widen';
 
 const text = schemaOf('string');
 const anyDecimal = schemaOf('struct', { name: 'io.debezium.data.VariableScaleDecimal' });
@@ -38,7 +38,7 @@ export class ColumnReview {
     this.#evolution = evolution;
   }
 
-  /** Makes the columns ready for the rows. @throws TableError if a column cannot follow a migration */
+  /** Makes the columns ready for the rows. @throws TableError if a column cannot follow a migration, or would round a value */
   async check(changes: readonly RowChange[]): Promise<void> {
     let isFresh = false;
     for (const change of changes)
@@ -48,6 +48,7 @@ export class ColumnReview {
         if (!isFresh) await this.#refresh();
         isFresh = true;
         if (this.#actionFor(field, cell) === 'note') this.#note(field, cell);
+        if (this.#actionFor(field, cell) === 'refuse') await this.#refuse(field, cell, this.#isKey(field, change));
         if (this.#actionFor(field, cell) === 'warn') this.#warn(field, cell, await this.#remedy(field, cell, this.#isKey(field, change)));
         if (this.#actionFor(field, cell) === 'widen') await this.#widen(field, cell, this.#isKey(field, change));
       }
@@ -132,6 +133,7 @@ export class ColumnReview {
     if (fit === 'exact') return 'none';
     if (schema !== null && !note!.hasRounded && note!.fieldType !== typeTextOf(schema)) return 'widen';
     if (fit !== 'rounded') return 'none';
+    if (!this.#target.settings['rounding.enabled']) return 'refuse';
     return this.#target.notes.hasWarned(this.#table.name, column.name) && (schema === null || note!.hasRounded) ? 'none' : 'warn';
   }
 
@@ -155,6 +157,13 @@ export class ColumnReview {
     const columnType = column.definition!.type;
     const kept = note?.columnType === columnType ? note : { columnType, fieldType: typeTextOf(schema!), hasRounded: false };
     this.#setNote(column, { ...kept, wasRequired: note?.wasRequired === true || isRequired(column, schema!) });
+  }
+
+  /** The error is one of the table, because a tolerant sink would otherwise lose the whole row instead of some digits. */
+  async #refuse(field: string, cell: Cell, isKey: boolean): Promise<never> {
+    const { type } = this.#table.columnOf(field)!.definition!;
+    const remedy = `${await this.#remedy(field, cell, isKey)}, or set rounding.enabled=true`;
+    throw this.#errorOf(field, `the type ${type} would round the value of its field`, remedy, true);
   }
 
   #warn(field: string, { schema }: Cell, remedy: string): void {

@@ -55,6 +55,7 @@ const options = {
   },
   'text.nul.replacement': sinkOptions['text.nul.replacement'],
   'auto.lengthen': sinkOptions['auto.lengthen'],
+  'rounding.enabled': sinkOptions['rounding.enabled'],
   'merge.enabled': sinkOptions['merge.enabled'],
   'offsets.table': sinkOptions['offsets.table'],
 } as const;

@@ -59,6 +59,11 @@ export const sinkOptions = {
     default: false,
     doc: 'Whether a sink that evolves tables lengthens any `varchar` for a longer value in a change event. Otherwise it lengthens only the keys of tables that it has created.',
   },
+  'rounding.enabled': {
+    type: 'BOOLEAN',
+    default: false,
+    doc: 'Whether a column that is narrower than its field may round numbers and times, and cut off trailing spaces. Otherwise such a value fails the task.',
+  },
   'text.nul.replacement': {
     type: 'STRING',
     default: null,
