@@ -128,11 +128,16 @@ export async function publishTables(session: Session, isStart: boolean): Promise
       setup.warn(
         `PostgreSQL refuses to update and delete rows of ${fullName(table)} while it is published. ${identityRemedy(session, table)}.`,
       );
+  checkDeferrableKeys(session);
+}
+
+/** Such a key is unique only at the commit. After `SET id = id + 1`, the delete of one row's old key removes another row from a copy. */
+function checkDeferrableKeys({ selection, setup }: Session): void {
   for (const table of selection.captured) {
-    if (table.hasDeferrableKey && !setup.filters.choosesKey(table))
-      setup.warn(
-        `The primary key of ${fullName(table)} is deferrable. A statement that shifts or swaps keys then deletes rows in copies. Make it NOT DEFERRABLE, or choose another key with message.key.columns.`,
-      );
+    if (!table.hasDeferrableKey || setup.filters.choosesKey(table)) continue;
+    const problem = `The primary key of ${fullName(table)} is deferrable. A statement that shifts or swaps keys then deletes rows in copies. Make it NOT DEFERRABLE, or choose another key with message.key.columns.`;
+    if (setup.keepsCopiesEqual) throw new Error(`${problem} If its values never change, name its own columns there.`);
+    setup.warn(problem);
   }
 }
 

@@ -528,6 +528,24 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect(capture.values[1].after).toMatchObject({ id: 2, roles: ['a'] });
   });
 
+  test.each([
+    ['another key', { 'message.key.columns': 'public.t:n' }, 'UPDATE t SET id = id + 1', ['t u2', 't u3']],
+    ['its own columns', { 'message.key.columns': 'public.t:id' }, 'UPDATE t SET n = 0 WHERE id = 2', ['t u2']],
+  ])('fails at a deferrable key in the copy mode, until message.key.columns names %s', async (_, remedy, statement, events) => {
+    const { sql, config } = await newDatabase(
+      server,
+      'CREATE TABLE t (id int PRIMARY KEY DEFERRABLE, n int NOT NULL); ALTER TABLE t REPLICA IDENTITY FULL; INSERT INTO t VALUES (1, 7), (2, 8)',
+    );
+    const capture = new RunningCapture(postgresCdcSource, config);
+    expect(String(await capture.start())).toMatch(/public\.t is deferrable.*message\.key\.columns/);
+    expect(capture.events).toEqual([]);
+    void capture.start(remedy);
+    await capture.until(() => capture.offset?.['tables_pending'] === '');
+    await sql(statement);
+    await capture.untilEvent(events.at(-1)!);
+    expect(capture.events).toEqual(['t r1', 't r2', ...events]);
+  });
+
   test('warns of a deferrable key, and of a column that only snapshots have', async () => {
     const { migrate } = await started(
       'CREATE TABLE t (id int PRIMARY KEY DEFERRABLE, twice int GENERATED ALWAYS AS (2 * id) STORED); ALTER TABLE t REPLICA IDENTITY FULL',
