@@ -74,7 +74,7 @@ export function jsonFormat(
   };
 }
 
-/** Topics hold records of serializers that gave patterns RE2's meaning. What those accepted must stay readable. */
+/** Topics hold records of serializers that gave patterns RE2's meaning. What those accepted must stay readable. @compat 0.3 */
 function readingCheck(check: JsonCheck, schema: JsonSchema, patterns: 'linear' | 'native', warn: Warn): JsonCheck {
   let untranslated: JsonCheck | undefined;
   return (value) => {
@@ -82,7 +82,7 @@ function readingCheck(check: JsonCheck, schema: JsonSchema, patterns: 'linear' |
     if (problem === undefined || (untranslated ??= untranslatedValueCheck(schema, { patterns }))(value) !== undefined) return problem;
     warn(
       'MLR_PATTERN_VIOLATED',
-      `a record violates a pattern of its schema at ${problem.place}; it is read because Millrace 0.3 accepts such values`,
+      `a record violates a pattern of its schema at ${problem.place}; it is read because it matches by the rules of RE2`,
       { oncePer: check },
     );
     return undefined;
