@@ -1,4 +1,5 @@
-import { batchRecordCount, decodeRequestHeader, ensureValidBatch, Reader } from '@millrace/protocol/internal';
+import { batchRecordCount, ensureValidBatch, Reader } from '@millrace/protocol/internal';
+import { decodeRequestHeader } from '@millrace/protocol/internal/apis';
 import { fetchRequest } from '@millrace/protocol/messages/fetch';
 import { produceRequest } from '@millrace/protocol/messages/produce';
 import { describe, expect, test } from 'vitest';

@@ -11,24 +11,35 @@ import { publishedPackages } from './published-packages.mjs';
 
 const SOURCE = '@millrace/source';
 /** A module goes into the chunk of the first of these that needs it. So a chunk imports only earlier ones, and no cycle can arise. */
-const clients = ['producer', 'consumer', 'admin'];
+const parts = {
+  producer: ['producer/src/index.ts', 'platform/src/index.ts'],
+  // These are loaded on demand. Without chunks of their own, they would load those of the consumer or the admin client.
+  codecs: ['protocol/src/compression/index.ts'],
+  sasl: ['network-client/src/sasl-login.ts'],
+  'describe-configs': ['protocol/src/generated/describe-configs.ts'],
+  transactions: ['producer/src/transaction-messages.ts'],
+  schedule: ['producer/src/ensure-schedule-topic.ts'],
+  consumer: ['consumer/src/index.ts'],
+  admin: ['admin/src/index.ts'],
+};
 /** Browsers can load these. What they do not use may need Node.js, and so has chunks of its own. */
 const browserEntries = [
   'client/src/index.ts',
+  ...Object.values(parts).flatMap(([entry]) => entry),
   'platform/src/browser/index.ts',
   'platform/src/memory/index.ts',
   'platform/src/simulated/index.ts',
 ];
-const chunkNames = clients.flatMap((client) => [`for-${client}`, `for-${client}-in-node`]);
+const chunkNames = Object.keys(parts).flatMap((part) => [`for-${part}`, `for-${part}-in-node`]);
 
-/** Returns the name of the chunk for each source file that a client loads at its start. Rolldown places the other files. */
+/** Returns the name of the chunk for each source file that one of the parts needs. Rolldown places the other files. */
 export async function planChunks() {
   const portable = new Set();
   for (const entry of browserEntries) for (const file of await filesUsedBy(entry, 'browser')) portable.add(file);
   const chunks = new Map();
-  for (const client of clients)
-    for (const file of await filesUsedBy(`${client}/src/index.ts`, 'node'))
-      if (!chunks.has(file)) chunks.set(file, portable.has(file) ? `for-${client}` : `for-${client}-in-node`);
+  for (const [part, entries] of Object.entries(parts))
+    for (const file of (await Promise.all(entries.map((entry) => filesUsedBy(entry, 'node')))).flat())
+      if (!chunks.has(file)) chunks.set(file, portable.has(file) ? `for-${part}` : `for-${part}-in-node`);
   return chunks;
 }
 

@@ -5,7 +5,7 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { cp } from 'node:fs/promises';
 import { createRequire, isBuiltin } from 'node:module';
-import { dirname, join, posix, relative, sep } from 'node:path';
+import { basename, dirname, join, posix, relative, sep } from 'node:path';
 import { build } from 'esbuild';
 import { specifierOf } from './module-edits.mjs';
 import { root } from '../prepare.mjs';
@@ -28,6 +28,9 @@ const publicFiles = {
   'protocol/resourcePatternTypes': 'api.ResourcePatternTypes',
 };
 
+/** These libraries are as large as all other code, and only OAuth and key stores need them. So each is a file that is loaded on demand. */
+const rareLibraries = ['node-forge', 'undici'];
+
 /** Changes the copy in `directory` of the built package in `source`, and returns its manifest. */
 export async function layOutAsKafkajs({ exports: _exports, dependencies: _dependencies, ...manifest }, source, directory) {
   const write = (path, text) => {
@@ -49,9 +52,15 @@ export async function layOutAsKafkajs({ exports: _exports, dependencies: _depend
 }
 
 async function writeBundle(entry, write) {
+  const keepApart = ({ onResolve }) =>
+    onResolve({ filter: new RegExp(`^(${rareLibraries.join('|')})(/index\\.js)?$`) }, ({ path, kind }) =>
+      kind === 'entry-point' ? undefined : { path: `./${path.split('/')[0]}.js`, external: true },
+    );
   const { outputFiles, metafile } = await build({
-    entryPoints: [entry],
+    entryPoints: { bundle: entry, ...Object.fromEntries(rareLibraries.map((name) => [name, name])) },
+    outdir: 'dist',
     absWorkingDir: root,
+    plugins: [{ name: 'rare-libraries', setup: keepApart }],
     bundle: true,
     format: 'cjs',
     platform: 'node',
@@ -69,7 +78,7 @@ async function writeBundle(entry, write) {
   });
   // With `require`, the package would fail in a user's bundle that is an ES module.
   const withoutRequire = (call, name) => (name.startsWith('node:') || isBuiltin(name) ? `process.getBuiltinModule("${name}")` : call);
-  write('dist/bundle.js', outputFiles[0].text.replaceAll(/\brequire\("([^"]+)"\)/g, withoutRequire));
+  for (const { path, text } of outputFiles) write(`dist/${basename(path)}`, text.replaceAll(/\brequire\("([^"]+)"\)/g, withoutRequire));
   const libraries = new Set(Object.keys(metafile.inputs).flatMap((path) => /^.*node_modules\/(@[^/]+\/)?[^/]+/.exec(path)?.[0] ?? []));
   for (const library of libraries) {
     // Our own packages are among them if esbuild has not followed the links of the workspaces.

@@ -4,7 +4,8 @@
  * the proxy has recorded every response that a client can still receive.
  */
 import { connect, createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import { decodeRequestHeader, decodeResponseHeader, ErrorCode, Reader, RecordReader } from '@millrace/protocol/internal';
+import { decodeResponseHeader, ErrorCode, Reader, RecordReader } from '@millrace/protocol/internal';
+import { decodeRequestHeader } from '@millrace/protocol/internal/apis';
 import { produceRequest, produceResponse } from '@millrace/protocol/messages/produce';
 import type { PartitionLedger } from './partition-ledger.js';
 

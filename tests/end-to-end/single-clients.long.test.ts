@@ -44,7 +44,12 @@ const programs = {
 
 const outputs = ['0\n1\n2\n3\n4\n', `${codecs.join('\n')}\n`];
 
-const alone = { producer: new Project(home, 'producer'), consumer: new Project(home, 'consumer'), client: new Project(home, 'client') };
+const alone = {
+  producer: new Project(home, 'producer'),
+  consumer: new Project(home, 'consumer'),
+  client: new Project(home, 'client'),
+  kafkajs: new Project(home, 'kafkajs'),
+};
 const together = new Project(home, 'together');
 let broker: RunningBroker;
 
@@ -61,7 +66,7 @@ function install(project: Project, names: string[]): Promise<void> {
 }
 
 beforeAll(async () => {
-  await pack(packed, ['producer', 'consumer', 'client', 'protocol'], false);
+  await pack(packed, ['producer', 'consumer', 'client', 'kafkajs', 'protocol'], false);
   for (const [name, project] of Object.entries(alone)) await install(project, [name]);
   await install(together, ['producer', 'consumer', 'protocol']);
   for (const [name, program] of Object.entries(programs)) alone[name].write('main.mjs', program);
@@ -95,23 +100,67 @@ for (const [name, path, ...flags] of [
   });
 }
 
-test('a producer loads few files for its first record, and none for rare features', async () => {
-  alone.producer.write(
+/** Runs a program, ends its process, and returns the files of packages that it has loaded, their code, and the modules of Node.js. */
+async function loadedBy(project: Project, program: string): Promise<{ files: string[]; code: string; builtIns: string[] }> {
+  project.write(
     'first.mjs',
-    `import { Session } from 'node:inspector';
-    import { Producer } from '@millrace/producer';
-    const producer = new Producer({ bootstrapServers: process.argv[2] });
-    await producer.send({ topic: 'first', value: 'lamp' });
-    await producer.close();
-    const session = new Session();
+    `${program}
+    const builtIns = process.moduleLoadList.map((entry) => entry.replace('NativeModule ', ''));
+    const urls = [];
+    const session = new (process.getBuiltinModule('node:inspector').Session)();
     session.connect();
-    session.on('Debugger.scriptParsed', ({ params }) => params.url.includes('/node_modules/') && console.log(params.url));
-    session.post('Debugger.enable');`,
+    session.on('Debugger.scriptParsed', ({ params }) => params.url.includes('/node_modules/') && urls.push(params.url));
+    session.post('Debugger.enable');
+    console.log(JSON.stringify({ urls, builtIns }));
+    process.exit();`,
   );
-  const loaded = (await alone.producer.node('first.mjs', broker.bootstrapServers)).trim().split('\n');
-  expect(loaded).toContainEqual(expect.stringContaining('protocol/dist/chunks/for-producer.js'));
-  expect(loaded.filter((url) => /for-consumer|for-admin|key-stores|undici|jose|tls/.test(url.split('/node_modules/').at(-1)))).toEqual([]);
-  expect(loaded.length).toBeLessThanOrEqual(16);
+  const { urls, builtIns } = JSON.parse(await project.node('first.mjs', broker.bootstrapServers));
+  const code = urls.map((url) => readFileSync(new URL(url, 'file:'), 'utf8')).join('\n');
+  return { files: urls.map((url) => url.split('/node_modules/').at(-1)), code, builtIns };
+}
+
+const firstRecord = (options: string, send: string): string => `
+  import { Producer } from '@millrace/producer';
+  const producer = new Producer({ bootstrapServers: process.argv[2], ${options} });
+  const record = { topic: 'first', key: 'order', value: 'lamp' };
+  await ${send};`;
+
+test('a producer loads only what its first record needs', async () => {
+  // This run creates the topic. Its retries need random numbers, and so node:crypto.
+  await loadedBy(alone.producer, firstRecord('', 'producer.send(record)'));
+  const { files, code, builtIns } = await loadedBy(alone.producer, firstRecord('', 'producer.send(record)'));
+  expect(files.filter((file) => /for-consumer|for-admin|for-codecs|gzip|key-stores|vendor|jose|tls/.test(file))).toEqual([]);
+  expect(files.length).toBeLessThanOrEqual(16);
+  expect(code.length).toBeLessThan(650_000);
+  const requests = Array.from(code.matchAll(/^function write(\w+)Request\(/gm), ([, name]) => name);
+  expect(requests.toSorted()).toEqual(['ApiVersions', 'DescribeCluster', 'FindCoordinator', 'InitProducerId', 'Metadata', 'Produce']);
+  expect(code.match(/\b(ScramClient|TokenSource|Telemetry) = class|class (ScramClient|TokenSource|Telemetry)\b/g)).toBeNull();
+  expect(code).not.toContain('kernelsModule');
+  expect(builtIns).toContain('net');
+  expect(builtIns.filter((name) => ['crypto', 'zlib', 'tls', 'http', 'worker_threads', 'v8'].includes(name))).toEqual([]);
+});
+
+test.each([
+  ['a transaction', "transactionalId: 'first'", 'producer.transaction((transaction) => transaction.send(record))', 'EndTxn'],
+  ['a scheduled record', '', 'producer.schedule(record, { delayMs: 1000 })', 'CreateTopics'],
+])('%s loads its messages, and no chunk of another client', async (_, options, send, request) => {
+  const { files, code } = await loadedBy(alone.producer, firstRecord(options, send));
+  expect(code).toContain(`function write${request}Request(`);
+  expect(files.filter((file) => /for-consumer|for-admin/.test(file))).toEqual([]);
+});
+
+test('the kafkajs package loads no library for its first record', async () => {
+  const { files, code, builtIns } = await loadedBy(
+    alone.kafkajs,
+    `import { Kafka } from '@millrace/kafkajs';
+    const producer = new Kafka({ brokers: [process.argv[2]], logLevel: 0, connectionTimeout: 100_000 }).producer();
+    await producer.connect();
+    await producer.send({ topic: 'first', messages: [{ value: 'lamp' }] });
+    await producer.disconnect();`,
+  );
+  expect(files.filter((file) => file.includes('/dist/'))).toEqual(['@millrace/kafkajs/dist/bundle.js']);
+  expect(code.length).toBeLessThan(1_800_000);
+  expect(builtIns.filter((name) => ['zlib', 'tls', 'http', 'worker_threads', 'v8'].includes(name))).toEqual([]);
 });
 
 test('the client installs from a release with the command of the docs, and again from the lock file', async () => {

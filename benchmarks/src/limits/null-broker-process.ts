@@ -7,7 +7,8 @@
 import { closeSync, openSync, rmSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { nodePlatform, type Connection } from '@millrace/platform';
-import { decodeRequestHeader, encodeResponseFrame, Reader } from '@millrace/protocol/internal';
+import { encodeResponseFrame, Reader } from '@millrace/protocol/internal';
+import { decodeRequestHeader } from '@millrace/protocol/internal/apis';
 import { fetchRequest, fetchResponse } from '@millrace/protocol/messages/fetch';
 import { produceResponse } from '@millrace/protocol/messages/produce';
 import { FrameCounter } from '../load/frame-counter.js';

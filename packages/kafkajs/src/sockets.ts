@@ -1,6 +1,6 @@
 /** Connections for the options `ssl` and `socketFactory`, which take the options and sockets of Node.js as they are. */
 import { isIP } from 'node:net';
-import { connect as connectTls, type ConnectionOptions } from 'node:tls';
+import type { ConnectionOptions } from 'node:tls';
 import { onAbort } from '@millrace/network-client';
 import { type Connection, type ConnectOptions, type Network, NetworkError, type Platform } from '@millrace/platform';
 import { NodeConnection } from '@millrace/platform/node';
@@ -30,8 +30,11 @@ export function networkOf(platform: Platform, { ssl, socketFactory }: KafkaConfi
   };
 }
 
+// An import of node:tls would slow down the start of clients without TLS.
 const tlsSocket: ISocketFactory = ({ host, port, ssl, onConnect }) =>
-  connectTls({ host, port, ...(isIP(host) === 0 && { servername: host }), ...ssl }, onConnect)
+  process
+    .getBuiltinModule('node:tls')
+    .connect({ host, port, ...(isIP(host) === 0 && { servername: host }), ...ssl }, onConnect)
     .setKeepAlive(true, KEEP_ALIVE_MS)
     .setNoDelay(true);
 

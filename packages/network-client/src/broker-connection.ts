@@ -11,7 +11,7 @@ import { clientWaits } from './client-throttling.js';
 import { hooksOf } from './connection-hooks.js';
 import { FrameReader } from './frame-reader.js';
 import { requestFrame } from './request-frame.js';
-import type { SaslOptions } from './sasl-login.js';
+import type { SaslOptions } from './sasl-options.js';
 import type { SupportedVersions } from './supported-versions.js';
 import type { ConnectionTraffic, Traffic } from './traffic.js';
 

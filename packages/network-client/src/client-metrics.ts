@@ -1,7 +1,8 @@
 /** Kafka's metrics of a client, which `@millrace/metrics/agent` serves. Measuring only adds to numbers, and they are read in a scrape. */
-import type { Metrics, MetricSample } from '@millrace/platform';
+import { loadOnDemand, type Metrics, type MetricSample } from '@millrace/platform';
+import { logFailure } from '@millrace/platform/log-failure';
 import type { NetworkClient } from './network-client.js';
-import { Telemetry } from './telemetry.js';
+import type { Telemetry } from './telemetry.js';
 
 /** The names in use, because several clients can have the same ID. */
 const taken = new WeakMap<Metrics, Set<string>>();
@@ -10,6 +11,8 @@ const taken = new WeakMap<Metrics, Set<string>>();
 const KAFKA_VERSION = '4.4.0';
 /** What Kafka shows if it is built without git. */
 const COMMIT_ID = 'unknown';
+/** Brokers without a receiver for telemetry do not announce this API. */
+const GET_TELEMETRY_SUBSCRIPTIONS = 71;
 
 /** Kafka's attributes `version` and `commit-id`. */
 export const versionAttributes: Readonly<Record<string, () => string>> = { version: () => KAFKA_VERSION, 'commit-id': () => COMMIT_ID };
@@ -37,7 +40,8 @@ export class ClientMetrics {
   readonly #clientId: string;
   /** What each MBean reads. */
   readonly #beans = new Map<string, Attributes>();
-  readonly #telemetry: Telemetry | null;
+  #telemetry: Telemetry | null = null;
+  #isFinished = false;
 
   constructor(client: NetworkClient, kind: ClientKind) {
     const { platform, settings, traffic } = client;
@@ -49,14 +53,23 @@ export class ClientMetrics {
     for (let other = 2; names.has(`${kind} ${id}`); other++) id = `${settings.clientId}-${other}`;
     names.add(`${kind} ${id}`);
     this.#clientId = id;
-    addAppInfo(platform.metrics, this.#domain, id, platform.clock.now());
+    const startedMs = platform.clock.now();
+    addAppInfo(platform.metrics, this.#domain, id, startedMs);
     this.add('kafka-metrics-count', { count: () => platform.metrics.size });
     const prefix = kind === 'admin' ? 'admin-client' : kind;
     const read = (): MetricSample[] =>
       Array.from(this.#beans, ([name, attributes]) =>
         Object.entries(attributes).map(([attribute, value]) => ({ name, attribute, value: value() })),
       ).flat();
-    this.#telemetry = settings.enableMetricsPush ? new Telemetry(client, read) : null;
+    const startTelemetry = async (): Promise<void> => {
+      const Loaded = await loadOnDemand(platform, async () => (await import('./telemetry.js')).Telemetry);
+      if (!this.#isFinished) this.#telemetry = new Loaded(client, read, startedMs);
+    };
+    if (settings.enableMetricsPush)
+      client.pool.onReady = (supported) => {
+        if (supported.range(GET_TELEMETRY_SUBSCRIPTIONS) === undefined) return;
+        startTelemetry().catch((error: unknown) => logFailure(platform.logger, 'debug', 'telemetry could not be loaded', error));
+      };
     traffic.onNode = (nodeId, readings) => this.add(`${prefix}-node-metrics`, readings, { 'node-id': `node-${nodeId}` });
   }
 
@@ -74,6 +87,7 @@ export class ClientMetrics {
 
   /** Call this before the connections are closed. Never rejects. */
   async finish(): Promise<void> {
+    this.#isFinished = true;
     await this.#telemetry?.close();
   }
 
@@ -82,7 +96,7 @@ export class ClientMetrics {
   }
 
   close(): void {
-    void this.#telemetry?.close();
+    void this.finish();
     for (const name of this.#beans.keys()) this.#metrics.remove(name);
     this.#beans.clear();
     for (const name of appInfoNames(this.#domain, this.#clientId)) this.#metrics.remove(name);

@@ -6,7 +6,7 @@ import { parseBootstrapServers, withAddressMap, type BrokerAddress } from './add
 import type { TimeoutPolicy } from './broker-connection.js';
 import { checkLogger, checkLogLevel, leveledLogger, type ClientLogger } from './client-logger.js';
 import type { Instrumentation } from './instrumentation.js';
-import { checkedSasl, type SaslOptions } from './sasl-login.js';
+import { checkedSasl, type SaslOptions } from './sasl-options.js';
 import { checkSslOptions, withTls, type SslOptions } from './ssl-options.js';
 
 /** Kafka's names for connections with and without TLS and a login. */

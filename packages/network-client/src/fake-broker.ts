@@ -1,6 +1,7 @@
 /** A fake broker for tests of clients. The test decides how it responds to each API. */
 import type { Connection, Platform } from '@millrace/platform';
-import { decodeRequestHeader, encodeResponseFrame, Reader, ZERO_UUID, type Decoded } from '@millrace/protocol/internal';
+import { encodeResponseFrame, Reader, ZERO_UUID, type Decoded } from '@millrace/protocol/internal';
+import { decodeRequestHeader } from '@millrace/protocol/internal/apis';
 import { apiVersionsApi, type ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
 import { metadataApi, type MetadataResponse } from '@millrace/protocol/messages/metadata';
 import { FrameReader, type Api } from './index.js';

@@ -18,15 +18,7 @@ export {
 } from './client-options.js';
 export { ClusterMetadata, type MetadataQuestion } from './cluster-metadata.js';
 export { ClusterView, ZERO_TOPIC_ID, type PartitionView, type TopicView } from './cluster-view.js';
-export {
-  checkOffsets,
-  commitOffsets,
-  fetchCommitted,
-  forgetIfMoved,
-  type CommittedOffset,
-  type Committer,
-  type OffsetToCommit,
-} from './committed-offsets.js';
+export { commitOffsets, fetchCommitted, forgetIfMoved, type CommittedOffset, type Committer } from './committed-offsets.js';
 export { ConnectionPool, type ConnectTimeouts, type PoolSettings } from './connection-pool.js';
 export { Coordinators, type CoordinatorKeyType } from './coordinators.js';
 export { FetchSession, type FetchTarget, type SessionRequest } from './fetch-session.js';
@@ -67,7 +59,7 @@ export { decodeMetrics, encodeMetrics, type MetricPoint } from './otlp.js';
 export { requestFrame } from './request-frame.js';
 export { sslOptionsOf, type SslOptions } from './ssl-options.js';
 export type { OAuthAssertion, OAuthLogin, Token, UnsecuredLogin } from './oauth-tokens.js';
-export { type PasswordLogin, saltPassword, type SaslOptions, type TokenLogin } from './sasl-login.js';
+export { type PasswordLogin, saltPassword, type SaslOptions, type TokenLogin } from './sasl-options.js';
 export { SupportedVersions, type VersionRange } from './supported-versions.js';
 export { byTopic, checkPartition, checkPartitions, partitionKey, partitionText, type TopicPartition } from './topic-partition.js';
 export { NetworkError, type LogLevel } from '@millrace/platform';
@@ -93,7 +85,8 @@ export { DOUBT_AFTER_MS } from './failure-streaks.js';
 export { leaveGroup } from './leave-group.js';
 export { isTopicMissing } from './missing-topic.js';
 export { pacedRefresh } from './paced-refresh.js';
-export { CommitTopics, fetchStoredOffsets, type IdentifiedOffset } from './committed-offsets.js';
+export { fetchStoredOffsets } from './committed-offsets.js';
+export { checkOffsets, CommitTopics, type IdentifiedOffset, type OffsetToCommit } from './offsets-to-commit.js';
 export { CallContext, RunningCalls } from './running-calls.js';
 export { textWriter } from './text-writer.js';
 export { isError } from '@millrace/platform';

@@ -1,6 +1,6 @@
 /** Finds out whether a topic is missing for good, without a trace in the client that needs it. */
+import { loadOnDemand } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol/internal';
-import { describeConfigsApi } from '@millrace/protocol/messages/describe-configs';
 import { leveledLogger } from './client-logger.js';
 import type { ClientSettings } from './client-options.js';
 import { NetworkClient } from './network-client.js';
@@ -22,9 +22,10 @@ export async function isTopicMissing(settings: ClientSettings, topic: string, si
     const [broker] = brokers;
     if (topics[0]?.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || broker === undefined) return false;
     const resources = [{ resourceType: BROKER_RESOURCE, resourceName: String(broker.nodeId), configurationKeys: [AUTO_CREATE] }];
+    const api = await loadOnDemand(platform, async () => (await import('@millrace/protocol/messages/describe-configs')).describeConfigsApi);
     try {
       const connection = await client.connection(broker);
-      const { results } = await connection.send(describeConfigsApi, { resources, includeSynonyms: false });
+      const { results } = await connection.send(api, { resources, includeSynonyms: false });
       // Few applications may describe the settings of brokers, so the list is often empty.
       return results[0]?.configs.some(({ name, value }) => name === AUTO_CREATE && value === 'true') !== true;
     } catch {

@@ -1,12 +1,11 @@
 /** Connects to a broker, agrees on versions with it (KIP-35, KIP-511), and logs in. */
 import { MILLRACE_VERSION } from '@millrace/config/version';
-import { NetworkError, type Connection } from '@millrace/platform';
+import { loadOnDemand, NetworkError, type Connection } from '@millrace/platform';
 import { ErrorCode, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { apiVersionsApi, type ApiVersionsResponse } from '@millrace/protocol/messages/api-versions';
 import { addressText, type BrokerAddress } from './address.js';
 import { BrokerConnection, type ConnectionSettings } from './broker-connection.js';
 import { hooksOf } from './connection-hooks.js';
-import { authenticatorOf, keepLoggedIn } from './sasl-login.js';
 import { onAbort } from './signals.js';
 import { SupportedVersions } from './supported-versions.js';
 
@@ -44,8 +43,11 @@ export async function openLike(
   const hasOnlyOld = settings.triesOlderHandshake === true && (known?.range(apiVersionsApi.key)?.max ?? FIRST_VERSION) < FIRST_VERSION;
   const connection = await negotiated(address, settings, hasOnlyOld ? FALLBACK_VERSION : FIRST_VERSION, signal);
   try {
-    const authenticator = settings.sasl ? authenticatorOf(settings.sasl, settings.platform) : hooksOf(settings)?.authenticator;
-    if (authenticator) await keepLoggedIn(connection, authenticator, settings.platform);
+    const { sasl, platform } = settings;
+    const given = hooksOf(settings)?.authenticator;
+    if (!sasl && !given) return connection;
+    const { authenticatorOf, keepLoggedIn } = await loadOnDemand(platform, async () => await import('./sasl-login.js'));
+    await keepLoggedIn(connection, sasl ? authenticatorOf(sasl, platform) : given!, platform);
     return connection;
   } catch (error) {
     connection.close();

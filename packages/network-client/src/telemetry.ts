@@ -1,6 +1,6 @@
 /**
  * Client telemetry (KIP-714): pushes the metrics of a client to a broker, if the cluster has a subscription for them. The broker names the
- * metrics and the interval. Brokers without a receiver do not announce the APIs, and then nothing is sent.
+ * metrics and the interval.
  */
 import type { MetricSample, Timer } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
@@ -32,14 +32,12 @@ export class Telemetry {
   #timer: Timer | null = null;
   #isClosed = false;
 
-  /** @param read the metrics of this client as MBeans */
-  constructor(client: NetworkClient, read: () => readonly MetricSample[]) {
+  /** Starts at once. @param read the metrics of this client as MBeans */
+  constructor(client: NetworkClient, read: () => readonly MetricSample[], startedMs: number) {
     this.#client = client;
     this.#read = read;
-    this.#startedMs = client.platform.clock.now();
-    client.pool.onReady = (supported) => {
-      if (supported.range(getTelemetrySubscriptionsApi.key) !== undefined && !this.#isClosed) this.#schedule(0);
-    };
+    this.#startedMs = startedMs;
+    this.#schedule(0);
   }
 
   /** Pushes the metrics for the last time. Never rejects. */

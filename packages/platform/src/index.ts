@@ -14,7 +14,7 @@ export type { Counter, Histogram, Meter, Metrics, MetricSample } from './metrics
 export { metricsRegistry } from './metrics-registry.js';
 export type { Connection, ConnectionHandler, ConnectOptions, Listener, ListenerTls, ListenOptions, Network, Tls } from './network.js';
 export { NetworkError, type PresentedCertificate, TLS_FAILED, WRITE_HIGH_WATER_BYTES } from './network.js';
-export type { Platform } from './platform.js';
+export { loadOnDemand, type Platform } from './platform.js';
 export type { Random } from './random.js';
 export type { Timer, Timers } from './timers.js';
 export { GATEWAY_BOOTSTRAP, GATEWAY_MESSAGE_BYTES, GATEWAY_PROTOCOL, gatewayNetwork } from './browser/gateway-network.js';

@@ -23,4 +23,11 @@ export interface Platform {
   heap?: Heap | null;
   /** Absent or null if the runtime has no exit code. */
   exit?: Exit | null;
+  /** Resolves like `loading`, and stops a virtual time until then. Absent if time is real. Call it through `loadOnDemand`. */
+  awaitModule?<T>(loading: Promise<T>): Promise<T>;
+}
+
+/** Runs `load`, which imports a module. A bare `import()` would let a simulation go on for as long as the real disk takes. */
+export function loadOnDemand<T>(platform: Pick<Platform, 'awaitModule'>, load: () => Promise<T>): Promise<T> {
+  return platform.awaitModule?.(load()) ?? load();
 }

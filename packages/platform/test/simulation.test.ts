@@ -1,6 +1,6 @@
 /** The same seed repeats a run, network faults take effect, and planted bugs are found. */
 import { expect, test } from 'vitest';
-import { type Connection, type Platform } from '../src/index.js';
+import { type Connection, loadOnDemand, type Platform } from '../src/index.js';
 import { Simulation, SimulationError } from '../src/simulated/index.js';
 import { doubleTask } from './tasks.js';
 import { listenOn } from './network-contract.js';
@@ -350,3 +350,28 @@ test.each([
   await simulation.run();
   expect([received, Math.round(lastMs)]).toEqual([200_000, expectedMs]);
 });
+
+test.each([0, 1, 20])(
+  'a module that takes %i real turns to load arrives after the same steps, and before the next event',
+  async (turns) => {
+    const simulation = new Simulation(1);
+    const { platform } = simulation.node('client');
+    const steps: string[] = [];
+    const load = async (name: string, count: number): Promise<void> => {
+      const outcome = await loadOnDemand(platform, async () => {
+        for (let turn = 0; turn < count; turn++) await new Promise((resolve) => setImmediate(resolve));
+        if (name === 'missing') throw new Error('not found');
+        return name;
+      }).catch((error: Error) => error.message);
+      steps.push(`${outcome} at ${simulation.timeMs}`);
+    };
+    void load('before the run', turns);
+    simulation.after(5, () => {
+      void load('first', turns).then(() => load('missing', 0));
+      void load('second', 0);
+    });
+    simulation.after(5, () => void steps.push('next event'));
+    await simulation.run();
+    expect(steps).toEqual(['before the run at 0', 'first at 5', 'second at 5', 'not found at 5', 'next event']);
+  },
+);

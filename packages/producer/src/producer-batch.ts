@@ -1,8 +1,8 @@
 /** Records of one partition that are sent together. They are encoded as they are added; afterwards the batch keeps their outcome. */
 import {
+  type compressInSteps,
   incrementSequence,
-  RecordBatchBuilder,
-  RecordReader,
+  PlainBatchBuilder,
   updateCrc,
   writeInt64,
   type RecordBatchOptions,
@@ -68,7 +68,7 @@ export class ProducerBatch {
   collectedPromises = 0;
   /** It takes no more records. */
   isClosed = false;
-  readonly #builder: RecordBatchBuilder;
+  readonly #builder: PlainBatchBuilder;
   /** The builder reads `maxBytes` for each record, so lowering it applies to the next one. */
   readonly #builderOptions: RecordBatchOptions & { maxBytes: number };
   readonly #buffer: Uint8Array;
@@ -107,7 +107,7 @@ export class ProducerBatch {
     });
     const { codec, compressionLevel, maxBytes, isTransactional: transactional } = format;
     this.#builderOptions = { codec, maxBytes, transactional, ...(compressionLevel === undefined ? {} : { compressionLevel }) };
-    this.#builder = new RecordBatchBuilder(this.#builderOptions, buffer);
+    this.#builder = new PlainBatchBuilder(this.#builderOptions, buffer);
   }
 
   get recordCount(): number {
@@ -154,8 +154,8 @@ export class ProducerBatch {
   }
 
   /** The batch must be closed. */
-  *compress(): Generator<void, void, void> {
-    this.#bytes = yield* this.#builder.buildInSteps(false);
+  *compress(inSteps: typeof compressInSteps): Generator<void, void, void> {
+    this.#bytes = yield* this.#builder.buildWith(inSteps, false);
   }
 
   setSequence(producerId: number, epoch: number, baseSequence: number): void {
@@ -267,29 +267,16 @@ export class ProducerBatch {
     return (this.#promises ??= new NativePromises(this)).add(index, timestamp);
   }
 
-  #reader(): RecordReader {
-    const reader = new RecordReader(this.format.codec === 0 ? this.encode() : this.#builder.uncompressed(), { checkCrcs: false });
-    reader.nextBatch();
-    return reader;
-  }
-
   /** Reads back the records that nobody awaits. Their keys, values and headers are views of the batch. */
   unawaitedRecords(): ProducerRecord<Uint8Array, Uint8Array>[] {
     const { topic, partition } = this.format;
-    const reader = this.#reader();
-    const records: ProducerRecord<Uint8Array, Uint8Array>[] = [];
-    for (let index = 0; index < this.recordCount; index++) {
-      const record = reader.nextRecord();
-      if (record === undefined) break;
-      const { key, value, headers, timestamp } = record;
-      if (!this.isAwaited(index)) records.push({ topic, partition, key, value, headers, timestamp });
-    }
-    return records;
+    const unawaited = this.#builder.records().filter((_, index) => !this.isAwaited(index));
+    return unawaited.map(({ key, value, headers, timestamp }) => ({ topic, partition, key, value, headers, timestamp }));
   }
 
   /** Moves the records into two batches with the same sequences, after MESSAGE_TOO_LARGE. This batch is done when both are. */
   split(): BatchPart[] {
-    const reader = this.#reader();
+    const records = this.#builder.records();
     const half = Math.ceil(this.recordCount / 2);
     const parts: BatchPart[] = [];
     for (let firstIndex = 0; firstIndex < this.recordCount; firstIndex += half) {
@@ -300,11 +287,8 @@ export class ProducerBatch {
       batch.#depth = this.#depth + 1;
       batch.#whole = { batch: this, firstIndex };
       batch.attempts = this.attempts;
-      for (let count = 0; count < half; count++) {
-        const record = reader.nextRecord();
-        if (record === undefined) break;
-        batch.append(record.timestamp, record.key, record.value, record.headers);
-      }
+      for (const { timestamp, key, value, headers } of records.slice(firstIndex, firstIndex + half))
+        batch.append(timestamp, key, value, headers);
       if (this.baseSequence >= 0) batch.setSequence(this.#producerId, this.#epoch, incrementSequence(this.baseSequence, firstIndex));
       // Closes it: a record added now would overtake those in later batches.
       batch.isClosed = true;

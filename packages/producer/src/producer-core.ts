@@ -1,8 +1,9 @@
 /** The producer under our own API and that of kafkajs: the order of calls, the queues, the sender, and the life cycle of transactions. */
 import type { ClusterView, NetworkClient } from '@millrace/network-client';
 import { abortable, isError } from '@millrace/network-client';
-import { ensureCodec, ErrorCode } from '@millrace/protocol/internal';
+import { ErrorCode } from '@millrace/protocol/internal';
 import { BlockedRecords } from './blocked-records.js';
+import { loadCodecs } from './compressor.js';
 import { OpenTransaction } from './open-transaction.js';
 import type { ProducerBatch } from './producer-batch.js';
 import { ProducerIdentity } from './producer-identity.js';
@@ -56,7 +57,7 @@ export class ProducerCore {
       : null);
     this.requests = transactionalId === null ? null : new TransactionRequests(client, { ...settings, transactionalId }, identity!);
     this.accumulator = new RecordAccumulator({ ...settings, codec }, identity, client.platform.random, client.platform.clock);
-    const ready = ensureCodec(codec);
+    const ready = codec === 0 ? Promise.resolve() : loadCodecs(client.platform).then(({ ensureCodec }) => ensureCodec(codec));
     ready.catch(() => {}); // the first `send` awaits it and fails
     const isKnown = (topic: string, partition = 0): boolean => (this.topicQueues(topic)?.partitionCount ?? 0) > partition;
     this.blocked = new BlockedRecords(client, settings.maxBlockMs, { metrics, hasPartitioner, ready, isKnown });

@@ -13,7 +13,7 @@ import {
 } from '@millrace/network-client';
 import { abortable, checkHealth, checkSignal, isTopicMissing, onAbort, serialized, signalOf } from '@millrace/network-client';
 import { warn } from '@millrace/platform/warnings';
-import { BATCH_HEADER_BYTES, codecByName, encodeRecordSize, ErrorCode, KafkaError, partitionForKey } from '@millrace/protocol/internal';
+import { BATCH_HEADER_BYTES, codecNames, encodeRecordSize, ErrorCode, KafkaError, partitionForKey } from '@millrace/protocol/internal';
 import type { BlockedRecords } from './blocked-records.js';
 import type { OpenTransaction } from './open-transaction.js';
 import type { Partitioner } from './partitioner.js';
@@ -64,9 +64,8 @@ export class Producer<K = Data, V = Data> {
   /** Connects on first use. @throws TypeError or RangeError naming the option that is wrong */
   constructor(options: ProducerOptions<K, V>) {
     this.#settings = producerSettings(options);
-    const codec = codecByName(this.#settings.compression);
-    if (codec === undefined)
-      throw new TypeError(`compression='${String(this.#settings.compression)}': expected none, gzip, snappy, lz4 or zstd`);
+    const codec = codecNames.indexOf(this.#settings.compression);
+    if (codec < 0) throw new TypeError(`compression='${String(this.#settings.compression)}': expected none, gzip, snappy, lz4 or zstd`);
     this.#serializer = new RecordSerializer(options.keySerializer, options.valueSerializer);
     this.#client = new NetworkClient(clientSettings(options, 'millrace-producer'), this.#settings.maxInFlightRequests);
     const { platform, metadata } = this.#client;
@@ -81,7 +80,7 @@ export class Producer<K = Data, V = Data> {
     });
     this.#failures = new UnawaitedFailures(platform, options.onError, () => this.#accumulator);
     this.#core = new ProducerCore(this.#client, this.#settings, {
-      codec: codec.id,
+      codec,
       metrics: this.#metrics,
       hasPartitioner: options.partitioner !== undefined,
       flush: () => this.#flush(),

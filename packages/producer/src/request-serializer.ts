@@ -1,10 +1,11 @@
 /** Prepares the requests of `schedule` and `cancelScheduled`. None is written before its topic is known to keep it. */
 import type { NetworkClient } from '@millrace/network-client';
+import { loadOnDemand } from '@millrace/platform';
 import type { ProducerCore } from './producer-core.js';
 import type { ProducerRecord } from './producer-record.js';
 import { captured, type RecordSerializer } from './record-serializer.js';
 import { checkRequestSize } from './schedule-requests.js';
-import { ensureScheduleTopic, targetOf } from './schedule-topic.js';
+import { targetOf } from './schedule-topic.js';
 import { headersOf, keyBytes, valueBytes } from './text-bytes.js';
 
 export class RequestSerializer {
@@ -40,7 +41,8 @@ export class RequestSerializer {
   #check(topic: string): Promise<void> | null {
     const last = this.checks.get(topic);
     if (last instanceof Promise || (last === null && this.#core.topicQueues(topic) !== undefined)) return last;
-    const check = ensureScheduleTopic(this.#client, topic, this.#maxBlockMs);
+    const loading = loadOnDemand(this.#client.platform, async () => (await import('./ensure-schedule-topic.js')).ensureScheduleTopic);
+    const check = loading.then((ensure) => ensure(this.#client, topic, this.#maxBlockMs));
     this.checks.set(topic, check);
     check.then(
       () => this.checks.set(topic, null),

@@ -16,14 +16,14 @@ import {
   type Versioned,
 } from '@millrace/network-client';
 import { CommitTopics } from '@millrace/network-client';
+import { loadOnDemand } from '@millrace/platform';
 import { backoffMs, sleep } from '@millrace/platform/waiting';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol/internal';
-import { addOffsetsToTxnApi } from '@millrace/protocol/messages/add-offsets-to-txn';
-import { addPartitionsToTxnApi, type AddPartitionsToTxnRequest } from '@millrace/protocol/messages/add-partitions-to-txn';
-import { endTxnApi } from '@millrace/protocol/messages/end-txn';
+import type { AddPartitionsToTxnRequest } from '@millrace/protocol/messages/add-partitions-to-txn';
 import { initProducerIdApi, type InitProducerIdRequest } from '@millrace/protocol/messages/init-producer-id';
-import { txnOffsetCommitApi, type TxnOffsetCommitRequest } from '@millrace/protocol/messages/txn-offset-commit';
+import type { TxnOffsetCommitRequest } from '@millrace/protocol/messages/txn-offset-commit';
 import { INIT_PRODUCER_ID_MAX_VERSION, type ProducerIdentity } from './producer-identity.js';
+import type * as TransactionMessages from './transaction-messages.js';
 
 /** The last versions that belong to version 1 of transactions. */
 const lastVersion1 = { endTxn: 4, txnOffsetCommit: 4 };
@@ -62,6 +62,8 @@ export class TransactionRequests {
   readonly settings: TransactionSettings;
   readonly #client: NetworkClient;
   readonly #identity: ProducerIdentity;
+  /** Every request follows a `prepare`, which loads them. */
+  #messages!: typeof TransactionMessages;
   #usesVersion2 = false;
 
   constructor(client: NetworkClient, settings: TransactionSettings, identity: ProducerIdentity) {
@@ -86,6 +88,7 @@ export class TransactionRequests {
   }
 
   async #prepare(): Promise<void> {
+    this.#messages ??= await loadOnDemand(this.#client.platform, async () => await import('./transaction-messages.js'));
     const identity = this.#identity;
     const isUpgrade = identity.isKnown && !this.#usesVersion2 && this.#clusterHasVersion2();
     // Without a new epoch, a partition of the previous transaction would count as a member of this one.
@@ -100,7 +103,7 @@ export class TransactionRequests {
       v3AndBelowProducerEpoch: this.#identity.epoch,
       v3AndBelowTopics: [...byTopic(partitions)].map(([name, list]) => ({ name, partitions: list.map(({ partition }) => partition) })),
     };
-    await this.#toTransactionCoordinator(addPartitionsToTxnApi, request, ADD_PARTITIONS_MAX_VERSION, (response) => {
+    await this.#toTransactionCoordinator(this.#messages.addPartitionsToTxnApi, request, ADD_PARTITIONS_MAX_VERSION, (response) => {
       const results = response.resultsByTopicV3AndBelow.flatMap(({ name: topic, resultsByPartition }) =>
         resultsByPartition.map(({ partitionIndex: partition, partitionErrorCode: errorCode }) => ({ topic, partition, errorCode })),
       );
@@ -112,7 +115,7 @@ export class TransactionRequests {
 
   /** Version 1 of transactions needs this before `commitOffsets`. */
   async addGroup(groupId: string): Promise<void> {
-    await this.#toTransactionCoordinator(addOffsetsToTxnApi, { ...this.#producer(), groupId });
+    await this.#toTransactionCoordinator(this.#messages.addOffsetsToTxnApi, { ...this.#producer(), groupId });
   }
 
   async commitOffsets(group: ConsumerGroupMetadata, offsets: readonly OffsetToCommit[]): Promise<void> {
@@ -131,19 +134,19 @@ export class TransactionRequests {
         topics: commit.topics,
       };
     };
-    const newest = commit.hasIds ? txnOffsetCommitApi.request.maxVersion : LAST_COMMIT_VERSION_BY_NAME;
+    const newest = commit.hasIds ? this.#messages.txnOffsetCommitApi.request.maxVersion : LAST_COMMIT_VERSION_BY_NAME;
     const maxVersion = this.#usesVersion2 ? newest : lastVersion1.txnOffsetCommit;
     await this.#timed('send-offsets', () =>
-      this.#send('group', groupId, txnOffsetCommitApi, request, maxVersion, (response) => commit.refusalIn(response)),
+      this.#send('group', groupId, this.#messages.txnOffsetCommitApi, request, maxVersion, (response) => commit.refusalIn(response)),
     );
   }
 
   /** Commits or aborts. */
   async end(committed: boolean): Promise<void> {
-    const maxVersion = this.#usesVersion2 ? endTxnApi.request.maxVersion : lastVersion1.endTxn;
+    const maxVersion = this.#usesVersion2 ? this.#messages.endTxnApi.request.maxVersion : lastVersion1.endTxn;
     const request = { ...this.#producer(), committed };
     const response = await this.#timed(committed ? 'commit' : 'abort', () =>
-      this.#toTransactionCoordinator(endTxnApi, request, maxVersion),
+      this.#toTransactionCoordinator(this.#messages.endTxnApi, request, maxVersion),
     );
     if (response.producerId >= 0) this.#identity.assign(response.producerId, response.producerEpoch);
   }

@@ -17,9 +17,8 @@ export function assemble(pages: number, functions: string, maxPages: number = pa
   return [...module.toBinary({}).buffer];
 }
 
-/** The text of the file that scripts/`name`-wasm.ts generates. */
+/** The text of the file that scripts/`name`-wasm.ts generates. It has Base64, because parsing an array of numbers takes milliseconds. */
 export function bytesFile(name: string, module: readonly number[]): string {
-  const rows: string[] = [];
-  for (let at = 0; at < module.length; at += 24) rows.push(`  ${module.slice(at, at + 24).join(', ')},`);
-  return `// Generated from scripts/${name}-wasm.ts, which explains it; change that and run \`npm run generate\`.\n\nexport const ${name}Module: readonly number[] = [\n${rows.join('\n')}\n];\n`;
+  const text = Buffer.from(module).toString('base64');
+  return `// Generated from scripts/${name}-wasm.ts, which explains it; change that and run \`npm run generate\`.\n\nexport const ${name}Module: string =\n  '${text}';\n`;
 }

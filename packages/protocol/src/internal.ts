@@ -3,7 +3,7 @@
  * They import public values from here too: esbuild puts everything that a list of named exports leads to into the importer's first chunks.
  */
 export * from './acl.js';
-export * from './apis.js';
+export type { Api, ApiCodecs, ApiInfo } from './apis.js';
 export * from './base64.js';
 export * from './decoded.js';
 export * from './errors.js';
@@ -15,7 +15,6 @@ export * from './member-tags.js';
 export * from './message-codec.js';
 export * from './protocol-error.js';
 export * from './reader.js';
-export * from './request-header.js';
 export * from './share-group-rules.js';
 export * from './unknown-tag.js';
 export * from './uuid.js';

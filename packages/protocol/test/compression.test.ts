@@ -3,7 +3,7 @@ import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { forValidation } from '../src/compression/decoding.ts';
 import { atOnce, encode } from '../src/compression/encoding.ts';
-import { portableGzip, portableGzipEncoder } from '../src/compression/gzip-portable.ts';
+import { gzip as portableGzip, gzipEncoder as portableGzipEncoder } from '../src/compression/gzip-portable.ts';
 import { type Codec, codecById, codecByName, compressInSteps, registerCodec } from '../src/compression/index.ts';
 import * as kernels from '../src/compression/kernels/index.ts';
 import { Workspace } from '../src/compression/workspace.ts';

@@ -1,5 +1,5 @@
 import { readFileSync } from 'node:fs';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { assembleCrc32c } from '../scripts/crc32c-wasm.ts';
 import { advanceCrc32cByTable } from '../src/crc/crc32c-table.ts';
 import { crc32cModule } from '../src/crc/crc32c-wasm-bytes.ts';
@@ -14,9 +14,19 @@ const noise = (length: number): Uint8Array => {
   return Uint8Array.from({ length }, () => (state = (Math.imul(state, 1664525) + 1013904223) >>> 0) >>> 24);
 };
 
-test('returns the known checksums of known bytes', () => {
+test('returns the known checksums before and after it has loaded WebAssembly, which a few records do not need', async () => {
+  // Other tests of this process have used the module.
+  const { crc32c: fresh } = await import('../src/crc/crc32c.ts?fresh' as string);
+  const load = vi.spyOn(Crc32cWasm, 'load');
+  onTestFinished(() => load.mockRestore());
+  const bytes = noise(100_000);
+  fresh(bytes, 0, 300);
+  expect(load).not.toHaveBeenCalled();
   expect(known.length).toBeGreaterThan(20);
-  for (const { data, crc32c: expected } of known) expect(crc32c(Buffer.from(data, 'hex'))).toBe(expected);
+  for (const { data, crc32c: expected } of known) expect(fresh(Buffer.from(data, 'hex'))).toBe(expected);
+  expect(fresh(bytes, 3, bytes.length, 7)).toBe(~advanceCrc32cByTable(~7, bytes, 3, bytes.length) >>> 0);
+  for (const { data, crc32c: expected } of known) expect(fresh(Buffer.from(data, 'hex'))).toBe(expected);
+  expect(load).toHaveBeenCalledOnce();
 });
 
 test('SIMD and tables give the same result for every length around a boundary and every alignment', () => {
@@ -58,5 +68,5 @@ test('a range that leaves the buffer does not get the bytes of the previous call
 });
 
 test('the committed WebAssembly module is up to date', () => {
-  expect(crc32cModule).toEqual(assembleCrc32c());
+  expect([...Buffer.from(crc32cModule, 'base64')]).toEqual(assembleCrc32c());
 });

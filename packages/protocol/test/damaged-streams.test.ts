@@ -1,7 +1,7 @@
 /** The frames of each codec: which damage is refused, and for which reason. */
 import { crc32, deflateRawSync, gunzipSync, gzipSync } from 'node:zlib';
 import { expect, test } from 'vitest';
-import { portableGzip } from '../src/compression/gzip-portable.ts';
+import { gzip as portableGzip } from '../src/compression/gzip-portable.ts';
 import { codecByName } from '../src/compression/index.ts';
 
 const MAX_BYTES = 1 << 20;

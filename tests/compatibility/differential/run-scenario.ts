@@ -1,5 +1,5 @@
 /** Runs a scenario on both brokers, in every version of its API. */
-import { apiByKey } from '@millrace/protocol/internal';
+import { apiByKey } from '@millrace/protocol/internal/apis';
 import { type Accepted, acceptedAs } from './accepted.js';
 import { compare, type Difference } from './compare.js';
 import type { Message, Peer } from './peer.js';

@@ -3,7 +3,7 @@ import type { Admin } from '@millrace/admin';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { addressText } from '@millrace/text/address';
 import type { Command } from 'commander';
-import { apiByKey, apis } from '@millrace/protocol/internal';
+import { apiByKey, apis } from '@millrace/protocol/internal/apis';
 import { withAdmin, type ClusterNode, nodeJson } from '../cli/cluster.js';
 import { parseFlags, toolCommand, withBootstrap, withJson, type CommonOptions } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';

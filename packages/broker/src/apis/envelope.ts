@@ -1,13 +1,6 @@
 /** Envelope (KIP-590): a client's request that a broker forwards to the controller, with the client's principal and address. */
-import {
-  AclOperation,
-  decodeRequestHeader,
-  encodeResponseFrame,
-  ErrorCode,
-  KafkaError,
-  MAX_REQUEST_ELEMENTS,
-  Reader,
-} from '@millrace/protocol/internal';
+import { AclOperation, encodeResponseFrame, ErrorCode, KafkaError, MAX_REQUEST_ELEMENTS, Reader } from '@millrace/protocol/internal';
+import { decodeRequestHeader } from '@millrace/protocol/internal/apis';
 import { envelopeApi, type EnvelopeResponse } from '@millrace/protocol/messages/envelope';
 import { onCluster, runAllowed } from '../access/guard.js';
 import { Access } from '../access/node-authorizer.js';

@@ -1,6 +1,7 @@
 /** Decodes a frame, runs its handler and encodes the response. There is one router per kind of listener. */
 import type { Logger } from '@millrace/platform';
-import { decodeRequestHeader, encodeResponseFrame, ErrorCode, MAX_REQUEST_ELEMENTS, Reader, Writer } from '@millrace/protocol/internal';
+import { encodeResponseFrame, ErrorCode, MAX_REQUEST_ELEMENTS, Reader, Writer } from '@millrace/protocol/internal';
+import { decodeRequestHeader } from '@millrace/protocol/internal/apis';
 import { runAllowed } from '../access/guard.js';
 import { Access } from '../access/node-authorizer.js';
 import { REQUEST_LOGGER } from '../dynamic-config/log-levels.js';

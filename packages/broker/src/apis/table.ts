@@ -2,7 +2,7 @@
  * The file of each supported API, which its first request loads. Keys, versions and listeners are those of the definitions in the protocol
  * package, because ApiVersions must announce them without loading any file.
  */
-import { apis } from '@millrace/protocol/internal';
+import { apis } from '@millrace/protocol/internal/apis';
 import type { ListenerKind } from '../dynamic-config/node-settings.js';
 import type { AnyHandler, ApiRow, NodeHandler } from './handler.js';
 

@@ -5,7 +5,8 @@
 import type { ListenerSasl, SaslMechanismName } from '@millrace/config';
 import { type DelegationToken, type MetadataImage, scramKey } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { decodeRequestHeader, encodeResponseFrame, ErrorCode, type MessageCodec, Reader } from '@millrace/protocol/internal';
+import { encodeResponseFrame, ErrorCode, type MessageCodec, Reader } from '@millrace/protocol/internal';
+import { decodeRequestHeader } from '@millrace/protocol/internal/apis';
 import {
   saslAuthenticateRequest,
   saslAuthenticateResponse,

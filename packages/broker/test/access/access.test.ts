@@ -1,7 +1,8 @@
 /** Who may do what, with logins and ACLs as a client sees them. */
 import { type Api, type BrokerConnection, openConnection, type SaslOptions } from '@millrace/network-client';
 import { nodePlatform } from '@millrace/platform';
-import { AclOperation, AclPatternType, AclPermission, AclResourceType, apiByKey } from '@millrace/protocol/internal';
+import { AclOperation, AclPatternType, AclPermission, AclResourceType } from '@millrace/protocol/internal';
+import { apiByKey } from '@millrace/protocol/internal/apis';
 import { consumerGroupHeartbeatApi } from '@millrace/protocol/messages/consumer-group-heartbeat';
 import { createAclsApi } from '@millrace/protocol/messages/create-acls';
 import { deleteAclsApi } from '@millrace/protocol/messages/delete-acls';

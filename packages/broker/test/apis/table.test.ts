@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { apiByKey } from '@millrace/protocol/internal';
+import { apiByKey } from '@millrace/protocol/internal/apis';
 import { protocolPage } from '../../scripts/generated.js';
 import { apiTable } from '../../src/internal.js';
 

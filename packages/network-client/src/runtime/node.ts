@@ -1,6 +1,6 @@
 /** Clients in Node.js, Bun and Deno. */
 import { AsyncLocalStorage } from 'node:async_hooks';
-import { createPrivateKey, pbkdf2Sync } from 'node:crypto';
+import type * as Crypto from 'node:crypto';
 import { channel } from 'node:diagnostics_channel';
 import { setImmediate } from 'node:timers';
 import { fileURLToPath } from 'node:url';
@@ -10,6 +10,9 @@ import type { Runtime } from './runtime.js';
 
 /** They share one listener, because Node.js warns of a leak at eleven. */
 const lastWorks = new Set<() => void>();
+
+/** An import would slow down the start of clients that do not authenticate. */
+const crypto = (): typeof Crypto => process.getBuiltinModule('node:crypto');
 
 export const runtime: Runtime = {
   hasTcp: true,
@@ -35,14 +38,14 @@ export const runtime: Runtime = {
   pathOfUrl: fileURLToPath,
   pbkdf2(mechanism, password, salt, iterations) {
     const { keyBytes, digest } = scramMechanisms[mechanism];
-    return Promise.resolve(pbkdf2Sync(password, salt, iterations, keyBytes, digest));
+    return Promise.resolve(crypto().pbkdf2Sync(password, salt, iterations, keyBytes, digest));
   },
   // Both are loaded on first use, because most clients do without them.
   loadKeyStores: () => import('@millrace/key-stores'),
   async signJwt(payload, describe, key) {
     const jwt = new (await import('jose/jwt/sign')).SignJWT(payload);
     describe(jwt);
-    return jwt.sign(createPrivateKey(key));
+    return jwt.sign(crypto().createPrivateKey(key));
   },
 };
 

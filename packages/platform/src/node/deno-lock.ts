@@ -2,7 +2,7 @@
  * File locks in Deno, which the native module would end, because it lacks a function of libuv. Deno's own lock uses flock. On Linux that does
  * not exclude the fcntl lock of Node.js, Bun and Java, so this file takes both.
  */
-import fs from 'node:fs';
+import { fs } from './fs.js';
 import { F_OFD_SETLK, wholeFileLock } from './lock-methods.js';
 
 interface LibC {

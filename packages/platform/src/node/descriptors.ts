@@ -2,8 +2,8 @@
  * Shares the file descriptors of the process between accepted connections and open files. Running out of them would fail a log directory.
  * So connections beyond their share are refused, and files that were not used lately give up their descriptor until their next use.
  */
-import fs from 'node:fs';
 import path from 'node:path';
+import { fs } from './fs.js';
 
 /** A file that can do without its descriptor. */
 export interface Parkable {

@@ -2,7 +2,7 @@
  * Ways to lock an open file. With each, the kernel releases the lock when the file is closed or the process dies. A file with a process ID
  * would stay after a crash, and the ID would mean nothing in another container.
  */
-import fs from 'node:fs';
+import { fs } from './fs.js';
 import { loadKoffi, loadNativeModule } from './native-modules.js';
 
 /** Returns false if another process has the lock. */

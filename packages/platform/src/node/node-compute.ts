@@ -1,13 +1,13 @@
 /** Runs tasks in worker threads. They start when they are needed and end when they are idle, so nothing has to close them. */
-import { availableParallelism } from 'node:os';
 import { clearTimeout, setImmediate, setTimeout } from 'node:timers';
-import { Worker } from 'node:worker_threads';
+import type { Worker } from 'node:worker_threads';
 import type { Compute, Task } from '../compute.js';
 import type { Logger } from '../logger.js';
-import { withOwnBytes, type TaskCall, type TaskResult } from './task-worker.js';
+import { withOwnBytes } from './own-bytes.js';
+import type { TaskCall, TaskResult } from './task-worker.js';
 
 /** At least two, so that one long task does not delay all others. At most four, because each can need some hundred MB. */
-const maxThreads = Math.min(4, Math.max(2, availableParallelism() - 1));
+const maxThreads = (): number => Math.min(4, Math.max(2, process.getBuiltinModule('node:os').availableParallelism() - 1));
 /** A thread keeps its memory until it ends. */
 const MAX_IDLE_MS = 60_000;
 
@@ -46,6 +46,7 @@ class ThreadPool {
   readonly #logger: Logger | undefined;
   readonly #waiting: Job[] = [];
   readonly #threads: Set<Thread> = new Set();
+  readonly #maxThreads = maxThreads();
   #canStart = true;
 
   constructor(script: () => URL, logger: Logger | undefined) {
@@ -69,7 +70,7 @@ class ThreadPool {
 
   #freeThread(): Thread | null {
     for (const thread of this.#threads) if (thread.job === null) return thread;
-    if (!this.#canStart || this.#threads.size === maxThreads) return null;
+    if (!this.#canStart || this.#threads.size === this.#maxThreads) return null;
     try {
       return this.#newThread();
     } catch (error) {
@@ -137,6 +138,8 @@ function runHere({ task, input, resolve, reject }: Job): void {
 }
 
 function newWorker(script: URL): Worker {
+  // Clients start no threads, and an import would slow down their start.
+  const { Worker } = process.getBuiltinModule('node:worker_threads');
   if (!import.meta.url.endsWith('.ts')) return new Worker(script);
   // The loaders of tsx and vitest do not reach into threads. With an imported `createRequire`, webpack would fail where tsx is missing.
   const requireHere = process.getBuiltinModule('node:module').createRequire(import.meta.url);

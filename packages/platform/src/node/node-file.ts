@@ -2,11 +2,11 @@
  * An open file. Closing waits for the operations in flight, because the system may give a closed descriptor to another
  * file while the thread pool still uses it.
  */
-import fs from 'node:fs';
 import { FileError } from '../file-error.js';
 import type { Handle } from '../windows/movable-file.js';
 import { descriptors, type Parkable } from './descriptors.js';
 import { fileFailure } from './failures.js';
+import { fs } from './fs.js';
 import { callInTurn, type Done, queueOf } from './thread-pool.js';
 
 const PARKED = -1;

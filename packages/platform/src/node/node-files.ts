@@ -1,5 +1,4 @@
 /** The machine's files, through node:fs. */
-import fs from 'node:fs';
 import path from 'node:path';
 // Not the globals: the fake timers of a test would stop an embedded broker.
 import { setImmediate, setTimeout } from 'node:timers';
@@ -7,6 +6,7 @@ import type { Files, FileStat, OpenMode } from '../files.js';
 import { windowsFiles, type WindowsSystem } from '../windows/windows-files.js';
 import { descriptors } from './descriptors.js';
 import { fileFailure } from './failures.js';
+import { fs } from './fs.js';
 import { NodeFile } from './node-file.js';
 import { lockFile } from './node-locks.js';
 import { callInTurn, queueOf, separateQueue } from './thread-pool.js';

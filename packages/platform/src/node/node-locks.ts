@@ -1,9 +1,9 @@
 /** File locks that are compatible with Java's FileLock. The system allows one process to lock a file twice, so a table refuses the second lock. */
-import fs from 'node:fs';
 import path from 'node:path';
 import type { FileLock } from '../files.js';
 import { lockInDeno } from './deno-lock.js';
 import { fileFailure } from './failures.js';
+import { fs } from './fs.js';
 import { chooseLockMethod, type TryLock } from './lock-methods.js';
 
 const held: Set<string> = new Set();

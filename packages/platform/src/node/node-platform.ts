@@ -1,5 +1,4 @@
 /** The real machine, through Node.js. */
-import { randomFillSync } from 'node:crypto';
 // The global of this name is a getter, which doubles the time of reading the clock.
 import { performance } from 'node:perf_hooks';
 import type { Clock } from '../clock.js';
@@ -56,11 +55,14 @@ export function nodeClock(): Clock {
 export function nodeRandom(): Random {
   const block = new Uint32Array(256);
   let used = block.length;
-  return randomFrom(() => {
+  const random = randomFrom(() => {
     if (used === block.length) {
-      randomFillSync(block);
+      // An import would slow down the start of clients that need no random number.
+      process.getBuiltinModule('node:crypto').randomFillSync(block);
       used = 0;
     }
     return block[used++]!;
   });
+  // Choosing the only broker or partition needs no random number.
+  return { ...random, below: (limit) => (limit === 1 ? 0 : random.below(limit)) };
 }

@@ -3,6 +3,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { parentPort } from 'node:worker_threads';
 import type { Task } from '../compute.js';
+import { withOwnBytes } from './own-bytes.js';
 
 /** Of buffers and WebAssembly memory together. The codecs keep 24 MiB of it, and the rest is garbage after a task. */
 const MAX_EXTERNAL_BYTES = 62_914_560;
@@ -39,18 +40,4 @@ async function serve(tasks: readonly Task<never, unknown>[], { name, input }: Ta
 function collectGarbage(): void {
   setFlagsFromString('--expose-gc');
   (runInNewContext('gc') as () => void)();
-}
-
-/**
- * Copies the byte arrays in plain data and adds the copies to `moved`. An array is often a small view of a large buffer, and a message
- * would copy all of that buffer.
- */
-export function withOwnBytes(data: unknown, moved: ArrayBuffer[]): unknown {
-  if (data instanceof Uint8Array) {
-    const copy = new Uint8Array(data);
-    moved.push(copy.buffer);
-    return copy;
-  }
-  if (typeof data !== 'object' || data === null || Object.getPrototypeOf(data) !== Object.prototype) return data;
-  return Object.fromEntries(Object.entries(data).map(([name, value]) => [name, withOwnBytes(value, moved)]));
 }

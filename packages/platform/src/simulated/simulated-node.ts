@@ -12,6 +12,7 @@ import { windowsFiles } from '../windows/windows-files.js';
 import type { EventQueue, Life } from './event-queue.js';
 import type { Faults } from './faults.js';
 import { FileCalls } from './file-calls.js';
+import type { ModuleLoads } from './module-loads.js';
 import { seededRandom } from './seeded-random.js';
 import { SimulatedDisk } from './simulated-disk.js';
 import { SimulatedFiles } from './simulated-files.js';
@@ -27,6 +28,7 @@ export interface World {
   readonly random: Random;
   readonly trace: Trace;
   readonly faults: Faults;
+  readonly loads: ModuleLoads;
 }
 
 export interface SimulatedNodeOptions {
@@ -118,7 +120,7 @@ export class SimulatedNode {
   }
 
   #begin(): Platform {
-    const { queue, network, trace, random } = this.#world;
+    const { queue, network, trace, random, loads } = this.#world;
     const life: Life = { name: this.name, number: this.#life.number + 1, alive: true, busyUntilMs: queue.nowMs };
     this.#life = life;
     const own = seededRandom(random.uint32());
@@ -150,6 +152,7 @@ export class SimulatedNode {
       },
       logger: { ...this.logger, ...publishingErrors(this.logger) },
       metrics: metricsRegistry(clock),
+      awaitModule: (loading) => loads.add(loading),
     };
   }
 }

@@ -5,6 +5,7 @@
 import type { Random } from '../random.js';
 import { EventQueue, type SimulatedEvent } from './event-queue.js';
 import { noFaults, type Faults } from './faults.js';
+import { ModuleLoads } from './module-loads.js';
 import { isOfCrashedNode } from './node-crashed-error.js';
 import { watchRejections, type Rejections } from './rejections.js';
 import { seededRandom } from './seeded-random.js';
@@ -47,6 +48,7 @@ export class Simulation {
   readonly #world: Random;
   readonly #queue = new EventQueue();
   readonly #trace = new Trace();
+  readonly #loads = new ModuleLoads();
   readonly #nodes: Map<string, SimulatedNode> = new Map();
   readonly #checks: ((node: string | null) => void)[] = [];
   #events = 0;
@@ -63,7 +65,14 @@ export class Simulation {
   node(name: string, options: SimulatedNodeOptions = {}): SimulatedNode {
     let node = this.#nodes.get(name);
     if (node === undefined) {
-      const world = { queue: this.#queue, network: this.network, random: this.#world, trace: this.#trace, faults: this.faults };
+      const world = {
+        queue: this.#queue,
+        network: this.network,
+        random: this.#world,
+        trace: this.#trace,
+        faults: this.faults,
+        loads: this.#loads,
+      };
       node = new SimulatedNode(name, world, options);
       this.#nodes.set(name, node);
     }
@@ -103,6 +112,7 @@ export class Simulation {
     const rejections = watchRejections();
     try {
       await promisesRunDry();
+      if (!this.#loads.isEmpty) await this.#deliverModules();
       return await this.#pump(options, rejections);
     } finally {
       rejections.stop();
@@ -141,7 +151,16 @@ export class Simulation {
       events++;
       this.#happen(event);
       await promisesRunDry();
+      if (!this.#loads.isEmpty) await this.#deliverModules();
       this.#check(event.life?.name ?? null);
+    }
+  }
+
+  /** Loading a module belongs to the event that has asked for it. */
+  async #deliverModules(): Promise<void> {
+    while (!this.#loads.isEmpty) {
+      await this.#loads.deliverNext();
+      await promisesRunDry();
     }
   }
 

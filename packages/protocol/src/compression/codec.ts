@@ -7,6 +7,9 @@ export const ZSTD = 4;
 /** The names that `compression.type` uses. */
 export type CodecName = 'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd';
 
+/** Indexed by codec ID. */
+export const codecNames: readonly CodecName[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
+
 /** A compression method for the records of a batch. */
 export interface Codec {
   readonly id: CodecId;

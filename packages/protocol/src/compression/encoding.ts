@@ -1,6 +1,9 @@
 /** Runs an encoder, at once or in steps. */
 import { OutputBuffer } from './output-buffer.js';
 
+/** Compressing this much takes a few milliseconds. */
+export const GZIP_STEP_BYTES = 65_536;
+
 /** Appends the compressed form of `bytes` to `output`, and yields between blocks. Other encoders may run while it is suspended. */
 export type Encoder = (bytes: Uint8Array, output: OutputBuffer, level?: number) => Generator<void, void, void>;
 

@@ -2,12 +2,13 @@ import { Gzip, gzipSync } from 'fflate';
 import { crc32 } from '../crc/crc32.js';
 import { ProtocolError } from '../protocol-error.js';
 import type { Codec } from './codec.js';
+import { GZIP_STEP_BYTES } from './encoding.js';
 import { inflate } from './inflate.js';
 import { OutputBuffer } from './output-buffer.js';
 
 /** Gzip (RFC 1952) in JavaScript, for runtimes without `node:zlib`. */
 
-export const portableGzip: Codec = {
+export const gzip: Codec = {
   id: 1,
   name: 'gzip',
   compress: (bytes, level = -1) => gzipSync(bytes, { level: clampLevel(level), mtime: 0 }),
@@ -21,10 +22,7 @@ export const portableGzip: Codec = {
   },
 };
 
-/** Compressing this much takes a few milliseconds. */
-export const GZIP_STEP_BYTES = 65_536;
-
-export function* portableGzipEncoder(bytes: Uint8Array, output: OutputBuffer, level = -1): Generator<void, void, void> {
+export function* gzipEncoder(bytes: Uint8Array, output: OutputBuffer, level = -1): Generator<void, void, void> {
   const stream = new Gzip({ level: clampLevel(level), mtime: 0 }, (chunk) => output.append(chunk));
   let at = 0;
   for (; at + GZIP_STEP_BYTES < bytes.length; at += GZIP_STEP_BYTES) {

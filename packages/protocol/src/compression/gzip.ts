@@ -1,22 +1,11 @@
+/** Gzip with the runtime's zlib. The import `#gzip` in package.json selects this file or gzip-portable.ts. */
+import type * as Zlib from 'node:zlib';
 import { crc32 } from '../crc/crc32.js';
 import { ProtocolError } from '../protocol-error.js';
 import type { Codec } from './codec.js';
-import type { Encoder } from './encoding.js';
-import { GZIP_STEP_BYTES, portableGzip, portableGzipEncoder } from './gzip-portable.js';
+import { GZIP_STEP_BYTES } from './encoding.js';
 import { littleEndian } from './little-endian.js';
-
-/**
- * Gzip with the runtime's zlib if there is one. This is the only file that uses `node:zlib`, and it looks for it at run
- * time, so that bundles for browsers need no replacement.
- */
-
-type Zlib = Pick<typeof import('node:zlib'), 'gzipSync' | 'gunzipSync' | 'deflateRawSync' | 'constants'> & {
-  crc32?(bytes: Uint8Array, seed: number): number;
-};
-
-interface Platform {
-  readonly process?: { getBuiltinModule?(name: string): Zlib | undefined };
-}
+import type { OutputBuffer } from './output-buffer.js';
 
 /** Deflate cannot turn one byte into more. */
 const MAX_EXPANSION = 1032;
@@ -24,49 +13,45 @@ const MIN_CHUNK_BYTES = 1024;
 const WINDOW_BYTES = 32_768;
 const memberHeader = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 0xff);
 
-const zlib: Zlib | undefined = (globalThis as Platform).process?.getBuiltinModule?.('node:zlib');
+let loaded: typeof Zlib | undefined;
+/** An import would slow down the start of every client. */
+const zlib = (): typeof Zlib => (loaded ??= process.getBuiltinModule('node:zlib'));
 
-export const gzip: Codec = zlib === undefined ? portableGzip : gzipOver(zlib);
-export const gzipEncoder: Encoder = zlib === undefined ? portableGzipEncoder : encoderOver(zlib);
+export const gzip: Codec = {
+  id: 1,
+  name: 'gzip',
+  compress: (bytes, level = -1) => plain(zlib().gzipSync(bytes, { level: zlibLevel(level) })),
+  decompress(bytes, maxBytes) {
+    try {
+      const result = zlib().gunzipSync(bytes, { maxOutputLength: Math.max(1, maxBytes), chunkSize: chunkBytes(bytes, maxBytes) });
+      // Records are views of the result. They must not keep a chunk that was too large, or the pool that small Buffers share.
+      return result.length * 2 < result.buffer.byteLength ? new Uint8Array(result) : plain(result);
+    } catch (cause) {
+      throw new ProtocolError('malformed', `gzip: ${cause instanceof Error ? cause.message : 'damaged'}`, 0, { cause });
+    }
+  },
+};
 
 /** Writes one member, because librdkafka reads only the first. Each step ends on a whole byte, and may refer to the bytes before it. */
-function encoderOver(platform: Zlib): Encoder {
-  return function* (bytes, output, level = -1) {
-    if (bytes.length <= GZIP_STEP_BYTES) return output.append(gzip.compress(bytes, level));
-    output.append(memberHeader);
-    let checksum = 0;
-    for (let at = 0; at < bytes.length; at += GZIP_STEP_BYTES) {
-      if (at > 0) yield;
-      const piece = bytes.subarray(at, at + GZIP_STEP_BYTES);
-      const finishFlush = at + piece.length === bytes.length ? platform.constants.Z_FINISH : platform.constants.Z_SYNC_FLUSH;
-      const history = at > 0 && { dictionary: bytes.subarray(at - WINDOW_BYTES, at) };
-      output.append(platform.deflateRawSync(piece, { level: zlibLevel(level), finishFlush, ...history }));
-      checksum = platform.crc32?.(piece, checksum) ?? crc32(piece, 0, piece.length, checksum);
-    }
-    output.appendLittleEndian(checksum, 4);
-    output.appendLittleEndian(bytes.length, 4);
-  };
+export function* gzipEncoder(bytes: Uint8Array, output: OutputBuffer, level = -1): Generator<void, void, void> {
+  if (bytes.length <= GZIP_STEP_BYTES) return output.append(gzip.compress(bytes, level));
+  const { constants, deflateRawSync } = zlib();
+  output.append(memberHeader);
+  let checksum = 0;
+  for (let at = 0; at < bytes.length; at += GZIP_STEP_BYTES) {
+    if (at > 0) yield;
+    const piece = bytes.subarray(at, at + GZIP_STEP_BYTES);
+    const finishFlush = at + piece.length === bytes.length ? constants.Z_FINISH : constants.Z_SYNC_FLUSH;
+    const history = at > 0 && { dictionary: bytes.subarray(at - WINDOW_BYTES, at) };
+    output.append(deflateRawSync(piece, { level: zlibLevel(level), finishFlush, ...history }));
+    checksum = zlib().crc32?.(piece, checksum) ?? crc32(piece, 0, piece.length, checksum);
+  }
+  output.appendLittleEndian(checksum, 4);
+  output.appendLittleEndian(bytes.length, 4);
 }
 
 function zlibLevel(level: number): number {
   return level >= 1 && level <= 9 ? level : -1;
-}
-
-function gzipOver(platform: Zlib): Codec {
-  return {
-    id: 1,
-    name: 'gzip',
-    compress: (bytes, level = -1) => plain(platform.gzipSync(bytes, { level: zlibLevel(level) })),
-    decompress(bytes, maxBytes) {
-      try {
-        const result = platform.gunzipSync(bytes, { maxOutputLength: Math.max(1, maxBytes), chunkSize: chunkBytes(bytes, maxBytes) });
-        // Records are views of the result. They must not keep a chunk that was too large, or the pool that small Buffers share.
-        return result.length * 2 < result.buffer.byteLength ? new Uint8Array(result) : plain(result);
-      } catch (cause) {
-        throw new ProtocolError('malformed', `gzip: ${cause instanceof Error ? cause.message : 'damaged'}`, 0, { cause });
-      }
-    },
-  };
 }
 
 /**

@@ -1,7 +1,7 @@
+import { gzip, gzipEncoder } from '#gzip';
 import { ProtocolError } from '../protocol-error.js';
 import type { Codec } from './codec.js';
 import { encode, type Encoder } from './encoding.js';
-import { gzip, gzipEncoder } from './gzip.js';
 import { lz4, lz4Encoder } from './lz4.js';
 import { snappy, snappyEncoder } from './snappy.js';
 import { zstd, zstdEncoder } from './zstd.js';

@@ -4,15 +4,23 @@ import { Crc32cWasm } from './crc32c-wasm.js';
 
 /** For shorter input, the copy into WebAssembly's memory costs more than it saves. */
 const LEAST_WASM_BYTES = 128;
-const wasm = Crc32cWasm.load();
+/** Loading the module takes as long as the tables need for this much, so a program that sends a few records does without it. */
+const BYTES_BEFORE_WASM = 65_536;
+
+let wasm: Crc32cWasm | undefined;
+let bytesUntilWasm = BYTES_BEFORE_WASM;
 
 /**
  * The unsigned CRC-32C (Castagnoli, RFC 3720) of `bytes[start, end)`. To check data in pieces, pass the CRC of the previous
  * pieces as `seed`.
  */
 export function crc32c(bytes: Uint8Array, start = 0, end: number = bytes.length, seed = 0): number {
-  const isQuick = wasm !== undefined && suitsWasm(bytes, start, end);
-  return ~(isQuick ? wasm.advance(~seed, bytes, start, end) : advanceCrc32cByTable(~seed, bytes, start, end)) >>> 0;
+  if (wasm !== undefined && suitsWasm(bytes, start, end)) return ~wasm.advance(~seed, bytes, start, end) >>> 0;
+  if (bytesUntilWasm > 0 && (bytesUntilWasm -= end - start) <= 0) {
+    wasm = Crc32cWasm.load();
+    return crc32c(bytes, start, end, seed);
+  }
+  return ~advanceCrc32cByTable(~seed, bytes, start, end) >>> 0;
 }
 
 /**

@@ -14,7 +14,8 @@ export {
 } from './control-batch.js';
 export { decompressBatch, DEFAULT_MAX_DECOMPRESSED_BYTES } from './decompress-batch.js';
 export { legacyMessageTimestamp } from './legacy-messages.js';
-export { RecordBatchBuilder, type RecordBatchOptions } from './record-batch-builder.js';
+export { PlainBatchBuilder, type RecordBatchOptions } from './plain-batch-builder.js';
+export { RecordBatchBuilder } from './record-batch-builder.js';
 export { RecordCursor } from './record-cursor.js';
 export { RecordReader, type RecordReaderOptions } from './record-reader.js';
 export { RecordRun } from './record-run.js';

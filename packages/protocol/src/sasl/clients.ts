@@ -1,26 +1,6 @@
 /** The client's side of all SASL mechanisms. This module needs nothing of Node.js. */
-import { messageBytes, type SaslClient } from './exchange.js';
-
 export { type SaslClient, SaslError } from './exchange.js';
 export { OAuthBearerClient } from './oauthbearer.js';
-export { pbkdf2, ScramClient, scramMechanisms } from './scram.js';
-
-/** PLAIN (RFC 4616). */
-export class PlainClient implements SaslClient {
-  readonly mechanism = 'PLAIN';
-  readonly #username: string;
-  readonly #password: string;
-
-  constructor(username: string, password: string) {
-    this.#username = username;
-    this.#password = password;
-  }
-
-  start(): Uint8Array {
-    return messageBytes(`\0${this.#username}\0${this.#password}`);
-  }
-
-  respond(): Promise<null> {
-    return Promise.resolve(null);
-  }
-}
+export { PlainClient } from './plain-client.js';
+export { pbkdf2, ScramClient } from './scram.js';
+export { scramMechanisms } from './scram-mechanisms.js';

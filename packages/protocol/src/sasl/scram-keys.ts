@@ -1,6 +1,6 @@
 /** The keys of SCRAM (RFC 5802). Brokers store only keys, from which the password cannot be found. */
 import { createHash, createHmac, timingSafeEqual } from 'node:crypto';
-import { type ScramMechanism, scramMechanisms } from './scram.js';
+import { type ScramMechanism, scramMechanisms } from './scram-mechanisms.js';
 
 /** What a broker knows of a password. */
 export interface ScramCredentialKeys {

@@ -1,7 +1,8 @@
 /** The broker's side of SCRAM. */
 import { fromBase64, toBase64 } from '../base64.js';
 import { messageBytes, messageText, SaslError, type SaslServer, type SaslServerStep } from './exchange.js';
-import { attribute, MIN_SCRAM_ITERATIONS, type ScramMechanism, validBase64, validNonce, xor } from './scram.js';
+import { attribute, MIN_SCRAM_ITERATIONS, validBase64, validNonce, xor } from './scram.js';
+import type { ScramMechanism } from './scram-mechanisms.js';
 import { hash, hmac, isEqual, type ScramCredentialKeys } from './scram-keys.js';
 
 /** The credential of a user or of a delegation token. */

@@ -5,20 +5,7 @@
  */
 import { fromBase64, toBase64 } from '../base64.js';
 import { messageBytes, messageText, type SaslClient, SaslError } from './exchange.js';
-
-export type ScramMechanism = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
-
-interface ScramParameters {
-  /** Its code in requests and in the metadata log. */
-  readonly code: number;
-  readonly digest: 'sha256' | 'sha512';
-  readonly keyBytes: number;
-}
-
-export const scramMechanisms: Readonly<Record<ScramMechanism, ScramParameters>> = {
-  'SCRAM-SHA-256': { code: 1, digest: 'sha256', keyBytes: 32 },
-  'SCRAM-SHA-512': { code: 2, digest: 'sha512', keyBytes: 64 },
-};
+import { type ScramMechanism, scramMechanisms } from './scram-mechanisms.js';
 
 export const MIN_SCRAM_ITERATIONS = 4096;
 /** For stored credentials. */

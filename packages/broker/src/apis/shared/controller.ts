@@ -4,7 +4,8 @@
  */
 import type { Decision } from '@millrace/controller';
 import { NetworkError } from '@millrace/platform';
-import { type Api, apiByKey, ErrorCode, KafkaError } from '@millrace/protocol/internal';
+import { type Api, ErrorCode, KafkaError } from '@millrace/protocol/internal';
+import { apiByKey } from '@millrace/protocol/internal/apis';
 import type { Refuse } from '../../access/guard.js';
 import type { ControllerRequest, DecisionRule } from '../../metadata/controller-requests.js';
 import type { NodeServices } from '../services.js';
