@@ -18,13 +18,22 @@ type Plugin = OptionRules & { readonly name: string };
 const directory = join(import.meta.dirname, '../../../docs/reference/connect');
 const plugins = new Plugins(builtInConnectors, builtInConverters);
 
-/** Connectors with the same options share a page. */
+/** Connectors with mostly the same options share a page. */
 const sharedPages = new Map([
-  ['SqlSinkConnector', /^millrace\.(?:postgres\.Postgres|mysql\.MySql|sqlite\.Sqlite)SinkConnector$/],
-  ['SqlSourceConnector', /^millrace\.(?:postgres\.Postgres|mysql\.MySql|sqlite\.Sqlite)SourceConnector$/],
+  ['SqlSinkConnector', /\.(?:Postgres|MySql|Sqlite|connect\.jdbc\.Jdbc)SinkConnector$/],
+  ['debezium-JdbcSinkConnector', /^io\.debezium\.connector\.jdbc\./],
+  ['SqlSourceConnector', /\.(?:Postgres|MySql|Sqlite|Jdbc)SourceConnector$/],
   ['PostgresConnector', /\.Postgres(?:CdcSource)?Connector$/],
   ['MySqlConnector', /^io\.debezium\.connector\.(?:mysql|mariadb)\.|\.MySqlCdcSource/],
+  ['MirrorMaker', /\.Mirror\w+Connector$/],
   ['ElasticsearchSinkConnector', /\.(?:Elasticsearch|Opensearch)SinkConnector$/],
+]);
+
+const sharedSections = new Map([
+  ['Converters for the schema registry', /\.(?:Avro|JsonSchema|Protobuf)Converter$/],
+  ['Converters of numbers', /\.(?:Short|Integer|Long|Float|Double)Converter$/],
+  ['ExtractNewRecordState', /\.UnwrapFromEnvelope$/],
+  ['ByLogicalTableRouter', /\.ToLogicalTopicRouter$/],
 ]);
 
 export function generatedFiles(): Map<string, string | null> {
@@ -39,24 +48,31 @@ export function generatedFiles(): Map<string, string | null> {
   return new Map(pages.map(([file, text]) => [join(directory, file), text]));
 }
 
-/** The rows that differ between the connectors of a page follow under the name of each. */
 function connectorPage(title: string): string {
   const connectors = plugins.connectors.all.filter((connector) => titleOf(connector) === title);
-  const rowsOf = (connector: Plugin): string[] => tables(connector).flatMap((one) => one.split('\n').slice(2));
-  const common = new Set(connectors.map(rowsOf).reduce((all, rows) => all.filter((row) => rows.includes(row))));
-  const tablesWith = (connector: Plugin, isCommon: boolean): string[] =>
-    tables(connector).flatMap((one) => {
-      const [head, rule, ...rows] = one.split('\n');
-      const kept = rows.filter((row) => common.has(row) === isCommon);
-      return kept.length === 0 ? [] : [[head, rule, ...kept].join('\n')];
-    });
   const classes = connectors.map(({ name }) => `\`connector.class=${name}\``).join(' or ');
-  const own = connectors.flatMap((connector) => {
-    const blocks = tablesWith(connector, false);
-    return blocks.length === 0 ? [] : [`## Only ${simpleName(connector.name)}`, ...blocks];
-  });
-  const head = `${classes}. It also takes the [options of every ${connectors[0]!.kind}](README.md).`;
-  return page(title, [head, ...tablesWith(connectors[0]!, true), ...own]);
+  return page(title, [
+    `${classes}. It also takes the [options of every ${connectors[0]!.kind}](README.md).`,
+    ...sharedTables(connectors, '##'),
+  ]);
+}
+
+/** Each row stands once: first those of all plugins, and then the others under the names of the plugins that have them. */
+function sharedTables(all: readonly Plugin[], level: string): string[] {
+  const ownersOf = (row: string): Plugin[] => all.filter((plugin) => tables(plugin).some((one) => one.split('\n').includes(row)));
+  const headingOf = (owners: Plugin[]): string => (owners.length === all.length ? '' : `${level} Only ${owners.map(shortName).join(', ')}`);
+  const groups = new Map<string, Map<string, Set<string>>>([['', new Map()]]);
+  for (const [head, rule, ...rows] of all.flatMap(tables).map((one) => one.split('\n'))) {
+    for (const row of rows) {
+      const heading = headingOf(ownersOf(row));
+      const group = groups.get(heading) ?? new Map<string, Set<string>>();
+      groups.set(heading, group.set(head!, (group.get(head!) ?? new Set([head!, rule!])).add(row)));
+    }
+  }
+  return [...groups].flatMap(([heading, group]) => [
+    ...(heading === '' ? [] : [heading]),
+    ...Array.from(group.values(), (lines) => [...lines].join('\n')),
+  ]);
 }
 
 function overview(): string {
@@ -103,20 +119,23 @@ function simpleName(name: string): string {
 }
 
 /** The vendor tells classes with the same simple name apart. */
-function titleOf({ name }: Plugin): string {
-  for (const [title, pattern] of sharedPages) if (pattern.test(name)) return title;
+function shortName({ name }: Plugin): string {
   const isShared = plugins.connectors.all.some((other) => other.name !== name && simpleName(other.name) === simpleName(name));
-  return isShared ? `${name.split('.')[1]}-${simpleName(name)}` : simpleName(name);
+  return isShared ? `${simpleName(name)} (${name.split('.')[1]})` : simpleName(name);
 }
 
-/** The classes for keys and for values share a section. */
+function titleOf({ name }: Plugin): string {
+  return [...sharedPages].find(([, pattern]) => pattern.test(name))?.[0] ?? simpleName(name);
+}
+
+/** The classes for keys and for values share a section, and so do the plugins of `sharedSections`. */
 function sections(all: readonly Plugin[]): string[] {
-  const outer = ({ name }: Plugin): string => name.replace(/\$(?:Key|Value|Header)$/, '');
-  return [...new Map(all.map((plugin) => [outer(plugin), plugin]))].flatMap(([name, plugin]) => [
-    `## ${simpleName(name)}`,
-    codes(all.filter((other) => outer(other) === name).map((other) => other.name)),
-    ...tables(plugin),
-  ]);
+  const sectionOf = ({ name }: Plugin): string =>
+    [...sharedSections].find(([, pattern]) => pattern.test(name))?.[0] ?? simpleName(name.replace(/\$(?:Key|Value|Header)$/, ''));
+  return [...new Set(all.map(sectionOf))].flatMap((title) => {
+    const members = all.filter((plugin) => sectionOf(plugin) === title);
+    return [`## ${title}`, codes(members.map(({ name }) => name)), ...sharedTables(members, '###')];
+  });
 }
 
 function tables({ options, unsupported = [] }: OptionRules): string[] {

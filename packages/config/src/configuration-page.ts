@@ -42,7 +42,7 @@ The column *update* shows whether a setting can change at run time: \`read-only\
 const VALIDATION_INTRODUCTION = `With these settings, the broker validates records with the schema registry of \`confluent.schema.registry.url\`, and rejects those that do not
 match their schema. Apache Kafka does not have them. DescribeConfigs returns them only for topics that set them.`;
 
-const CLIENTS_INTRODUCTION = `The next three tables list the properties of Kafka's Java clients, with Java's defaults. The [command-line tools](guides/command-line.md) accept
+const CLIENTS_INTRODUCTION = `These tables list the properties of Kafka's Java clients, with Java's defaults. The [command-line tools](guides/command-line.md) accept
 and validate them. The TypeScript clients take [options](reference/client-options.md) instead, and some of their defaults differ.
 
 The tools ignore these properties without a warning:
@@ -78,16 +78,30 @@ export function configurationPage(): string {
     settingsMarkdown([...userAndClientQuotas, ...ipQuotas, ...brokerQuotas].map(withoutUpdate), () => 'yes'),
   );
   sections.push('## Client properties', CLIENTS_INTRODUCTION);
-  for (const [title, table] of [
-    ['Producer', producerTable],
-    ['Consumer', consumerTable],
-    ['Admin client', adminTable],
-  ] as const) {
-    sections.push(`## ${title}`, settingsMarkdown([...table.values()].toSorted((a, b) => (a.name < b.name ? -1 : 1))));
-  }
+  sections.push(...clientSections());
   sections.push('## Schema registry', SCHEMA_REGISTRY_INTRODUCTION);
   for (const [title, rows] of schemaRegistrySettingGroups) sections.push(`### Schema registry: ${title}`, settingsMarkdown(rows));
   return `${sections.join('\n\n')}\n`;
+}
+
+/** The rows that all clients share, such as those of TLS and SASL, stand once. */
+function clientSections(): string[] {
+  const clients = Object.entries({ Producer: producerTable, Consumer: consumerTable, 'Admin client': adminTable });
+  const rowOf = (setting: Setting | undefined): string | undefined => setting && settingsMarkdown([setting]);
+  const isShared = (setting: Setting): boolean => clients.every(([, table]) => rowOf(table.get(setting.name)) === rowOf(setting));
+  const section = (title: string, rows: Setting[]): string[] => [
+    `### ${title}`,
+    settingsMarkdown(rows.toSorted((a, b) => (a.name < b.name ? -1 : 1))),
+  ];
+  return [
+    ...section('All clients', [...producerTable.values()].filter(isShared)),
+    ...clients.flatMap(([title, table]) =>
+      section(
+        title,
+        [...table.values()].filter((setting) => !isShared(setting)),
+      ),
+    ),
+  ];
 }
 
 function withoutUpdate({ update: _, ...setting }: Setting): Setting {
