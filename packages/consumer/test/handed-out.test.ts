@@ -2,7 +2,7 @@
 import { memoryLogger } from '@millrace/platform/memory';
 import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { describe, expect, test } from 'vitest';
-import type { BatchProcessing, Consumer, ConsumerRecord } from '../src/index.js';
+import type { Consumer, ConsumerRecord } from '../src/index.js';
 import { GroupWorld } from './group-world.js';
 
 const at = { topic: 't', partition: 0 };
@@ -262,12 +262,12 @@ test.each<[string, number, { resolves: boolean; pauses: boolean; resumes?: boole
 });
 
 /** Reads batches of five, resolves each record, and pauses before the one at `busyAt`. */
-const pausingAt = (busyAt, pauseInstead?: () => void) => (consumer) =>
+const pausingAt = (busyAt) => (consumer) =>
   consumer.run({
     eachBatch({ messages, resolveOffset, pause }) {
       for (const { offset } of messages) {
         if (offset === busyAt) {
-          (pauseInstead ?? pause)();
+          pause();
           void consumer.stop();
           return;
         }
@@ -283,23 +283,8 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
   },
 );
 
-test('a batch handler that calls its pause before it has ever resolved fails the run, and commits nothing', async () => {
-  const read = (consumer: Consumer) => expect(pausingAt(0)(consumer)).rejects.toThrow(/paused t-0 .* call resolveOffset/);
-  expect(await committedAfter(read, { maxPollRecords: 5 })).toBe(0);
-});
-
-test.each<[string, number, (given: BatchProcessing) => unknown]>([
-  ['resolves -1 and pauses', 0, ({ resolveOffset, pause }) => [resolveOffset(-1), pause()]],
-  ['resolves its last record and pauses', 10, ({ messages, resolveOffset, pause }) => [resolveOffset(messages.at(-1)!.offset), pause()]],
-  ['pauses only while it works', 10, ({ pause }) => pause()()],
-])('a batch handler that %s in its first call has offset %i committed', async (_, offset, handle) => {
-  const read = (consumer: Consumer) => consumer.run({ eachBatch: (given) => void (handle(given), consumer.stop()) });
-  expect(await committedAfter(read)).toBe(offset);
-});
-
-knownBug('a batch handler that calls consumer.pause at the first record of its run keeps that batch', 'expected 5 to be +0', async () => {
-  const read = (consumer: Consumer) => pausingAt(0, () => consumer.pause([at]))(consumer);
-  expect(await committedAfter(read, { maxPollRecords: 5 })).toBe(0);
+knownBug('a batch handler that pauses at the first record of its run keeps that batch', 'expected 5 to be +0', async () => {
+  expect(await committedAfter(pausingAt(0), { maxPollRecords: 5 })).toBe(0);
 });
 
 test('origin is a plain object with four members', async () => {

@@ -16,8 +16,6 @@ export class OrderedLane extends RecordLane implements SharingLane {
   #givenUp = 0;
   /** How many records from `#next` on are in a shared transaction that has not ended. */
   #ahead = 0;
-  /** Whether the last call of `eachBatch` has used the `pause` of its argument. */
-  #hasPaused = false;
 
   constructor(run: RunParts, state: PartitionState, polled: PolledRecords) {
     super(run, state);
@@ -85,10 +83,9 @@ export class OrderedLane extends RecordLane implements SharingLane {
     while (!this.isDone && !this.isStopping && this.readyRecord === undefined) {
       const record = this.firstUnprocessed!;
       if (this.postponeUntilDue(record)) return;
-      let isProgressKnown = true;
       try {
         if (slice.isOver) await slice.next();
-        else if (settings.eachMessage === undefined) isProgressKnown = await this.#eachBatch(call);
+        else if (settings.eachMessage === undefined) await this.#eachBatch(call);
         else {
           await this.eachMessage(record, retries, call);
           this.#next++;
@@ -100,20 +97,15 @@ export class OrderedLane extends RecordLane implements SharingLane {
         this.#next++;
         this.#givenUp++;
       }
-      // It is a mistake in the program, which no retry corrects.
-      if (!isProgressKnown) throw unknownProgress(record);
     }
   }
 
-  /** Returns false if the handler has paused either before its batch or after it. Committing could lose the batch, and repeating it could go on for ever. */
-  async #eachBatch(call: LaneCall): Promise<boolean> {
+  async #eachBatch(call: LaneCall): Promise<void> {
     const end = Math.min(this.#records.length, this.#next + (this.run.transactions?.batchLimit.maxRecords ?? Infinity));
     const { pauses } = this.state;
     await this.#callForBatch(this.#records.slice(this.#next, end), call);
-    if (this.#hasPaused && this.state.isPaused && !this.run.hasResolved && this.run.transactions === null) return false;
     // A handler that reports its progress and pauses may have returned at any record, also at the first of this batch.
     if (!this.run.hasResolved || this.state.pauses === pauses) this.#next = end;
-    return true;
   }
 
   #callForBatch(messages: ConsumerRecord[], call: LaneCall): unknown {
@@ -125,19 +117,7 @@ export class OrderedLane extends RecordLane implements SharingLane {
       this.run.hasResolved = true;
       while (this.firstUnprocessed !== undefined && this.firstUnprocessed.offset <= offset) this.#next++;
     };
-    this.#hasPaused = false;
-    const pause = (): (() => void) => {
-      this.#hasPaused = true;
-      return this.pause();
-    };
-    const processing = { topic, partition, signal: call.signal, pause, messages, resolveOffset };
+    const processing = { topic, partition, signal: call.signal, pause: this.pause, messages, resolveOffset };
     return this.run.spans.around(messages, () => this.callHandler(call, messages, eachBatch!, processing));
   }
-}
-
-function unknownProgress({ topic, partition, offset }: ConsumerRecord): TypeError {
-  return new TypeError(
-    `eachBatch: the handler paused ${topic}-${partition} and returned without calling resolveOffset, so the batch at offset ${offset} is not committed. ` +
-      'Before pause(), call resolveOffset with the offset of the last processed record, or with -1 if there is none',
-  );
 }
