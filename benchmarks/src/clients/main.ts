@@ -14,7 +14,7 @@ import { formatNumber, formatTable } from '../table.js';
 import { workDirectory } from '../work-directory.js';
 import type { ClientJob, Library, Rates } from './client-process.js';
 import { openDistantLink, type DistantLink } from './distant-link.js';
-import { measureServices, serviceTable } from './services.js';
+import { measureServices, serviceRows, serviceTable } from './services.js';
 
 const USAGE = `npm run bench -- clients [options]
 
@@ -24,6 +24,7 @@ const USAGE = `npm run bench -- clients [options]
   --quick                 one round with a tenth of the records
   --kafkajs               only kafkajs and @millrace/kafkajs
   --only PART             only 'services' (typical programs, with and without idempotence) or 'throughput' (tuned batches)
+  --job TEXT              only the typical programs whose name contains this text; can be repeated
   --json FILE             write the results as JSON too
   --chart FILE            draw them as SVG
 `;
@@ -50,6 +51,7 @@ const { values } = parseArgs({
     quick: { type: 'boolean', default: false },
     kafkajs: { type: 'boolean', default: false },
     only: { type: 'string' },
+    job: { type: 'string', multiple: true },
     json: { type: 'string' },
     chart: { type: 'string' },
     help: { type: 'boolean', default: false },
@@ -72,6 +74,9 @@ if (roundTripMs !== null && (!/^\d+$/.test(values['round-trip']!) || roundTripMs
   throw new RangeError(`--round-trip ${values['round-trip']}: expected whole milliseconds from 0 to ${MAX_ROUND_TRIP_MS}`);
 if (roundTripMs !== null && values.broker !== undefined)
   throw new TypeError('--round-trip needs a broker that announces the delayed address, so it cannot be combined with --broker');
+const rows = serviceRows(roundTripMs !== null).filter(({ name }) => values.job?.some((text) => name.includes(text)) ?? true);
+const unknownJob = values.job?.find((text) => !rows.some(({ name }) => name.includes(text)));
+if (unknownJob !== undefined) throw new RangeError(`--job ${unknownJob}: no job has this text in its name`);
 /** With high latency, the other libraries need minutes for the throughput's records, so that part runs only on request. */
 const hasThroughput =
   values.only === 'throughput' || values.kafkajs || values.chart !== undefined || (values.only === undefined && roundTripMs === null);
@@ -107,9 +112,7 @@ async function run(broker: string, near: string = broker): Promise<void> {
   const address = remoteAddressOf(near);
   if (address === null) throw new Error(`${broker} is not an address (host:port)`);
   const hasServices = values.only !== 'throughput' && !values.kafkajs;
-  const services = hasServices
-    ? await measureServices(address, names, { broker, rounds, isQuick: values.quick, isDistant: roundTripMs !== null })
-    : [];
+  const services = hasServices ? await measureServices(address, names, { broker, rounds, isQuick: values.quick, rows }) : [];
   if (hasServices) console.log(`${serviceTable(names, services)}\n`);
   const results = hasThroughput ? await compareThroughput(broker, address) : [];
   const report = { takenAt: new Date().toISOString(), machine, rounds, roundTripMs, results, services };

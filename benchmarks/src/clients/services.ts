@@ -27,6 +27,7 @@ export interface ServiceResult extends ServiceRow {
 const PARTITIONS = 12;
 
 const consumerWorks: ReadonlySet<ServiceJob['work']> = new Set(['join', 'backlog', 'tail']);
+const backlogWorks: ReadonlySet<ServiceJob['work']> = new Set(['join', 'backlog', 'relay']);
 
 const onePartition: ServiceRow = {
   name: 'bulk sends to one partition, records per second',
@@ -54,6 +55,7 @@ const distantRows: readonly ServiceRow[] = [
   onePartition,
   { name: 'time to the first record of a new group, ms', work: 'join', figure: 'ms' },
   { name: 'eachMessage on a backlog, records per second', work: 'backlog', figure: 'perSecond' },
+  { name: 'eachMessage on a backlog of one partition, records per second', work: 'backlog', figure: 'perSecond', partitions: 1 },
 ];
 
 /** Idempotence is off by default in the other libraries, and can slow them down. So each job with a producer runs in both modes. */
@@ -68,13 +70,13 @@ export interface ServiceOptions {
   readonly broker: string;
   readonly rounds: number;
   readonly isQuick: boolean;
-  readonly isDistant: boolean;
+  readonly rows: readonly ServiceRow[];
 }
 
 export async function measureServices(
   address: Address,
   libraries: readonly Library[],
-  { broker, rounds, isQuick, isDistant }: ServiceOptions,
+  { broker, rounds, isQuick, rows }: ServiceOptions,
 ): Promise<ServiceResult[]> {
   const program = packedService();
   const common = { broker, isIdempotent: true, seconds: isQuick ? 0.5 : 2, records: isQuick ? 50_000 : 500_000 };
@@ -93,19 +95,18 @@ export async function measureServices(
     }
   }
 
-  return withTopic(address, async (backlog) => {
-    await run({ ...common, library: '@millrace', work: 'fill', input: backlog, output: backlog });
-    const targets = libraries.map((name) => ({ name }));
-    const results: ServiceResult[] = [];
-    for (const row of serviceRows(isDistant)) {
-      console.error(row.isIdempotent === undefined ? row.name : `${row.name}, idempotence ${modeText(row)}`);
-      const outcomes = await inTurns(targets, rounds, ({ name }) =>
-        withTopic(address, (fresh) => measure(name, row, backlog, fresh), row.partitions),
-      );
-      results.push({ ...row, outcomes });
-    }
-    return results;
-  });
+  const targets = libraries.map((name) => ({ name }));
+  async function compare(row: ServiceRow, backlog: string): Promise<Outcome[]> {
+    if (backlogWorks.has(row.work)) await run({ ...common, library: '@millrace', work: 'fill', input: backlog, output: backlog });
+    return inTurns(targets, rounds, ({ name }) => withTopic(address, (fresh) => measure(name, row, backlog, fresh), row.partitions));
+  }
+
+  const results: ServiceResult[] = [];
+  for (const row of rows) {
+    console.error(row.isIdempotent === undefined ? row.name : `${row.name}, idempotence ${modeText(row)}`);
+    results.push({ ...row, outcomes: await withTopic(address, (backlog) => compare(row, backlog), row.partitions) });
+  }
+  return results;
 }
 
 async function withTopic<T>(address: Address, use: (topic: string) => Promise<T>, partitions: number = PARTITIONS): Promise<T> {
