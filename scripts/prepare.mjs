@@ -19,7 +19,11 @@ export function installToRun(workspaces, tools = []) {
 
 /** Installs what it takes to compile and pack the workspaces at these paths. */
 export function installToBuild(workspaces) {
-  return install({ workspaces, tools: ['@types/node', 'esbuild', 'rolldown', 'tar-stream', 'ts-morph', 'turbo', 'typescript'], isWithDev: true });
+  return install({
+    workspaces,
+    tools: ['@types/node', 'esbuild', 'rolldown', 'tar-stream', 'ts-morph', 'turbo', 'typescript'],
+    isWithDev: true,
+  });
 }
 
 /** Other packages stay installed, because a running broker may still load modules from them. */
