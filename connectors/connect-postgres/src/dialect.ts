@@ -11,7 +11,7 @@ import { openWrites, POLLER_NAME } from './open-writes.js';
 import { isOrigin } from './origin.js';
 import { scan } from './scan.js';
 import { identify, limitLocks } from './server-session.js';
-import { applySettings, VALUE_FORMATS } from './session-settings.js';
+import { applySettings, valueFormats } from './session-settings.js';
 
 /** The server cuts longer names. */
 const MAX_NAME_BYTES = 63;
@@ -96,7 +96,7 @@ async function open({ url, user, password, isReadOnly, createSocket }: Login): P
     await close();
     throw error;
   };
-  const send = await applySettings(client, [...settingsOf(server), ...VALUE_FORMATS]).catch(closeAndThrow);
+  const send = await applySettings(client, [...settingsOf(server), ...valueFormats]).catch(closeAndThrow);
   const run = (text: string, values: readonly unknown[] = []): Promise<QueryArrayResult<(string | null)[]>> =>
     new Promise((resolve, reject) => {
       send({ text, values: [...values], rowMode: 'array' }, (error, result) => (error === null ? resolve(result) : reject(error)));

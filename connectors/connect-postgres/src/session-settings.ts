@@ -8,7 +8,7 @@ type TextRow = (string | null)[];
 export type Send = (config: QueryArrayConfig, onEnd: (error: Error | null, result: QueryArrayResult<TextRow>) => void) => Query<TextRow>;
 
 /** Values as text are always in the same form, whatever the settings of the server are. */
-export const VALUE_FORMATS: readonly Setting[] = [
+export const valueFormats: readonly Setting[] = [
   ['datestyle', 'ISO,YMD'],
   ['timezone', 'UTC'],
   ['bytea_output', 'hex'],
@@ -17,9 +17,9 @@ export const VALUE_FORMATS: readonly Setting[] = [
 ];
 
 /** The server reads these before a transaction begins, so a transaction cannot set them for itself. */
-const OUTSIDE_TRANSACTIONS = /^(?:default_transaction_|idle_session_timeout$)/i;
+const outsideTransactions = /^(?:default_transaction_|idle_session_timeout$)/i;
 /** These need no settings. No query may precede the choice of an isolation level, or the end of a failed transaction. */
-const TRANSACTION_CONTROL = /^(?:BEGIN|COMMIT|ROLLBACK)\b/;
+const transactionControl = /^(?:BEGIN|COMMIT|ROLLBACK)\b/;
 
 /**
  * Applies the settings to the session if the connection has its own. Behind a pooler, each transaction can have another session, so
@@ -35,13 +35,13 @@ export async function applySettings(client: Client, settings: readonly Setting[]
     client.query(new pg.Query<TextRow>(config, (error, result) => onEnd(error ?? null, result as QueryArrayResult<TextRow>)));
   if (rows[0]!.pooled === 'f') return sendAlone;
 
-  const [lost] = settings.find(([name]) => OUTSIDE_TRANSACTIONS.test(name)) ?? [];
+  const [lost] = settings.find(([name]) => outsideTransactions.test(name)) ?? [];
   if (lost !== undefined)
     throw new Error(`connection.url sets ${lost}, which cannot take effect through a pooler. Remove it, and use ALTER ROLE … SET ${lost}`);
   // It returns no row, so the rows of the response are those of the statement.
   const text = `SELECT WHERE ${settings.map((setting) => `${setConfig(client, setting, 'true')} IS NULL`).join(' OR ')}`;
   return (config, onEnd) => {
-    if (TRANSACTION_CONTROL.test(config.text)) return sendAlone(config, onEnd);
+    if (transactionControl.test(config.text)) return sendAlone(config, onEnd);
     // In the extended protocol, all statements up to the driver's Sync message share one transaction and one round trip.
     const extended = { ...config, queryMode: 'extended' };
     const query = new pg.Query<TextRow>(extended, (error, results) =>

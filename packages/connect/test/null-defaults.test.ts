@@ -17,15 +17,15 @@ const json = (side: string, config = {}) =>
 const transform = (name: string, config, given = record) => plugins.transformations.find(name).create(config)(given);
 const keyOf = ({ keySchema, key }) => String(json('key').toBytes(keySchema, key, 't'));
 const valueOf = ({ valueSchema, value }) => String(json('value').toBytes(valueSchema, value, 't'));
-const nulls = '{"id":7,"region":null,"at":null}';
-const defaults = '{"id":7,"region":"eu","at":5}';
+const NULLS = '{"id":7,"region":null,"at":null}';
+const DEFAULTS = '{"id":7,"region":"eu","at":5}';
 
 test('JsonConverter writes and reads the null of a value', () => {
-  expect([keyOf(record), valueOf(record)]).toEqual([defaults, nulls]);
+  expect([keyOf(record), valueOf(record)]).toEqual([DEFAULTS, NULLS]);
   const converter = json('value', { 'schemas.enable': 'true' });
   expect(converter.fromBytes(converter.toBytes(schema, row, 't'), 't').value).toEqual(row);
-  expect(String(json('value', { 'replace.null.with.default': 'true' }).toBytes(schema, row, 't'))).toBe(defaults);
-  expect(String(json('key', { 'replace.null.with.default': 'false' }).toBytes(schema, row, 't'))).toBe(nulls);
+  expect(String(json('value', { 'replace.null.with.default': 'true' }).toBytes(schema, row, 't'))).toBe(DEFAULTS);
+  expect(String(json('key', { 'replace.null.with.default': 'false' }).toBytes(schema, row, 't'))).toBe(NULLS);
 });
 
 test('JsonConverter gives the default to a required field, and to a member that the JSON lacks', () => {
@@ -46,17 +46,17 @@ test('StringConverter keeps the bytes of a key, also behind a transformation', (
 });
 
 test('a struct in a header keeps its nulls', () => {
-  expect(String(plugins.converters.find('SimpleHeaderConverter').create({}).toBytes(schema, row, 't'))).toBe(nulls);
+  expect(String(plugins.converters.find('SimpleHeaderConverter').create({}).toBytes(schema, row, 't'))).toBe(NULLS);
 });
 
 test.each([
-  ['Cast', { spec: 'at:int64' }, defaults],
-  ['Flatten', {}, defaults],
+  ['Cast', { spec: 'at:int64' }, DEFAULTS],
+  ['Flatten', {}, DEFAULTS],
   ['HeaderFrom', { fields: 'id', headers: 'id', operation: 'move' }, '{"region":"eu","at":5}'],
   ['InsertField', { 'topic.field': 'topic' }, '{"id":7,"region":"eu","at":5,"topic":"t"}'],
   ['MaskField', { fields: 'region' }, '{"id":7,"region":"","at":5}'],
   ['ReplaceField', { exclude: 'id' }, '{"region":"eu","at":5}'],
-  ['SetSchemaMetadata', { 'schema.name': 'Row' }, defaults],
+  ['SetSchemaMetadata', { 'schema.name': 'Row' }, DEFAULTS],
   ['TimestampConverter', { field: 'at', 'target.type': 'string', format: 'yyyy' }, '{"id":7,"region":"eu","at":"1970"}'],
 ])('%s keeps the nulls of a value, and the bytes of a key, also one that is made from that value', (name, config, key) => {
   const changed = transform(`${name}$Value`, config);

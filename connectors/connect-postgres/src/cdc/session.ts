@@ -3,7 +3,7 @@ import { CAPTURE_QUIET_TICKS, CaptureSession, ServerWatch, type CaptureTask } fr
 import { addressText } from '@millrace/text/address';
 import type { Client } from 'pg';
 import { connect } from '../connection.js';
-import { checkSettings, VALUE_FORMATS, type Setting } from '../session-settings.js';
+import { checkSettings, valueFormats, type Setting } from '../session-settings.js';
 import { select } from './catalog.js';
 import type { PostgresEnvelope } from './envelope.js';
 import { lossCheckOf, queriesOf, type LossCheck, type Queries } from './lost-connections.js';
@@ -64,7 +64,7 @@ export class Session extends CaptureSession<Task> {
       ['idle_in_transaction_session_timeout', '0'],
       // Compiling a query of the catalog takes far longer than running it.
       ['jit', 'off'],
-      ...VALUE_FORMATS,
+      ...valueFormats,
     ];
     const client = await connect(options, {
       options: settings.map(([name, value]) => `-c ${name}=${value}`).join(' '),
