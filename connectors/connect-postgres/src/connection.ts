@@ -4,6 +4,7 @@ import { readFileSync } from 'node:fs';
 import type { ConnectionOptions as TlsOptions } from 'node:tls';
 import type { OptionsOf } from '@millrace/connect';
 import { isNetworkError } from '@millrace/connect-sql/internal';
+import { addressText } from '@millrace/text/address';
 import { decodeText } from '@millrace/text/decode-text';
 import type { Client, ClientConfig } from 'pg';
 
@@ -78,7 +79,7 @@ async function open(options: ConnectionOptions, more: ClientConfig): Promise<Cli
   await client.connect().catch((error: Error) => {
     // PgBouncer gives this refusal the code of its outages, but a later attempt cannot succeed.
     if (!/^unsupported (?:options )?startup parameter/.test(error.message)) throw error;
-    throw new Error(`a pooler at ${client.host}:${client.port} refuses the connection: ${error.message}. Connect to PostgreSQL directly`);
+    throw new Error(`a pooler at ${addressText(client)} refuses the connection: ${error.message}. Connect to PostgreSQL directly`);
   });
   return client;
 }

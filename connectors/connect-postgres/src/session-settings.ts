@@ -1,4 +1,5 @@
 /** The settings of a session. A pooler refuses or drops them at the login, and would pass those of a `SET` on to its other clients. */
+import { addressText } from '@millrace/text/address';
 import type { Client, Query, QueryArrayConfig, QueryArrayResult } from 'pg';
 
 export type Setting = readonly [name: string, value: string];
@@ -67,9 +68,7 @@ export async function checkSettings(client: Client, settings: readonly Setting[]
   const { rows } = await client.query<TextRow>({ text: `SELECT ${tests.join()}`, rowMode: 'array' });
   const lost = settings.filter((_setting, index) => rows[0]![index] !== 't').map(([name]) => name);
   if (lost.length > 0)
-    throw new Error(
-      `a pooler at ${client.host}:${client.port} has dropped the settings ${lost.join(', ')}. Connect to PostgreSQL directly`,
-    );
+    throw new Error(`a pooler at ${addressText(client)} has dropped the settings ${lost.join(', ')}. Connect to PostgreSQL directly`);
 }
 
 /** The process ID from the login. A pooler makes one up. The types of the driver lack it. */
