@@ -1,5 +1,6 @@
 /** These long tests cannot use the built packages: they replace a module, or load one package both by its name and from its sources. */
 export const needSources: string[] = [
+  'apps/console/test/api-apache.long.test.ts',
   'apps/millrace/test/can-stop.long.test.ts',
   'apps/millrace/test/can-stop-entrances.long.test.ts',
   'apps/millrace/test/doctor-advice.long.test.ts',

@@ -1,4 +1,4 @@
-/** The broker of the API's tests. apache-kafka.long.test.ts replaces this module. */
+/** The broker of the API's tests. api-apache.long.test.ts replaces this module. */
 import { type RunningBroker, startBroker } from '@millrace/broker';
 
 export type ApiBroker = Pick<RunningBroker, 'bootstrapServers' | 'clusterId' | 'stop'>;
