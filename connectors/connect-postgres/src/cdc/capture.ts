@@ -113,8 +113,14 @@ export class Capture {
   async #prepareTables(session: Session, isStreaming: boolean): Promise<void> {
     const { setup, progress } = session;
     const isStart = this.#offset === null;
-    if (session.selection.captured.size === 0 && isStart) {
-      const message = `table.include.list=${setup.options['table.include.list'].join(',')} matches no table`;
+    const included = setup.options['table.include.list'].join(',');
+    // A source of all tables may be deployed before the first migration. Its status says that it waits.
+    const awaitsTables = isStreaming && included === '' && session.selection.tables.size === 0;
+    if (session.selection.captured.size === 0 && isStart && !awaitsTables) {
+      const message =
+        included === ''
+          ? `The database ${setup.options['database.dbname']} has no table to capture. Check database.dbname, and the lists of schemas and tables.`
+          : `table.include.list=${included} matches no table`;
       // A migration may have dropped the only table of a connector that has run before.
       if (!setup.isDebezium && progress.isNew) throw new Error(message);
       setup.warn(message);

@@ -21,6 +21,8 @@ import type { Session } from './session.js';
 const NOT_ALLOWED = '42501';
 const NO_SUCH_TABLE = '42P01';
 const NO_SUCH_OBJECT = '42704';
+/** The subject in the status of a task whose database is empty. */
+const NO_TABLES = 'tables';
 
 /** Notes which tables an offset without their states has followed, before the publication grows. */
 export function adoptTables({ selection, progress }: Session): void {
@@ -169,9 +171,11 @@ async function unpublishBlockedTables(session: Session): Promise<void> {
 function reportMissing(session: Session, known: Selection['tables']): void {
   const { selection, setup } = session;
   const missing = selection.missing.filter(({ oid }) => known.has(oid));
-  const names = new Set(missing.map(fullName));
+  const names = new Set(selection.tables.size === 0 ? [NO_TABLES] : missing.map(fullName));
   for (const name of setup.undelivered) if (!names.has(name)) session.context.reportUndelivered?.(name, null);
   setup.undelivered = [...names];
+  if (selection.tables.size === 0)
+    session.context.reportUndelivered?.(NO_TABLES, `The database ${setup.options['database.dbname']} has none. The task waits for one.`);
   for (const table of missing) {
     const addition = `ALTER PUBLICATION ${quoted(setup.publication)} ADD TABLE ${quoted(table.schema, table.table)}`;
     const remedy = selection.hasIdentity(table) ? `Run ${addition}, or exclude it.` : `${identityRemedy(session, table)}, or exclude it.`;

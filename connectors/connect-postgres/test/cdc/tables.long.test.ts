@@ -172,6 +172,28 @@ describe.skipIf(missingPostgres !== null)(titled('tables of change data capture'
     expect(capture.records[1]).toMatchObject({ topic: '__debezium-heartbeat.shop', key: { serverName: 'shop' } });
   });
 
+  test('waits for the first table of an empty database, and says so', async () => {
+    const { sql, config } = await newDatabase(server, '');
+    const capture = new RunningCapture(postgresCdcSource, config);
+    capture.undelivered = new Map();
+    void capture.start();
+    await capture.until(() => capture.offset?.['tables_pending'] === '');
+    expect(capture.undelivered.get('tables')).toContain('The task waits for one');
+    await sql(table('t'));
+    await capture.untilEvent('t r1');
+    await sql('INSERT INTO t VALUES (2)');
+    await capture.untilEvent('t c2');
+    expect(capture.undelivered.get('tables')).toBeNull();
+  });
+
+  test.each([
+    ['', { 'table.include.list': 'public.t' }, 'table.include.list=public.t matches no table'],
+    [table('t'), { 'schema.include.list': 'hr' }, 'has no table to capture'],
+  ])('fails at its first start if the database "%s" has no table for %o', async (definitions, options, error) => {
+    const { config } = await newDatabase(server, definitions);
+    expect(String(await new RunningCapture(postgresCdcSource, { ...config, ...options }).start())).toContain(error);
+  });
+
   test('warns of each pattern that matches nothing', async () => {
     const { capture } = await started('CREATE TABLE t (id int PRIMARY KEY, card text, password text)', {
       'schema.include.list': 'public,hr',
