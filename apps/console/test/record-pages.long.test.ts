@@ -163,8 +163,14 @@ test('a dialog keeps what was typed, forgets a corrected error, and writes once 
   await page.goto('/topics/ids');
   await press('Produce');
   const value = page.getByLabel('Value', { exact: true });
+  await value.waitFor();
+  await page.keyboard.press('Escape');
+  await closed();
+  await press('Produce');
   await value.fill('{"id":"seven"}');
   await page.mouse.click(5, 5);
+  await value.press('Escape');
+  expect(await value.inputValue()).toBe('{"id":"seven"}');
   await submit();
   await see(/expected a UUID .* at \$\.id/);
   await value.fill('{"id":"f81d4fae-7dec-11d0-a765-00a0c91e6bf6"}');

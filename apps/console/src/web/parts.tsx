@@ -256,10 +256,10 @@ export function Dialog({
   onClose: () => void;
   children: ReactNode;
 }) {
-  // A click beside the dialog is easily a slip, and must not discard what was typed.
+  // Escape or a click beside the dialog is easily a slip, so only Cancel discards what was typed.
   const [edits, setEdits] = useState(0);
   return (
-    <BaseDialog.Root open disablePointerDismissal={edits > 0} onOpenChange={(isOpen) => !isOpen && onClose()}>
+    <BaseDialog.Root open onOpenChange={(isOpen, details) => (isOpen || edits > 0 ? details.cancel() : onClose())}>
       <BaseDialog.Portal>
         <BaseDialog.Backdrop className="backdrop" />
         <BaseDialog.Popup className={isWide ? 'dialog wide' : 'dialog'} onChange={() => setEdits(edits + 1)}>
