@@ -9,8 +9,11 @@ import type { ShownRecord } from './record-content.js';
 const MIN_SECRET_CHARS = 4;
 const secretName =
   /pass(?:word|phrase|wd|$)|pwd|secret|token|credential|private|jaas|(?:api|account|license)[._-]?key|keystore\.key|access\.key$|authorization$|user\.info|headers\.additional/i;
-/** The login of a URL, and its parameters, which often have a password or the key of an API. */
-const urlSecrets = /(?<=:\/\/)[^/]*(?=@)|(?<=[?;])[^]+/g;
+/**
+ * The login of a URL, and its parameters, which often have a password or the key of an API. Generated passwords are often pasted with
+ * their slashes, and `user:123/` cannot be told from `host:123/`, so both count as a login if an @ follows.
+ */
+const urlSecrets = /(?<=:\/\/)(?:[^/:?;]*:[^/?;]*\/[^\s?;]*|[^/]*)(?=@)|(?<=[?;])[^]+/g;
 /** In connection strings that are not URLs: `host=db password=…`, and `jdbc:oracle:thin:user/password@db`. */
 const innerSecrets =
   /(?<=(?:pass(?:word|phrase|wd)|pwd|secret|token|(?:api|account|access|private)[._-]?key)"? ?[=:])[^]+|(?<=jdbc:oracle:\w{3,4}:)[^@]+(?=@)/gi;

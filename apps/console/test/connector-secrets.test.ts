@@ -30,3 +30,15 @@ test.each([
   ['redis://•••@cache', true],
   ['a • b', false],
 ])('%s has a placeholder: %s', (value, has) => expect(placeholderError('name', value) !== null).toBe(has));
+
+test.each([
+  ['postgres://ann:hu/sh+3@db:5432/shop', 'postgres://••••••@db:5432/shop'],
+  ['postgres://ann:hush@db/shop?user=a@b&key=hush', 'postgres://••••••@db/shop?••••••'],
+  ['postgres://ann:hu@sh;4@db/shop', 'postgres://••••••@db/shop'],
+  ['postgres://ann:7/hush@db/shop', 'postgres://••••••@db/shop'],
+  ['postgres://ann:h@u/sh@db/shop', 'postgres://••••••@db/shop'],
+  ['postgres://db:5432/shop', 'postgres://db:5432/shop'],
+  ['https://social/@ann', 'https://social/@ann'],
+])('%s is shown as %s', (url, shown) => {
+  expect(new ConnectorSecrets({ url }, []).shown).toEqual({ url: shown });
+});
