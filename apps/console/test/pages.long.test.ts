@@ -146,6 +146,7 @@ test('a series of a chart can be hidden with the keyboard', async () => {
   const series = page.locator('.u-series', { hasText: 'orders-1' });
   await series.locator('th').press('Enter');
   await series.and(page.locator('.u-off')).waitFor();
+  expect(await seriousFindings()).toEqual([]);
 });
 
 test('the list of topics draws only what is on the screen', async () => {
