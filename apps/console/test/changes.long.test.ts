@@ -99,7 +99,7 @@ test('a setting that deletes records is saved only after their number is accepte
   await see('This change deletes up to 300 records.');
   await submit();
   await submit({ Value: '20d' });
-  await see('older records are deleted, but none at once');
+  await see('older records are deleted, but the topic has no such records now');
   await page.getByLabel('Reset to default: 7 days').check();
   await submit();
   await see('This change deletes up to 300 records.');

@@ -36,7 +36,7 @@ function Losses({ losses }: { losses: readonly TopicLoss[] }) {
           {losses.slice(0, MAX_LISTED).map(({ topic, consequence, records }) => (
             <li key={topic}>
               {topic}: {consequence}
-              {records !== null && (records === 0 ? ', but none at once' : `, up to ${count(records)} at once`)}.
+              {records !== null && (records === 0 ? ', but the topic has no such records now' : `, up to ${count(records)} at once`)}.
             </li>
           ))}
           {losses.length > MAX_LISTED && <li>and {plural(losses.length - MAX_LISTED, 'more topic')}</li>}
