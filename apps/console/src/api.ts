@@ -464,6 +464,8 @@ export interface RecordEvents {
     readonly scanned: number;
     readonly matched: number;
     readonly skipped: number;
+    /** The offsets that were not read, because they are in or after an open transaction. */
+    readonly waiting: number;
     readonly undecoded: { readonly count: number; readonly first: string | null };
     readonly misfits?: Misfits;
   };

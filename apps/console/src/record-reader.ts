@@ -59,7 +59,7 @@ export function openConsumer(
   const consumer = new Consumer({
     ...client,
     autoOffsetReset: 'earliest',
-    isolationLevel: 'read_uncommitted',
+    isolationLevel: 'read_committed',
     allowAutoCreateTopics: false,
     maxPollRecords: RECORDS_PER_POLL,
     maxPartitionFetchBytes: 262_144,
@@ -132,7 +132,7 @@ export async function readRecord(
   const consumer = new Consumer({
     ...client,
     autoOffsetReset: 'latest',
-    isolationLevel: 'read_uncommitted',
+    isolationLevel: 'read_committed',
     allowAutoCreateTopics: false,
     maxPollRecords: 1,
     defaultApiTimeoutMs: 5_000,
@@ -157,7 +157,7 @@ export async function describeTopic(admin: Admin, topic: string): Promise<TopicD
   return description;
 }
 
-/** Leaves out partitions without a leader. */
+/** Leaves out partitions without a leader. A range ends before the first open transaction. */
 export async function allRecords(
   admin: Admin,
   { topic, partition }: Pick<RecordQuery, 'topic' | 'partition'>,
@@ -171,12 +171,27 @@ export async function allRecords(
     .filter((candidate) => candidate.leader !== null && !isSkipped(candidate.leader.nodeId))
     .filter((candidate) => partition === undefined || candidate.partition === partition)
     .map((candidate) => ({ topic, partition: candidate.partition }));
-  const [starts, ends] = await Promise.all([
-    admin.listOffsets(partitions.map((one) => ({ ...one, at: 'earliest' }))),
-    admin.listOffsets(partitions.map((one) => ({ ...one, at: 'latest' }))),
-  ]);
-  const startOf = new Map(starts.map((start) => [start.partition, start.offset]));
-  return ends.map((end) => ({ topic, partition: end.partition, start: startOf.get(end.partition) ?? 0, end: end.offset }));
+  const [starts, ends] = await Promise.all([offsetsAt(admin, partitions, 'earliest'), offsetsAt(admin, partitions, 'latest', true)]);
+  return Array.from(ends, ([number, end]) => ({ topic, partition: number, start: starts.get(number) ?? 0, end }));
+}
+
+/** The number of offsets that are in or after an open transaction. */
+export async function waitingRecords(admin: Admin, ranges: readonly Range[]): Promise<number> {
+  const highWatermarks = await offsetsAt(admin, ranges, 'latest');
+  const longer = ranges.filter(({ partition, end }) => (highWatermarks.get(partition) ?? 0) > end);
+  // The ends are read again, so that records that have arrived meanwhile do not count as waiting.
+  const ends = await offsetsAt(admin, longer, 'latest', true);
+  return [...ends].reduce((sum, [partition, end]) => sum + Math.max(0, highWatermarks.get(partition)! - end), 0);
+}
+
+async function offsetsAt(
+  admin: Admin,
+  partitions: readonly Pick<Range, 'topic' | 'partition'>[],
+  at: 'earliest' | 'latest',
+  readCommitted: boolean = false,
+): Promise<Map<number, number>> {
+  const questions = partitions.map(({ topic, partition }) => ({ topic, partition, at }));
+  return new Map((await admin.listOffsets(questions, { readCommitted })).map(({ partition, offset }) => [partition, offset]));
 }
 
 /** The part of each range from the query's offset or time. */

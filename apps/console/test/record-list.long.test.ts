@@ -65,6 +65,8 @@ async function fill(topic: string, shapes: (typeof partitionShapes)[number], kin
     places.push(await producer.send({ topic, ...records.at(-1)! }));
   }
   await producer.close();
+  // A commit returns before its markers are written.
+  while ((await fixture.search(topic, { limit: '1' })).progress?.waiting) await setTimeout(100);
   while ((await fixture.search(topic, { text: 'replaced', limit: '1' })).rows.length > 0) await setTimeout(100);
   return records.map((record, index) => ({ ...record, offset: places[index]!.offset })).filter(({ value }) => value !== 'replaced');
 }

@@ -1,4 +1,5 @@
 /** Reading and writing records in a real browser. */
+import { Producer } from '@millrace/client';
 import { startRegistry } from '@millrace/schema-registry';
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
@@ -79,6 +80,37 @@ test('a list from a time has all partitions, and says when timestamps are out of
   await fill('shuffled', 3, 5_000, (index) => ({ partition: index % 3, timestamp: START_MS + ((index * 7_919) % 5_000) }));
   await page.goto('/topics/shuffled?from=oldest');
   await see(/out of order\. This list is sorted from the [\d,]+ records that were read/);
+});
+
+test('a list and an export have only committed records, and the page says what waits for a transaction', async () => {
+  const topic = await fixture.create('transfers');
+  await using producer = new Producer({ bootstrapServers: fixture.bootstrapServers, logLevel: 'silent', transactionalId: topic });
+  const write = async (value: string) => {
+    const transaction = await producer.beginTransaction();
+    await transaction.send({ topic, value });
+    return transaction;
+  };
+  const exported = async (): Promise<string[]> =>
+    (await (await fixture.request(`${topic}/export`)).text()).split('\n').flatMap((line) => (line === '' ? [] : JSON.parse(line).value));
+  await (await write('committed')).commit();
+  await (await write('aborted')).abort();
+  const open = await write('open');
+  await fixture.producer.send({ topic, value: 'plain' });
+  await page.goto(`/topics/${topic}`);
+  await see('Up to 2 records can be listed or exported only after');
+  await see('1 record.');
+  expect([await values(4), await exported()]).toEqual([['committed'], ['committed']]);
+
+  await open.abort();
+  while ((await fixture.search(topic)).progress!.waiting > 0);
+  await press('Search');
+  await see('2 records.');
+  expect([await values(4), await exported()]).toEqual([
+    ['plain', 'committed'],
+    ['committed', 'plain'],
+  ]);
+  expect(await page.getByText('A transaction was open').count()).toBe(0);
+  expect((await fixture.request(`${topic}/records/0/2/copies`, { body: { topic } })).status).toBe(404);
 });
 
 test('a live search has old matches and new ones', async () => {

@@ -16,6 +16,7 @@ import {
   readRecord,
   type RecordBatch,
   type RecordQuery,
+  waitingRecords,
 } from '../record-reader.js';
 import { FilterError } from '../search/filter-messages.js';
 import { RecordSearch } from '../search/record-search.js';
@@ -52,11 +53,13 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
       // A browser that does not keep up must not fill the memory.
       await once(output, 'drain', { signal: closed.signal }).catch(() => {});
     };
-    const total = { scanned: 0, matched: 0, skipped: 0, undecoded: { count: 0, first: null as string | null } };
+    const total = { scanned: 0, matched: 0, skipped: 0, waiting: 0, undecoded: { count: 0, first: null as string | null } };
     // An EventSource does not see the body of an error response, so failures are events too.
     try {
       const query = await queryOf(services, request);
       const isLive = request.query['live'] === 'true';
+      const sendProgress = (): Promise<void> =>
+        send('progress', { ...total, ...(query.filter !== null && { misfits: query.filter.misfits }) });
       const sendAll = async <End>(batches: AsyncGenerator<RecordBatch, End, void>): Promise<End> => {
         for (;;) {
           const step = await batches.next();
@@ -73,16 +76,22 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
               'records',
               rows.map((row) => recordRow(row, PREVIEW_CHARS)),
             );
-          await send('progress', { ...total, ...(query.filter !== null && { misfits: query.filter.misfits }) });
+          await sendProgress();
           // Decoding takes time: other requests get their turn.
           await setImmediate();
         }
       };
       // The page says which partitions are missing. An export could not, so it leaves out none.
       const ranges = await allRecords(admin, query, (leaderId) => services.brokers.isDown(leaderId));
+      const sendWaiting = async (): Promise<void> => {
+        total.waiting = await waitingRecords(admin, ranges);
+        if (total.waiting > 0) await sendProgress();
+      };
+      // The count runs concurrently, so that its requests do not delay the first rows.
+      const listed = Promise.all([sendAll(listRecords(services, query, ranges, closed.signal)), sendWaiting()]);
       // New records have a consumer of their own, so that a search through the whole topic does not delay them.
       await Promise.all([
-        sendAll(listRecords(services, query, ranges, closed.signal)).then((end) => send(isLive ? 'listed' : 'end', end)),
+        listed.then(([end]) => send(isLive ? 'listed' : 'end', end)),
         isLive && sendAll(followRecords(services, query, ranges, closed.signal)),
       ]);
     } catch (error) {
@@ -151,7 +160,11 @@ export async function existingRecord({ admin, client }: Services, { topic, parti
     offset: wholeNumber('offset', offset) ?? 0,
   });
   if (record !== null) return record;
-  throw new ConsoleError(404, 'NO_RECORD', `There is no record at offset ${offset} of ${topic}-${partition}. It may have been deleted.`);
+  throw new ConsoleError(
+    404,
+    'NO_RECORD',
+    `There is no committed record at offset ${offset} of ${topic}-${partition}. It may have been deleted.`,
+  );
 }
 
 /** @throws ConsoleError if the user may not see all of it */

@@ -15,7 +15,7 @@ export interface RecordStream {
 const MAX_ROWS = 5_000;
 const nothing: RecordStream = {
   rows: [],
-  progress: { scanned: 0, matched: 0, skipped: 0, undecoded: { count: 0, first: null } },
+  progress: { scanned: 0, matched: 0, skipped: 0, waiting: 0, undecoded: { count: 0, first: null } },
   end: null,
   failure: null,
 };

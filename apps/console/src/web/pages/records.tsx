@@ -161,7 +161,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
   // A live list gets new records by itself. Another one is read again at each Search, after this user has written some, and for a topic's first ones.
   const written = isLive ? '' : `&searches=${searches}&changes=${changes}&empty=${topic.records === 0}`;
   const stream = useRecordStream(`/api${path('topics', topic.name, 'records')}?${query}&${version}${written}`, order);
-  const { scanned, matched, skipped, undecoded } = stream.progress;
+  const { scanned, matched, skipped, waiting, undecoded } = stream.progress;
   const isReading = stream.end === null && stream.failure === null;
   const apply = (nextKind: FilterKind, text: string): void =>
     setAddress({ text: null, key: null, header: null, expression: null, [nextKind]: text.trim() });
@@ -286,6 +286,12 @@ export function Records({ topic }: { topic: TopicDetails }) {
       {undecoded.count > 0 && (
         <p className="notice" role="alert">
           {plural(undecoded.count, 'record')} could not be decoded{filter !== '' && ', so matches can be missing'}: {undecoded.first}
+        </p>
+      )}
+      {waiting > 0 && (
+        <p className="notice" role="note">
+          A transaction was open when this list was read. Up to {plural(waiting, 'record')} can be listed or exported only after it has
+          ended.
         </p>
       )}
       <MisfitNotice progress={stream.progress} />
