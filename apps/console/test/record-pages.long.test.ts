@@ -67,7 +67,7 @@ test('the newest records are listed and found although one partition has them al
   await see('200 records.');
   expect(await values(20)).toEqual(Array.from({ length: 20 }, (_, index) => `n${1_329 - index}`));
   await page.goto('/topics/uneven?text=ERROR');
-  await see(/^200 matches in [\d,]+ records\./);
+  await see(/^200 matches in [\d,]+ records\. The list is full, so more records can match\./);
   expect(await values(2)).toEqual(['n1328', 'n1326']);
 });
 

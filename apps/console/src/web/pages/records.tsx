@@ -330,6 +330,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
               stream.failure === null &&
               `${plural(matched, 'match', 'matches')} in ${plural(scanned, 'record')}${isReading || isLive ? ' so far' : ''}. `}
             {filter === '' && !isLive && matched > 0 && `${plural(matched, 'record')}${isReading ? ' so far' : ''}. `}
+            {filter !== '' && stream.end?.isAtLimit === true && 'The list is full, so more records can match. Export has all. '}
             {order === byTime && stream.end?.isAtLimit === true && 'Each partition was read up to the time of the last row. '}
             {skipped > 0 && `${count(skipped)} were left out, because they came too fast. `}
             {stream.end?.isAtLimit === true && Number(limit) < MORE && (
