@@ -175,13 +175,13 @@ export async function allRecords(
   return Array.from(ends, ([number, end]) => ({ topic, partition: number, start: starts.get(number) ?? 0, end }));
 }
 
-/** The number of offsets that are in or after an open transaction. */
+/** The number of offsets that wait for a transaction that is still open at the end of a range. */
 export async function waitingRecords(admin: Admin, ranges: readonly Range[]): Promise<number> {
   const highWatermarks = await offsetsAt(admin, ranges, 'latest');
   const longer = ranges.filter(({ partition, end }) => (highWatermarks.get(partition) ?? 0) > end);
   // The ends are read again, so that records that have arrived meanwhile do not count as waiting.
   const ends = await offsetsAt(admin, longer, 'latest', true);
-  return [...ends].reduce((sum, [partition, end]) => sum + Math.max(0, highWatermarks.get(partition)! - end), 0);
+  return longer.reduce((sum, { partition, end }) => sum + (ends.get(partition) === end ? highWatermarks.get(partition)! - end : 0), 0);
 }
 
 async function offsetsAt(

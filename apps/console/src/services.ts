@@ -1,7 +1,7 @@
 /** What the routes use. */
 import type { Admin, ClientOptions } from '@millrace/client';
 import type { Doctor } from '@millrace/doctor';
-import type { Clock } from '@millrace/platform';
+import type { Clock, Timers } from '@millrace/platform';
 import type { SchemaRegistryClient } from '@millrace/serde/registry';
 import type { BrokerWatch } from './broker-watch.js';
 import type { ClusterWatch } from './cluster-watch.js';
@@ -19,6 +19,7 @@ import type { TopicProducer } from './topic-producer.js';
 export interface Services {
   readonly bootstrapServers: string;
   readonly clock: Clock;
+  readonly timers: Timers;
   /** For consumers, of which each stream of records has its own. */
   readonly client: ClientOptions;
   /** For what pages show. It soon gives up a cluster that cannot be reached, so that a page can say so. */

@@ -159,6 +159,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   const services: Services = {
     bootstrapServers,
     clock,
+    timers: platform.timers,
     client,
     admin,
     reassignments,

@@ -113,6 +113,20 @@ test('a list and an export have only committed records, and the page says what w
   expect((await fixture.request(`${topic}/records/0/2/copies`, { body: { topic } })).status).toBe(404);
 });
 
+test('a live list says that it waits for a transaction, until that ends', async () => {
+  const topic = await fixture.create('stalled');
+  await using producer = new Producer({ bootstrapServers: fixture.bootstrapServers, logLevel: 'silent', transactionalId: topic });
+  await fixture.producer.send({ topic, value: 'stored' });
+  await page.goto(`/topics/${topic}?live=true`);
+  await see('stored');
+  const open = await producer.beginTransaction();
+  await open.send({ topic, value: 'delayed' });
+  await see('A transaction is open. Up to 1 record');
+  await open.commit();
+  await see('delayed');
+  await page.getByText('A transaction is open').waitFor({ state: 'detached' });
+});
+
 test('a live search has old matches and new ones', async () => {
   await fill('long', 1, 12_000, () => ({}));
   await page.goto('/topics/long?live=true&expression=value+in+["n3","new"]');

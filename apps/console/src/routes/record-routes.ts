@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
+import { sleep } from '@millrace/platform/waiting';
 import type { FastifyInstance, FastifyRequest } from 'fastify';
 import { type Decoder, decoders, type RecordEvents, type RecordRow } from '../api.js';
 import { apiError, ConsoleError } from '../errors.js';
@@ -13,6 +14,7 @@ import {
   describeTopic,
   exportRecords,
   followRecords,
+  type Range,
   readRecord,
   type RecordBatch,
   type RecordQuery,
@@ -37,6 +39,8 @@ const PREVIEW_CHARS = 2_000;
 /** More would make the page slow. The rest can be downloaded. */
 const MAX_SHOWN_CHARS = 512 * 1024;
 const MAX_ROWS = 5_000;
+/** A live list reports a transaction that delays it for this long. */
+const TRANSACTION_CHECK_MS = 2_000;
 
 export function addRecordRoutes(server: FastifyInstance, services: Services): void {
   const { admin, decoder, bootstrapServers } = services;
@@ -82,17 +86,29 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
         }
       };
       // The page says which partitions are missing. An export could not, so it leaves out none.
-      const ranges = await allRecords(admin, query, (leaderId) => services.brokers.isDown(leaderId));
-      const sendWaiting = async (): Promise<void> => {
-        total.waiting = await waitingRecords(admin, ranges);
-        if (total.waiting > 0) await sendProgress();
+      const currentRanges = (): Promise<Range[]> => allRecords(admin, query, (leaderId) => services.brokers.isDown(leaderId));
+      const ranges = await currentRanges();
+      const sendWaiting = async (since: readonly Range[]): Promise<void> => {
+        const waiting = await waitingRecords(admin, since);
+        if (waiting === total.waiting) return;
+        total.waiting = waiting;
+        await sendProgress();
+      };
+      const watchTransactions = async (): Promise<void> => {
+        while (!closed.signal.aborted) {
+          // The page reports an outage by itself, and a live list continues after it.
+          const since = await currentRanges().catch(() => []);
+          await sleep(services.timers, TRANSACTION_CHECK_MS, { signal: closed.signal });
+          if (!closed.signal.aborted) await sendWaiting(since).catch(() => {});
+        }
       };
       // The count runs concurrently, so that its requests do not delay the first rows.
-      const listed = Promise.all([sendAll(listRecords(services, query, ranges, closed.signal)), sendWaiting()]);
+      const listed = Promise.all([sendAll(listRecords(services, query, ranges, closed.signal)), sendWaiting(ranges)]);
       // New records have a consumer of their own, so that a search through the whole topic does not delay them.
       await Promise.all([
         listed.then(([end]) => send(isLive ? 'listed' : 'end', end)),
         isLive && sendAll(followRecords(services, query, ranges, closed.signal)),
+        isLive && watchTransactions(),
       ]);
     } catch (error) {
       const { code, message } = apiError(error, bootstrapServers);

@@ -290,8 +290,8 @@ export function Records({ topic }: { topic: TopicDetails }) {
       )}
       {waiting > 0 && (
         <p className="notice" role="note">
-          A transaction was open when this list was read. Up to {plural(waiting, 'record')} can be listed or exported only after it has
-          ended.
+          {isLive ? 'A transaction is open.' : 'A transaction was open when this list was read.'} Up to {plural(waiting, 'record')} can be
+          listed or exported only after it has ended.
         </p>
       )}
       <MisfitNotice progress={stream.progress} />
