@@ -82,6 +82,14 @@ test('a list from a time has all partitions, and says when timestamps are out of
   await see(/out of order\. This list is sorted from the [\d,]+ records that were read/);
 });
 
+test('a list from a time before 1970 has all records', async () => {
+  await fill('early', 1, 3, () => ({}));
+  await page.goto('/topics/early?from=time');
+  await page.getByLabel('Time', { exact: true }).fill('0202-01-01T00:00');
+  await page.waitForURL(/at=0/);
+  await page.locator('.body [role=row]').first().getByText('n0').waitFor();
+});
+
 test('a list and an export have only committed records, and the page says what waits for a transaction', async () => {
   const topic = await fixture.create('transfers');
   await using producer = new Producer({ bootstrapServers: fixture.bootstrapServers, logLevel: 'silent', transactionalId: topic });

@@ -205,7 +205,8 @@ export function Records({ topic }: { topic: TopicDetails }) {
             aria-label="Time"
             step={1}
             defaultValue={at === '' ? '' : localTime(Number(at))}
-            onChange={(event) => setAddress({ at: event.target.value === '' ? null : String(new Date(event.target.value).getTime()) })}
+            // While its digits are typed, a year is before 1970.
+            onChange={({ target: { value } }) => setAddress({ at: value === '' ? null : String(Math.max(0, new Date(value).getTime())) })}
           />
         )}
         <select aria-label="Partition" value={partition} onChange={(event) => setAddress({ partition: event.target.value })}>
