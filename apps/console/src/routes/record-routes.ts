@@ -102,11 +102,15 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
           if (!closed.signal.aborted) await sendWaiting(since).catch(() => {});
         }
       };
-      // The count runs concurrently, so that its requests do not delay the first rows.
-      const listed = Promise.all([sendAll(listRecords(services, query, ranges, closed.signal)), sendWaiting(ranges)]);
+      const sendList = async (): Promise<void> => {
+        const end = await sendAll(listRecords(services, query, ranges, closed.signal));
+        // The count comes last, so that its requests do not delay the rows.
+        if (!isLive && !closed.signal.aborted) await sendWaiting(ranges);
+        await send(isLive ? 'listed' : 'end', end);
+      };
       // New records have a consumer of their own, so that a search through the whole topic does not delay them.
       await Promise.all([
-        listed.then(([end]) => send(isLive ? 'listed' : 'end', end)),
+        sendList(),
         isLive && sendAll(followRecords(services, query, ranges, closed.signal)),
         isLive && watchTransactions(),
       ]);
