@@ -1,4 +1,5 @@
 /** Work that takes effect as a whole or not at all: all that a task does for one input record. */
+import { appended } from '../short-lists.js';
 import { isEarlier, type Position } from '../task/pending-calls.js';
 import type { RunningNode } from '../task/running-node.js';
 import type { FailedRecord } from './failed-record.js';
@@ -15,8 +16,10 @@ interface Failure {
 }
 
 interface StoreUse {
+  readonly store: string;
   isWritten: boolean;
-  readonly keys: unknown[];
+  keys: unknown[] | null;
+  readonly next: StoreUse | null;
 }
 
 export class Unit {
@@ -33,8 +36,9 @@ export class Unit {
   state: 'tentative' | 'kept' | 'overflowed' = 'tentative';
   /** Whether the task has stopped in the middle of it. */
   #isStopped = false;
-  readonly #failedNodes: (string | null)[] = [];
-  #stores: Map<string, StoreUse> | null = null;
+  #failedNodes: (string | null)[] | null = null;
+  /** A linked list, because a unit uses few stores, and a Map for each record is slow. */
+  #stores: StoreUse | null = null;
 
   constructor(position: Position, firstEntry: number, onEnd: () => void) {
     this.position = position;
@@ -62,7 +66,7 @@ export class Unit {
   }
 
   fail(failure: Failure): void {
-    this.#failedNodes.push(failure.failed.processor);
+    this.#failedNodes = appended(this.#failedNodes, failure.failed.processor);
     if (!this.isCancelledAt(failure.position)) this.failure = failure;
   }
 
@@ -77,7 +81,7 @@ export class Unit {
 
   /** A branch without state, such as a copy to an archive, does not depend on the others. It gets the record unless it fails itself. */
   spares({ statelessPath }: RunningNode): boolean {
-    return statelessPath !== null && !this.#failedNodes.some((name) => statelessPath.has(name!));
+    return statelessPath !== null && this.#failedNodes?.some((name) => statelessPath.has(name!)) !== true;
   }
 
   /** Gives up the rollback. The unit must not have failed. */
@@ -87,8 +91,10 @@ export class Unit {
 
   /** Notes that a call with this key can write the store. */
   use(store: string, key: unknown): void {
-    const { keys } = this.#useOf(store);
-    if (keys.length <= MAX_LOCKED_KEYS && !keys.includes(key)) keys.push(keys.length < MAX_LOCKED_KEYS ? key : allKeys);
+    const use = this.#useOf(store);
+    const { keys } = use;
+    if (keys === null) use.keys = [key];
+    else if (keys.length <= MAX_LOCKED_KEYS && !keys.includes(key)) keys.push(keys.length < MAX_LOCKED_KEYS ? key : allKeys);
   }
 
   onWritten(store: string): void {
@@ -97,14 +103,19 @@ export class Unit {
 
   /** Whether a call with this key could read a write of the unit that may be rolled back. */
   locks(store: string, key: unknown): boolean {
-    const use = this.#stores?.get(store);
+    const use = this.#find(store);
     if (use?.isWritten !== true || this.isFinal) return false;
-    return key === allKeys || use.keys.includes(allKeys) || (key !== null && use.keys.includes(key));
+    const { keys } = use;
+    return key === allKeys || (keys !== null && (keys.includes(allKeys) || (key !== null && keys.includes(key))));
   }
 
   #useOf(store: string): StoreUse {
-    this.#stores ??= new Map();
-    if (!this.#stores.has(store)) this.#stores.set(store, { isWritten: false, keys: [] });
-    return this.#stores.get(store)!;
+    return this.#find(store) ?? (this.#stores = { store, isWritten: false, keys: null, next: this.#stores });
+  }
+
+  #find(store: string): StoreUse | null {
+    let use = this.#stores;
+    while (use !== null && use.store !== store) use = use.next;
+    return use;
   }
 }

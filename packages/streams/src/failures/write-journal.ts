@@ -34,8 +34,8 @@ export class WriteJournal {
   readonly #cursor: Cursor;
   /** Null stands for an entry that was applied or rolled back. The one at `#next` is never null. */
   readonly #entries: (Entry | null)[] = [];
-  /** The units that have written to a store and have not ended. */
-  readonly #writers = new Set<Unit>();
+  /** The units that have written to a store and have not ended, in any order. A Set is slow if each record enters and leaves it. */
+  readonly #writers: Unit[] = [];
   #next = 0;
   #removed = 0;
   #bytes = 0;
@@ -74,7 +74,7 @@ export class WriteJournal {
     this.#bytes += bytes;
     if (unit === null || store === null) return;
     unit.onWritten(store);
-    this.#writers.add(unit);
+    if (!this.#writers.includes(unit)) this.#writers.push(unit);
   }
 
   /** Whether a call must wait, because it could read a write that may be rolled back. It only waits for earlier units, so none deadlocks. */
@@ -85,7 +85,12 @@ export class WriteJournal {
 
   /** Call it when the last call of a unit is done. */
   end(unit: Unit): void {
-    if (this.#writers.size > 0) this.#writers.delete(unit);
+    const writers = this.#writers;
+    const at = writers.indexOf(unit);
+    if (at >= 0) {
+      writers[at] = writers[writers.length - 1]!;
+      writers.pop();
+    }
     if (unit.isDiscarded) this.#rollBack(unit);
   }
 

@@ -1,4 +1,5 @@
 /** How all stores keep their entries: each change goes to the changelog, at once or, with a cache, when the cache is flushed. */
+import { appended } from '../short-lists.js';
 import type { Entries, Entry, Progress } from './entries.js';
 import { StoreCache, type FlushedChange } from './record-cache.js';
 import { keyBytes, type StoreContext, type StoreWrite } from './state-store.js';
@@ -19,30 +20,40 @@ type FlushListener = (key: string, entry: Entry | null, before: Entry | null) =>
 /** A write that is in the entries, and has not reached the cache or the changelog. */
 class TentativeWrite implements StoreWrite {
   bytes = 0;
-  replaced: [key: string, before: Entry | null][] = [];
-  effects: (() => void)[] = [];
-  readonly undos: (() => void)[] = [];
+  replaced: [key: string, before: Entry | null][] | null = null;
+  #effects: (() => void)[] | null = null;
+  #undos: (() => void)[] | null = null;
   readonly #entries: Entries;
-  readonly #change: (write: TentativeWrite) => void;
+  readonly #run: (write: TentativeWrite, change: () => void) => void;
+  readonly #change: () => void;
 
-  constructor(entries: Entries, change: (write: TentativeWrite) => void) {
+  constructor(entries: Entries, run: (write: TentativeWrite, change: () => void) => void, change: () => void) {
     this.#entries = entries;
+    this.#run = run;
     this.#change = change;
   }
 
   preview(): () => void {
     const progress: Progress = { ...this.#entries.progress };
-    this.#change(this);
+    this.#run(this, this.#change);
     return () => {
-      for (const [key, entry] of this.replaced.toReversed()) this.#entries.set(key, entry);
-      for (const undo of this.undos.splice(0)) undo();
+      for (const [key, entry] of this.replaced?.toReversed() ?? []) this.#entries.set(key, entry);
+      for (const undo of this.#undos ?? []) undo();
       Object.assign(this.#entries.progress, progress);
-      [this.bytes, this.replaced, this.effects] = [0, [], []];
+      [this.bytes, this.replaced, this.#effects, this.#undos] = [0, null, null, null];
     };
   }
 
   apply(): void {
-    for (const effect of this.effects) effect();
+    if (this.#effects !== null) for (const effect of this.#effects) effect();
+  }
+
+  onApply(effect: () => void): void {
+    this.#effects = appended(this.#effects, effect);
+  }
+
+  onUndo(undo: () => void): void {
+    this.#undos = appended(this.#undos, undo);
   }
 }
 
@@ -103,7 +114,7 @@ export class StoredEntries {
   /** Runs `change` now, or through the journal. It may only change `progress` and call the methods below. */
   write(change: () => void): void {
     const { journal } = this.#context;
-    if (journal) journal.add(this.#tentativeWrite(change));
+    if (journal) journal.add(new TentativeWrite(this.entries, this.#preview, change));
     else change();
   }
 
@@ -119,7 +130,7 @@ export class StoredEntries {
     const write = this.#tentative;
     if (write !== null) {
       const before = this.entries.get(key) ?? null;
-      write.replaced.push([key, before]);
+      write.replaced = appended(write.replaced, [key, before]);
       write.bytes += key.length + (before?.bytes.length ?? 0) + (entry?.bytes.length ?? 0);
     }
     this.entries.set(key, entry);
@@ -127,7 +138,7 @@ export class StoredEntries {
 
   deleteBefore(high: string): void {
     if (this.#tentative === null) this.entries.deleteBefore(high);
-    else this.#tentative.effects.push(() => this.entries.deleteBefore(high));
+    else this.#tentative.onApply(() => this.entries.deleteBefore(high));
   }
 
   /** A deletion has the time `deletedMs`, by default that of the record. */
@@ -182,14 +193,14 @@ export class StoredEntries {
   }
 
   #logLater(write: TentativeWrite, key: string, entry: Entry | null, deletedMs: number | undefined): void {
-    if (write.replaced.length === 0) write.bytes += key.length + (entry?.bytes.length ?? 0);
-    write.effects.push(() => this.log(key, entry, deletedMs));
+    if (write.replaced === null) write.bytes += key.length + (entry?.bytes.length ?? 0);
+    write.onApply(() => this.log(key, entry, deletedMs));
   }
 
   #cacheLater(write: TentativeWrite, key: string, entry: Entry | null): void {
-    const before = write.replaced.at(-1)![1];
+    const before = write.replaced!.at(-1)![1];
     if (this.#context.cache.hasJoins) this.#notePreview(write, key, before);
-    write.effects.push(() => this.#cache!.putWritten(key, entry, before, this.#context.record));
+    write.onApply(() => this.#cache!.putWritten(key, entry, before, this.#context.record));
   }
 
   #notePreview(write: TentativeWrite, key: string, before: Entry | null): void {
@@ -200,18 +211,16 @@ export class StoredEntries {
       replaced[end]();
       if (replaced.length === 0) this.#previewed.delete(key);
     };
-    write.effects.push(() => remove('shift'));
-    write.undos.push(() => remove('pop'));
+    write.onApply(() => remove('shift'));
+    write.onUndo(() => remove('pop'));
   }
 
-  #tentativeWrite(change: () => void): TentativeWrite {
-    return new TentativeWrite(this.entries, (write) => {
-      this.#tentative = write;
-      try {
-        change();
-      } finally {
-        this.#tentative = null;
-      }
-    });
-  }
+  readonly #preview = (write: TentativeWrite, change: () => void): void => {
+    this.#tentative = write;
+    try {
+      change();
+    } finally {
+      this.#tentative = null;
+    }
+  };
 }
