@@ -36,12 +36,14 @@ export function parseLetter({ partition, offset, timestamp, key, value, headers 
   // Each writer appends its headers, so the last one belongs to the latest failure.
   const isOfBroker = headers.at(-1)?.key.startsWith(BROKER_PREFIX) === true;
   const text = (name: string): string | null => {
-    const found = headers.findLast((header) => header.key === (isOfBroker ? BROKER_PREFIX : CONSUMER_PREFIX) + name)?.value ?? null;
+    const wanted = (isOfBroker ? BROKER_PREFIX : CONSUMER_PREFIX) + name;
+    const found = headers.findLast((header) => header.key === wanted)?.value ?? null;
     return found === null ? null : decoder.decode(found);
   };
   const topic = text('topic');
-  const hasOrigin = topic !== null && [text('partition'), text('offset')].every((digits) => /^\d{1,15}$/.test(digits ?? ''));
-  const origin = hasOrigin ? { topic, partition: Number(text('partition')), offset: Number(text('offset')) } : null;
+  const place = [text('partition'), text('offset')];
+  const hasOrigin = topic !== null && place.every((digits) => /^\d{1,15}$/.test(digits ?? ''));
+  const origin = hasOrigin ? { topic, partition: Number(place[0]), offset: Number(place[1]) } : null;
   const failure = { origin, groupId: text('group'), error: text('message') };
   return {
     letter: { partition, offset, timestamp, key, value, headers: ownHeaders(headers), ...failure },
