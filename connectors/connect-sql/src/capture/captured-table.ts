@@ -185,9 +185,10 @@ export class CapturedTable<Moment> {
     const { keySchema, key } = this.#keyOf(newRow ?? oldRow);
     const headers = header === null ? envelope.headers : [header, ...envelope.headers];
     const value = envelope.valueOf(this.name, op, before, after, moment);
-    const change = { topic: this.#topic, keySchema, key, valueSchema, value, headers };
     const isRouted = setup.ordersKeys || (key === null && setup.options['ordered.partitions']);
-    return isRouted ? { ...change, routing: op === 't' ? 'all' : 'key' } : change;
+    if (!isRouted) return { topic: this.#topic, keySchema, key, valueSchema, value, headers };
+    // V8 is slow to add a property to a spread object.
+    return { topic: this.#topic, keySchema, key, valueSchema, value, headers, routing: op === 't' ? 'all' : 'key' };
   }
 
   #keyOf(row: Row | null): { readonly keySchema: Schema | null; readonly key: Data } {

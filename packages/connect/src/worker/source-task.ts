@@ -399,7 +399,10 @@ export class SourceTask implements Task {
       if (transformed === null) return null;
       const encoded = this.#conversion.encode(transformed, this.#errors.progress);
       this.#passed++;
-      return record.routing === 'key' && encoded.partition === null ? { ...encoded, routingKey: transformed.key } : encoded;
+      if (record.routing !== 'key' || encoded.partition !== null) return encoded;
+      // V8 is slow to add a property to a spread object.
+      const { topic, key, value, timestamp, headers } = encoded;
+      return { topic, partition: null, key, value, timestamp, headers, routingKey: transformed.key };
     });
   }
 
