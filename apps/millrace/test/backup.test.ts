@@ -6,6 +6,7 @@ import { Admin } from '@millrace/admin';
 import { startBroker, type RunningBroker } from '@millrace/broker';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
+import { scheduleTopicOf } from '@millrace/producer/internal';
 import fc from 'fast-check';
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { runTool } from '../src/run-tool.js';
@@ -171,6 +172,53 @@ test('the run that finds a gap saves the rest and fails, and so does every check
   await admin.deleteRecords([{ topic: 'overtaken', partition: 0, beforeOffset: 4 }]);
   expect(await run('backup', 'overtaken')).toMatch(/^1 Offsets 3 to 3 /);
   expect(await run('backup', 'overtaken', ['--fail-if-incomplete'])).toMatch(/^1 .*may be incomplete/s);
+});
+
+/** Does what Streams does after it has processed the records before this offset. */
+async function purge(group: string, topic: string, offset: number): Promise<void> {
+  await admin.alterConsumerGroupOffsets(group, [{ topic, partition: 0, offset }]);
+  await admin.deleteRecords([{ topic, partition: 0, beforeOffset: offset }]);
+}
+
+test.each([
+  ['counts', 'counts-by-city-repartition'],
+  ['joins', 'joins-KTABLE-FK-JOIN-SUBSCRIPTION-RESPONSE-0000000014-topic'],
+  [scheduleTopicOf('reminders'), scheduleTopicOf('reminders')],
+])('has no gap where the application %s has deleted the records that it had processed', async (group, topic) => {
+  await admin.createTopics([{ topic, partitions: 1 }]);
+  await send(topic, 'a');
+  await run('backup', topic);
+  await send(topic, 'b', 'c', 'd');
+  await purge(group, topic, 3);
+  expect(await run('backup', topic, ['--require-consistent'])).toMatch(/^0 The backup .* is intact. Topics: 1, records: 2,/);
+  expect(await run('backup', topic, ['--check'])).toMatch(/^0 The backup/);
+  await run('restore', topic);
+  expect((await read(`copy.${topic}`))[(await positionOf(group, `copy.${topic}`))!.offset]).toMatchObject({ value: 'd' });
+});
+
+test('continues to a later cut if an application deletes records that it had not processed at the first', async () => {
+  const topic = 'fast-by-city-repartition';
+  await send(topic, 'a', 'b', 'c');
+  await purge('fast', topic, 1);
+  const polled = vi.spyOn(Consumer.prototype, 'poll').mockImplementationOnce(async function (this: Consumer, options) {
+    await send(topic, 'd');
+    await purge('fast', topic, 3);
+    return this.poll(options);
+  });
+  onTestFinished(() => polled.mockRestore());
+  expect(await run('backup', topic)).toMatch(/^0 The backup .* is intact. Topics: 1, records: 1,/);
+  expect(JSON.parse(readFileSync(join(root, topic, 'backup.json'), 'utf8'))).toMatchObject({ positions: [{ group: 'fast', offset: 3 }] });
+});
+
+test('a repartition topic has a gap until the backup has the position of its own application', async () => {
+  const topic = 'owner-by-city-repartition';
+  await send(topic, 'a');
+  await run('backup', topic);
+  await send(topic, 'b', 'c');
+  await purge('stranger', topic, 2);
+  expect(await run('backup', topic)).toMatch(/^1 Offsets 1 to 1 /);
+  await purge('owner', topic, 2);
+  expect(await run('backup', topic, ['--require-consistent'])).toMatch(/^0 The backup .* is intact/);
 });
 
 test('says so if topics are from different runs, and keeps the last backup with --require-consistent', async () => {

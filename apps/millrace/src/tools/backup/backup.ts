@@ -1,5 +1,6 @@
 /** Saves what topics contain at a consistent cut. A later run continues where the last one has come, also after a crash. */
 import { join } from 'node:path';
+import { partitionKey } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol/internal';
 import { bestEffortFactors } from '@millrace/admin/internal/current-factors';
@@ -24,6 +25,7 @@ import {
   type SavedTopic,
 } from './manifest.js';
 import { checkFiles, partitionFiles, separateByCase } from './partition-file.js';
+import { neededOffsets } from './purged-topics.js';
 import { retentionOf } from './retention.js';
 import { saveRecords } from './save-records.js';
 import { newAdmin, ownSettings, PATTERN_ADVICE, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
@@ -103,17 +105,22 @@ async function save(transfer: Transfer, disk: Disk, flags: BackupFlags, last: Ma
     const older = last?.topics.filter(({ topic }) => !names.has(topic)) ?? [];
     const all = [...older, ...topics];
     if (files.exists(join(directory, LOCK_FILE.toUpperCase()))) separateByCase(all);
+    const partitions = partitionFiles(files, directory, topics);
+    const needed = neededOffsets(cut.positions);
+    const purged = partitions.filter(({ topic, partition }) => needed.has(partitionKey(topic, partition)));
+    // An application has processed whatever it deleted before this cut.
+    for (const { saved } of purged) delete saved.lostOffsets;
     doubts.push(...older.map(olderTopicDoubt));
     requireNoDoubts([...doubts, ...all.flatMap(lossDoubts)], flags);
     const store = (): void => writeProgress(files, directory, last, topics);
     store();
-    const partitions = partitionFiles(files, directory, topics);
-    await saveRecords(transfer, partitions, cut.ends, last, codecs.indexOf(flags.compression), store);
+    await saveRecords(transfer, partitions, cut.ends, needed, last, codecs.indexOf(flags.compression), store);
     begun = topics;
     try {
       await requireSameTopics(transfer, topics);
       const overtaken = await compaction.overtakenTopics(partitions);
-      if (overtaken.length > 0 && round < MAX_ROUNDS) continue;
+      const isPurgedPastCut = purged.some(({ saved }) => saved.lostOffsets !== undefined);
+      if ((overtaken.length > 0 || isPurgedPastCut) && round < MAX_ROUNDS) continue;
       checkFiles(partitionFiles(files, directory, all), transfer.io);
       doubts.push(...all.flatMap(lossDoubts), ...all.flatMap((topic) => compactionDoubts(topic, overtaken)));
     } catch (error) {
