@@ -1,11 +1,32 @@
 /** Which changes of a topic's settings can lose data, and how many records they delete. The tools and the console share this rule. */
-import type { Admin, ConfigChange, ConfigEntry, OffsetSpec } from './index.js';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
+import type { Admin, ConfigChange, ConfigEntry, OffsetSpec, TopicPartition } from './index.js';
 
 export interface DataLoss {
   /** A clause, such as 'older records are deleted'. */
   readonly consequence: string;
   /** The most records that the change deletes of those that the topic has. Null if the loss comes later, or if they cannot be counted. */
   readonly records: number | null;
+}
+
+export interface TopicChanges {
+  readonly topic: string;
+  /** The current settings of the topic, with their synonyms. */
+  readonly configs: readonly ConfigEntry[];
+  readonly changes: readonly ConfigChange[];
+}
+
+interface Limits {
+  readonly maxAgeMs: number;
+  readonly maxBytes: number;
+}
+
+interface UncountedLoss {
+  readonly topic: string;
+  readonly name: string;
+  readonly consequence: string;
+  /** Null if the loss comes later. */
+  readonly limits: Limits | null;
 }
 
 /** Without the cleanup policy `policy`, the setting has no effect. */
@@ -42,65 +63,77 @@ export function dataLossOf(name: string, before: string, after: string | null): 
   return isRisky(before, after) ? consequence : undefined;
 }
 
-/** The losses by the name of the changed setting. `configs` are the current settings of the topic, with their synonyms. */
+/** The losses of each topic, by the name of the changed setting. The topics share their requests, because a file can change hundreds. */
 export async function dataLosses(
   admin: Admin,
-  topic: string,
-  configs: readonly ConfigEntry[],
-  changes: readonly ConfigChange[],
+  topics: readonly TopicChanges[],
   nowMs: number,
-): Promise<Map<string, DataLoss>> {
+): Promise<Map<string, Map<string, DataLoss>>> {
+  const found = (await mapConcurrently(topics, (one) => uncountedLosses(admin, one))).flat();
+  const losses = new Map(topics.map(({ topic }) => [topic, new Map<string, DataLoss>()]));
+  // A request can name a partition only once, so each setting has its own.
+  for (const setting of new Set(found.map(({ name }) => name))) {
+    const own = found.filter(({ name }) => name === setting);
+    const limits = new Map(own.flatMap(({ topic, limits: one }) => (one === null ? [] : [[topic, one]])));
+    // The user may lack the permission to read offsets, which must not stop the change.
+    const counts = limits.size === 0 ? null : await recordsBeyond(admin, limits, nowMs).catch(() => null);
+    for (const { topic, consequence } of own) losses.get(topic)!.set(setting, { consequence, records: counts?.get(topic) ?? null });
+  }
+  return losses;
+}
+
+async function uncountedLosses(admin: Admin, { topic, configs, changes }: TopicChanges): Promise<UncountedLoss[]> {
   const entries = new Map(configs.map((entry) => [entry.name, entry]));
   const before: ValueOf = (name) => entries.get(name)?.value ?? null;
   const changed = new Map<string, string | null>();
   for (const { name, value } of changes) if (risks.has(name)) changed.set(name, value ?? (await defaultValue(admin, entries.get(name))));
   const after: ValueOf = (name) => (changed.has(name) ? changed.get(name)! : before(name));
-  const losses = new Map<string, DataLoss>();
-  for (const { name, value = null } of changes) {
+  return changes.flatMap(({ name, value = null }) => {
     const consequence = dataLossOf(name, before(name) ?? '', value);
     const policy = risks.get(name)?.[2];
-    if (consequence === undefined || (policy !== undefined && !mayHave(after, policy))) continue;
+    if (consequence === undefined || (policy !== undefined && !mayHave(after, policy))) return [];
     const isCounted = name === POLICY || policy === 'delete';
     const startsCompacting = name === POLICY && mayHave(after, 'compact') && !mayHave(before, 'compact');
     // Compaction can remove any record. The limits that this change leaves alone delete nothing more, unless the policy turns them on.
     const limit = (own: string): number =>
       startsCompacting ? 0 : mayHave(after, 'delete') && [own, POLICY].includes(name) ? limitOf(after(own) ?? '0') : Infinity;
-    // The user may lack the permission to read offsets, which must not stop the change.
-    const records = isCounted
-      ? await recordsBeyond(admin, topic, limit('retention.ms'), limit('retention.bytes'), nowMs).catch(() => null)
-      : null;
-    losses.set(name, { consequence, records });
-  }
-  return losses;
+    return { topic, name, consequence, limits: isCounted ? { maxAgeMs: limit('retention.ms'), maxBytes: limit('retention.bytes') } : null };
+  });
 }
 
 function mayHave(valueOf: ValueOf, policy: string): boolean {
   return listOf(valueOf(POLICY) ?? policy).includes(policy);
 }
 
-/** An upper limit, because brokers delete whole segments, and not every offset has a record. */
-async function recordsBeyond(admin: Admin, topic: string, maxAgeMs: number, maxBytes: number, nowMs: number): Promise<number | null> {
-  const { partitions, error } = (await admin.describeTopics([topic]))[0]!;
+/** An upper limit for each topic that can be counted, because brokers delete whole segments, and not every offset has a record. */
+async function recordsBeyond(admin: Admin, limits: ReadonlyMap<string, Limits>, nowMs: number): Promise<Map<string, number>> {
   // A request for the offsets of a partition without a leader would wait for its timeout.
-  if (error !== null || partitions.some(({ leader }) => leader === null)) return null;
-  const places = partitions.map(({ partition }) => ({ topic, partition }));
-  const offsets = async (at: OffsetSpec): Promise<Map<number, number>> =>
-    new Map((await admin.listOffsets(places.map((place) => ({ ...place, at })))).map(({ partition, offset }) => [partition, offset]));
-  const leaders = [...new Set(partitions.map(({ leader }) => leader!.nodeId))];
+  const topics = (await admin.describeTopics([...limits.keys()])).filter(
+    ({ error, partitions }) => error === null && partitions.every(({ leader }) => leader !== null),
+  );
+  const places = topics.flatMap(({ topic, partitions }) => partitions.map(({ partition }) => ({ topic, partition })));
+  const keyOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
+  const offsets = async (at: (limits: Limits) => OffsetSpec): Promise<Map<string, number>> => {
+    const found = await admin.listOffsets(places.map((place) => ({ ...place, at: at(limits.get(place.topic)!) })));
+    return new Map(found.map((one) => [keyOf(one), one.offset]));
+  };
+  const leaders = [...new Set(topics.flatMap(({ partitions }) => partitions.map(({ leader }) => leader!.nodeId)))];
+  const measured = places.filter(({ topic }) => ![0, Infinity].includes(limits.get(topic)!.maxBytes));
   const [starts, ends, firstKept, directories] = await Promise.all([
-    offsets('earliest'),
-    offsets('latest'),
-    maxAgeMs === 0 ? null : offsets(maxAgeMs < nowMs ? { timestamp: nowMs - maxAgeMs } : 'earliest'),
-    maxBytes > 0 && maxBytes < Infinity ? admin.describeLogDirs(leaders, places) : [],
+    offsets(() => 'earliest'),
+    offsets(() => 'latest'),
+    offsets(({ maxAgeMs }) => (maxAgeMs === 0 ? 'latest' : maxAgeMs < nowMs ? { timestamp: nowMs - maxAgeMs } : 'earliest')),
+    measured.length > 0 ? admin.describeLogDirs(leaders, measured) : [],
   ]);
   const replicas = directories.flatMap((directory) => directory.replicas);
-  const tooLarge = new Set(replicas.filter(({ sizeInBytes }) => sizeInBytes > maxBytes).map(({ partition }) => partition));
-  let records = 0;
-  for (const [partition, start] of starts) {
-    const kept = maxBytes === 0 || tooLarge.has(partition) ? -1 : (firstKept?.get(partition) ?? -1);
-    records += Math.max(0, (kept < 0 ? ends.get(partition)! : kept) - start);
+  const tooLarge = new Set(replicas.filter(({ topic, sizeInBytes }) => sizeInBytes > limits.get(topic)!.maxBytes).map(keyOf));
+  const counts = new Map<string, number>();
+  for (const place of places) {
+    const key = keyOf(place);
+    const kept = limits.get(place.topic)!.maxBytes === 0 || tooLarge.has(key) ? -1 : firstKept.get(key)!;
+    counts.set(place.topic, (counts.get(place.topic) ?? 0) + Math.max(0, (kept < 0 ? ends.get(key)! : kept) - starts.get(key)!));
   }
-  return records;
+  return counts;
 }
 
 /** The value that a topic has without one of its own, if its synonyms have it. */

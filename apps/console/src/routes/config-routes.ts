@@ -42,7 +42,8 @@ export function addConfigRoutes(server: FastifyInstance, { admin, brokers, chang
       if (error !== null)
         return [{ topic, consequence: `its settings cannot be read, so the loss is unknown (${error.name})`, records: null }];
       if (!isOfTopics && configs.some((entry) => entry.name === name && entry.source === 'DYNAMIC_TOPIC_CONFIG')) return [];
-      const loss = (await dataLosses(admin, topic, configs, [{ name, value: body.value }], clock.now())).get(name);
+      const losses = await dataLosses(admin, [{ topic, configs, changes: [{ name, value: body.value }] }], clock.now());
+      const loss = losses.get(topic)!.get(name);
       return loss === undefined ? [] : [{ topic, ...loss }];
     });
     return losses.flat().toSorted((left, right) => (right.records ?? 0) - (left.records ?? 0));

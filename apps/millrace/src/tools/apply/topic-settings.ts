@@ -1,19 +1,17 @@
 /** Compares the values of topic settings, and describes their changes. */
-import type { Admin, ConfigChange, ConfigEntry } from '@millrace/admin';
-import { dataLosses } from '@millrace/admin/internal/data-loss';
+import type { Admin, ConfigEntry } from '@millrace/admin';
+import { dataLosses, type DataLoss, type TopicChanges } from '@millrace/admin/internal/data-loss';
 import type { Change } from './section.js';
 
 export const FEWER_COPIES = 'fewer copies survive the loss of a disk';
 
-/** The lines of a plan for changes of a topic's settings. `configs` are its current ones, with their synonyms. */
-export async function settingChanges(
-  admin: Admin,
-  topic: string,
-  configs: readonly ConfigEntry[],
-  changes: readonly ConfigChange[],
-  nowMs: number,
-): Promise<Change[]> {
-  const losses = await dataLosses(admin, topic, configs, changes, nowMs);
+/** The lines of a plan for changes of settings, by topic. */
+export async function settingChanges(admin: Admin, topics: readonly TopicChanges[], nowMs: number): Promise<Map<string, Change[]>> {
+  const losses = await dataLosses(admin, topics, nowMs);
+  return new Map(topics.map((one) => [one.topic, linesOf(one, losses.get(one.topic)!)]));
+}
+
+function linesOf({ topic, configs, changes }: TopicChanges, losses: ReadonlyMap<string, DataLoss>): Change[] {
   return changes.map(({ name, value }) => {
     const current = configs.find((entry) => entry.name === name);
     const origin = current?.source === 'DYNAMIC_TOPIC_CONFIG' ? '' : ' (default)';

@@ -51,12 +51,17 @@ export const topicsSection: Section<WantedTopic> = {
     const maxFactor = target.isDevelopment ? (await admin.describeCluster({ includeFencedBrokers: true })).brokers.length : Infinity;
     const isCapped = ({ replicationFactor = 0 }: WantedTopic): boolean => replicationFactor > maxFactor;
     if (entries.some(isCapped)) plan.notes.push(`Replication factors are limited to ${maxFactor}, the number of brokers.`);
+    const altered = entries.flatMap((entry) => {
+      const found = existing.get(entry.topic);
+      return found === undefined ? [] : { topic: entry.topic, configs: found.configs, changes: configChanges(entry, found, target) };
+    });
+    const shown = await settingChanges(admin, altered, target.io.nowMs());
     const risks = new PlannedRisks(admin);
     const newNames = new Map<string, string>();
     await plan.attemptEach(entries, async (entry, own) => {
       const wanted = isCapped(entry) ? { ...entry, replicationFactor: maxFactor } : entry;
       const found = existing.get(wanted.topic);
-      if (found !== undefined) return planUpdate(wanted, found, target, own, risks);
+      if (found !== undefined) return planUpdate(wanted, found, shown.get(wanted.topic)!, target, own, risks);
       // The cluster validates each new topic alone, so it would notice this only after it has created the first.
       const key = wanted.topic.replaceAll('.', '_');
       if (newNames.has(key)) throw new Error(`${wanted.resource} collides with ${newNames.get(key)}: Kafka treats . and _ alike`);
@@ -180,11 +185,18 @@ function plannedMinimum(wanted: WantedTopic, { configs }: ExistingTopic, { prune
   return Number(wanted.config.find(({ name }) => name === MIN_IN_SYNC_REPLICAS)?.value ?? inherited);
 }
 
-async function planUpdate(wanted: WantedTopic, found: ExistingTopic, target: Target, plan: Plan, risks: PlannedRisks): Promise<void> {
+async function planUpdate(
+  wanted: WantedTopic,
+  found: ExistingTopic,
+  shown: Change[],
+  target: Target,
+  plan: Plan,
+  risks: PlannedRisks,
+): Promise<void> {
   const count = found.partitions.length;
   const { resource, topic, partitions: totalCount = count, replicationFactor = 0 } = wanted;
   if (totalCount < count) throw new Error(`${resource} has ${count} partitions, and Kafka cannot reduce them to ${totalCount}`);
-  const settings = await settingsUpdate(wanted, found, target, plan);
+  const settings = await settingsUpdate(wanted, found, shown, target, plan);
   const resizing = await factorUpdate(wanted, found, target);
   // A change of the factor carries the warning if there is one, and otherwise the change of the minimum does.
   const cause = resizing.length > 0 ? 'replicationFactor ' : `${MIN_IN_SYNC_REPLICAS} `;
@@ -202,24 +214,27 @@ async function planUpdate(wanted: WantedTopic, found: ExistingTopic, target: Tar
   );
 }
 
-/** One request, because a setting can be valid or harmless only together with another. */
-async function settingsUpdate(wanted: WantedTopic, { configs }: ExistingTopic, { admin, io, prunes }: Target, plan: Plan): Promise<Step[]> {
-  const { resource, topic } = wanted;
-  const current = new Map(configs.map((entry) => [entry.name, entry]));
-  const changes: ConfigChange[] = wanted.config.flatMap(({ name, value }) => {
+/** The settings that a topic has of its own, and that the file does not name. */
+function surplusSettings(wanted: WantedTopic, { configs }: ExistingTopic): string[] {
+  return configs.filter(isOverride).flatMap(({ name }) => (wanted.config.some((setting) => setting.name === name) ? [] : name));
+}
+
+function configChanges(wanted: WantedTopic, found: ExistingTopic, { prunes }: Target): ConfigChange[] {
+  const current = new Map(found.configs.map((entry) => [entry.name, entry]));
+  const changes = wanted.config.flatMap(({ name, value }) => {
     const entry = current.get(name);
     return entry?.source === 'DYNAMIC_TOPIC_CONFIG' && hasValue(entry, value) ? [] : { name, value };
   });
-  for (const { name } of configs.filter(isOverride)) {
-    if (wanted.config.some((setting) => setting.name === name)) continue;
-    if (prunes) changes.push({ name, value: null });
-    else plan.kept.push(`${name} of ${resource}`);
-  }
+  return [...changes, ...(prunes ? surplusSettings(wanted, found).map((name) => ({ name, value: null })) : [])];
+}
+
+/** One request, because a setting can be valid or harmless only together with another. */
+async function settingsUpdate(wanted: WantedTopic, found: ExistingTopic, shown: Change[], target: Target, plan: Plan): Promise<Step[]> {
+  if (!target.prunes) plan.kept.push(...surplusSettings(wanted, found).map((name) => `${name} of ${wanted.resource}`));
+  const changes = configChanges(wanted, found, target);
   if (changes.length === 0) return [];
-  const shown = await settingChanges(admin, topic, configs, changes, io.nowMs());
-  return [
-    await validated(wanted, shown, (validateOnly) => admin.alterConfigs([{ type: 'topic', name: topic, changes }], { validateOnly })),
-  ];
+  const altered = [{ type: 'topic', name: wanted.topic, changes }] as const;
+  return [await validated(wanted, shown, (validateOnly) => target.admin.alterConfigs(altered, { validateOnly }))];
 }
 
 async function factorUpdate(wanted: WantedTopic, found: ExistingTopic, target: Target): Promise<Step[]> {

@@ -90,7 +90,7 @@ async function checked(topic: string, settings: readonly ConfigChange[], flags: 
   const shown =
     current === null
       ? settings.map(({ name, value }): Change => ({ action: 'update', resource: `topic ${topic}`, detail: `${name} -> ${value}` }))
-      : await settingChanges(admin, topic, [...current.values()], effective, io.nowMs());
+      : (await settingChanges(admin, [{ topic, configs: [...current.values()], changes: effective }], io.nowMs())).get(topic)!;
   if (partitions !== undefined) shown.push(partitionsChange(`topic ${topic}`, described!.partitions.length, partitions));
   return { topic, settings, shown, move: await checkedMove(topic, settings, current?.get(MINIMUM), flags, admin) };
 }
