@@ -124,4 +124,16 @@ export function testSinkOrder(database: () => Database): void {
     await sink.put(move(3, 4)[2]);
     expect(sink.skipped).toEqual([expect.stringContaining('lacks the large value of body')]);
   });
+
+  test('keeps a value that the source could not read at a change of the key, and writes a real null', async () => {
+    await run('CREATE TABLE drafts (id int PRIMARY KEY, note text, body text NOT NULL)', "INSERT INTO drafts VALUES (1, 'old', 'large')");
+    const sink = await driveSink(database(), 'drafts');
+    await sink.put(
+      ...numbered([
+        event('d', 1, null, { '__debezium.newkey': { id: 2 } }),
+        event('c', 2, { note: null, body: null }, { '__debezium.oldkey': { id: 1 }, '__millrace.unread': 'body' }),
+      ]),
+    );
+    expect([sink.skipped, await run('SELECT * FROM drafts')]).toEqual([[], ['2|null|large']]);
+  });
 }

@@ -36,4 +36,5 @@ export { parseServerUrl, type DriverParameters, type Server, type ServerUrl } fr
 export { ServerWatch } from './server-watch.js';
 export type { TableName } from './table-filter.js';
 export { jdbcTimeType, type ValueType } from './times.js';
+export { OLD_KEY, UNREAD } from './row-changes.js';
 export { UNAVAILABLE } from './unavailable.js';

@@ -4,7 +4,7 @@
  */
 import { textOf, type Data, type SinkRecord } from '@millrace/connect';
 import { isDataObject, memberOf } from '@millrace/connect/internal';
-import { OLD_KEY } from './row-changes.js';
+import { OLD_KEY, UNREAD, type RowChange } from './row-changes.js';
 
 /** Records that are written together: one, or those of a change of the key. */
 export type Step = readonly SinkRecord[];
@@ -29,6 +29,15 @@ export function joinKeyChanges(records: readonly SinkRecord[]): { steps: Step[];
     else steps.push([...(start ?? []), record]);
   }
   return { steps, open: [...open.values()] };
+}
+
+/** A row that moves to its new key keeps the values that the source could not read. Their nulls could violate a constraint. */
+export function withoutUnread<Change extends RowChange>(change: Change, { headers }: SinkRecord): Change {
+  const unread = headers.flatMap(({ key, value }) =>
+    key === UNREAD && change.row!.get(textOf(value))?.value === null ? textOf(value) : [],
+  );
+  const row = new Map([...change.row!].filter(([field]) => !unread.includes(field)));
+  return { ...change, row, unchanged: [...change.unchanged, ...unread] };
 }
 
 /** The topic in Kafka, which a transformation may have replaced in `topic`. */

@@ -122,6 +122,8 @@ function formerKeyOf(record: SinkRecord, key: Cells, settings: SinkSettings): Ce
 
 /** The header of an insert that is the second half of a change of the key. */
 export const OLD_KEY = '__debezium.oldkey';
+/** Each such header of that insert names a field that is null only because the source could not read its unchanged large value. */
+export const UNREAD = '__millrace.unread';
 /** The header that identifies the server of a source. It is no part of any row. */
 export const ORIGIN = '__millrace.origin';
 

@@ -2,7 +2,7 @@
 import { ConfigError, type SinkRecord } from '@millrace/connect';
 import { cutoffOf } from '@millrace/connect/internal';
 import { checkOrigins } from './captured-targets.js';
-import { topicOf, type Step } from './key-changes.js';
+import { topicOf, withoutUnread, type Step } from './key-changes.js';
 import type { OffsetsTable } from './offsets-table.js';
 import { changeOf, eventOf, hasKeyInValue, lacksKey, otherKeyOf, type RowChange } from './row-changes.js';
 import { statementsOf, type Statement, type TableChange } from './statements.js';
@@ -244,7 +244,9 @@ export class SinkSession {
     });
     const [first, last] = [changes[0], changes.at(-1)!];
     if (first?.row !== null || last.row === null || first.table !== last.table) return changes;
-    return [...last.key.keys()].every((name) => first.key.has(name)) ? [{ ...last, formerKey: first.key }] : changes;
+    return [...last.key.keys()].every((name) => first.key.has(name))
+      ? [{ ...withoutUnread(last, step.at(-1)!), formerKey: first.key }]
+      : changes;
   }
 }
 

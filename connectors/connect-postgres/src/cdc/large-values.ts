@@ -1,5 +1,6 @@
 /** Reads values from the table that the log lacks. They may be newer than the change, and then a later change has them too. */
-import { completed, fullName, quoted, type Row } from '@millrace/connect-sql/internal';
+import { schemaOf } from '@millrace/connect';
+import { completed, fullName, OLD_KEY, quoted, UNREAD, type Change, type Row } from '@millrace/connect-sql/internal';
 import { isTemporary } from '../connection.js';
 import { findAttributes } from './catalog.js';
 import type { Described } from './describe.js';
@@ -80,4 +81,12 @@ export async function withValues(
   if (needsRow) throw new Error(message);
   setup.warn(message);
   return completed(found, row);
+}
+
+/** Names the columns whose nulls stand for large values in the insert of a key change, so that a sink which has the row can keep them. */
+export function markUnread(change: Change, { table }: Described, columns: readonly string[]): Change {
+  const { headers = [] } = change;
+  if (!headers.some(({ key }) => key === OLD_KEY)) return change;
+  const fields = table.members.filter(({ name }) => columns.includes(name)).map(({ field }) => field);
+  return { ...change, headers: [...headers, ...fields.map((value) => ({ key: UNREAD, schema: schemaOf('string'), value }))] };
 }

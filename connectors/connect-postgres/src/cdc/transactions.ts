@@ -15,7 +15,7 @@ import { transactionId, type Moment } from './envelope.js';
 import { trackProtectedColumns } from './former-names.js';
 import { possibleParentsOf, targetOf } from './former-partitions.js';
 import { withGenerated } from './generated-columns.js';
-import { columnsToRead, withValues } from './large-values.js';
+import { columnsToRead, markUnread, withValues } from './large-values.js';
 import { formerKeyOf, trackLoggedColumns, trackLoggedPartition, trackMigrations, trackTruncation } from './migrations.js';
 import type { Relation, RowMessage, Tuple } from './pgoutput.js';
 import { isAfter, type Place, type Position } from './progress.js';
@@ -195,6 +195,7 @@ export class Transactions {
     if (described === null || (this.#open!.counts === null && !this.#isNew(Infinity))) return [];
     const before = message.before && rowOf(relation, message.before, message.isKeyOnly);
     let after = message.after && rowOf(relation, message.after, false);
+    let unread: string[] = [];
     if (after !== null) {
       if (before !== null && message.after!.includes(undefined)) after = completed(after, before);
       if (described.generated !== null) {
@@ -203,6 +204,7 @@ export class Transactions {
       }
       const columns = columnsToRead(session, described, before, after);
       if (columns.length > 0) {
+        const logged = after;
         after = await withValues(
           session,
           relation,
@@ -213,6 +215,7 @@ export class Transactions {
           described.table.changesKey(before, after),
         );
         this.bytesRead += sizeOf(after);
+        if (session.setup.keepsCopiesEqual) unread = columns.filter((name) => logged[name] === undefined && after![name] === null);
       }
     }
     const changes = described.table.changes(operations[message.tag], before, after, this.#moment(lsn));
@@ -223,7 +226,7 @@ export class Transactions {
       changes.length > 0,
       message.tag === 'UPDATE',
     );
-    if (!isMissed) return changes;
+    if (!isMissed) return unread.length === 0 ? changes : changes.map((change) => markUnread(change, described, unread));
     return described.table.changes('r', null, after, { ...this.#moment(lsn), snapshot: 'incremental', counts: null });
   }
 
