@@ -24,6 +24,8 @@ const STEP = 5_000;
 const MAX_FRUITLESS_RECORDS = 10_000;
 /** Without a filter, only the records that enter the list are decoded, so a poll can have many. */
 const UNFILTERED_POLL = 1_000;
+/** Going back, a poll has a record or two of many partitions, and each costs a batch to decode before the first rows are sent. */
+const UNFILTERED_POLL_BACKWARDS = 200;
 
 export async function* listRecords(
   services: Services,
@@ -34,7 +36,8 @@ export async function* listRecords(
   const order = query.from === 'newest' ? newestFirst : ranges.length === 1 ? byOffset : byTime;
   const list = new RecordList(services, query, order, signal);
   const { admin } = services;
-  const { consumer, close } = openConsumer(services, signal, query.filter === null ? { maxPollRecords: UNFILTERED_POLL } : {});
+  const maxPollRecords = query.from === 'newest' ? UNFILTERED_POLL_BACKWARDS : UNFILTERED_POLL;
+  const { consumer, close } = openConsumer(services, signal, query.filter === null ? { maxPollRecords } : {});
   try {
     const isExact = yield* query.from === 'newest'
       ? backwards(admin, consumer, list, query, ranges, signal)
