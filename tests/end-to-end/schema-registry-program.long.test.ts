@@ -57,6 +57,17 @@ async function tried(registry: RegistryProcess, subject: string, schema: string)
   return registered.json;
 }
 
+test.each(['127.0.0.1', '0.0.0.0'])('prints that it listens on %s', async (host) => {
+  const listener = `http://${host}:${await freePort()}`;
+  const own = [`kafkastore.topic=_on-${host}`, `schema.registry.group.id=on-${host}`];
+  const registry = run([
+    propertiesFile('address.properties', `listeners=${listener}`, `kafkastore.bootstrap.servers=${broker.bootstrapServers}`, ...own),
+  ]);
+  expect(await registry.url).toBe(listener);
+  registry.signal('SIGTERM');
+  await registry.ended;
+});
+
 test('runs with the properties file that Confluent ships, and keeps schemas over a restart', async () => {
   const file = propertiesFile(
     'schema-registry.properties',

@@ -47,7 +47,7 @@ async function serve({ file, overrides }: RegistryArguments, process: RegistryPr
       overrides,
       signal: stopping.signal,
     });
-    process.out(`The schema registry listens on ${registry.url}`);
+    for (const listener of registry.listeners) process.out(`The schema registry listens on ${listener}`);
     await process.stopRequested;
     await registry.stop();
     return 0;

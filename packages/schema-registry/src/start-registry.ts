@@ -62,6 +62,8 @@ const optionNames: OptionNames<StartRegistryOptions> = {
 export interface RunningRegistry extends AsyncDisposable {
   /** The URL of the first listener, for example `http://127.0.0.1:8081`. */
   readonly url: string;
+  /** The addresses that it listens on, such as `http://0.0.0.0:8081` for all interfaces. */
+  readonly listeners: readonly string[];
   readonly node: RegistryNode;
   /** Closes everything. A second call waits for the first. */
   stop(): Promise<void>;
@@ -160,7 +162,8 @@ export async function startRegistry(options: StartRegistryOptions): Promise<Runn
   }
   let stopping: Promise<void> | null = null;
   const stop = (): Promise<void> => (stopping ??= stopAll(node, servers));
-  return { url: shownUrl(first, portOfListener(first)), node, stop, [Symbol.asyncDispose]: stop };
+  const listeners = prepared.listeners.map((one) => `${one.scheme}://${addressText({ host: one.host, port: portOfListener(one) })}`);
+  return { url: shownUrl(first, portOfListener(first)), listeners, node, stop, [Symbol.asyncDispose]: stop };
 }
 
 function shownUrl({ scheme, host }: HttpListener, port: number): string {
