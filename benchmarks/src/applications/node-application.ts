@@ -14,6 +14,8 @@ const MAX_UNACKNOWLEDGED = 16_000;
 const MAX_UNACKNOWLEDGED_BYTES = MAX_UNACKNOWLEDGED * RECORD_BYTES;
 /** The values repeat after several batches. A repetition within one would compress too well. */
 const DISTINCT_BYTES = 512 * 1024;
+/** Each batch reserves its whole size, so large batches on many partitions need more than the default. */
+const BUFFER_BYTES = 256 * 1024 * 1024;
 
 class Run {
   readonly #share: Share;
@@ -40,7 +42,7 @@ class Run {
     const tls = job.truststore === '' ? {} : { securityProtocol: 'SSL' as const, ssl: { truststoreLocation: job.truststore } };
     const common = { ...connectionOptions(job.broker, job.properties), ...tls };
     const group = { groupId, heartbeatIntervalMs: 100, ...fromBeginning } as const;
-    const batching = { compression: job.codec, lingerMs: job.lingerMs, batchSize: job.batchBytes };
+    const batching = { compression: job.codec, lingerMs: job.lingerMs, batchSize: job.batchBytes, bufferMemory: BUFFER_BYTES };
     this.#producers = Array.from({ length: share.producers }, () => new Producer({ ...common, ...batching }));
     this.#consumers = Array.from({ length: share.consumers }, () => new Consumer({ ...common, ...group }));
     for (const producer of this.#producers) producer.on('throttle', (event) => this.#throttled('producers', event.throttleTimeMs));
