@@ -3,7 +3,7 @@ import { isInternalTopic } from '@millrace/admin/internal';
 import { bestEffortFactors, type ReplicationFactors } from '@millrace/admin/internal/current-factors';
 import { setTimeout } from 'node:timers/promises';
 import type { Admin, ClusterDescription, LogDirDescription, TopicDescription } from '@millrace/client';
-import type { Clock } from '@millrace/platform';
+import { type Clock, nodeTimers } from '@millrace/platform';
 import type { BrokerRow, PartitionRow, TopicRow } from './api.js';
 import type { BrokerWatch } from './broker-watch.js';
 import { Measurements } from './measurements.js';
@@ -179,8 +179,8 @@ export class ClusterWatch {
 
   /** Counts all replicas if an outage keeps the controller from listing the reassignments. */
   async #factors(topics: readonly TopicDescription[]): Promise<ReplicationFactors> {
-    const listed = await this.#brokers.unlessStuck(bestEffortFactors(this.#reassignments, topics), MAX_WAIT_IN_OUTAGE_MS);
-    return listed?.value ?? bestEffortFactors(this.#reassignments, []);
+    const listed = await this.#brokers.unlessStuck(bestEffortFactors(this.#reassignments, topics, nodeTimers()), MAX_WAIT_IN_OUTAGE_MS);
+    return listed?.value ?? bestEffortFactors(this.#reassignments, [], nodeTimers());
   }
 
   /** The offsets of the partitions that one broker leads, by their names. */

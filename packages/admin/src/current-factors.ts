@@ -1,5 +1,5 @@
 /** During a reassignment, a partition lists its old and its new replicas together, so their number is not its replication factor. */
-import { nodeTimers, type Timers } from '@millrace/platform';
+import type { Timers } from '@millrace/platform';
 import type { Admin, PartitionDescription, PartitionReassignment, TopicDescription } from './index.js';
 
 /** Both are the same unless a reassignment is changing the replication factor. */
@@ -23,11 +23,7 @@ export async function replicationFactors(admin: Admin, signal?: AbortSignal): Pr
  * For tools that must also work without an active controller: it then counts all replicas. The abandoned request still blocks its
  * connection, so make this the last call of `admin`.
  */
-export async function bestEffortFactors(
-  admin: Admin,
-  topics: readonly TopicDescription[],
-  timers: Timers = nodeTimers(),
-): Promise<ReplicationFactors> {
+export async function bestEffortFactors(admin: Admin, topics: readonly TopicDescription[], timers: Timers): Promise<ReplicationFactors> {
   // A reassignment completes as soon as all replicas are in sync.
   const mayMove = topics.some(({ partitions }) => partitions.some((one) => one.inSyncReplicas.length < one.replicas.length));
   if (!mayMove) return factorsDuring([]);

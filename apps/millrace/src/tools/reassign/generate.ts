@@ -4,6 +4,7 @@ import { brokersOfNodes, describeMachines, type Machine } from '@millrace/balanc
 import { bestEffortFactors, type ReplicationFactors } from '@millrace/admin/internal/current-factors';
 import { placeReplicas } from '@millrace/controller';
 import { ImmutableMap, machineFeature, MetadataImage, type BrokerRegistration } from '@millrace/metadata';
+import { nodeTimers } from '@millrace/platform';
 import type { ClusterNode } from '../../cli/cluster.js';
 import type { ToolIo } from '../../cli/io.js';
 import { brokerIds } from '../log-dirs.js';
@@ -33,7 +34,7 @@ export async function generateAssignment(options: ReassignOptions, admin: Admin,
     .map((node) => (options.disableRackAware ? { ...node, rack: null } : node));
   if (brokers.some(({ rack }) => rack === null) && brokers.some(({ rack }) => rack !== null))
     throw new ToolError('Not all brokers have rack information. Add --disable-rack-aware to ignore the racks.');
-  const factors = await bestEffortFactors(admin, await admin.describeTopics(topics));
+  const factors = await bestEffortFactors(admin, await admin.describeTopics(topics), nodeTimers());
   const proposed = topics.flatMap((topic) =>
     spread(
       current.filter((one) => one.topic === topic),

@@ -1,6 +1,7 @@
 /** `kafka-topics --describe`. */
 import type { Admin, ConfigEntry, PartitionDescription, TopicDescription, TopicListing } from '@millrace/admin';
 import { bestEffortFactors, type ReplicationFactors } from '@millrace/admin/internal/current-factors';
+import { nodeTimers } from '@millrace/platform';
 import { describedTopics } from '../../cli/admin-results.js';
 import type { ToolIo } from '../../cli/io.js';
 import { printJson } from '../../cli/output.js';
@@ -54,7 +55,7 @@ async function shownTopics(topics: readonly TopicListing[], options: DescribeTop
     if (error !== null) throw error;
     settings.push(configs);
   });
-  const factorsOf = await bestEffortFactors(admin, described);
+  const factorsOf = await bestEffortFactors(admin, described, nodeTimers());
   return sorted.map((topic, index) => shownTopic(topic, settings[index]!, factorsOf, live, options));
 }
 
