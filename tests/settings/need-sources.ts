@@ -8,6 +8,8 @@ export const needSources: string[] = [
   'apps/millrace/test/mistakes.long.test.ts',
   'apps/millrace/test/round-trips.long.test.ts',
   'packages/protocol/test/mutated-frames.long.test.ts',
+  'packages/protocol/test/records-mutated.long.test.ts',
+  'packages/protocol/test/reference-codecs.long.test.ts',
   'tests/compatibility/our-streams-group.long.test.ts',
   'tests/end-to-end/http-settings.long.test.ts',
 ];
