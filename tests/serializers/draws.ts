@@ -102,6 +102,8 @@ export interface RandomSchema {
   readonly imported?: { readonly name: string; readonly schema: string } | undefined;
   /** Whether the field with the tag PII holds only strings and bytes. */
   readonly isEncryptable: boolean;
+  /** The tag is in an imported schema that no field refers to. */
+  readonly lacksTaggedField?: boolean;
   /** Options of the serializer and the deserializer. */
   readonly options: object;
   sample(draws: Draws): Sample;

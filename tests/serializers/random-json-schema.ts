@@ -13,6 +13,7 @@ export class RandomJsonSchema implements RandomSchema {
   readonly schema: string;
   readonly imported: RandomSchema['imported'];
   readonly isEncryptable: boolean;
+  readonly lacksTaggedField: boolean;
   readonly options: { readonly inexactNumbers?: 'keep' };
   readonly #root: Node;
   readonly #members: Node[] = [];
@@ -26,10 +27,11 @@ export class RandomJsonSchema implements RandomSchema {
     this.#root = this.#object(draws, 0);
     const tagged = draws.pick(this.#members);
     tagged.json['confluent:tags'] = ['PII'];
-    this.isEncryptable = tagged.isText;
     const $schema = draws.pick(['http://json-schema.org/draft-07/schema#', 'https://json-schema.org/draft/2020-12/schema']);
     this.imported = { name: 'other.json', schema: JSON.stringify(imported.json) };
     this.schema = JSON.stringify({ $schema, ...this.#root.json, definitions: this.#definitions });
+    this.lacksTaggedField = !`${this.schema}${this.schema.includes('other.json') ? this.imported.schema : ''}`.includes('PII');
+    this.isEncryptable = tagged.isText && !this.lacksTaggedField;
   }
 
   sample(draws: Draws): Sample {

@@ -38,6 +38,8 @@ describe.each<[SchemaType, (seed: number) => RandomSchema]>([
       for (let index = 0; index < VALUES; index++) {
         try {
           await check(serde, random, seed * VALUES + index);
+          // Such a serializer refuses its schema, and so looks at no value.
+          if (rule === encrypt && random.lacksTaggedField === true) continue;
           await refusesWrongValue(serde, random, seed * VALUES + index, rule === encrypt && !random.isEncryptable);
         } catch (error) {
           (error as Error).message += `\nseed ${seed}, value ${index}, ${JSON.stringify(random.options)}: ${random.schema}`;
@@ -71,6 +73,7 @@ describe.each<[SchemaType, (seed: number) => RandomSchema]>([
     await forEachValue(encrypt, async (serde, random, seed) => {
       const { given, expected } = random.sample(new Draws(seed));
       const bytes = await serde.write(given).catch((error: unknown) => error as Error);
+      if (random.lacksTaggedField === true) return expect(String(bytes)).toContain('rule hide encrypts nothing');
       if (bytes instanceof Error) {
         // Ciphertext is not a value of an enum in JSON Schema.
         expect(bytes.message).toMatch(
