@@ -130,6 +130,8 @@ test('without a quorum, calls fail after the time-outs of Kafka and name the cau
     const options = { bootstrapServers: 'n1:9092', platform };
     const admin = new Admin(options);
     await admin.createTopics([{ topic: 'orders', partitions: 1, replicationFactor: 3 }]);
+    // The controller responds before each broker knows the topic.
+    while (cluster.running.get(1)!.node.image.topicByName('orders') === undefined) await cluster.wait(10);
     for (const id of [2, 3]) {
       cluster.hosts.get(id)!.crash({ powerLost: false });
       cluster.running.delete(id);
