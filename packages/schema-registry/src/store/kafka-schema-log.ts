@@ -91,6 +91,8 @@ export class KafkaSchemaLog implements SchemaLog {
     const { client, maxRequestSize } = this.#options;
     return new Producer({
       ...client,
+      // Only the caller of a write learns its outcome, and the program around the registry cannot close this producer.
+      platform: { ...client.platform, exit: null },
       acks: 'all',
       enableIdempotence: true,
       lingerMs: 0,
