@@ -66,6 +66,10 @@ describe.skipIf(missingPostgres !== null)(titled('the defaults of change data ca
     expect(String(await capture.start())).toMatch(/public.t may have lost keys.*rewritten.tables=true.*rewritten.tables=false/);
     expect(capture.events).not.toContain('t t');
     await run({ 'truncate.rewritten.tables': 'true' });
+    // If the source first reads the log for a TRUNCATE of the whole table, it decides at its next check, which can come after the mark.
+    await capture.until(() => capture.events.includes('t t'));
+    await migrate();
+    await run();
     expect(capture.copyOf('t')).toEqual(ids);
   });
 
