@@ -3,6 +3,7 @@ import { existsSync, mkdtempSync, rmSync } from 'node:fs';
 import net from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { resultsOf } from '@millrace/admin/internal';
 import { Kafka } from '@millrace/client';
 import { expect, onTestFinished, test } from 'vitest';
 import { withSmallHeap } from '../hostile/small-heap.js';
@@ -29,12 +30,12 @@ test.skipIf(!existsSync('/proc/self/limits'))('refuses partitions and connection
 
   let run = await start(448);
   // Each batch gets a segment of its own.
-  const created = await run.admin
-    .createTopics([
+  const created = await resultsOf(
+    run.admin.createTopics([
       { topic: 'orders', partitions: PARTITIONS, configs: { 'segment.ms': '1' } },
       { topic: 'more', partitions: 100 },
-    ])
-    .catch((error) => error.results);
+    ]),
+  );
   expect(created.map(({ error }) => error?.name)).toEqual([undefined, 'POLICY_VIOLATION']);
   expect(created[1]!.error!.message).toContain('more than 320 partitions, which its limit of open files allows');
   await run.write('one');

@@ -162,13 +162,13 @@ export async function startRegistry(options: StartRegistryOptions): Promise<Runn
   }
   let stopping: Promise<void> | null = null;
   const stop = (): Promise<void> => (stopping ??= stopAll(node, servers));
-  const listeners = prepared.listeners.map((one) => `${one.scheme}://${addressText({ host: one.host, port: portOfListener(one) })}`);
-  return { url: shownUrl(first, portOfListener(first)), listeners, node, stop, [Symbol.asyncDispose]: stop };
+  const url = urlOf(isEverywhere(first.host) ? { ...first, host: '127.0.0.1' } : first, portOfListener(first));
+  const listeners = prepared.listeners.map((one) => urlOf(one, portOfListener(one)));
+  return { url, listeners, node, stop, [Symbol.asyncDispose]: stop };
 }
 
-function shownUrl({ scheme, host }: HttpListener, port: number): string {
-  const shown = isEverywhere(host) ? '127.0.0.1' : host;
-  return `${scheme}://${addressText({ host: shown, port })}`;
+function urlOf({ scheme, host }: HttpListener, port: number): string {
+  return `${scheme}://${addressText({ host, port })}`;
 }
 
 function isEverywhere(host: string): boolean {
