@@ -1,10 +1,13 @@
 /** Exactly-once processing finishes slow calls, fences replaced instances, and does not start on a cluster that cannot run its transactions. */
 import { Admin } from '@millrace/admin';
 import { Consumer } from '@millrace/consumer';
+import { seededRandom } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
 import { json, KafkaStreams, keyValueStore, StreamsBuilder, text, Topology } from '@millrace/streams';
 import { describe, expect, test } from 'vitest';
+import { seeds } from '../settings/seeds.js';
 import { bootstrapServers, simulatedBroker } from './connect-broker.js';
+import { numbers } from './run-scene.js';
 import { pause } from './world.js';
 
 async function scene(values: readonly unknown[], properties = {}) {
@@ -178,4 +181,20 @@ describe('start', () => {
     expect(await simulation.complete(Promise.all([app.close({}), started]))).toEqual([true, undefined]);
     expect(simulation.timeMs - closedAtMs).toBeLessThan(5_000);
   });
+});
+
+test.each(seeds({ short: 24, full: 400 }))('an input that is created again is read from its beginning: seed %i', async (seed) => {
+  const random = seededRandom(seed);
+  const pick = (choices) => choices[random.below(choices.length)];
+  const { simulation, admin, node, errors, application, read } = await scene(numbers(0, pick([3, 30])));
+  const callMs = pick([10, 1_000]);
+  const options = { processingGuarantee: pick(['exactly_once_v2', 'at_least_once']) };
+  await simulation.complete(application(async (value) => pause(node.platform, callMs).then(() => value), options).start());
+  await simulation.run({ maxTimeMs: random.below(pick([200, 2_000, 20_000])) });
+  await simulation.complete(admin.deleteTopics(['in']).then(() => admin.createTopics([{ topic: 'in', partitions: 1 }])));
+  const values = numbers(100, 100 + pick([5, 40]));
+  const records = values.map((value) => ({ key: 'k', value: JSON.stringify(value) }));
+  await simulation.complete(new Producer({ bootstrapServers, platform: simulation.node('operator').platform }).sendBatch('in', records));
+  await simulation.run({ maxTimeMs: 150_000 });
+  expect([(await read('out')).filter((value) => value >= 100), errors]).toEqual([values, []]);
 });

@@ -41,6 +41,7 @@ import { recordStrategy } from './run/record-strategy.js';
 import { runSettings, type RunOptions } from './run/run-options.js';
 import type { RunTransaction } from './run/run-transactions.js';
 import type { TopicPattern } from './subscription.js';
+import { currentOffsets } from './topic-ids.js';
 
 /** How long `close` waits for the body of a `for await` loop. It cannot wait until the end, because the body may await `close`. */
 const LOOP_BODY_WAIT_MS = 1_000;
@@ -162,6 +163,11 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   asHandlerMember(offsets: readonly OffsetToCommit[]): ((send: (member: Committer) => Promise<void>) => Promise<void>) | null {
     this.#core.handed.acceptUpTo(offsets);
     return this.#core.handlerOffsets.asMember(offsets);
+  }
+
+  /** @internal For `sendOffsets` outside a handler. The broker refuses an offset whose topic ID is gone, as it does for `commit`. */
+  withTopicIds(offsets: readonly OffsetToCommit[]): readonly OffsetToCommit[] {
+    return currentOffsets(this.#client.metadata.view, this.#core.commits.identify(offsets));
   }
 
   /**

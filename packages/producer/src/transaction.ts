@@ -14,6 +14,8 @@ export interface OffsetSource {
   consumedOffsets(): readonly OffsetToCommit[];
   /** Binds offsets from a handler of `run` to the assignment of its records. Null for other callers. */
   asHandlerMember?(offsets: readonly OffsetToCommit[]): AsMember | null;
+  /** @internal Binds offsets to the IDs of their topics, and leaves out those of a topic that was created again. */
+  withTopicIds?(offsets: readonly OffsetToCommit[]): readonly OffsetToCommit[];
 }
 
 /** How the transaction hands records to its producer. */
@@ -126,7 +128,9 @@ export class Transaction<K = Data, V = Data> {
     }
     if (offsets.length === 0) return;
     const checked = offsets as readonly OffsetToCommit[];
-    await this.#open.sendOffsets({ groupId, ...member }, checked, isConsumer ? consumer.asHandlerMember?.(checked) : null);
+    const asMember = isConsumer ? (consumer.asHandlerMember?.(checked) ?? null) : null;
+    const current = isConsumer && asMember === null ? (consumer.withTopicIds?.(checked) ?? checked) : checked;
+    if (current.length > 0) await this.#open.sendOffsets({ groupId, ...member }, current, asMember);
   }
 }
 
