@@ -1,6 +1,6 @@
 /** Finds the first position of each partition in the background: the committed offset, or the one that `autoOffsetReset` names. */
 import {
-  fetchCommitted,
+  fetchStoredOffsets,
   isRetriableFailure,
   listOffsets,
   offsetTimestamps,
@@ -130,6 +130,12 @@ export class Positions {
         state.committedOffset = offset?.offset ?? -1;
         continue;
       }
+      // The admin client of kafkajs stores this in place of the first offset.
+      if (offset?.offset === offsetTimestamps.earliest) {
+        state.resetTo('earliest');
+        state.isStarting = true;
+        continue;
+      }
       if (offset !== undefined) state.startAtCommitted(offset.offset, offset.leaderEpoch);
       // A record can be written to a retry topic before a member has its partition. It must not be skipped.
       else if (this.#retryTopics.has(state.topic)) state.resetTo('earliest');
@@ -165,7 +171,9 @@ export class Positions {
     const membership = groupProtocol === 'consumer' ? this.#membership() : null;
     const member = membership?.committer ?? null;
     try {
-      return await fetchCommitted(this.#client, groupId, states, Math.min(defaultApiTimeoutMs, LOOKUP_MS), member);
+      const timeoutMs = Math.min(defaultApiTimeoutMs, LOOKUP_MS);
+      const stored = await fetchStoredOffsets(this.#client, groupId, states, { timeoutMs, member, requireStable: true });
+      return stored.filter(({ offset }) => offset >= 0 || offset === offsetTimestamps.earliest);
     } catch (error) {
       if (error instanceof KafkaError && error.code === ErrorCode.UNSTABLE_OFFSET_COMMIT) this.#warnOfPending(states, error);
       // Wait for the current epoch before the next attempt.

@@ -437,6 +437,22 @@ test("describes a group with groupProtocol 'consumer'", async () => {
   await expect(world.admin.resetOffsets({ groupId: 'billing', topic: 'orders' })).rejects.toThrow('Stop its consumers first');
 });
 
+test.each([
+  [{ earliest: true }, ['0', '1', '2', '3']],
+  [{}, ['3']],
+])('after resetOffsets with %o, a consumer without fromBeginning reads the offsets %j', async (options, expected) => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 3);
+  await world.admin.resetOffsets({ groupId: 'billing', topic: 'orders', ...options });
+  const consumer = await world.consumer([]);
+  await consumer.subscribe({ topics: ['orders'] });
+  const offsets = [];
+  await consumer.run({ eachMessage: async ({ message }) => void offsets.push(message.offset) });
+  await (await world.producer()).send({ topic: 'orders', messages: [{ value: 'new' }] });
+  await until(() => offsets.includes('3'));
+  expect(offsets).toEqual(expected);
+});
+
 test.each(['eachMessage', 'eachBatch'])('warns with a code if %s outlasts rebalanceTimeout, and goes on', async (name) => {
   await using world = await startWorld(ours);
   await world.topic('orders', 1, 1);
