@@ -1,6 +1,7 @@
 /** Clients with default options behind a narrow and distant link, against a real broker. */
 import { Kafka } from '@millrace/client';
 import { expect, test } from 'vitest';
+import { knownBug } from '../settings/known-bug.js';
 import { seeds } from '../settings/seeds.js';
 import { BROKER_HOST } from './broker-host.js';
 import { bootstrapServers, withBroker } from './recipes/deployment.js';
@@ -97,3 +98,10 @@ test('a consumer whose fetches keep timing out warns once', () =>
     await until(() => simulation.timeMs > 200_000, 300_000);
     expect(simulation.node('far').logger.lines.filter((line) => line.includes('MLR_FETCH_TIMEOUTS'))).toHaveLength(1);
   }));
+
+knownBug('a record is written although its upload takes longer than requestTimeoutMs', 'A slow upload causes this', () =>
+  withBroker(1, async (simulation) => {
+    const { far } = clientsOf(simulation, 20_000);
+    await far.producer().send({ topic: 't', value: new Uint8Array(900_000) });
+  }),
+);
