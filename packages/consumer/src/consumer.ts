@@ -21,14 +21,13 @@ import {
   type TopicPartition,
 } from '@millrace/network-client';
 import { abortable, checkHealth, checkSignal, onAbort, signalOf, waitForFarewell } from '@millrace/network-client';
-import { warn } from '@millrace/platform/warnings';
 import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { closeSettings, pollSettings, type ConsumerCloseOptions, type GroupMembershipOperation, type PollOptions } from './call-options.js';
 import { ConsumerCore } from './consumer-core.js';
 import { ConsumerHealth } from './consumer-health.js';
 import { consumerSettings, type ConsumerOptions, type ConsumerSettings } from './consumer-options.js';
 import { ConsumerRecords, type ConsumerRecord, type PollProgress } from './consumer-record.js';
-import { listenerProblems } from './group/assigned-partitions.js';
+import { checkListener } from './group/assigned-partitions.js';
 import { ClassicMembership } from './group/classic-membership.js';
 import { Lookups } from './lookups.js';
 import { doubtError, refuse, warnOfRepeat } from './loop-errors.js';
@@ -62,10 +61,9 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /** Connects on first use. @throws TypeError or RangeError naming the wrong option */
   constructor(options: ConsumerOptions) {
     this.#settings = consumerSettings(options);
+    checkListener(this.#settings.rebalanceListener);
     this.#client = new NetworkClient(clientSettings(options, 'millrace-consumer'));
     this.#client.metadata.allowAutoTopicCreation = this.#settings.allowAutoCreateTopics;
-    for (const problem of listenerProblems(this.#settings.rebalanceListener))
-      warn(this.#client.platform.logger, 'MLR_UNUSED_LISTENER', problem);
     this.#core = new ConsumerCore(this.#client, this.#settings, { isClosing: () => this.#closing !== null, announcesPositions: true });
     this.#health = new ConsumerHealth(this.#core, this.#client, this.#settings);
     this.#lookups = new Lookups(this.#client, this.#settings, (caller) => this.#ensureOpen(caller));

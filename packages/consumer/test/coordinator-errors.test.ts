@@ -345,17 +345,18 @@ test('enforceRebalance joins once more, and needs a subscription in a classic gr
   expect(() => other.enforceRebalance()).toThrow("requires groupProtocol 'classic'");
 });
 
+const consumerWith = (rebalanceListener) =>
+  new Consumer({ bootstrapServers: 'broker:9092', platform: new GroupWorld(1, 1).simulation.node('other').platform, rebalanceListener });
+
 test.each([
-  [{ onPartitionsRevoked() {} }, ['rebalanceListener.onPartitionsRevoked is never called: name it onRevoked']],
-  [{ onAssign() {} }, ['rebalanceListener.onAssign is never called: name it onAssigned']],
-  [{}, []],
-  [Object.assign(() => {}, { onRevoked() {} }), []],
-  [() => {}, ['rebalanceListener is never called: expected an object with onAssigned, onRevoked, onLost']],
-  [{ onRevoked() {}, flush() {} }, []],
-])('warns of the parts of the listener %o that are never called', (rebalanceListener, expected) => {
-  const warnings: string[] = [];
-  const { platform } = new GroupWorld(1, 1).simulation.node('other');
-  const logger = { ...platform.logger, warn: (message: string) => void warnings.push(message) };
-  void new Consumer({ bootstrapServers: 'broker:9092', platform: { ...platform, logger }, rebalanceListener });
-  expect(warnings).toEqual(expected);
+  [{ onPartitionsRevoked() {} }, 'rebalanceListener.onPartitionsRevoked is never called: name it onRevoked'],
+  [{ onAssign() {} }, 'rebalanceListener.onAssign is never called: name it onAssigned'],
+  [() => {}, 'rebalanceListener is never called: expected an object with onAssigned, onRevoked, onLost'],
+])('refuses the listener %o, which is never called', (listener, message) => {
+  expect(() => consumerWith(listener)).toThrow(new TypeError(message));
 });
+
+test.each([{}, Object.assign(() => {}, { onRevoked() {} }), { onRevoked() {}, flush() {} }, { onRevoke() {}, onRevoked() {} }])(
+  'accepts the listener %o',
+  (listener) => expect(consumerWith(listener)).toBeInstanceOf(Consumer),
+);

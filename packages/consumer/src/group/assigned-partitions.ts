@@ -95,12 +95,12 @@ function nameOf({ topic, partition }: TopicPartition): TopicPartition {
 }
 
 /** A listener may be any object, so other members are no error. But one with Java's names would silently miss its last chance to commit. */
-export function listenerProblems(listener: RebalanceListener): string[] {
+export function checkListener(listener: RebalanceListener): void {
   const names = ['onAssigned', 'onRevoked', 'onLost'] as const;
   if (typeof listener !== 'object' && names.every((name) => listener[name] === undefined))
-    return [`rebalanceListener is never called: expected an object with ${names.join(', ')}`];
-  return names.flatMap((name) => {
+    throw new TypeError(`rebalanceListener is never called: expected an object with ${names.join(', ')}`);
+  for (const name of names) {
     const other = [name.replace('on', 'onPartitions'), name.slice(0, -1), name.slice(0, -2)].find((one) => one in listener);
-    return other === undefined || name in listener ? [] : [`rebalanceListener.${other} is never called: name it ${name}`];
-  });
+    if (other !== undefined && !(name in listener)) throw new TypeError(`rebalanceListener.${other} is never called: name it ${name}`);
+  }
 }
