@@ -1,6 +1,7 @@
 /**
  * A vitest reporter for scripts/testing/test.mjs. It prints each failure when it happens, and writes each result at once into the file
- * MILLRACE_TEST_RESULTS, one JSON object a line, so that a run that is stopped still counts what ran.
+ * MILLRACE_TEST_RESULTS, one JSON object a line, so that a run that is stopped still counts what ran. Vitest's JSON reporter writes
+ * only at the end, and leaves out why a test was skipped, from which CI learns that a program is missing.
  */
 import { appendFileSync } from 'node:fs';
 

@@ -1,4 +1,7 @@
-/** The .properties format of Java: `key=value`, `key: value` or `key value`, comments, continued lines, escapes. */
+/**
+ * The .properties format of Java: `key=value`, `key: value` or `key value`, comments, continued lines, escapes. The library
+ * properties-file does not fit: its error for a path such as `C:\users` names no line, and quotes the value, which may be a secret.
+ */
 
 export interface Property {
   key: string;

@@ -128,6 +128,7 @@ test.each([
   [{ valeu: 'a' }, "'valeu' is not part of a record. Did you mean 'value'?"],
   [{ value: 'a', Key: 'b' }, "'Key' is not part of a record. Did you mean 'key'?"],
   [{ value: 'a', header: {} }, "Did you mean 'headers'?"],
+  [{ value: 'a', haeder: {} }, "Did you mean 'headers'?"],
   [{ value: 'a', partitionKey: 'b' }, "Did you mean 'partition'?"],
   [{ value: 'a', timeStamp: 1 }, "Did you mean 'timestamp'?"],
   [{ value: 'a', key: 'b', leaderEpoch: 0 }, 'this copy of a consumed record lacks its headers'],

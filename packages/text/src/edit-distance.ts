@@ -1,4 +1,7 @@
-/** The letters to insert, delete or replace, for suggestions. Two swapped letters count as one edit. */
+/**
+ * The letters to insert, delete or replace, for suggestions. Two swapped letters count as one edit. With Levenshtein's distance, as in
+ * the library leven, a record with `haeder` would be written without its headers.
+ */
 export function editDistance(left: string, right: string): number {
   let beforePrevious: number[] = [];
   let previous = Array.from({ length: right.length + 1 }, (_, index) => index);

@@ -11,7 +11,11 @@ export interface CsvRow {
 
 const delimiters = [',', ';', '\t', '|'];
 
-/** Leaves out empty rows. The delimiter is the one that gives the most rows with `columns` fields or more. @throws TextFileError */
+/**
+ * Leaves out empty rows. The delimiter is the one that gives the most rows with `columns` fields or more. One pass with all delimiters
+ * would split `orders;0;1200,00` at its decimal comma, and the name of a group at its `;`.
+ * @throws TextFileError
+ */
 export function csvRows(file: string, text: string, columns: number): CsvRow[] {
   // Excel's first line, if it names the delimiter.
   const [named = '', own] = /^sep=(.)(?=[\r\n])/i.exec(text) ?? [];
