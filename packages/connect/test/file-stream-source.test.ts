@@ -13,7 +13,10 @@ function logFile(text = 'a\nb\n') {
   write(text);
   const log = {
     offset: null as unknown,
+    offsets: [] as unknown[],
     notes: [] as string[],
+    config: {},
+    files,
     write,
     move: () => files.rename('/log', '/log.1'),
     truncate: () => files.open('/log', 'truncate').close(),
@@ -23,6 +26,7 @@ function logFile(text = 'a\nb\n') {
       const steps = [...changes, () => {}, () => {}, () => stopping.abort()];
       const context = {
         options: { file: '/log', topic: 't', 'batch.size': 10 },
+        config: log.config,
         platform: { ...nodePlatform(), files },
         signal: stopping.signal,
         offsetOf: () => log.offset,
@@ -33,6 +37,7 @@ function logFile(text = 'a\nb\n') {
       for await (const records of fileStreamSource.read(context as never)) {
         lines.push(...records.map(({ value }) => value));
         log.offset = records.at(-1)!.sourceOffset;
+        log.offsets.push(log.offset);
       }
       return lines.join('');
     },
@@ -54,7 +59,66 @@ test.each(texts.flatMap((text) => ['move', 'truncate'].map((how) => [how, text])
   stopped[how]();
   stopped.write(text);
   expect(await stopped.run()).toBe(letters(text));
-  expect(stopped.notes).toEqual([expect.stringContaining('lines after byte 4')]);
+  expect(stopped.notes).toEqual(how === 'move' ? [] : [expect.stringContaining('lines after byte 4')]);
+});
+
+const rotations = {
+  move: (log) => log.move(),
+  copy: (log) => (log.write(Buffer.from(log.files.readAll('/log')).toString(), '/log.1'), log.truncate()),
+};
+
+test.each(Object.keys(rotations))('finishes the old file of a %s, whether the task runs or not', async (how) => {
+  for (const isRunning of [true, false]) {
+    const log = logFile();
+    log.write('a\nb\nsecret\n', '/other');
+    log.write('x\ny\nz\n', '/log.2');
+    log.files.setModified('/log.2', -1);
+    const rotate = () => (log.write('c\nd'), rotations[how](log), log.write('e\n'));
+    const first = isRunning ? await log.run(rotate) : await log.run();
+    if (!isRunning) rotate();
+    expect(first + (await log.run()) + (await log.run())).toBe('abcde');
+    expect(log.notes).toEqual([]);
+  }
+});
+
+test.each([true, false])('reads the files of several rotations in their order (running: %s)', async (isRunning) => {
+  const log = logFile();
+  const rotate = () => {
+    log.write('c\n');
+    log.files.rename('/log', '/log.3');
+    log.files.setModified('/log.3', 1);
+    const later = { '/log.2': 'd\n', '/log.1': 'e\n', '/log.4.gz': 'x\n', '/login.1': 'y\n', '/log': 'f\n' };
+    for (const [index, [path, text]] of Object.entries(later).entries()) {
+      log.write(text, path);
+      log.files.setModified(path, index + 2);
+    }
+  };
+  const idle = Array.from({ length: 4 }, () => () => {});
+  const first = isRunning ? await log.run(rotate, ...idle) : await log.run();
+  if (!isRunning) rotate();
+  expect(first + (await log.run(...idle))).toBe('abcdef');
+});
+
+test('fails if lines that it has seen are gone, unless it tolerates errors', async () => {
+  const log = logFile('a\n'.repeat(11));
+  await log.run();
+  const [afterBatch, atEnd] = log.offsets;
+  log.truncate();
+  log.write('b\n');
+  log.offset = afterBatch;
+  await expect(log.run()).rejects.toThrow(/after byte 20 .* delete its offsets/);
+  log.write('a\n'.repeat(11), '/log.1');
+  expect(await log.run()).toBe('ab');
+  log.files.removeSync('/log.1');
+  for (const [offset, config, notes] of [
+    [null, {}, 0],
+    [afterBatch, { 'errors.tolerance': 'all' }, 1],
+    [atEnd, {}, 1],
+  ]) {
+    Object.assign(log, { offset, config, notes: [] });
+    expect(await log.run()).toBe('b');
+    expect(log.notes).toHaveLength(notes);
+  }
 });
 
 test('finishes a moved file first, including a last line without an end', async () => {

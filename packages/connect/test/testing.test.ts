@@ -14,7 +14,7 @@ test('a source continues after the last record that was taken, also within a bat
   await using source = await testSource(fileStreamSource, { file: '/lines', topic: 't', ...hoist }, { platform, offsets: at(2) });
   expect(await source.take(1)).toMatchObject([{ topic: 't', value: { line: 'b' } }]);
   await source.stop();
-  expect(source.offsets).toEqual([{ ...at(4)[0], offset: { position: 4, checksum: crc32('a\nb\n') } }]);
+  expect(source.offsets).toEqual([{ ...at(4)[0], offset: { position: 4, checksum: crc32('a\nb\n'), hasMore: true } }]);
   platform.files.replace('/lines', Buffer.from('a\nb\nnew\n'));
   expect(await source.take(1)).toMatchObject([{ value: { line: 'new' } }]);
 });

@@ -17,7 +17,7 @@ export const fileStreamSource: SourceConnector = defineSource({
       type: 'STRING',
       default: null,
       importance: 'HIGH',
-      doc: 'The file to read. The task fails without it: standard input is not supported.',
+      doc: 'The file to read. After a rotation, the task first finishes files such as `app.log.1` or `app-2030-01-31.log`. Standard input is not supported.',
     },
     topic: { type: 'STRING', check: 'non-empty string', importance: 'HIGH', doc: 'The topic to write to.' },
     'batch.size': { type: 'INT', default: 2000, importance: 'LOW', doc: 'The maximum number of lines that are read at once.' },
@@ -25,17 +25,20 @@ export const fileStreamSource: SourceConnector = defineSource({
 
   check: ({ file }) => void requireFile(file),
 
-  async *read({ options, signal, sleep, offsetOf, platform, reportDamage }) {
+  async *read({ options, config, signal, sleep, offsetOf, platform, reportDamage }) {
     const filename = requireFile(options.file);
     const sourcePartition = { filename };
-    const { position = 0, checksum } = offsetOf(sourcePartition) ?? {};
-    const start = { position: Number(position), checksum: typeof checksum === 'number' ? checksum : null };
-    using file = new FollowedFile(platform.files, filename, start, () => {
-      const problem = `${filename} was rotated while the task was not running, and is read from its start`;
-      void reportDamage?.(
-        `lines of ${filename}`,
-        `${problem}. If the old file has lines after byte ${start.position}, send them yourself.`,
-      );
+    const { position = 0, checksum, hasMore } = offsetOf(sourcePartition) ?? {};
+    const start = { position: Number(position), checksum: typeof checksum === 'number' ? checksum : null, hasMore: hasMore === true };
+    using file = new FollowedFile(platform.files, filename, start, (offset, isStart) => {
+      const problem = `${filename} was truncated or replaced, and the task cannot identify its old content in that directory`;
+      const lines = `lines after byte ${offset.position}`;
+      const hasLoss = offset.hasMore === true;
+      if (hasLoss && config['errors.tolerance'] !== 'all')
+        throw new Error(
+          `${problem}. The ${lines} are unread. Put the old file at ${filename}.1, and restart the task. To go on without them, stop the connector, delete its offsets, and resume it.`,
+        );
+      if (hasLoss || isStart) void reportDamage?.(`lines of ${filename}`, `${problem}. If the old file has ${lines}, send them yourself.`);
     });
     while (!signal.aborted) {
       const lines = await file.read(options['batch.size']);
