@@ -56,6 +56,33 @@ withEachServer('the defaults of change data capture in', (stack) => {
     expect(capture.events.filter((event) => / r/.test(event))).toEqual(['t r1', 't r2', ...events]);
   });
 
+  test.each([
+    [{}, [4, 5], []],
+    [{ 'keep.copies.equal': 'false' }, [3, 4, 5], ['deletes in shop.u']],
+  ])('with %j, a table that returns to the capture has the rows %j in a copy, and the notes %j', async (options, rows, notes) => {
+    const capture = await own(`${TABLE}; CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (3), (4); CREATE TABLE v LIKE t`);
+    const start = (tables: string) => void capture.start({ ...options, 'table.include.list': tables });
+    start('shop.t,shop.u');
+    await capture.untilEvent('u r4');
+    await stack.settle(capture, 'INSERT INTO t VALUES (3)');
+    for (const id of [3, 4]) {
+      await capture.stop();
+      start('shop.t');
+      await stack.settle(
+        capture,
+        `DELETE FROM u WHERE id = 3; DELETE FROM t WHERE id = ${id}; REPLACE INTO u VALUES (5); REPLACE INTO v VALUES (6)`,
+      );
+    }
+    await capture.stop();
+    start('shop.t,shop.u,shop.v');
+    await capture.untilEvent('u r5');
+    await capture.untilEvent('v r6');
+    await capture.until(() => capture.offset['work'] === undefined);
+    expect(capture.copyOf('u')).toEqual(rows);
+    expect(capture.events.filter((event) => event.startsWith('v'))).toEqual(['v r6']);
+    expect([...capture.notes]).toEqual(notes);
+  });
+
   test("Debezium's class keeps an early year, and changes no key unasked", async () => {
     const capture = await stack.capture(`CREATE TABLE t (id int, since date, day date, PRIMARY KEY (id, since));
       INSERT INTO t VALUES (1, '1970-01-01', '0001-01-01')`);

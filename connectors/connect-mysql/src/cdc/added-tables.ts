@@ -1,6 +1,6 @@
 /** A table that joins the capture has rows that the log lacks. Offsets keep the lists of tables, so that the next task finds such tables. */
 import type { Config, SourcePosition } from '@millrace/connect';
-import { Filters, fullName } from '@millrace/connect-sql/internal';
+import { Filters, fullName, handleReusedName, missedDeletesAdvice, reportToCopies, VacatedNames } from '@millrace/connect-sql/internal';
 import { isFollowed } from './migrations.js';
 import type { Session } from './session.js';
 
@@ -13,10 +13,25 @@ export function tableListsOf(config: Config): SourcePosition {
 export function planAddedTables(session: Session, offset: SourcePosition): void {
   const { setup, catalog, undescribed, progress } = session;
   const lists = offset['table_lists'];
-  if (typeof lists !== 'string' || !setup.takesSnapshots || !setup.options['snapshot.added.tables']) return;
+  if (typeof lists !== 'string') return;
   const earlier = new Filters(JSON.parse(lists) as Config, 'database');
-  const added = [...catalog.names, ...undescribed.values()].filter((name) => isFollowed(session, name) && !earlier.hasTable(name));
+  const removed = new VacatedNames(progress.work.removed);
   const tables = new Map(progress.work.tables);
-  for (const table of added.map(fullName)) if (setup.isInSnapshots(table)) tables.set(table, null);
-  progress.setWork({ tables: [...tables] });
+  const takesSnapshots = setup.takesSnapshots && setup.options['snapshot.added.tables'];
+  for (const name of [...catalog.names, ...undescribed.values()]) {
+    const table = fullName(name);
+    if (earlier.hasTable(name) && !setup.filters.hasTable(name)) removed.add(table, null);
+    if (earlier.hasTable(name) || !isFollowed(session, name)) continue;
+    const returns = removed.has(table);
+    removed.delete(table);
+    // A snapshot does not remove the rows that were deleted while the table was out of the capture.
+    if (returns && setup.keepsCopiesEqual) {
+      handleReusedName(session, table);
+      continue;
+    }
+    const problem = `No record shows the rows of ${table} that were deleted while it was not captured`;
+    if (returns) reportToCopies(session, `deletes in ${table}`, problem, missedDeletesAdvice(setup, table));
+    if (takesSnapshots && setup.isInSnapshots(table)) tables.set(table, null);
+  }
+  progress.setWork({ tables: [...tables], removed: removed.all });
 }

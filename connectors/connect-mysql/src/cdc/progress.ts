@@ -3,7 +3,7 @@
  * other. It points to the start of the open transaction, and counts what has been read of it.
  */
 import type { SourcePosition } from '@millrace/connect';
-import { IncrementalSnapshot, type TableName } from '@millrace/connect-sql/internal';
+import { IncrementalSnapshot, type TableName, type VacatedName } from '@millrace/connect-sql/internal';
 import { GtidSet } from '../binlog/gtids.js';
 
 export interface Place {
@@ -39,6 +39,8 @@ interface Work {
   /** Temporary tables that hide a real one, each with the ID of its session. */
   readonly temporary?: readonly string[];
   readonly stale?: readonly StaleTable[];
+  /** Tables that have left the capture. Their topics lack the later deletes. */
+  readonly removed?: readonly VacatedName[];
 }
 
 const MAX_WORK_BYTES = 256 << 10;
@@ -126,13 +128,14 @@ export class Progress {
 
   /** @throws Error if the offset would become too large */
   setWork(change: Work): void {
-    const { all, tables = [], prepared = [], temporary = [], stale = [] } = { ...this.#work, ...change };
+    const { all, tables = [], prepared = [], temporary = [], stale = [], removed = [] } = { ...this.#work, ...change };
     const work = {
       ...(all === true && { all }),
       ...(tables.length > 0 && { tables }),
       ...(prepared.length > 0 && { prepared }),
       ...(temporary.length > 0 && { temporary }),
       ...(stale.length > 0 && { stale }),
+      ...(removed.length > 0 && { removed }),
     };
     const text = JSON.stringify(work);
     if (Buffer.byteLength(text) > MAX_WORK_BYTES) throw new Error('too many snapshots wait: an offset holds at most 256 KiB of them');
