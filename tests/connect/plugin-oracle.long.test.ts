@@ -61,7 +61,9 @@ function runHere(plugin, { config, record, data, bytes }) {
     // This is Java's default, and the only behaviour of its Flatten.
     const name = 'replace.null.with.default';
     const nulls = (config[name] === undefined || plugin.name.includes('Flatten')) && { [name]: 'true' };
-    made = plugin.create({ ...config, ...nulls, 'converter.type': 'key' }, { clock: Date });
+    // Java's converter always rounds a number without a schema.
+    const rounding = 'rounding.enabled' in plugin.options && { 'rounding.enabled': 'true' };
+    made = plugin.create({ ...config, ...nulls, ...rounding, 'converter.type': 'key' }, { clock: Date });
     if (data !== undefined) return { bytes: base64(made.toBytes(data.schema, data.value, 't')) };
     if (bytes !== undefined) return { data: dataWire(made.fromBytes(bytes, 't')) };
     const result = made(record);

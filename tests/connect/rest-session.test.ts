@@ -28,6 +28,12 @@ const withoutDebezium = (responses: Response[]): Response[] =>
     Array.isArray(json) ? json.filter((plugin) => !/^io\.(?:debezium|confluent)\./.test(String(plugin?.class ?? plugin))) : json,
   );
 
+/** Apache's JsonConverter always rounds, and has no option for it. */
+const withoutRounding = (responses: Response[]): Response[] =>
+  JSON.parse(JSON.stringify(responses), (_name, json) =>
+    Array.isArray(json) ? json.filter((option) => option?.definition?.name !== 'key.converter.rounding.enabled') : json,
+  );
+
 /** The file source adds a checksum to the offsets that it stores itself. */
 const withChecksum = (response: Response): Response =>
   JSON.parse(JSON.stringify(response), (_name, json) => (json?.position === 14 ? { ...json, checksum: crc32('one\ntwo\nthree\n') } : json));
@@ -42,7 +48,7 @@ test('the REST API responds as that of an Apache worker', async () => {
     connectors: [mirrorCheckpoint, mirrorHeartbeat, mirrorSource],
   });
   try {
-    const responses = withoutDebezium(await runSession(worker.url, directory));
+    const responses = withoutRounding(withoutDebezium(await runSession(worker.url, directory)));
     for (const [index, { request, body }] of steps('/directory').entries())
       expect({ request, body, ...responses[index] }).toEqual({ request, body, ...withChecksum(recorded[index]) });
   } finally {

@@ -12,7 +12,7 @@ import {
   schemaOf,
   type SchemaType,
 } from '@millrace/connect';
-import { JsonData } from '@millrace/connect/internal';
+import { JsonData, roundingOption } from '@millrace/connect/internal';
 import { parseJsonKeepingDigits } from '@millrace/text';
 import { jsonSerializer, type RegisteredSchema } from '@millrace/serde';
 import { parseRegistered } from '@millrace/serde/internal';
@@ -49,17 +49,19 @@ export const jsonSchemaConverter: ConverterPlugin = registryConverter({
       importance: 'MEDIUM',
       doc: 'Whether members that a schema does not require may be missing. By default such records fail.',
     },
+    ...roundingOption,
   },
   unsupported: jsonSchemaRules,
   create(serializerOptions, options, keepsNull) {
     const isOpen = options['object.additional.properties'];
     const isLenient = options['use.optional.for.nonrequired'];
-    const data = new JsonData({
+    const dataOptions = {
       isNumeric: options['decimal.format'].toUpperCase() === 'NUMERIC',
       usesDefaults: true,
       keepsOptionalNull: keepsNull,
       unionName: UNION_NAME,
-    });
+    };
+    const data = new JsonData(dataOptions);
     return {
       writerOf(schema) {
         // Like Confluent's, the converter does not check its own values. Decimals in base64 would not fit their schema.
@@ -80,9 +82,12 @@ export const jsonSchemaConverter: ConverterPlugin = registryConverter({
         const parsed = (registered.references?.length ?? 0) > 0 ? await parseRegistered(serializerOptions.registry, registered) : undefined;
         const text = parsed?.schemaType === 'JSON' ? bundledJsonSchema(parsed) : registered.schema;
         const schema = new Reader(parseJsonKeepingDigits(text), data, isLenient).root();
+        // A schema from Connect declares its floats, whose last digits depend on the writer. In any other, a `number` has any precision.
+        const refusesRounding = !options['rounding.enabled'] && !/"connect\.type"\s*:\s*"float/.test(text);
+        const reader = new JsonData({ ...dataOptions, refusesRounding });
         return (_topic, bytes) => ({
           schema,
-          value: data.fromJson(schema, parseJsonKeepingDigits(utf8.decode(bytes.subarray(PREFIX_LENGTH)))),
+          value: reader.fromJson(schema, parseJsonKeepingDigits(utf8.decode(bytes.subarray(PREFIX_LENGTH)))),
         });
       },
     };

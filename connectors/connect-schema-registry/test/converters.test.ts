@@ -14,6 +14,7 @@ import {
 import { NotLoaded } from '@millrace/connect/internal';
 import { checkCompatibility, parseSchema } from '@millrace/schema';
 import { protobufSerializer, SchemaRegistryClient, type RegisteredSchema, type SchemaToRegister } from '@millrace/serde';
+import { JsonNumber, jsonText } from '@millrace/text';
 import { beforeEach, describe, expect, test, vi } from 'vitest';
 import { avroConverter, jsonSchemaConverter, protobufConverter } from '../src/index.js';
 
@@ -227,8 +228,15 @@ describe('JSON Schema', () => {
   const read = async (schema: object, json: unknown, config: Record<string, string> = {}) => {
     const id = stored.push({ id: stored.length + 1, schema: JSON.stringify(schema), schemaType: 'JSON', subject: 'orders-value' });
     const converter = create(jsonSchemaConverter, config);
-    return loaded(() => converter.fromBytes(Buffer.concat([Buffer.from([0, 0, 0, 0, id]), Buffer.from(JSON.stringify(json))]), 'orders'));
+    return loaded(() => converter.fromBytes(Buffer.concat([Buffer.from([0, 0, 0, 0, id]), Buffer.from(jsonText(json))]), 'orders'));
   };
+
+  test('rounds a number only if Connect has declared a float, or rounding is enabled', async () => {
+    const long = new JsonNumber('0.10000000000000001');
+    await expect(read({ type: 'number' }, long)).rejects.toThrow('rounding.enabled=true');
+    expect(await read({ type: 'number' }, long, { 'rounding.enabled': 'true' })).toMatchObject({ value: 0.1 });
+    expect(await read({ type: 'number', 'connect.type': 'float64' }, long)).toMatchObject({ value: 0.1 });
+  });
 
   test('is written with what only Connect knows', async () => {
     const schema = structOf(

@@ -7,7 +7,7 @@ export { cutoffHeader, cutoffOf, type Cutoff } from './cutoff.js';
 export { requireDecimal } from './data/decimal.js';
 export { describeChange, fieldChanges, typeTextOf, type FieldChange } from './data/field-changes.js';
 export { javaText } from './data/java-text.js';
-export { replaceLongFractions } from './data/long-fractions.js';
+export { replaceLongFractions, roundingOption } from './data/long-fractions.js';
 export { isUnavailable } from './data/unavailable-value.js';
 export { enforceRules } from './options/option-rules.js';
 export { otherWorkerSettings } from './settings/other-settings.js';

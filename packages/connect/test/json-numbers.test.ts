@@ -49,7 +49,8 @@ test.each(['"NaN"', '"Infinity"', '"-Infinity"', '-0.0', '0.1'])('keeps the floa
 });
 
 test('gives connectors plain numbers where there is no schema', () => {
-  expect(read('null', '{"a":[0.10000000000000000001],"id":1541815603606036481}').value).toEqual({ a: [0.1], id: 1541815603606036481n });
+  const bytes = Buffer.from('{"schema":null,"payload":{"a":[0.10000000000000000001],"id":1541815603606036481}}');
+  expect(jsonConverter.create({ 'rounding.enabled': 'true' }).fromBytes(bytes, 't').value).toEqual({ a: [0.1], id: 1541815603606036481n });
   expect(Buffer.from(converter.toBytes(null, [Number.NaN], 't')!).toString()).toBe('{"schema":null,"payload":["NaN"]}');
 });
 

@@ -2,6 +2,7 @@
 import { metricsRegistry, nodePlatform } from '@millrace/platform';
 import { parseJsonKeepingDigits } from '@millrace/text';
 import { expect, test } from 'vitest';
+import { jsonConverter } from '../src/converters/json-converter.js';
 import { Beans } from '../src/metrics/beans.js';
 import { Plugins } from '../src/plugins.js';
 import { connectRecordOf, Conversion } from '../src/worker/conversion.js';
@@ -84,4 +85,18 @@ test('tells partitions with 64-bit numbers apart', () => {
   const all = [2n ** 60n, 2n ** 60n + 1n].map((id) => ({ partition: { id }, offset: { n: 1 } }));
   for (const { partition, offset } of all) offsets.submit(partition, offset)();
   expect(offsets.take()).toEqual(all);
+});
+
+test.each([
+  ['value', 'false', `{"a":[${LONG}]}`],
+  ['key', 'false', `{"a":[${LONG}]}`],
+  ['value', 'true', `{"schema":null,"payload":{"a":[${LONG}]}}`],
+])('JsonConverter rounds a number in a %s only if that is enabled (schemas.enable=%s)', (type, schemas, json) => {
+  const read = (text, more = {}) =>
+    jsonConverter.create({ 'converter.type': type, 'schemas.enable': schemas, ...more }).fromBytes(Buffer.from(text), 't').value;
+  for (const number of [LONG, '1e400', '1e-400']) expect(() => read(json.replace(LONG, number))).toThrow('rounding.enabled=true');
+  expect(read(json, { 'rounding.enabled': 'true' })).toEqual({ a: [Number(LONG)] });
+  expect(read(json.replace(LONG, '0.30000000000000004,1.50000000000000000000,9007199254740993'))).toEqual({
+    a: [0.1 + 0.2, 1.5, 9007199254740993n],
+  });
 });

@@ -1,7 +1,8 @@
 /** JSON, by default with the schema of each value beside it: `{"schema": …, "payload": …}`. */
 import { ConfigError, DataError } from '../errors.js';
-import { jsonText, parseJson, parseJsonKeepingDigits, writeJson } from '@millrace/text';
+import { jsonText, parseJsonKeepingDigits, writeJson } from '@millrace/text';
 import { isJsonObject, JsonData } from '../data/json-data.js';
+import { exactDouble, replaceLongFractions, roundingOption } from '../data/long-fractions.js';
 import {
   isDataObject,
   memberOf,
@@ -70,6 +71,7 @@ const options = {
     displayName: 'Replace null with default',
     doc: 'Whether a field that is null gets its default value. With `auto`, only the fields of keys and required fields do.',
   },
+  ...roundingOption,
 } as const satisfies OptionTable;
 
 export const jsonConverter: ConverterPlugin = {
@@ -108,6 +110,7 @@ class JsonConverter implements Converter {
   readonly #content: Schema | null;
   readonly #data: JsonData;
   readonly #isKey: boolean;
+  readonly #doubleOf: (text: string) => number;
   #hasExactNumbers = false;
   readonly #cacheSize: number;
   readonly #toJson = new Map<Schema, JsonSchema>();
@@ -122,6 +125,7 @@ class JsonConverter implements Converter {
     this.#hasSchemas = given['schemas.enable'];
     const isNumeric = given['decimal.format'].toUpperCase() === 'NUMERIC';
     this.#isKey = given['converter.type'] === 'key';
+    this.#doubleOf = given['rounding.enabled'] ? Number : exactDouble;
     this.#data = new JsonData({
       isNumeric,
       keepsZeros: true,
@@ -212,16 +216,21 @@ class JsonConverter implements Converter {
     const text = parsed(() => utf8.decode(bytes));
     const known = this.#knownSchema(text);
     if (known !== null) return known;
-    const json = parsed(() => (this.#hasSchemas ? parseJsonKeepingDigits(text) : parseJson(text)));
+    const json = parsed(() => parseJsonKeepingDigits(text));
     if (this.#hasSchemas && this.#content !== null) return { schema: this.#content, value: this.#data.fromJson(this.#content, json) };
-    if (!this.#hasSchemas) return { schema: null, value: json as Data };
+    if (!this.#hasSchemas) return this.#withoutSchema(json);
     if (!isEnvelope(json))
       throw new DataError(
         'JsonConverter with schemas.enable requires "schema" and "payload" fields and may not contain additional fields. If you are trying to deserialize plain JSON data, set schemas.enable=false in your converter configuration.',
       );
-    const schema = json.schema === null ? null : this.#cachedSchema(json.schema);
-    if (schema !== null) this.#remember(text, schema);
+    if (json.schema === null) return this.#withoutSchema(json.payload);
+    const schema = this.#cachedSchema(json.schema);
+    this.#remember(text, schema);
     return { schema, value: this.#data.fromJson(schema, json.payload) };
+  }
+
+  #withoutSchema(json: unknown): SchemaAndValue {
+    return { schema: null, value: replaceLongFractions(json, this.#doubleOf) as Data };
   }
 
   /** Most records begin with the same schema, which is often much longer than the payload: then only the payload is parsed. */

@@ -6,7 +6,7 @@ import { DataError } from '../errors.js';
 import { integerOf, requireDecimal } from './decimal.js';
 import { isFloating } from './java-text.js';
 import { ALWAYS_NUMERIC, decimalOfNumber, isDecimal, logicalOf, numberOfDecimal, primitiveOf, typeName } from './logical.js';
-import { replaceLongFractions } from './long-fractions.js';
+import { exactDouble, replaceLongFractions } from './long-fractions.js';
 import { dataObject, isDataObject, memberOf, type Data, type DataObject, type Schema, type SchemaType } from './schema.js';
 
 export interface JsonDataOptions {
@@ -23,6 +23,8 @@ export interface JsonDataOptions {
   readonly unionName?: string;
   /** Whether `12.50` and `1.0` keep their last zero and `-0.0` its sign. Then only `jsonText` can write the result, as for long decimals. */
   readonly keepsZeros?: boolean;
+  /** Whether reading fails at a number that would be rounded to a double. */
+  readonly refusesRounding?: boolean;
 }
 
 /** JSON has no such numbers, so Kafka writes them as text. */
@@ -33,8 +35,10 @@ export class JsonData {
   readonly #usesDefault: (schema: Schema, isMissing?: boolean) => boolean;
   readonly #unionName: string | undefined;
   readonly #keepsZeros: boolean;
+  readonly #doubleOf: (text: string) => number;
 
-  constructor({ isNumeric, usesDefaults, keepsOptionalNull = false, unionName, keepsZeros = false }: JsonDataOptions) {
+  constructor({ isNumeric, usesDefaults, keepsOptionalNull = false, unionName, keepsZeros = false, refusesRounding }: JsonDataOptions) {
+    this.#doubleOf = refusesRounding === true ? exactDouble : Number;
     this.#keepsZeros = keepsZeros;
     this.#isNumeric = isNumeric;
     this.#usesDefault = ({ isOptional }, isMissing = false) => usesDefaults && (isMissing || !(keepsOptionalNull && isOptional));
@@ -93,8 +97,7 @@ export class JsonData {
 
   /** @throws DataError */
   fromJson(schema: Schema | null, json: unknown): Data {
-    // Kafka's converter defines a fraction without a schema as a FLOAT64.
-    if (schema === null) return (replaceLongFractions(json, Number) ?? null) as Data;
+    if (schema === null) return (replaceLongFractions(json, this.#doubleOf) ?? null) as Data;
     if (json === null || json === undefined) {
       if (schema.defaultValue !== null && this.#usesDefault(schema, json === undefined)) return schema.defaultValue;
       if (schema.isOptional) return null;
@@ -128,7 +131,7 @@ export class JsonData {
         );
       default:
         if (schema.type.startsWith('float') && (json instanceof JsonNumber || typeof json === 'bigint' || notFinite.has(json)))
-          return Number(String(json));
+          return notFinite.has(json) ? Number(json) : this.#doubleOf(String(json));
         if (schema.type === 'int64' && (json instanceof JsonNumber || (typeof json === 'number' && !Number.isSafeInteger(json))))
           return wholeNumber(String(json));
         if (!isOfType(schema.type, json as Data)) throw new DataError(`Invalid type for ${schema.type.toUpperCase()}: ${jsonType(json)}`);

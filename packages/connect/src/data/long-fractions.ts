@@ -3,6 +3,9 @@
  * not name the class, because the worker replaces it before it calls a converter that does not know it.
  */
 import { JsonNumber } from '@millrace/text';
+import { isExactNumber } from '@millrace/text/number-text';
+import { DataError } from '../errors.js';
+import type { OptionRow } from '../options/option.js';
 import { dataObject, isDataObject, type Data } from './schema.js';
 
 export function hasLongFraction(json: unknown): boolean {
@@ -18,4 +21,22 @@ export function replaceLongFractions(json: unknown, replace: (text: string) => n
     return isDataObject(value) ? dataObject(Object.entries(value).map(([key, member]) => [key, copy(member)])) : value;
   };
   return hasLongFraction(json) ? copy(json as Data) : json;
+}
+
+/** The option of the converters that read JSON. */
+export const roundingOption: { readonly 'rounding.enabled': OptionRow & { readonly type: 'BOOLEAN' } } = {
+  'rounding.enabled': {
+    type: 'BOOLEAN',
+    default: false,
+    importance: 'LOW',
+    doc: 'Whether a sink may get a rounded number if it has more digits than a double, and no Connect schema gives its type. Otherwise the record fails.',
+  },
+};
+
+/** @throws DataError */
+export function exactDouble(text: string): number {
+  if (isExactNumber(text)) return Number(text);
+  throw new DataError(
+    'The record has a number that a 64-bit float would round. Declare it as a Decimal in a schema, or pass the JSON on with StringConverter. To round it, set rounding.enabled=true for the converter, as in value.converter.rounding.enabled=true.',
+  );
 }
