@@ -76,6 +76,24 @@ export function testSource(database: () => Database): void {
     expect(idsOf([...(await source.poll()), ...(await source.poll())])).toEqual([1, 1]);
   });
 
+  test('uses the offset of a query with other rows only if it may keep it', async () => {
+    await run('CREATE TABLE asked (id int PRIMARY KEY)', 'INSERT INTO asked VALUES (1), (2)');
+    const poll = (query: string, offset, more = {}) =>
+      driveSource(
+        database(),
+        { mode: 'incrementing', query, 'topic.prefix': 't', 'incrementing.column.name': 'id', ...more },
+        offset,
+      ).poll();
+    const stored = (await poll('SELECT id FROM asked WHERE id > 1', null)).at(-1)!.sourceOffset;
+    await run('INSERT INTO asked VALUES (3)');
+    const wider = 'SELECT id FROM asked';
+    await expect(poll(wider, stored)).rejects.toThrow('query.change.keeps.offset=true');
+    expect(idsOf(await poll(wider, stored, { 'query.change.keeps.offset': 'true' }))).toEqual([3]);
+    expect(idsOf(await poll(wider, { incrementing: 2 }))).toEqual([3]);
+    expect(idsOf(await poll(wider, stored, { mode: 'bulk' }))).toEqual([1, 2, 3]);
+    expect(idsOf(await poll('SELECT id, id + 1 AS from_id\nFROM asked\n  WHERE id > 1;', stored))).toEqual([3]);
+  });
+
   test.each(['incrementing', 'bulk'])('with mode=%s ends a batch at 16 MiB', async (mode) => {
     const ids = Array.from({ length: 70 }, (_, id) => id);
     await run(`CREATE TABLE wide_${mode} (id int PRIMARY KEY)`, `INSERT INTO wide_${mode} VALUES (${ids.join('), (')})`);

@@ -9,7 +9,7 @@ import {
   type SourceContext,
   type SourceRecord,
 } from '@millrace/connect';
-import { MILLRACE_VERSION } from '@millrace/connect/internal';
+import { MILLRACE_VERSION, queryChangeOption, queryStamp } from '@millrace/connect/internal';
 import { JsonNumber, parseJsonKeepingDigits } from '@millrace/text';
 import { textOfBody } from './body.js';
 import { compareOffsets, type Offset } from './offsets.js';
@@ -52,6 +52,7 @@ const options = {
     doc: 'A JSON pointer to an increasing number or string in each record, such as `/id`. Without it, every poll writes all records of the response again.',
   },
   'offset.initial': { type: 'STRING', default: '', doc: 'The value of `${offset}` before the first record.' },
+  ...queryChangeOption,
   'key.pointer': {
     type: 'STRING',
     default: null,
@@ -74,7 +75,9 @@ export const httpSource: SourceConnector = defineSource({
     const requests = new Requests(context);
     const valueOf = given['records.format'] === 'string' ? jsonText : (json: unknown) => json as Data;
     const partition = given['offset.pointer'] === null ? null : { url: withoutQuery(given['http.url']) };
-    const progress = new Progress(partition === null ? null : offsetOf(partition), (offset) =>
+    const stored = partition === null ? null : offsetOf(partition);
+    const stamp = queryStamp(given['http.url'], stored, given);
+    const progress = new Progress(stored, (offset) =>
       logger.warn('too many records have the same offset, so later ones with that offset are missed', { offset, limit: MAX_SEEN }),
     );
     let isPointerProven = false;
@@ -97,7 +100,7 @@ export const httpSource: SourceConnector = defineSource({
         key,
         value,
         sourcePartition: partition,
-        sourceOffset: position,
+        sourceOffset: position && { ...position, ...stamp },
       }));
       if (batch.length > 0) yield batch;
       await sleep(given['poll.interval.ms']);

@@ -339,6 +339,24 @@ test('writes a later record with the last offset once, also after a restart', as
   expect((await read({ ...config, 'key.pointer': '/name' }, changing)).flat()).toHaveLength(1);
 });
 
+test('the source uses the offset of another query only if it may keep it', async () => {
+  const configOf = (state: string, more = {}) => ({ 'http.url': `${url}/?state=${state}`, 'offset.pointer': '/id', ...more });
+  const offsetOf = (batches) => batches.flat().at(-1).sourceOffset;
+  const stored = offsetOf(await read(configOf('open'), [pageOf(2)]));
+  expect(JSON.stringify(stored)).not.toContain('open');
+  await expect(read(configOf('all'), [], stored)).rejects.toThrow('query.change.keeps.offset=true');
+  expect(idsOf(await read(configOf('open'), [pageOf(2, 3)], stored))).toEqual([3]);
+  for (const [more, offset] of [
+    [{ 'query.change.keeps.offset': 'true' }, stored],
+    [{}, { offset: 2 }],
+  ]) {
+    const kept = await read(configOf('all', more), [pageOf(1, 2, 3)], offset);
+    expect(idsOf(kept)).toEqual([3]);
+    expect(idsOf(await read(configOf('all'), [pageOf(3, 4)], offsetOf(kept)))).toEqual([4]);
+    await expect(read(configOf('open'), [], offsetOf(kept))).rejects.toThrow('delete its offsets');
+  }
+});
+
 test('without offsets, the source writes each response', async () => {
   const batches = await read({}, [{ body: '{"load":0.5}' }, { body: '{"load":0.5}' }]);
   expect(batches.flat().map(({ value, sourcePartition }) => [value, sourcePartition])).toEqual([

@@ -1,5 +1,6 @@
 /** Reads the new rows of one table or query. The offset of a record never covers a row that comes after it. */
 import { RetriableError, type SourcePosition, type SourceRecord } from '@millrace/connect';
+import { queryStamp } from '@millrace/connect/internal';
 import { Bound, nowMsOf } from './bound.js';
 import { Calendar } from './calendar.js';
 import { standardType } from './cells.js';
@@ -40,6 +41,8 @@ export class RowReader {
   readonly #options: SourceSettings;
   /** The worker has all rows up to here. */
   #position: SourcePosition | null;
+  /** Null for a table. */
+  readonly #stamp: SourcePosition | null;
   #initialMs: number | null;
   /** Of the timestamps. Null until the first one is read. */
   #calendar: Calendar | null = null;
@@ -55,6 +58,9 @@ export class RowReader {
     this.#dialect = dialect;
     this.#options = options;
     this.#position = options.mode === 'bulk' ? null : offset;
+    // The columns before the first FROM do not choose the rows.
+    const rows = options.query.replace(/^.*?\bFROM\b|;$/gis, '');
+    this.#stamp = origin.name === null ? queryStamp(rows.replace(/\s+/g, ' '), this.#position, options) : null;
     this.#initialMs = options['timestamp.initial'];
   }
 
@@ -150,7 +156,9 @@ export class RowReader {
   }
 
   #offsetOf(position: SourcePosition | null): SourcePosition | null {
-    return this.#options.isJdbc && position !== null && this.#calendar !== null ? jdbcOffsetOf(position, this.#calendar) : position;
+    if (position === null) return null;
+    const offset = this.#options.isJdbc && this.#calendar !== null ? jdbcOffsetOf(position, this.#calendar) : position;
+    return this.#stamp === null ? offset : { ...offset, ...this.#stamp };
   }
 
   /** A limit could end between rows with the same timestamp, and the offset would then skip the rest of them. */

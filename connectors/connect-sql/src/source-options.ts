@@ -1,5 +1,6 @@
 /** The options of the source, with the names of Confluent's JDBC connector. */
 import type { OptionsOf } from '@millrace/connect';
+import type { queryChangeOption } from '@millrace/connect/internal';
 import type { ConnectionTable } from './connection.js';
 
 export const sourceOptions = {
@@ -36,7 +37,11 @@ export const sourceOptions = {
     default: '',
     doc: 'The databases whose tables are read, as a pattern of LIKE. Default: that of the URL.',
   },
-  query: { type: 'STRING', default: '', doc: 'A SELECT to read instead of tables. It can have its own WHERE.' },
+  query: {
+    type: 'STRING',
+    default: '',
+    doc: 'A SELECT to read instead of tables. It can have its own WHERE. A change after its first FROM needs new offsets, or `query.change.keeps.offset`.',
+  },
   'query.masked': { type: 'PASSWORD', default: '', doc: 'The same as `query`, but hidden like a password.' },
   'query.suffix': {
     type: 'STRING',
@@ -122,7 +127,7 @@ export const sourceOptions = {
   },
 } as const;
 
-export type SourceOptions = OptionsOf<ConnectionTable & typeof sourceOptions>;
+export type SourceOptions = OptionsOf<ConnectionTable & typeof sourceOptions & typeof queryChangeOption>;
 
 export interface SourceSettings extends SourceOptions {
   /** Whether records and offsets are those of Confluent's source. */

@@ -1,6 +1,6 @@
 /** The sources that poll tables or a query for new rows. */
 import { ConfigError, defineSource, type Config, type SourceConnector } from '@millrace/connect';
-import { MILLRACE_VERSION } from '@millrace/connect/internal';
+import { MILLRACE_VERSION, queryChangeOption } from '@millrace/connect/internal';
 import { Calendar } from './calendar.js';
 import { parseMapping } from './column-mappings.js';
 import { checkedBy, connectionOptions, dialectOf, withDefaults, type ConnectionTable } from './connection.js';
@@ -23,12 +23,13 @@ export function defineJdbcSource(dialects: readonly Dialect[]): SourceConnector 
 
 function sourceOf(name: string, dialects: readonly Dialect[], isJdbc: boolean): SourceConnector {
   const compile = (pattern: string): unknown => tableFilter([pattern], []);
-  return defineSource<ConnectionTable & typeof sourceOptions>({
+  return defineSource<ConnectionTable & typeof sourceOptions & typeof queryChangeOption>({
     name,
     version: MILLRACE_VERSION,
     options: {
       ...connectionOptions(dialects),
       ...withDefaults(sourceOptions, isJdbc ? { 'timestamp.granularity': 'connect_logical', 'date.calendar.system': 'LEGACY' } : {}),
+      ...queryChangeOption,
       'table.include.list': checkedBy(sourceOptions['table.include.list'], compile),
       'table.exclude.list': checkedBy(sourceOptions['table.exclude.list'], compile),
       'incrementing.column.mapping': checkedBy(sourceOptions['incrementing.column.mapping'], parseMapping),
