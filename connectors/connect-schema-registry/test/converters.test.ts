@@ -232,7 +232,7 @@ describe('JSON Schema', () => {
   };
 
   test('rounds a number only if Connect has declared a float, or rounding is enabled', async () => {
-    const long = new JsonNumber('0.10000000000000001');
+    const long = new JsonNumber('0.10000000000000000001');
     await expect(read({ type: 'number' }, long)).rejects.toThrow('rounding.enabled=true');
     expect(await read({ type: 'number' }, long, { 'rounding.enabled': 'true' })).toMatchObject({ value: 0.1 });
     expect(await read({ type: 'number', 'connect.type': 'float64' }, long)).toMatchObject({ value: 0.1 });

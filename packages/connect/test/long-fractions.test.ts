@@ -96,7 +96,7 @@ test.each([
     jsonConverter.create({ 'converter.type': type, 'schemas.enable': schemas, ...more }).fromBytes(Buffer.from(text), 't').value;
   for (const number of [LONG, '1e400', '1e-400']) expect(() => read(json.replace(LONG, number))).toThrow('rounding.enabled=true');
   expect(read(json, { 'rounding.enabled': 'true' })).toEqual({ a: [Number(LONG)] });
-  expect(read(json.replace(LONG, '0.30000000000000004,1.50000000000000000000,9007199254740993'))).toEqual({
-    a: [0.1 + 0.2, 1.5, 9007199254740993n],
+  expect(read(json.replace(LONG, '0.10000000000000001,0.30000000000000004,1.50000000000000000000,9007199254740993'))).toEqual({
+    a: [0.1, 0.1 + 0.2, 1.5, 9007199254740993n],
   });
 });

@@ -1,6 +1,6 @@
 /** Finds the numbers of a JSON text that `JSON.parse` rounds. Before Node.js 22, a reviver does not get the text of a number. */
 import { parseExactJson, type JsonPath } from '@millrace/text/json-parser';
-import { digitsOf, isExactNumber } from '@millrace/text/number-text';
+import { isExactNumber, isRounded } from '@millrace/text/number-text';
 import type { ValueProblem } from './values.js';
 
 /** A double keeps every number with at most 15 digits and an exponent below 100. Matches may lie inside of strings. */
@@ -10,26 +10,6 @@ const longNumbers = new RegExp(longNumber, 'g');
 /** If false, `JSON.parse` returns all numbers exactly, and all integers are safe. */
 export function mayHaveInexactNumber(json: string): boolean {
   return longNumber.test(json);
-}
-
-/** Whether reading the text as a double loses something that its writer had. */
-function isRounded(text: string): boolean {
-  return !isExactNumber(text) && !isPrintedDouble(text);
-}
-
-/** The most digits that `toPrecision` prints. */
-const MAX_PRECISION = 100;
-
-/**
- * Whether the text is a double that was printed with more digits than it needs, as `%.17g` prints 0.1. A plain integer never counts:
- * it may be an ID, and JavaScript would print it with other digits.
- */
-function isPrintedDouble(text: string): boolean {
-  const value = Number(text);
-  const { digits } = digitsOf(text);
-  if (!/[.eE]/.test(text) || !Number.isFinite(value) || digits.length > MAX_PRECISION) return false;
-  // Exactly between two texts, JavaScript rounds up, and C may round down.
-  return digitsOf(value.toPrecision(digits.length)).digits === digits || digitsOf(value.toPrecision(MAX_PRECISION)).digits === `${digits}5`;
 }
 
 /** The first number of a valid JSON text that would be rounded. */

@@ -30,6 +30,26 @@ export function isExactNumber(text: string): boolean {
   return printed === text || (Number.isFinite(value) && compareNumberTexts(text, printed) === 0);
 }
 
+/** Whether reading the text as a double loses something that its writer had. */
+export function isRounded(text: string): boolean {
+  return !isExactNumber(text) && !isPrintedDouble(text);
+}
+
+/** The most digits that `toPrecision` prints. */
+const MAX_PRECISION = 100;
+
+/**
+ * Whether the text is a double that was printed with more digits than it needs, as `%.17g` prints 0.1. A plain integer never counts:
+ * it may be an ID, and JavaScript would print it with other digits.
+ */
+function isPrintedDouble(text: string): boolean {
+  const value = Number(text);
+  const { digits } = digitsOf(text);
+  if (!/[.eE]/.test(text) || !Number.isFinite(value) || digits.length > MAX_PRECISION) return false;
+  // Exactly between two texts, JavaScript rounds up, and C may round down.
+  return digitsOf(value.toPrecision(digits.length)).digits === digits || digitsOf(value.toPrecision(MAX_PRECISION)).digits === `${digits}5`;
+}
+
 /** Whether one number is a multiple of another, without rounding errors: 19.99 is a multiple of 0.01. The cost depends only on the digits. */
 export function isMultiple(of: string, divisor: string): boolean {
   const whole = digitsOf(of);

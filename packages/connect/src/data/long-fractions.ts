@@ -3,7 +3,7 @@
  * not name the class, because the worker replaces it before it calls a converter that does not know it.
  */
 import { JsonNumber } from '@millrace/text';
-import { isExactNumber } from '@millrace/text/number-text';
+import { isRounded } from '@millrace/text/number-text';
 import { DataError } from '../errors.js';
 import type { OptionRow } from '../options/option.js';
 import { dataObject, isDataObject, type Data } from './schema.js';
@@ -35,7 +35,7 @@ export const roundingOption: { readonly 'rounding.enabled': OptionRow & { readon
 
 /** @throws DataError */
 export function exactDouble(text: string): number {
-  if (isExactNumber(text)) return Number(text);
+  if (!isRounded(text)) return Number(text);
   throw new DataError(
     'The record has a number that a 64-bit float would round. Declare it as a Decimal in a schema, or pass the JSON on with StringConverter. To round it, set rounding.enabled=true for the converter, as in value.converter.rounding.enabled=true.',
   );
