@@ -34,15 +34,21 @@ async function run(args: string[], { bootstrapServers } = target): Promise<strin
 interface Original {
   ageDays: number[];
   retentionDays?: number;
+  /** Each record then has a value of 1,000 bytes. */
+  retentionBytes?: number;
   position?: number;
   /** Whether the backup lacks the effective retention, as those of 0.9 do. */
   isOld?: boolean;
 }
 
 /** Returns the command that restores the topic. */
-async function saved(topic: string, { ageDays, retentionDays, position, isOld }: Original): Promise<string[]> {
-  await from.createTopics([{ topic, configs: retentionDays === undefined ? {} : { 'retention.ms': String(retentionDays * DAY_MS) } }]);
-  for (const days of ageDays) await producer.send({ topic, value: 'v', timestamp: Date.now() - days * DAY_MS });
+async function saved(topic: string, { ageDays, retentionDays, retentionBytes, position, isOld }: Original): Promise<string[]> {
+  const configs: Record<string, string> = {};
+  if (retentionDays !== undefined) configs['retention.ms'] = String(retentionDays * DAY_MS);
+  if (retentionBytes !== undefined) configs['retention.bytes'] = String(retentionBytes);
+  await from.createTopics([{ topic, configs }]);
+  const value = 'v'.repeat(retentionBytes === undefined ? 1 : 1000);
+  for (const days of ageDays) await producer.send({ topic, value, timestamp: Date.now() - days * DAY_MS });
   if (position !== undefined) await from.alterConsumerGroupOffsets('billing', [{ topic, partition: 0, offset: position }]);
   const flags = ['--directory', join(root, topic), '--include', topic];
   expect(await run(['backup', ...flags], source)).toBe('0 ');
@@ -58,6 +64,8 @@ test.each<[string, Original, object]>([
   ['busy', { ageDays: [3, 0], retentionDays: 1, position: 1 }, { 'retention.ms': '86400000' }],
   ['empty', { ageDays: [], retentionDays: 1 }, { 'retention.ms': '86400000' }],
   ['old-and-fresh', { ageDays: [1], isOld: true }, {}],
+  ['full', { ageDays: [0, 0, 0, 0], retentionBytes: 1500, position: 2 }, { 'retention.ms': '-1', 'retention.bytes': '1500' }],
+  ['roomy', { ageDays: [0, 0, 0], retentionBytes: 4000, isOld: true }, { 'retention.bytes': '4000' }],
 ])('restores the topic %s without a flag', async (topic, original, overrides) => {
   expect(await run(await saved(topic, original))).toBe('0 ');
   expect(await overridesOf(topic)).toEqual(overrides);
@@ -75,6 +83,29 @@ test.each<[string, Original, string]>([
   expect(await run([...restore, .../add (--config) (\S+)\./.exec(refusal)!.slice(1)])).toBe('0 ');
   expect(await overridesOf(topic)).toEqual({ 'retention.ms': '-1' });
   expect(await run([...restore, '--prefix', 'expiring.', '--config', /retention.ms=\d+/.exec(refusal)![0]])).toBe('0 ');
+});
+
+test.each<[string, Original, string]>([
+  ['no-room', { ageDays: [0], retentionBytes: 0 }, 'all its records'],
+  ['outgrown', { ageDays: [0, 0, 0, 0], retentionBytes: 1500, position: 1 }, 'records that group billing has not read'],
+  ['old-and-large', { ageDays: [0, 0, 0], retentionBytes: 1500, isOld: true }, 'records from '],
+])('refuses the topic %s for its size, and restores it with either remedy', async (topic, original, reason) => {
+  const restore = await saved(topic, original);
+  const refusal = await run(restore);
+  expect(refusal).toMatch(new RegExp(`^1 ${topic} has retention.bytes=\\d+, which could delete ${reason}`));
+  expect((await to.listTopics()).map((one) => one.topic)).not.toContain(topic);
+  expect(await run([...restore, .../add (--config) (\S+)\./.exec(refusal)!.slice(1)])).toBe('0 ');
+  expect(await overridesOf(topic)).toMatchObject({ 'retention.bytes': '-1' });
+  expect(await run([...restore, '--prefix', 'expiring.', '--config', /retention.bytes=\d+/.exec(refusal)![0]])).toBe('0 ');
+});
+
+test('names both limits of an existing topic that is smaller and keeps records for less time than the original', async () => {
+  const restore = await saved('cramped', { ageDays: [30, 0, 0], retentionBytes: -1 });
+  await to.createTopics([{ topic: 'cramped', configs: { 'retention.bytes': '1500' } }]);
+  const refusal = await run([...restore, '--config', 'retention.bytes=-1']);
+  expect(await run(/`millrace (.*)`/.exec(refusal)![1].split(' '))).toMatch(/^0 /);
+  await expect.poll(() => overridesOf('cramped')).toEqual({ 'retention.ms': '-1', 'retention.bytes': '-1' });
+  expect(await run(restore)).toBe('0 ');
 });
 
 test('ignores the unread records of a group that is not restored', async () => {

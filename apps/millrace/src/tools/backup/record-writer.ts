@@ -157,7 +157,7 @@ export class RecordWriter {
   }
 }
 
-function contentSizeOf({ key, value, headers }: Content): number {
+export function contentSizeOf({ key, value, headers }: Content): number {
   let bytes = (key?.length ?? 0) + (value?.length ?? 0);
   for (const header of headers) bytes += Buffer.byteLength(header.key) + (header.value?.length ?? 0) + HEADER_OVERHEAD_BYTES;
   return bytes;

@@ -49,6 +49,11 @@ export function lifetimeMs({ 'cleanup.policy': policy = 'delete', 'retention.ms'
   return policy.includes('delete') ? limitOf(ms) : Infinity;
 }
 
+/** The size from which a partition with these settings deletes its oldest records. */
+export function capacityBytes({ 'cleanup.policy': policy = 'delete', 'retention.bytes': bytes = '-1' }: Settings): number {
+  return policy.includes('delete') ? limitOf(bytes) : Infinity;
+}
+
 function limitOf(value: string): number {
   return Number(value) < 0 ? Infinity : Number(value);
 }
