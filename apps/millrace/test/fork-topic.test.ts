@@ -149,12 +149,25 @@ test('keeps timestamps that the settings of the topic would replace or refuse', 
   expect(await ownSettings('stamped-fork')).toEqual(await ownSettings('stamped'));
 });
 
-test('warns about compaction and retention', async () => {
-  await admin.createTopics([{ topic: 'users', configs: { 'cleanup.policy': 'compact' } }]);
-  await producer.send({ topic: 'users', key: 'a', value: 'old', timestamp: 5 });
-  expect(await fork('users', ['--at', '5', '--config', 'cleanup.policy=delete'])).toMatch(
-    /^0 users is compacted.*\n.*retention.ms=-1.\nForked/,
-  );
+test('warns about compaction, and about expired records that the original does not keep either', async () => {
+  await admin.createTopics([{ topic: 'users', configs: { 'cleanup.policy': 'compact,delete' } }]);
+  for (const timestamp of [5, Date.now()]) await producer.send({ topic: 'users', key: 'a', value: 'v', timestamp });
+  expect(await fork('users', ['--at', String(Date.now())])).toMatch(/^0 users is compacted.*\n.*retention.ms=-1.\nForked/);
+});
+
+test.each([
+  ['ancient', 'delete', ['--at', '5'], 'all its records'],
+  ['table', 'compact', ['--config', 'cleanup.policy=delete'], 'records that table keeps'],
+])('fails if retention would empty the fork or delete more than in the original: %s', async (topic, policy, flags, reason) => {
+  await admin.createTopics([{ topic, configs: { 'cleanup.policy': policy } }]);
+  for (const timestamp of [5, Date.now()]) await producer.send({ topic, key: String(timestamp), value: 'v', timestamp });
+  const refusal = await fork(topic, flags);
+  expect(refusal).toMatch(`1 ${topic}-fork has retention.ms=604800000, which would delete ${reason}. `);
+  for (const [setting] of refusal.matchAll(/retention.ms=-?\d+/g)) {
+    expect(await exists(`${topic}-fork`)).toBe(false);
+    expect(await fork(topic, [...flags, '--config', setting])).toMatch(/^0 /);
+    await admin.deleteTopics([`${topic}-fork`]);
+  }
 });
 
 test('deletes the new topic after a failure and after Ctrl-C', async () => {

@@ -11,6 +11,7 @@ import { consistentCut } from '../backup/consistent-cut.js';
 import { readRanges, type Range } from '../backup/read-ranges.js';
 import { RecordWriter } from '../backup/record-writer.js';
 import { lateSetting } from '../backup/restore-topics.js';
+import { lifetimeMs, retentionOf, type Settings } from '../backup/retention.js';
 import { offsetsAt, ownSettings, progressOf, requireAll, sum, withTransfer, type Transfer } from '../backup/transfer.js';
 import { keyValues } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
@@ -21,6 +22,7 @@ import type { TopicsOptions } from './topics.js';
 interface Copied {
   readonly ranges: readonly CopiedRange[];
   readonly oldestTimestamp: number;
+  readonly newestTimestamp: number;
 }
 
 const LONG_MAX = '9223372036854775807';
@@ -45,16 +47,18 @@ export async function forkTopic(options: TopicsOptions, io: ToolIo): Promise<voi
     );
     if (options.ifNotExists && created[0]?.error?.code === ErrorCode.TOPIC_ALREADY_EXISTS) return;
     requireAll(created, () => `create ${to}`);
+    if (at !== Infinity && tombstoneLifeMs(entries) !== null)
+      io.err(`${topic} is compacted. A key that was written again after that time may be missing in ${to}.`);
     const copied = await removingOnFailure(transfer, to, async () => {
       const lifeMs = at === Infinity ? tombstoneLifeMs(entries) : null;
       const result = await (lifeMs === null ? copyRecords(transfer, ranges, to, at) : copyTable(transfer, ranges, to, lifeMs));
+      checkRetention(transfer, options, retentionOf(entries), overrides, result);
       requireAll(
         await resultsOf(admin.alterConfigs([{ type: 'topic', name: to, changes: afterwards }])),
         () => `change the settings of ${to}`,
       );
       return result;
     });
-    warnAboutCleanup(transfer, options, entries, overrides, copied);
     const time = at === Infinity ? '' : ` at ${new Date(at).toISOString()}`;
     io.out(
       `Forked topic ${topic}${time} to ${to}. Partitions: ${partitions.length}, records: ${sum(copied.ranges.map(({ records }) => records))}.`,
@@ -136,7 +140,11 @@ async function copyTable(transfer: Transfer, first: readonly Range[], to: string
   }
   if (isCleaned && platform.clock.monotonic() - beganMs >= tombstoneMs)
     io.err(`The fork took longer than delete.retention.ms=${tombstoneMs} of ${topic}. Keys that were deleted may still be in ${to}.`);
-  return { ranges: rounds.flatMap(({ ranges }) => ranges), oldestTimestamp: Math.min(...rounds.map((one) => one.oldestTimestamp)) };
+  return {
+    ranges: rounds.flatMap(({ ranges }) => ranges),
+    oldestTimestamp: Math.min(...rounds.map((one) => one.oldestTimestamp)),
+    newestTimestamp: Math.max(...rounds.map((one) => one.newestTimestamp)),
+  };
 }
 
 async function copyRecords(transfer: Transfer, ranges: readonly Range[], to: string, at: number): Promise<Copied> {
@@ -150,7 +158,7 @@ async function copyRecords(transfer: Transfer, ranges: readonly Range[], to: str
     }
   };
   const copied = ranges.map((range) => ({ ...range, records: 0 }));
-  let oldestTimestamp = Infinity;
+  let [oldestTimestamp, newestTimestamp] = [Infinity, -Infinity];
   let readCount = 0;
   try {
     // Producers choose the timestamps, so an early record can follow a late one. That is why the whole range is read.
@@ -158,7 +166,12 @@ async function copyRecords(transfer: Transfer, ranges: readonly Range[], to: str
       if (isDeleted)
         transfer.io.err(`Offsets ${from} to ${next - 1} of ${range.topic}-${range.partition} were deleted before they could be copied.`);
       const wanted = records.filter(({ timestamp }) => timestamp <= at);
-      for (const { timestamp } of wanted) if (timestamp >= 0) oldestTimestamp = Math.min(oldestTimestamp, timestamp);
+      for (const { timestamp } of wanted) {
+        // A record without a timestamp gets the time of the fork.
+        const written = timestamp < 0 ? transfer.platform.clock.now() : timestamp;
+        oldestTimestamp = Math.min(oldestTimestamp, written);
+        newestTimestamp = Math.max(newestTimestamp, written);
+      }
       range.records += wanted.length;
       readCount += records.length;
       if (wanted.length > 0) pending.push(write(writer, { topic: to, partition: range.partition }, wanted));
@@ -174,7 +187,7 @@ async function copyRecords(transfer: Transfer, ranges: readonly Range[], to: str
       transfer.io.err(
         `${ranges[0]!.topic} seems to have transactions, and --at may have split one in ${to}. Choose a time at which none was running.`,
       );
-    return { ranges: copied, oldestTimestamp };
+    return { ranges: copied, oldestTimestamp, newestTimestamp };
   } finally {
     await writer.close({ timeoutMs: 0 });
   }
@@ -188,18 +201,22 @@ function write(writer: RecordWriter, target: TopicPartition, records: readonly C
   );
 }
 
-function warnAboutCleanup(
+/** A busy topic always has some expired records, which the original deletes too. They are no reason to fail. @throws ToolError */
+function checkRetention(
   { io, platform }: Transfer,
-  { topic, to, at }: TopicsOptions,
-  entries: readonly ConfigEntry[],
-  overrides: Readonly<Record<string, string>>,
-  { oldestTimestamp }: Copied,
+  { topic, to }: TopicsOptions,
+  original: Settings,
+  overrides: Settings,
+  { oldestTimestamp, newestTimestamp }: Copied,
 ): void {
-  const ofOriginal = (name: string): string => entries.find((entry) => entry.name === name)?.value ?? '';
-  const ofFork = (name: string): string => overrides[name] ?? ofOriginal(name);
-  if (at !== undefined && ofOriginal('cleanup.policy').includes('compact'))
-    io.err(`${topic} is compacted. A key that was written again after that time may be missing in ${to}.`);
-  const retentionMs = Number(ofFork('retention.ms'));
-  if (ofFork('cleanup.policy').includes('delete') && retentionMs >= 0 && oldestTimestamp < platform.clock.now() - retentionMs)
-    io.err(`${to} has records that are older than its retention.ms=${retentionMs}. To keep them, fork with --config retention.ms=-1.`);
+  const keptMs = lifetimeMs({ ...original, ...overrides });
+  const limitMs = platform.clock.now() - keptMs;
+  if (oldestTimestamp >= limitMs) return;
+  const advice = 'To keep them, fork with --config retention.ms=-1.';
+  const lost = newestTimestamp < limitMs ? 'all its records' : keptMs < lifetimeMs(original) ? `records that ${topic} keeps` : null;
+  if (lost !== null && !('retention.ms' in overrides))
+    throw new ToolError(
+      `${to} has retention.ms=${keptMs}, which would delete ${lost}. ${advice} To let them expire, repeat the limit in --config.`,
+    );
+  io.err(`${to} has records that are older than its retention.ms=${keptMs}. ${advice}`);
 }
