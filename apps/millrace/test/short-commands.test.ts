@@ -323,6 +323,41 @@ test('no setting of a client or a broker counts as misspelt', () => {
   expect([...names, 'my.plugin.awsRoleArn'].flatMap((name) => misspeltSettingWarnings({ [name]: '' }, 'c'))).toEqual([]);
 });
 
+test('produce writes a tombstone to each partition in which another partitioner has put the key', async () => {
+  await millrace('topics create placed -p 4');
+  await millrace('produce placed --key ann', { input: ['own\n'] });
+  const own = Number((await millrace('consume placed --exit-at-end -f %p')).out);
+  const [first, second, third] = [0, 1, 2, 3].filter((partition) => partition !== own);
+  await millrace(`produce placed --key ann --tombstone --partition ${own}`);
+  for (const partition of [first, second]) await millrace(`produce placed --key ann --partition ${partition}`, { input: ['foreign\n'] });
+  await millrace(`produce placed --key anna --partition ${third}`, { input: ['other\n'] });
+  const marked = async (): Promise<string[]> =>
+    (await millrace('consume placed --exit-at-end -f %h%p,')).out
+      .split(',')
+      .filter((one) => one.startsWith('n='))
+      .toSorted();
+  expect(await millrace('produce placed --key ann --tombstone --header n=1:')).toMatchObject({ code: 0, err: '' });
+  expect(await marked()).toEqual([`n=1:${first}`, `n=1:${second}`]);
+  // A sink can still have a key that the topic has lost.
+  const again = await millrace('produce placed --key ann --tombstone --header n=2:');
+  expect(again).toMatchObject({ code: 0, err: expect.stringContaining('placed has no value for this key') });
+  expect((await marked()).slice(2)).toEqual([`n=2:${own}`]);
+});
+
+test('produce writes a tombstone without permission to read, and warns', async () => {
+  const properties = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'allow.everyone.if.no.acl.found': true,
+  };
+  await using guarded = await startBroker({ logLevel: 'silent', properties });
+  const run = (line: string) => millrace(`${line} --bootstrap-server ${guarded.bootstrapServers}`, { input: ['one\n'] });
+  await run('topics create unread');
+  await run('produce unread --key ann');
+  await run('acls --add --allow-principal User:ANONYMOUS --topic unread --operation write');
+  await expect.poll(async () => (await run('consume unread --exit-at-end')).code).toBe(1);
+  expect(await run('produce unread --key ann --tombstone')).toMatchObject({ code: 0, err: expect.stringContaining('--partition') });
+});
+
 test('produce writes keys and tombstones to a partition, and consume prints them in a format', async () => {
   await millrace('topics create keyed -p 2');
   expect((await millrace('produce keyed --partition 1 --key-separator ::', { input: ['ann::a::1\n::b\n'] })).code).toBe(0);

@@ -6,7 +6,7 @@ import { NetworkClient, clientSettings as networkSettings, partitionKey, type To
 import type { Platform } from '@millrace/platform';
 import { ensureCodec } from '@millrace/protocol/internal';
 import { clientOptions, clientSettings } from '../../cli/client-settings.js';
-import { clusterAddress, CONNECT_LIMIT_MS } from '../../cli/cluster.js';
+import { clusterAddress, CONNECT_LIMIT_MS, type ClusterAddress } from '../../cli/cluster.js';
 import { propertiesFile, type CommonOptions } from '../../cli/command.js';
 import { ConnectionWatch, watchConnections } from '../../cli/connection-watch.js';
 import type { ToolIo } from '../../cli/io.js';
@@ -39,7 +39,16 @@ export async function withTransfer(
 ): Promise<void> {
   const ofFile = propertiesFile(io, flags.commandConfig);
   const address = clusterAddress(flags, ofFile, io);
-  const properties = { ...ofFile, 'bootstrap.servers': address.servers };
+  return withClients({ address, properties: { ...ofFile, 'bootstrap.servers': address.servers } }, io, use, given);
+}
+
+/** The same for a tool that has read its flags already. */
+export async function withClients(
+  { address, properties }: { readonly address: ClusterAddress; readonly properties: Transfer['properties'] },
+  io: ToolIo,
+  use: (transfer: Transfer) => Promise<void>,
+  given?: Platform,
+): Promise<void> {
   const options = { ...address, limitMs: CONNECT_LIMIT_MS, io };
   const watch = given === undefined ? watchConnections(options) : new ConnectionWatch(given, options);
   const { platform } = watch;

@@ -1,4 +1,5 @@
 /** `kafka-console-producer`: sends each line of standard input as a record. */
+import type { Platform } from '@millrace/platform';
 import { CONNECT_LIMIT_MS } from '../../cli/cluster.js';
 import type { ConnectionWatch } from '../../cli/connection-watch.js';
 import type { ToolIo } from '../../cli/io.js';
@@ -58,14 +59,14 @@ async function checkedInput(options: ConsoleProducerOptions, io: ToolIo, watch: 
     if (count !== null && partition !== undefined && partition >= count)
       throw new ToolError(`--partition ${partition}: ${topic} has the partitions 0 to ${count - 1}`);
   }
-  return inputRecords(options, io);
+  return inputRecords(options, io, watch.platform);
 }
 
 type Encoders = Readonly<Record<'key' | 'value', PartEncoder>>;
 
 const asText: PartEncoder = { kind: 'string', encode: (text) => text };
 
-async function inputRecords(options: ConsoleProducerOptions, io: ToolIo): Promise<AsyncIterator<RecordToSend>> {
+async function inputRecords(options: ConsoleProducerOptions, io: ToolIo, platform: Platform): Promise<AsyncIterator<RecordToSend>> {
   const keyEncoder = await partEncoder(options, 'key', io);
   const { key, headers = [] } = options;
   const encodeKey = async (text: string): Promise<RecordToSend['key']> => keyEncoder.encode(text);
@@ -75,7 +76,14 @@ async function inputRecords(options: ConsoleProducerOptions, io: ToolIo): Promis
     key === undefined
       ? null
       : await encodeKey(key).catch((error: unknown) => Promise.reject(new ToolError(`--key ${key}: ${oneLine(error)}${hint}`)));
-  if (options.isTombstone === true) return withKeyAndHeaders([{ key: null, value: null, headers: [] }], keyOfAll, headers);
+  if (options.isTombstone === true) {
+    const found =
+      options.partition === undefined && keyOfAll !== null
+        ? await (await import('./find-key.js')).partitionsOfKey(options, Buffer.from(keyOfAll), io, platform)
+        : [];
+    const tombstones = (found.length > 0 ? found : [undefined]).map((partition) => ({ key: null, value: null, headers: [], partition }));
+    return withKeyAndHeaders(tombstones, keyOfAll, headers);
+  }
   const records = options.isContainer
     ? await (await import('./registry-values.js')).containerRecords(options.registry, options.topic, options.valueSchema!, io.input)
     : lineRecords(options, io, { key: keyEncoder, value: await partEncoder(options, 'value', io) });
@@ -87,7 +95,7 @@ async function* withKeyAndHeaders(
   key: RecordToSend['key'],
   headers: RecordToSend['headers'],
 ): AsyncGenerator<RecordToSend> {
-  for await (const record of records) yield { key: key ?? record.key, value: record.value, headers: [...record.headers, ...headers] };
+  for await (const record of records) yield { ...record, key: key ?? record.key, headers: [...record.headers, ...headers] };
 }
 
 /** Fetches or registers schemas now, so that a mistake ends the tool before the first line. */
@@ -143,10 +151,12 @@ export async function produceLines(
     // Ctrl-C leaves the cursor behind the prompt.
     if (isStopped && io.isTerminal) io.out('');
     if (next === null || next.done) break;
-    const sent = producer.send(options.topic, next.value, options.partition).then(acknowledged, (error: unknown) => {
-      failures++;
-      io.err(`Error when sending message to topic ${options.topic}: ${oneLine(error)}`);
-    });
+    const sent = producer
+      .send(options.topic, next.value, next.value.partition ?? options.partition)
+      .then(acknowledged, (error: unknown) => {
+        failures++;
+        io.err(`Error when sending message to topic ${options.topic}: ${oneLine(error)}`);
+      });
     pending.add(sent);
     void sent.then(() => pending.delete(sent));
     if (options.sync) await unlessStopped(sent);

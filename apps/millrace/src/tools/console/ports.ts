@@ -56,6 +56,7 @@ export interface RecordToSend {
   key: string | Uint8Array | null;
   value: string | Uint8Array | null;
   headers: readonly (readonly [name: string, value: string | Uint8Array | null])[];
+  partition?: number | undefined;
 }
 
 export type RecordPlace = Pick<ConsumedRecord, 'partition' | 'offset'>;

@@ -48,7 +48,7 @@ function produceCommand(io: ToolIo): Command {
     '--key-separator <text>',
     'each line has a key, which ends at the first occurrence of this text; \\t is a tab',
   );
-  const tombstone = new Option('--tombstone', 'write one record without a value for --key, and read no input');
+  const tombstone = new Option('--tombstone', 'delete --key in the partitions that have it, and read no input');
   const command = withName(toolCommand('Send each line of standard input to a topic.', io), 'topic')
     .option('--key <key>', 'the key of all records')
     .addOption(separator.conflicts(['key', 'json', 'avroContainer']))
