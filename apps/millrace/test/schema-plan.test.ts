@@ -33,6 +33,51 @@ async function history(subject, ...schemas) {
   for (const schema of schemas) await client.register(subject, { schema });
 }
 
+describe('a schema of keys with other comments', () => {
+  const avro = (doc, ...fields) => JSON.stringify({ ...JSON.parse(record('Id', 'id', ...fields)), doc });
+  const json = (description, more = {}) => JSON.stringify({ type: 'integer', description, ...more });
+
+  test.each([
+    ['avsc', avro('a'), avro('b'), avro('b', 'shop')],
+    ['json', json('a'), json('b'), json('b', { type: 'number' })],
+  ])('is refused by schema register without --move-keys: %s', async (type, first, commented, changed) => {
+    const register = (text, flags = '', part = 'key') => run(`schema register ${type}-${part} k.${type}${flags}`, { [`k.${type}`]: text });
+    for (const text of [first, first]) expect((await register(text)).out).toContain('version 1');
+    expect(await register(commented)).toMatchObject({ code: 1, err: has('would move keys to other partitions') });
+    expect((await register(commented, ' --move-keys')).out).toContain('version 2');
+    for (const text of [first, commented, changed]) expect((await register(text)).code).toBe(0);
+    for (const text of [first, commented]) expect((await register(text, '', 'value')).code).toBe(0);
+  });
+
+  test('is refused if the comment is in an imported file', async () => {
+    const register = (doc) => run('schema register d', { 'd/id.avsc': avro(doc), 'd/nested-key.avsc': owner('Nested', 'Id') });
+    expect((await register('a')).code).toBe(0);
+    expect(await register('b')).toMatchObject({ code: 1, err: has('would move keys') });
+    expect((await register('a')).code).toBe(0);
+    expect(await client.versions('nested-key')).toEqual([1]);
+  });
+
+  test('is no new version in Protobuf, and neither is a file whose version has metadata', async () => {
+    for (const comment of ['a', 'b']) {
+      const files = { 'k.proto': `syntax = "proto3";\n// ${comment}\nmessage Id { int32 id = 1; }` };
+      expect((await run('schema register proto-key k.proto', files)).out).toContain('version 1');
+    }
+    await client.register('owned-key', { schema: avro('a'), metadata: { properties: { owner: 'shop' } } });
+    expect((await run('schema register owned-key k.avsc', { 'k.avsc': avro('a') })).out).toContain('version 1');
+  });
+
+  test('is refused by apply and by produce', async () => {
+    await history('applied-key', avro('a'));
+    const file = JSON.stringify({ schemas: [{ subject: 'applied-key', type: 'AVRO', schema: avro('b') }] });
+    expect(await run('apply --file c.json', { 'c.json': file })).toMatchObject({ code: 1, err: has('would move keys') });
+    await run('topics create applied');
+    const tombstone = 'produce applied --key-schema k.avsc --key {"id":1} --tombstone --partition 0';
+    expect(await run(tombstone, { 'k.avsc': avro('b') })).toMatchObject({ code: 1, err: has('would move keys') });
+    expect(await run(tombstone, { 'k.avsc': avro('a') })).toMatchObject({ code: 0 });
+    expect(await client.versions('applied-key')).toEqual([1]);
+  });
+});
+
 describe('schema register', () => {
   test('prints the plan with --dry-run, changes nothing, and then does just that', async () => {
     await history('changed-value', record('Changed'));

@@ -16,7 +16,7 @@ export { avroReader } from './avro/read-avro.js';
 export { branchName } from './json-text/avro-json.js';
 export type { AmbiguousDecimal, LogicalForm } from './json-text/logical-json.js';
 export { convertedSchema, type ConvertedSchema } from './json/converted-schema.js';
-export { looseKey, withoutLibraryPatterns } from './json/stable-schema.js';
+export { looseKey, withoutAnnotations, withoutLibraryPatterns } from './json/stable-schema.js';
 export { plannedSchema } from './json/planned-schema.js';
 export { isStandardSchema } from './json/standard-schema.js';
 export { formatChanges } from './json/format-changes.js';

@@ -3,6 +3,7 @@ import { type AnySchema, checkCompatibility, type CompatibilityLevel, type Schem
 import { allSchemaTypes, compatibilityLevel, compatibilityLevels, referencesWithin } from '@millrace/schema/internal';
 import { parseRegistered } from '@millrace/serde/internal';
 import { RegistryError, type SchemaRegistryClient, type SubjectVersion } from '@millrace/serde/registry';
+import { refuseNewComments } from '../schema/key-comments.js';
 import { inLayers, nested, readConcurrently } from '../schema/read-concurrently.js';
 import { qualifiedByUrl } from '../schema/registry-contents.js';
 import { evidentSchemaType, readSchemaFile } from '../schema/schema-type.js';
@@ -132,6 +133,7 @@ async function planSubject(
 
   await parseRegistered(versions, { ...content, subject }, true);
   if (latest !== null) {
+    await refuseNewComments(registry, subject, content, { parsed });
     const problems =
       awaitsReference || compatibility !== level
         ? await incompatibilities(wanted, parsed, registry)

@@ -10,6 +10,7 @@ import {
 import { JsonTextDecoder, jsonTextEncoder, schemaIdOf, type DecodedText, type LogicalForm } from '@millrace/serde/internal';
 import { parseSchema, type SchemaType } from '@millrace/schema';
 import { oneLine } from '../../cli/one-line.js';
+import { refuseNewComments } from '../schema/key-comments.js';
 import { naming } from '../schema/schema-call.js';
 import { ToolError } from '../../cli/tool.js';
 import { decimalChooser } from './ambiguous-decimals.js';
@@ -97,6 +98,7 @@ async function chosenSchema(client: SchemaRegistryClient, subject: string, flags
   if (text !== undefined && id === undefined) {
     const parsed = references === undefined ? [] : (JSON.parse(references) as NonNullable<SchemaToRegister['references']>);
     const own = { schema: text, schemaType: wanted ?? 'AVRO', references: parsed };
+    if (flags.autoRegister) await refuseNewComments(client, subject, own);
     const registered = await (flags.autoRegister ? client.register(subject, own) : lookedUp(client, subject, own, flags.file)).catch(
       naming(flags.file),
     );

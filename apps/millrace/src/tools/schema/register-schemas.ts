@@ -4,6 +4,7 @@ import { printJson } from '../../cli/output.js';
 import { ToolError } from '../../cli/tool.js';
 import type { PlannedFile } from './directory-plan.js';
 import { exportAdvice } from './export-advice.js';
+import { refuseNewComments } from './key-comments.js';
 import { inLayers, readConcurrently } from './read-concurrently.js';
 import { argument, naming, schemaOfFile, type SchemaCall } from './schema-call.js';
 import { ownVersion, subjectState, supersededWarning, type OwnVersion, type SubjectState } from './subject-state.js';
@@ -122,6 +123,7 @@ async function carryOut(
 async function register(call: SchemaCall, subject: string, schema: SchemaToRegister, state: SubjectState | undefined): Promise<OwnVersion> {
   const { client, flags } = call;
   const normalize = flags.normalize === true;
+  if (flags.moveKeys !== true) await refuseNewComments(client, subject, schema, { normalize });
   const { id, version: returned } = await client.register(subject, schema, { normalize });
   // Registries before 8.0 return only the ID.
   const version = returned ?? (await client.lookup(subject, schema, { normalize })).version;

@@ -17,6 +17,7 @@ export interface SchemaFlags extends HttpFlags, ProfileFlags {
   type?: string;
   reference?: readonly string[];
   normalize?: true;
+  moveKeys?: true;
   version?: string;
   id?: string;
   json?: true;

@@ -42,6 +42,7 @@ const actions: Readonly<Record<string, Action>> = {
         .addOption(excludeOption())
         .option('--dry-run', 'print what each file would change, and register nothing')
         .option('--normalize', 'register the normalized form of the schema')
+        .option('--move-keys', 'register a schema of keys even if only its comments have changed')
         .option('--json', 'print JSON'),
     load: async () => (await import('./register-schemas.js')).registerSchemas,
   },
