@@ -140,11 +140,42 @@ test.each([
   [z.uuid(), z.string(), 0],
   [z.enum(['a', 'b']), z.string(), 0],
   [z.enum(['a', 'b']), z.enum(['a', 'b', 'c']), 0],
-])('registers other keys of a map, and warns if they are narrower (%#)', async (before, after, count) => {
+])('refuses narrower keys of a map, and registers wider ones (%#)', async (before, after, count) => {
   const { fake, deploy, onWarning } = subjectAt('BACKWARD');
-  for (const keys of [before, after]) await deploy(z.object({ counts: z.partialRecord(keys, z.number()) }));
-  expect(fake.stored).toHaveLength(2);
-  expect(onWarning.mock.calls).toEqual(Array(count).fill([expect.stringContaining('#/properties/counts/propertyNames')]));
+  const errors = [];
+  for (const keys of [before, after])
+    await deploy(z.object({ counts: z.partialRecord(keys, z.number()) })).catch((error) => errors.push(error.message));
+  expect([fake.stored.length, onWarning.mock.calls]).toEqual([2 - count, []]);
+  expect(errors).toEqual(Array(count).fill(expect.stringContaining('#/properties/counts/propertyNames')));
+});
+
+const count = z.number().optional();
+const maps = [
+  z.record(z.string(), count),
+  z.record(z.uuid(), count),
+  z.partialRecord(z.enum(['a', 'b']), count),
+  z.partialRecord(z.enum(['a', 'b', 'c']), count),
+  z.strictObject({}),
+  z.strictObject({ a: count }),
+  z.strictObject({ a: count, c: count }),
+  z.object({ a: count }).catchall(count),
+];
+const keyed = ['a', 'b', 'c', 'other', 'f81d4fae-7dec-41d0-a765-00a0c91e6bf6'].map((key) => ({ [key]: 1 }));
+
+test.each(['BACKWARD', 'FORWARD'])('refuses a change of keys only if a reader would reject a record, at %s', async (level) => {
+  const wrong = [];
+  for (const wrap of [(map) => map, (map) => map.nullable()])
+    for (const [before, after] of maps.flatMap((one) => maps.map((other) => [one, other]))) {
+      const { deploy } = subjectAt(level);
+      const [older, newer] = [before, after].map((map) => z.object({ mail: z.email(), counts: wrap(map) }));
+      await deploy(older);
+      const outcome = await deploy(newer).then(() => 'registered', String);
+      const [writer, reader] = level === 'BACKWARD' ? [before, after] : [after, before];
+      const isSafe = keyed.every((value) => !writer.safeParse(value).success || reader.safeParse(value).success);
+      if (isSafe ? outcome.includes('requires a format') : outcome === 'registered')
+        wrong.push(`${maps.indexOf(before)} to ${maps.indexOf(after)}: ${outcome}`);
+    }
+  expect(wrong).toEqual([]);
 });
 
 knownBug('refuses a narrower format that has no name of its own', 'instead of rejecting', async () => {

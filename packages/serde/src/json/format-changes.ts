@@ -1,19 +1,18 @@
-/** A registry ignores `format`, and a new `enum` in a union. A reader with zod, Valibot or ArkType enforces both. */
+/** A registry ignores `format`, the keys of maps, and a new `enum` in a union. A reader with zod, Valibot or ArkType enforces them. */
 import { checkCompatibility, parseSchema, type AnySchema, type CompatibilityLevel } from '@millrace/schema';
 import { mapped, type SchemaObject } from './stable-schema.js';
 
 /** The name of a made-up property that stands for the keys of a map. */
 const KEYS = 'keys-of-the-map';
 
-/** The reasons why a reader would reject records for their formats. Empty if the registry's own check finds a difference. */
+/** The reasons why a reader would reject records for their formats or keys. Empty if the registry's own check finds a difference. */
 export function formatChanges(schema: AnySchema, earlier: AnySchema, level: CompatibilityLevel): string[] {
-  return hiddenChanges(schema, earlier, level, formatAsPattern);
-}
-
-/** The same for the keys of maps, which a registry does not compare at all. */
-export function keyChanges(schema: AnySchema, earlier: AnySchema, level: CompatibilityLevel): string[] {
-  if (![schema, earlier].some(({ canonicalString }) => canonicalString.includes('"propertyNames"'))) return [];
-  return hiddenChanges(schema, earlier, level, keysAsProperty).map((text) => text.replace(`properties/${KEYS}`, 'propertyNames'));
+  const hasMaps = [schema, earlier].some(({ canonicalString }) => canonicalString.includes('"propertyNames"'));
+  const ofKeys = hasMaps ? hiddenChanges(schema, earlier, level, keysAsProperty) : [];
+  return [
+    ...hiddenChanges(schema, earlier, level, formatAsPattern),
+    ...ofKeys.map((text) => text.replace(`properties/${KEYS}`, 'propertyNames')),
+  ];
 }
 
 type Rewrite = (node: SchemaObject) => SchemaObject;
@@ -44,10 +43,15 @@ function rewrittenSchema({ canonicalString, referenced }: AnySchema, rewrite: Re
   });
 }
 
+/** Every object gets the property. Otherwise a map that becomes an object would seem to lose it. */
 function keysAsProperty(node: SchemaObject): SchemaObject {
-  if (node['type'] !== 'object' || 'properties' in node) return node;
-  const keys = { ...(node['propertyNames'] as SchemaObject | undefined), type: 'string' };
-  return { ...node, properties: { [KEYS]: formatAsPattern(keys) } };
+  if (node['type'] !== 'object') return node;
+  const properties = node['properties'] as SchemaObject | undefined;
+  const names = Object.keys(properties ?? {});
+  const isClosed = node['additionalProperties'] === false && !('patternProperties' in node);
+  if (isClosed && names.length === 0) return node;
+  const keys = { ...(isClosed ? { enum: names } : (node['propertyNames'] as SchemaObject | undefined)), type: 'string' };
+  return { ...node, properties: { ...properties, [KEYS]: formatAsPattern(keys) } };
 }
 
 /** The check compares patterns by their text, through unions and references. So it can compare the names of formats in their place. */

@@ -55,7 +55,8 @@ export function looseKey(schema: unknown, isOwnPattern: IsOwnPattern): string {
     // They also differ in what they say about the keys of a record.
     const keys = copy['propertyNames'];
     if (hasMembers(keys) && !('properties' in copy)) delete copy['required'];
-    if (hasMembers(keys) && (keys['type'] === 'number' || keys['pattern'] === '*')) copy['propertyNames'] = { type: 'string' };
+    if (hasMembers(keys) && (keys['type'] === 'number' || (keys['pattern'] === '*' && !('format' in keys))))
+      copy['propertyNames'] = { type: 'string' };
     if (Array.isArray(copy['required'])) copy['required'] = (copy['required'] as string[]).toSorted();
     return copy;
   });

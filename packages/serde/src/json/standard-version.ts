@@ -14,7 +14,7 @@ import { warnOf, type SerializerOptions } from '../serde-options.js';
 import type { Warn } from '../warnings.js';
 import { openObjectCount } from './closed-objects.js';
 import type { ConvertedSchema } from './converted-schema.js';
-import { formatChanges, keyChanges } from './format-changes.js';
+import { formatChanges } from './format-changes.js';
 
 export class StandardVersion {
   readonly #subject: string;
@@ -51,7 +51,7 @@ export class StandardVersion {
     const config = await this.#registry.config?.(this.#subject, { defaultToGlobal: true }).catch(undefinedIfUnusable);
     const level = compatibilityLevel(config?.compatibilityLevel ?? '');
     const latest = versions.at(-1);
-    const change = await this.#changeAfter(latest, level, formatChanges).catch(undefinedIfUnusable);
+    const change = await this.#changeAfter(latest, level).catch(undefinedIfUnusable);
     if (change !== undefined) {
       const lookup = { ...this.#find, isRegistering: false };
       const respelled = await findSchema(this.#registry, this.#subject, this.#own, lookup).catch(undefinedIfUnusable);
@@ -61,8 +61,6 @@ export class StandardVersion {
       if (level === undefined || config?.compatibilityGroup !== undefined) this.#warn('MLR_FORMAT_CHANGED', message);
       else throw new RegistryError(message, { status: INCOMPATIBLE, errorCode: INCOMPATIBLE, url: '' });
     }
-    const ofKeys = await this.#changeAfter(latest, level, keyChanges).catch(undefinedIfUnusable);
-    if (ofKeys !== undefined) this.#warn('MLR_FORMAT_CHANGED', `${ofKeys}. Use a new field, unless the keys of all records fit`);
     // At the forward levels, it is an open object that takes new properties.
     if (level?.startsWith('FORWARD') === true || this.#part === 'key') return this.#registerAsPrinted();
     return latest === undefined ? this.#registerFirst(level) : this.#registerAfter(latest, level);
@@ -106,11 +104,7 @@ export class StandardVersion {
    * Compares the open and the closed text. Only the latest version counts, even at a transitive level, because the subject's
    * owner has accepted its differences from older ones.
    */
-  async #changeAfter(
-    version: number | undefined,
-    level: CompatibilityLevel = 'BACKWARD',
-    compare: typeof formatChanges,
-  ): Promise<string | undefined> {
+  async #changeAfter(version: number | undefined, level: CompatibilityLevel = 'BACKWARD'): Promise<string | undefined> {
     const stored = version === undefined ? undefined : await this.#registry.version(this.#subject, version);
     if (stored?.schemaType !== 'JSON') return undefined;
     const { text, enforced } = this.#converted;
@@ -119,9 +113,9 @@ export class StandardVersion {
     const parse = (schema: string): Promise<AnySchema> =>
       parseRegistered(this.#registry, { ...content, schema, schemaType: 'JSON', subject: this.#subject });
     for (const schema of new Set([text, this.#closed(text, stored.schema)])) {
-      const declared = compare(await parse(schema), earlier, level);
+      const declared = formatChanges(await parse(schema), earlier, level);
       if (declared.length === 0) continue;
-      const changes = compare(await parse(enforced(schema)), earlier, level).filter((change) => declared.includes(change));
+      const changes = formatChanges(await parse(enforced(schema)), earlier, level).filter((change) => declared.includes(change));
       if (changes.length > 0) return `compared with version ${version} of subject ${this.#subject}, ${changes.join(', and ')}`;
     }
     return undefined;
