@@ -9,8 +9,8 @@ export const ofFailedDisks: readonly RegExp[] = [
   /^(log failed|log directory is offline|stopping:|cannot |\S+ is offline: its log cannot be opened).*\((EIO|EACCES|ENOSPC|EROFS)\)/,
   /is offline: its log cannot be opened .*no log directory is online/,
   /(is not assigned to this node and cannot be moved|the metadata log refused a batch).*\(EIO\)/,
-  // A sync that fails is never retried, so it fails the log even if the cause is a lack of space.
-  /the metadata log refused a batch: .*: sync .*\(ENOSPC\)/,
+  // A sync or a read that fails is never retried, so it fails the log even if the cause is a lack of space.
+  /the metadata log refused a batch: .*: (sync|read) .*\(ENOSPC\)/,
   /^cannot append to \S+: KAFKA_STORAGE_ERROR/,
   /^cannot load \S+: its coordinator is not available .*failed with error 56/,
   followerCannotAppend,
