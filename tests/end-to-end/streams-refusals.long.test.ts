@@ -180,15 +180,59 @@ describe('aggregations without names', () => {
     expect(await refusalOf(start(sum()))).toContain('To keep the state');
   });
 
-  knownBug('two unnamed aggregations that change places are noticed', 'it has started', async () => {
+  test.each([
+    ['directly', (payments) => payments],
+    ['behind repartition topics', (payments) => payments.selectKey((key) => key)],
+  ])('are refused if two change places %s, and keep their totals under the printed names', async (_title, prepare) => {
     const { start, pay, input, output } = await aggregations();
-    const program = (isSumFirst: boolean) => (builder) => {
-      const grouped = builder.stream(input).groupByKey();
-      const tables = (isSumFirst ? [Number, () => 1] : [() => 1, Number]).map((amountOf) => grouped.sum(amountOf));
-      tables[isSumFirst ? 0 : 1].toStream().to(output);
-    };
+    const program =
+      (isSumFirst: boolean, names: string[] = []) =>
+      (builder) => {
+        const grouped = prepare(builder.stream(input)).groupByKey();
+        const steps = [() => grouped.sum(Number, { store: names[0] }), () => grouped.sum(() => 1, { store: names[1] })];
+        const tables = (isSumFirst ? steps : steps.toReversed()).map((step) => step());
+        tables[isSumFirst ? 0 : 1].toStream().to(output);
+      };
     await pay(program(true), 50);
-    expect(await refusalOf(start(program(false)))).toContain('To keep the state');
+    const names = printedNames(await refusalOf(start(program(false))));
+    expect(names).toHaveLength(2);
+    expect([await pay(program(true), 1), await pay(program(false, names), 10)]).toEqual([51, 61]);
+  });
+
+  test('are refused if another operator replaces one, which begins empty under a name of its own', async () => {
+    const { start, pay, sum, input, output } = await aggregations();
+    const smallest = (options) => (builder) => builder.stream(input).groupByKey().min(Number, options).toStream().to(output);
+    await pay(sum(), 5);
+    await expect(start(smallest({}))).rejects.toThrow(`the state of ${storeAt(1)} is that of another operator or input`);
+    expect(await pay(smallest({ store: 'smallest' }), 10)).toBe(10);
+  });
+
+  test('are refused if one gets another input, and keep the total under the printed name', async () => {
+    const { start, pay, sum, input, dead, output } = await aggregations();
+    const ofBoth = (options) => (builder) => builder.stream([input, dead]).groupByKey().sum(Number, options).toStream().to(output);
+    await pay(sum(), 50);
+    const [store] = printedNames(await refusalOf(start(ofBoth({}))));
+    expect([store, await pay(ofBoth({ store }), 10)]).toEqual([storeAt(1), 60]);
+  });
+
+  test('start with other functions and later steps, also if that makes two of them alike', async () => {
+    const { pay, input, output, dead } = await aggregations();
+    const program =
+      (amountOf, ...topics) =>
+      (builder) => {
+        const grouped = builder.stream(input).groupByKey();
+        const [first, second] = [grouped.sum(amountOf), grouped.sum(amountOf)];
+        first.toStream().to(output);
+        for (const topic of topics) second.toStream().to(topic);
+      };
+    await pay(program(Number), 50);
+    expect([
+      await pay(
+        program((amount) => 2 * amount, dead),
+        5,
+      ),
+      await pay(program(Number, output), 1),
+    ]).toEqual([60, 61]);
   });
 });
 

@@ -62,20 +62,21 @@ export class Aggregator<K, V> {
     // Kafka Streams uses up a number here.
     if (isMaterialized(options) && options.store === undefined) this.#flow.graph.storeName('KSTREAM-AGGREGATE-');
     const aggregation = { initializer: () => 0, aggregator: (_key: K, _value: V, count: number) => count + 1 };
-    return this.add('KSTREAM-AGGREGATE-', make, aggregation, { value: long(), ...defined(options) });
+    return this.add('count', make, aggregation, { value: long(), ...defined(options) });
   }
 
   reduce<KOut>(make: MakeParts<K, V, KOut, V>, reducer: (aggregate: V, value: V) => V, options: Materialized<K, V>): KTable<KOut, V> {
-    return this.add('KSTREAM-REDUCE-', make, reduction(reducer), { value: this.#flow.value, ...defined(options) });
+    return this.add('reduce', make, reduction(reducer), { value: this.#flow.value, ...defined(options) });
   }
 
   add<KOut, VOut>(
-    prefix: string,
+    method: string,
     make: MakeParts<K, V, KOut, VOut>,
     aggregation: Aggregation<K, V, VOut>,
     options: Materialized<K, VOut>,
   ): KTable<KOut, VOut> {
     const { graph, key, value } = this.#flow;
+    const prefix = method === 'reduce' ? 'KSTREAM-REDUCE-' : 'KSTREAM-AGGREGATE-';
     const store = tableStoreOptions(graph, prefix, options, { key });
     graph.optionUses.add('an aggregation', 'windowed', options);
     const name = graph.nameOr(options.name, prefix);
@@ -88,7 +89,7 @@ export class Aggregator<K, V> {
       sources = new Set([created.name]);
     }
     const parts = make(store, { ...aggregation, aggregator: refusingDates(store, aggregation.aggregator) }, options);
-    const added = addProcessor({ ...this.#flow, node }, name, parts.operator.supplier, parts.traits, [parts.store]);
+    const added = addProcessor({ ...this.#flow, node }, name, parts.operator.supplier, parts.traits, [{ ...parts.store, method }]);
     return new KTable({ graph, name, node: added, key: parts.key, value: store.value, sources }, parts.operator, options);
   }
 }

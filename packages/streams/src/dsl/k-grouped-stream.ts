@@ -49,7 +49,7 @@ export class KGroupedStream<K, V> extends NumericAggregates<K, V, K> {
     aggregator: (key: K, value: V, aggregate: VOut) => VOut,
     options: Materialized<K, VOut> = {},
   ): KTable<K, VOut> {
-    return this.#aggregator.add('KSTREAM-AGGREGATE-', byKey, checkedAggregation<K, V, VOut>(initializer, aggregator), options);
+    return this.#aggregator.add('aggregate', byKey, checkedAggregation<K, V, VOut>(initializer, aggregator), options);
   }
 
   windowedBy(windows: SessionWindows): SessionWindowedKStream<K, V>;
@@ -95,7 +95,7 @@ export class TimeWindowedKStream<K, V> extends NumericAggregates<K, V, Windowed<
     options: Materialized<K, VOut> = {},
   ): KTable<Windowed<K>, VOut> {
     return this.#aggregator.add(
-      'KSTREAM-AGGREGATE-',
+      'aggregate',
       timeWindowParts(this.#windows, this.#emitStrategy),
       checkedAggregation<K, V, VOut>(initializer, aggregator),
       options,
@@ -145,7 +145,7 @@ export class SessionWindowedKStream<K, V> extends NumericAggregates<K, V, Window
     options: Materialized<K, VOut> = {},
   ): KTable<Windowed<K>, VOut> {
     return this.#aggregator.add(
-      'KSTREAM-AGGREGATE-',
+      'aggregate',
       sessionParts(this.#windows, merger, this.#emitStrategy),
       checkedAggregation<K, V, VOut>(initializer, aggregator),
       options,

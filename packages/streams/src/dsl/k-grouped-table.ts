@@ -24,7 +24,7 @@ export class KGroupedTable<K, V> {
 
   count(options: Materialized<K, number> = {}): KTable<K, number> {
     return this.#aggregate(
-      'KTABLE-AGGREGATE-',
+      'count',
       { value: long(), ...defined(options) },
       {
         initializer: () => 0,
@@ -38,7 +38,7 @@ export class KGroupedTable<K, V> {
     checkFunction('reduce() of a table: the adder', adder);
     checkFunction('reduce() of a table: the subtractor', subtractor);
     return this.#aggregate(
-      'KTABLE-REDUCE-',
+      'reduce',
       { value: this.#flow.value, ...defined(options) },
       {
         initializer: () => null,
@@ -55,22 +55,25 @@ export class KGroupedTable<K, V> {
     subtractor: (key: K, value: V, aggregate: VOut) => VOut,
     options: Materialized<K, VOut> = {},
   ): KTable<K, VOut> {
-    return this.#aggregate<VOut>('KTABLE-AGGREGATE-', options, { initializer, add: adder, subtract: subtractor });
+    return this.#aggregate<VOut>('aggregate', options, { initializer, add: adder, subtract: subtractor });
   }
 
   /** Adds up a number of each row. There is no minimum or maximum, because a row cannot be taken back from them. */
   sum(numberOf: (value: V, key: K) => number, options: Materialized<K, number> = {}): KTable<K, number> {
     const checked = checkedNumbers('sum()', numberOf);
-    return this.aggregate(
-      () => 0,
-      (key, value, sum) => sum + checked(value, key),
-      (key, value, sum) => sum - checked(value, key),
+    return this.#aggregate(
+      'sum',
       { value: json<number>(), ...defined(options) },
+      {
+        initializer: () => 0,
+        add: (key, value, sum) => sum + checked(value, key),
+        subtract: (key, value, sum) => sum - checked(value, key),
+      },
     );
   }
 
   #aggregate<VOut>(
-    prefix: string,
+    method: string,
     options: Materialized<K, VOut>,
     functions: {
       initializer: () => VOut | null;
@@ -82,11 +85,11 @@ export class KGroupedTable<K, V> {
     const store = tableStoreOptions(graph, 'KTABLE-AGGREGATE-', options, { key });
     const sink = graph.nameOr(options.name, 'KSTREAM-SINK-', '-sink');
     const source = graph.nameOr(options.name, 'KSTREAM-SOURCE-', '-source');
-    const name = graph.nameOr(options.name, prefix);
+    const name = graph.nameOr(options.name, method === 'reduce' ? 'KTABLE-REDUCE-' : 'KTABLE-AGGREGATE-');
     if (this.#repartition === null || this.#repartitionName === undefined)
       this.#repartition = this.#repartitionNode(`${this.#repartitionName ?? store.name}-repartition`, sink, source);
     graph.add(node, this.#repartition);
-    const what = prefix === 'KTABLE-REDUCE-' ? 'reduce() of a table' : 'aggregate() of a table';
+    const what = method === 'reduce' ? 'reduce() of a table' : 'aggregate() of a table';
     const operator = new TableAggregate<K, V, VOut>(
       store.name,
       synchronous(`${what}: the initializer`, functions.initializer),
@@ -94,7 +97,7 @@ export class KGroupedTable<K, V> {
       synchronous(`${what}: the subtractor`, functions.subtract),
     );
     const added = addProcessor({ ...this.#flow, node: this.#repartition }, name, operator.supplier, {}, [
-      { ...tableStore(store), mirrorsInput: false },
+      { ...tableStore(store), mirrorsInput: false, method },
     ]);
     const flow = { graph, name, node: added, key: store.key, value: store.value, sources: new Set([source]) };
     return new graph.classes.KTable<K, VOut>(flow, operator, options);

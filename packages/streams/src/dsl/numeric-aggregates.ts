@@ -26,33 +26,39 @@ export class NumericAggregates<K, V, KOut> {
   }
 
   sum(numberOf: (value: V, key: K) => number, options: Materialized<K, number> = {}): KTable<KOut, number> {
-    return this.#add(checkedNumbers('sum()', numberOf), (left, right) => left + right, options);
+    return this.#add('sum', checkedNumbers('sum()', numberOf), (left, right) => left + right, options);
   }
 
   min(numberOf: (value: V, key: K) => number, options: Materialized<K, number> = {}): KTable<KOut, number> {
-    return this.#add(checkedNumbers('min()', numberOf), Math.min, options);
+    return this.#add('min', checkedNumbers('min()', numberOf), Math.min, options);
   }
 
   max(numberOf: (value: V, key: K) => number, options: Materialized<K, number> = {}): KTable<KOut, number> {
-    return this.#add(checkedNumbers('max()', numberOf), Math.max, options);
+    return this.#add('max', checkedNumbers('max()', numberOf), Math.max, options);
   }
 
   /** The store has sum and count, and the table their quotient. */
   mean(numberOf: (value: V, key: K) => number, options: Materialized<K, SumAndCount> = {}): KTable<KOut, number> {
     const checked = checkedNumbers('mean()', numberOf);
     return this.#add<SumAndCount>(
+      'mean',
       (value, key) => ({ sum: checked(value, key), count: 1 }),
       (left, right) => ({ sum: left.sum + right.sum, count: left.count + right.count }),
       options,
     ).mapValues(({ sum, count }) => sum / count, { value: json<number>() });
   }
 
-  #add<A>(partOf: (value: V, key: K) => A, combine: (left: A, right: A) => A, options: Materialized<K, A>): KTable<KOut, A> {
+  #add<A>(
+    method: string,
+    partOf: (value: V, key: K) => A,
+    combine: (left: A, right: A) => A,
+    options: Materialized<K, A>,
+  ): KTable<KOut, A> {
     // A group begins with null, and a tombstone adds nothing to it.
     const both = (left: A, right: A): A => (left === null ? right : combine(left, right));
     const aggregator = (key: K, value: V, aggregate: A): A => (value === null ? aggregate : both(aggregate, partOf(value, key)));
     const aggregation = { initializer: () => null, aggregator };
-    return this.#aggregator.add('KSTREAM-AGGREGATE-', this.#partsOf(both), aggregation, { value: json<A>(), ...defined(options) });
+    return this.#aggregator.add(method, this.#partsOf(both), aggregation, { value: json<A>(), ...defined(options) });
   }
 }
 

@@ -4,6 +4,7 @@ import { StreamsError } from '../streams-error.js';
 import { changelogName } from '../task/stream-task.js';
 import { committedStores, isNumbered, kindOf, numberedStores, numberOf } from './numbered-stores.js';
 import { readOffsetMetadata } from './offset-metadata.js';
+import { hasOtherRole } from './store-roles.js';
 import { hasCommittedRecord, offsetRanges, type StateCheck } from './topic-records.js';
 import { storeOfChangelog, unusedChangelogs } from './topic-warnings.js';
 
@@ -53,14 +54,26 @@ export async function refuseRenumberedStores(
     if (versions.length === 0 && !beginsEmpty) continue;
     for (const store of previous) if (isOfKind(store) || (beginsEmpty && unused.includes(store))) atRisk.add(store);
   }
-  if (!(await hasCommittedRecord(check, await offsetRanges(admin, [...atRisk].map(changelogOf))))) return;
-
+  const hasState = async (stores: readonly string[]): Promise<boolean> =>
+    hasCommittedRecord(check, await offsetRanges(admin, stores.map(changelogOf)));
   // A store that gets a name uses up no number, so the later ones need their names too.
-  const first = Math.min(...[...atRisk].map(numberOf));
-  const moved = previous.filter((store) => numberOf(store) >= first).toSorted((left, right) => numberOf(left) - numberOf(right));
-  throw new StreamsError(
-    `the stores with generated names are ${unnamed.join(', ')}, but the state is that of ${moved.join(', ')}, so a store could begin empty or get the state of another: a generated name changes when you add or remove a step before it. ${keepingAdvice(moved)}. ${check.resetAdvice}`,
-  );
+  const namesFrom = (stores: readonly string[]): string[] =>
+    previous
+      .filter((store) => stores.some((one) => numberOf(one) <= numberOf(store)))
+      .toSorted((left, right) => numberOf(left) - numberOf(right));
+  if (await hasState([...atRisk])) {
+    const moved = namesFrom([...atRisk]);
+    throw new StreamsError(
+      `the stores with generated names are ${unnamed.join(', ')}, but the state is that of ${moved.join(', ')}, so a store could begin empty or get the state of another: a generated name changes when you add or remove a step before it. ${keepingAdvice(moved)}. ${check.resetAdvice}`,
+    );
+  }
+
+  const peersOf = (store: string): string[] => current.filter((one) => kindOf(one) === kindOf(store));
+  const changed = unnamed.filter((store) => hasOtherRole(topology, store, peersOf(store), commits));
+  if (await hasState(changed))
+    throw new StreamsError(
+      `the state of ${changed.join(', ')} is that of another operator or input: a generated name only shows the position of a store in the program. ${keepingAdvice(namesFrom(changed.flatMap(peersOf)))}. ${check.resetAdvice}`,
+    );
 }
 
 function keepingAdvice(stores: readonly string[]): string {

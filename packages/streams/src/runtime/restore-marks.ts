@@ -2,28 +2,31 @@
  * Where the live records of changelogs begin (see `StateStore.restoreMarkMs`). Only a store that has seen all records knows this, because
  * the timestamp of a record can be far from the time of its window. So the marks are committed in the metadata of the offsets.
  * So is the size of each store's windows, which its changelog does not show, and the ID of the changelog to which its times belong.
- * The numbers of generated store names go the same way.
+ * The numbers and roles of stores with generated names go the same way.
  */
 import { createHash } from 'node:crypto';
-import type { StateStore, StoreBuilder } from '../state/state-store.js';
+import type { StateStore } from '../state/state-store.js';
+import type { Topology } from '../topology/topology.js';
 import { isNumbered, numberedStores, numberMarks } from './numbered-stores.js';
 import { shortName } from './short-name.js';
+import { roleMark, roleOf } from './store-roles.js';
 
 export class RestoreMarks {
   readonly #names = new Map<StateStore, string>();
   readonly #changelogIds = new Map<string, [name: string, id: number]>();
   readonly #sizes: { readonly name: string; readonly sizeMs: number }[] = [];
-  #numbers: [name: string, value: number][] | null = null;
+  readonly #generated: [name: string, value: number][] = [];
 
-  constructor(stores: Iterable<StateStore>, builders: ReadonlyMap<string, StoreBuilder>) {
+  constructor(stores: Iterable<StateStore>, topology: Topology) {
     for (const store of stores) {
-      const builder = builders.get(store.name);
-      if (builder?.logging === true && isNumbered(store.name)) this.#numbers ??= numberMarks(numberedStores(builders));
+      const builder = topology.stores.get(store.name);
+      if (builder?.logging === true && isNumbered(store.name)) this.#generated.push([roleMark(store.name), roleOf(topology, store.name)]);
       if (builder?.logging !== true || store.restoreMarkMs === undefined) continue;
       // A mark holds for one retention only.
       this.#names.set(store, shortName(`${store.name} ${builder.retentionMs}`));
       if (Number.isSafeInteger(builder.windowSizeMs)) this.#sizes.push({ name: shortName(store.name), sizeMs: builder.windowSizeMs! });
     }
+    if (this.#generated.length > 0) this.#generated.push(...numberMarks(numberedStores(topology.stores)));
   }
 
   get isEmpty(): boolean {
@@ -44,7 +47,7 @@ export class RestoreMarks {
   current(timed: ReadonlySet<string>): [name: string, markMs: number][] {
     const marks = [...this.#names].map(([store, name]): [string, number] => [name, store.restoreMarkMs!]);
     for (const [store, entry] of this.#changelogIds) if (timed.has(store)) marks.push(entry);
-    return [...marks, ...this.#sizes.map(({ name, sizeMs }): [string, number] => [name, sizeMs]), ...(this.#numbers ?? [])];
+    return [...marks, ...this.#sizes.map(({ name, sizeMs }): [string, number] => [name, sizeMs]), ...this.#generated];
   }
 
   of(store: StateStore, committed: ReadonlyMap<string, number>): number | undefined {

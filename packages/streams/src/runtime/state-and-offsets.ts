@@ -3,12 +3,13 @@ import type { CommittedOffset } from '@millrace/network-client';
 import { warn } from '@millrace/platform/warnings';
 import { StreamsError } from '../streams-error.js';
 import { changelogName, topicName } from '../task/stream-task.js';
-import type { SourceNode, Topology, TopologyNode } from '../topology/topology.js';
+import type { SourceNode, Topology } from '../topology/topology.js';
 import { refuseResizedWindows } from './changed-topology.js';
 import { sourceTopics } from './internal-topics.js';
 import { refuseRenumberedStores } from './renumbered-stores.js';
 import { skipCommand } from './reset-advice.js';
 import { offsetResetOf } from './reset-offsets.js';
+import { connectedNodes } from './store-roles.js';
 import { hasCommittedRecord, offsetLookup, offsetRanges, stableOffsets, type StateCheck } from './topic-records.js';
 
 const EMPTY_STORE = 'a store begins empty although its input has committed offsets, so results lack the earlier records';
@@ -119,14 +120,6 @@ function inputsOf({ internalTopics }: Topology, { sources }: LoggedStore): strin
   return sources.flatMap(({ topics }) => topics.filter((topic) => !internalTopics.has(topic)));
 }
 
-/** The sources before the first node that uses the store, also beyond repartitions. Later nodes, such as joins, usually only read it. */
 function sourcesOf(topology: Topology, store: string): SourceNode[] {
-  const nodes = [...topology.nodes.values()];
-  const reached = new Set<TopologyNode>(nodes.filter((node) => node.kind === 'processor' && node.stores.has(store)).slice(0, 1));
-  for (const node of reached) {
-    if (node.kind !== 'source') for (const parent of node.parents) reached.add(topology.nodes.get(parent)!);
-    else if (topology.internalTopics.has(node.topics[0]!))
-      for (const sink of nodes) if (sink.kind === 'sink' && sink.topic === node.topics[0]) reached.add(sink);
-  }
-  return [...reached].filter((node) => node.kind === 'source');
+  return connectedNodes(topology, store, 'before').filter((node) => node.kind === 'source');
 }

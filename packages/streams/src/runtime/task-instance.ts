@@ -105,7 +105,7 @@ export class TaskInstance {
       warn: (message, fields) => platform.logger.warn(message, fields),
     });
     if (state === null) for (const store of this.task.stores.values()) metrics.addMemoryStore(store);
-    this.marks = new RestoreMarks(this.task.stores.values(), topology.stores);
+    this.marks = new RestoreMarks(this.task.stores.values(), topology);
     const offsets = new Map<string, RestoreProgress>();
     const consumer: ConsumerOptions = { ...client, ...settings.reader };
     this.#restoration = new Restoration({
