@@ -142,17 +142,49 @@ describe('a dead letter', () => {
   });
 });
 
-test('a mapper whose object waits twice gets one warning', () => {
-  const reused = { n: 0 };
-  const warnings: string[] = [];
-  const topology = build((b) =>
-    b
-      .stream('in')
-      .flatMapValues(() => [reused, reused, reused])
-      .foreach(async () => {}),
-  );
-  runTask(topology, { onMistake: (message) => warnings.push(message) }).pipe('in', 'k', 1, 0);
-  expect(warnings).toEqual([expect.stringContaining('two records wait with the same object')]);
+describe('an object with which several records wait', () => {
+  async function run(resultsOf: (n: number) => Iterable<unknown>, read = (row: Loose) => row.n) {
+    const [warnings, seen]: [string[], number[]] = [[], []];
+    const topology = build((b) =>
+      b
+        .stream('in')
+        .flatMapValues(resultsOf)
+        .foreach(async (_key: string, row: Loose) => void seen.push(read(await Promise.resolve(row)))),
+    );
+    const { task, pipe } = runTask(topology, { onMistake: (message) => warnings.push(message) });
+    for (const n of [1, 2, 3]) {
+      pipe('in', 'k', n, 0);
+      task.step();
+      if (n === 2) await task.progress();
+    }
+    while (!task.isIdle) if (!task.step()) await task.progress();
+    return { warnings, seen };
+  }
+  const warnings = [expect.stringContaining('two records wait with the same object')];
+
+  test('stops the task if a mapper changes it, and a new object gives the right results', async () => {
+    const reused = { n: 0 };
+    await expect(run((n) => [Object.assign(reused, { n })])).rejects.toThrow('return a new object');
+    expect(await run((n) => [{ ...reused, n }])).toEqual({ warnings: [], seen: [1, 2, 3] });
+  });
+
+  test('stops the task if a generator changes it', async () => {
+    function* pages() {
+      for (const row = { n: 1 }; row.n <= 2; row.n++) yield row;
+    }
+    await expect(run(pages)).rejects.toThrow('return a new object');
+  });
+
+  test('gets one warning if it stays the same', async () => {
+    const constant = { n: 7 };
+    expect(await run(() => [constant])).toEqual({ warnings, seen: [7, 7, 7] });
+  });
+
+  test('can be changed by the async function itself', async () => {
+    const account = { n: 0 };
+    const spend = (row: Loose) => ++row.n;
+    expect(await run(() => [account], spend)).toEqual({ warnings, seen: [1, 2, 3] });
+  });
 });
 
 test('an async generator that yields an object with private fields twice gets one warning', async () => {

@@ -27,6 +27,9 @@ const ENTRIES_PER_STEP = 8;
 const SAME_OBJECT =
   'two records wait with the same object: a mapper must not change an object that it has returned. Freeze it if none does';
 
+const CHANGED_OBJECT =
+  'two records wait with the same object, and it has changed in between, so the first would get a wrong value: return a new object for each record';
+
 const SHARED_VALUE =
   'a value was changed while an async function and a later branch both had it, so results depend on timing: return a changed copy instead';
 
@@ -48,6 +51,9 @@ export class NodeRunner {
   readonly #signal: AbortSignal;
   readonly #onProgress: () => void;
   readonly #withSecrets: ReturnType<typeof nodesWithDecryptedValues>;
+  /** The objects that wait at nodes, while an input record is taken. At other times, the waiting call itself may change its object. */
+  readonly #watched = new Map<RunningNode, Original<unknown>>();
+  #isTakingInput = false;
   #steps = 0;
 
   constructor(options: TaskOptions, time: StreamTime, signal: AbortSignal, onProgress: () => void) {
@@ -106,7 +112,14 @@ export class NodeRunner {
       { timestamp, headers, metadata: { topic: raw.topic, partition: raw.partition, offset: raw.offset } },
       taken,
     );
-    this.#enter(frame, this.rollback === null ? forward : () => this.rollback!.runInput(forward, () => this.#time.skip(taken)));
+    if (!this.calls.isIdle) for (const node of this.calls.busy) this.#watch(node as RunningNode);
+    this.#isTakingInput = true;
+    try {
+      this.#enter(frame, this.rollback === null ? forward : () => this.rollback!.runInput(forward, () => this.#time.skip(taken)));
+    } finally {
+      this.#isTakingInput = false;
+      if (this.#watched.size > 0) this.#watched.clear();
+    }
     this.applyJournal();
   }
 
@@ -277,15 +290,24 @@ export class NodeRunner {
     const key = this.rollback === null ? null : node.lockKeyOf(record.key);
     if (frame.unit !== null) for (const store of node.lockedStores) frame.unit.owner?.use(store, key);
     if (!node.isAsync && frame.waits !== 'always' && !this.#mustWait(node, key)) return this.#runNow(node, null, record, key);
-    if (frame.lent === null) this.#warnIfReused(node, record.value);
+    if (frame.lent === null) this.#checkReuse(node, record.value);
     this.calls.hold(this.#newCall(node, null, record, key), node.phase === 'production' ? null : record.key);
   }
 
-  #warnIfReused(node: RunningNode, value: unknown): void {
-    if (node.size > 0 && value === node.lastHeldValue && !Object.isFrozen(value)) {
+  #checkReuse(node: RunningNode, value: unknown): void {
+    const isSame = value === node.lastHeldValue;
+    if (node.size > 0 && isSame && !Object.isFrozen(value)) {
+      if (this.#watched.get(node)?.hasChanged === true) throw new ProgramError(`${node.name}: ${CHANGED_OBJECT}`);
       warnOfMistake(this.#options, node.name, 'MLR_REUSED_VALUE', SAME_OBJECT, node);
     }
+    node.mayGetSameValue = (isSame || node.lastHeldValue === null) && !Object.isFrozen(value);
     node.lastHeldValue = value;
+    if (!isSame) this.#watched.delete(node);
+    if (this.#isTakingInput) this.#watch(node);
+  }
+
+  #watch(node: RunningNode): void {
+    if (node.mayGetSameValue && !this.#watched.has(node)) this.#watched.set(node, new Original(node.lastHeldValue));
   }
 
   /** Calls a punctuator, or the node with a record. Only work that does not end at once becomes a `Call`. */

@@ -43,8 +43,9 @@ export class RunningNode extends NodeCalls {
   lockedStores: readonly string[] = [];
   /** Whether calls with different keys are independent. */
   isKeyed = false;
-  /** For warnings, each of which is logged once. */
   lastHeldValue: unknown = null;
+  /** Whether `lastHeldValue` is the node's first object, or has come twice. A copy of every value would slow down all programs. */
+  mayGetSameValue = false;
 
   constructor(name: string, definition: TopologyNode | null) {
     const processor = definition?.kind === 'processor' ? definition : null;
