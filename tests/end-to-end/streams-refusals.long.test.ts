@@ -410,8 +410,30 @@ describe('a join', () => {
     await expect.poll(() => errors, patiently).toEqual([expect.stringContaining(`stream('${input}').repartition()`)]);
   });
 
+  test("with librdkafka's partitioner and a third one is refused, and finds all rows after a repartition of both", async () => {
+    const { start, input, customers, output, joined } = await withCustomers(true);
+    await producer.sendBatch(
+      input,
+      keys.map((key, index) => ({ key, value: '1', partition: index % 4 })),
+    );
+    await expect(start(joined())).rejects.toThrow(`stream('${input}').repartition() and stream('${customers}').repartition()`);
+    expect(await read(output)).toEqual([]);
+    await start((builder) =>
+      builder
+        .stream(input)
+        .repartition()
+        .toTable()
+        .join(builder.stream(customers).repartition().toTable(), () => 1)
+        .toStream({ tombstones: 'drop' })
+        .to(output),
+    );
+    await expect.poll(async () => new Set((await read(output)).map(({ keyText }) => keyText)).size, patiently).toBe(keys.length);
+  });
+
   test('runs if both topics have the same foreign partitioner', async () => {
     const { start, input, joined, untilJoined, errors } = await withCustomers(true);
+    // librdkafka sends a record with an empty key to a random partition.
+    await producer.send({ topic: input, key: '', value: '1', partition: 1 });
     await write(input, true);
     await start(joined());
     await untilJoined();
