@@ -341,7 +341,19 @@ test('produce writes a tombstone to each partition in which another partitioner 
   // A sink can still have a key that the topic has lost.
   const again = await millrace('produce placed --key ann --tombstone --header n=2:');
   expect(again).toMatchObject({ code: 0, err: expect.stringContaining('placed has no value for this key') });
-  expect((await marked()).slice(2)).toEqual([`n=2:${own}`]);
+  expect((await marked()).slice(2)).toEqual([own, first, second].map((partition) => `n=2:${partition}`).toSorted());
+  const unknown = await millrace('produce placed --key nobody --tombstone --header n=3:');
+  expect(unknown).toMatchObject({ code: 1, err: expect.stringContaining('a tombstone needs --partition') });
+  expect(await marked()).toHaveLength(5);
+});
+
+test("produce writes a tombstone for an unknown key if the topic has Kafka's partitioner", async () => {
+  await millrace('topics create usual -p 4');
+  await millrace('produce usual --key-separator :', { input: ['a:1\nb:2\nc:3\n'] });
+  expect(await millrace('produce usual --key ann --tombstone')).toMatchObject({ code: 0, err: expect.stringContaining('has no value') });
+  await millrace('produce usual --key ann', { input: ['one\n'] });
+  const places = (await millrace('consume usual --exit-at-end -f %k%p,')).out.split(',').filter((one) => one.startsWith('ann'));
+  expect(places).toEqual([places[0], places[0]]);
 });
 
 test('produce writes a tombstone without permission to read, and warns', async () => {
