@@ -52,7 +52,7 @@ test.each(texts.flatMap((text) => ['move', 'truncate'].map((how) => [how, text])
   const running = logFile();
   expect(await running.run(() => (running[how](), running.write(text)))).toBe(`ab${letters(text)}`);
   expect(await running.run(() => running.write('z\n'))).toBe('z');
-  expect(running.notes).toEqual([]);
+  expect(running.notes).toEqual(how === 'move' ? [] : [expect.stringContaining('lines after byte 4')]);
 
   const stopped = logFile();
   await stopped.run();
@@ -160,9 +160,20 @@ test('sends each line of a growing file once, across restarts on both sides of t
 test.each([
   [2, 'b'],
   [4, ''],
+  [1, 'ab'],
   [100, 'ab'],
-])('continues at the offset %i without a checksum, if the file is long enough', async (position, expected) => {
+])('continues at the offset %i without a checksum, if a line of the file ends there', async (position, expected) => {
   const log = logFile();
   log.offset = { position };
   expect(await log.run()).toBe(expected);
+});
+
+test('adds the checksum to an offset without one, and so follows the rotation of a quiet file', async () => {
+  const log = logFile();
+  log.offset = { position: 4 };
+  expect(await log.run()).toBe('');
+  log.write('c\n');
+  log.move();
+  log.write('d\ne\nf\n');
+  expect([await log.run(), log.notes]).toEqual(['cdef', []]);
 });

@@ -30,18 +30,23 @@ export const fileStreamSource: SourceConnector = defineSource({
     const sourcePartition = { filename };
     const { position = 0, checksum, hasMore } = offsetOf(sourcePartition) ?? {};
     const start = { position: Number(position), checksum: typeof checksum === 'number' ? checksum : null, hasMore: hasMore === true };
-    using file = new FollowedFile(platform.files, filename, start, (offset, isStart) => {
+    using file = new FollowedFile(platform.files, filename, start, (offset) => {
       const problem = `${filename} was truncated or replaced, and the task cannot identify its old content in that directory`;
       const lines = `lines after byte ${offset.position}`;
-      const hasLoss = offset.hasMore === true;
-      if (hasLoss && config['errors.tolerance'] !== 'all')
+      if (offset.hasMore === true && config['errors.tolerance'] !== 'all')
         throw new Error(
           `${problem}. The ${lines} are unread. Put the old file at ${filename}.1, and restart the task. To go on without them, stop the connector, delete its offsets, and resume it.`,
         );
-      if (hasLoss || isStart) void reportDamage?.(`lines of ${filename}`, `${problem}. If the old file has ${lines}, send them yourself.`);
+      void reportDamage?.(`lines of ${filename}`, `${problem}. If the old file has ${lines}, send them yourself.`);
     });
+    let lacksChecksum = start.checksum === null && start.position > 0;
     while (!signal.aborted) {
       const lines = await file.read(options['batch.size']);
+      if (lacksChecksum && file.offset.checksum !== null) {
+        lacksChecksum = false;
+        // A file that gets no further line must be recognized after its rotation too.
+        if (lines.length === 0) yield [{ topic: options.topic, sourcePartition, sourceOffset: file.offset, isOffsetOnly: true }];
+      }
       if (lines.length === 0) await sleep(WAIT_MS);
       else
         yield lines.map(({ text, offset }): SourceRecord => {

@@ -15,8 +15,8 @@ export type FileOffset = {
   readonly hasMore?: boolean;
 };
 
-/** @param offset belongs to a file that is gone. @param isStart whether it went while no task was running */
-type OnGone = (offset: FileOffset, isStart: boolean) => void;
+/** @param offset belongs to a file that is gone */
+type OnGone = (offset: FileOffset) => void;
 
 interface Line {
   readonly text: string;
@@ -32,7 +32,6 @@ export class FollowedFile implements Disposable {
   #offset: FileOffset;
   #file: File | null = null;
   readonly #onGone: OnGone;
-  #isStart = true;
   /** The last read found nothing, and another file under the name. */
   #wasReplaced = false;
 
@@ -42,6 +41,10 @@ export class FollowedFile implements Disposable {
     this.#path = path;
     this.#offset = offset;
     this.#onGone = onGone;
+  }
+
+  get offset(): FileOffset {
+    return this.#offset;
   }
 
   /** Returns the next lines. Wait after an empty result, so that writers have time to leave a rotated file. */
@@ -61,7 +64,7 @@ export class FollowedFile implements Disposable {
     const fits = hasOffset(file, head, this.#offset);
     if (!fits || (isOver && lines.length === 0)) {
       const { own, next } = findRotated(this.#files, this.#path, this.#offset);
-      if (!fits && own === null) this.#onGone(this.#offset, this.#isStart);
+      if (!fits && own === null) this.#onGone(this.#offset);
       const path = fits ? next : own;
       this[Symbol.dispose]();
       this.#file = path === null ? null : this.#files.open(path, 'read');
@@ -69,7 +72,6 @@ export class FollowedFile implements Disposable {
       this.#wasReplaced = false;
       return this.read(max);
     }
-    this.#isStart = false;
     this.#wasReplaced = lines.length === 0 && isReplaced(file, this.#files, this.#path);
     const ofHead = crc32(head);
     const offsetAt = (end: number): FileOffset => ({
@@ -93,7 +95,13 @@ function headOf(file: File): Buffer {
 }
 
 function hasOffset(file: File, head: Buffer, { position, checksum }: FileOffset): boolean {
-  return position <= file.size() && (checksum === null || checksum === crc32(head.subarray(0, position)));
+  if (position > file.size()) return false;
+  if (checksum !== null) return checksum === crc32(head.subarray(0, position));
+  if (position === 0 || position === file.size()) return true;
+  // Without a checksum, only a position inside a line shows that it belongs to another file.
+  const before = Buffer.alloc(1);
+  file.readSync(before, 0, 1, position - 1);
+  return /[\r\n]/.test(before.toString());
 }
 
 /**
