@@ -91,7 +91,7 @@ export function testSource(database: () => Database): void {
     expect(idsOf(await poll(wider, stored, { 'query.change.keeps.offset': 'true' }))).toEqual([3]);
     expect(idsOf(await poll(wider, { incrementing: 2 }))).toEqual([3]);
     expect(idsOf(await poll(wider, stored, { mode: 'bulk' }))).toEqual([1, 2, 3]);
-    expect(idsOf(await poll('SELECT id, id + 1 AS from_id\nFROM asked\n  WHERE id > 1;', stored))).toEqual([3]);
+    expect(idsOf(await poll('SELECT id, id + 1 AS from_id\nFROM asked\n  where id>1 ;', stored))).toEqual([3]);
   });
 
   test.each(['incrementing', 'bulk'])('with mode=%s ends a batch at 16 MiB', async (mode) => {

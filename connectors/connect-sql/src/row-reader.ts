@@ -60,7 +60,9 @@ export class RowReader {
     this.#position = options.mode === 'bulk' ? null : offset;
     // The columns before the first FROM do not choose the rows.
     const rows = options.query.replace(/^.*?\bFROM\b|;$/gis, '');
-    this.#stamp = origin.name === null ? queryStamp(rows.replace(/\s+/g, ' '), this.#position, options) : null;
+    // Spaces and case matter only in quotes.
+    const plain = rows.replace(/('[^']*'|"[^"]*")|[^'"]+/g, (part, quoted?: string) => quoted ?? part.toLowerCase().replace(/\s+/g, ''));
+    this.#stamp = origin.name === null ? queryStamp(plain, this.#position, options) : null;
     this.#initialMs = options['timestamp.initial'];
   }
 

@@ -37,6 +37,6 @@ export const roundingOption: { readonly 'rounding.enabled': OptionRow & { readon
 export function exactDouble(text: string): number {
   if (!isRounded(text)) return Number(text);
   throw new DataError(
-    'The record has a number that a 64-bit float would round. Declare it as a Decimal in a schema, or pass the JSON on with StringConverter. To round it, set rounding.enabled=true for the converter, as in value.converter.rounding.enabled=true.',
+    'The record has a number that a 64-bit float would round. Declare it as a Decimal in a schema, or pass the JSON on with StringConverter. To round it, set value.converter.rounding.enabled=true where value.converter is set, in the connector or in the worker. For a key, use key.converter.',
   );
 }
