@@ -43,7 +43,8 @@ describe('a schema of keys with other comments', () => {
   ])('is refused by schema register without --move-keys: %s', async (type, first, commented, changed) => {
     const register = (text, flags = '', part = 'key') => run(`schema register ${type}-${part} k.${type}${flags}`, { [`k.${type}`]: text });
     for (const text of [first, first]) expect((await register(text)).out).toContain('version 1');
-    expect(await register(commented)).toMatchObject({ code: 1, err: has('would move keys to other partitions') });
+    for (const flags of [' --dry-run', ''])
+      expect(await register(commented, flags)).toMatchObject({ code: 1, err: has('would move keys to other partitions') });
     expect((await register(commented, ' --move-keys')).out).toContain('version 2');
     for (const text of [first, commented, changed]) expect((await register(text)).code).toBe(0);
     for (const text of [first, commented]) expect((await register(text, '', 'value')).code).toBe(0);

@@ -99,13 +99,14 @@ async function carryOut(
     for (const planned of files) {
       const { file, subject } = planned;
       const state = states.get(file);
+      // A schema whose imports are only planned has no references yet.
+      const schema = withReferences(planned, done);
+      if (schema && flags.moveKeys !== true && state?.addsContract !== false)
+        await refuseNewComments(call.client, subject, schema, { normalize: flags.normalize === true }).catch(naming(file));
       const own =
         flags.dryRun || state?.addsContract === false
           ? state?.own
-          : await register(call, subject, withReferences(planned, done)!, state)
-              .catch(naming(file))
-              .catch(explain)
-              .catch(advising(planned));
+          : await register(call, subject, schema!, state).catch(naming(file)).catch(explain).catch(advising(planned));
       if (own !== undefined) done.set(file, { subject, version: own.version, id: own.id });
       results.push(flags.dryRun ? printPlan(call, planned, state!) : done.get(file)!);
       if (own === undefined) continue;
@@ -123,7 +124,6 @@ async function carryOut(
 async function register(call: SchemaCall, subject: string, schema: SchemaToRegister, state: SubjectState | undefined): Promise<OwnVersion> {
   const { client, flags } = call;
   const normalize = flags.normalize === true;
-  if (flags.moveKeys !== true) await refuseNewComments(client, subject, schema, { normalize });
   const { id, version: returned } = await client.register(subject, schema, { normalize });
   // Registries before 8.0 return only the ID.
   const version = returned ?? (await client.lookup(subject, schema, { normalize })).version;
