@@ -403,6 +403,21 @@ describe('a join', () => {
     await untilJoined();
   });
 
+  test('does not offer the state of a table that has moved behind a repartition', async () => {
+    const { start, input, customers, output } = await withCustomers(true);
+    await write(input, true);
+    const joined = (tableOf) => (builder) =>
+      tableOf(builder, input)
+        .join(tableOf(builder, customers), () => 1)
+        .toStream({ tombstones: 'drop' })
+        .to(output);
+    const first = await start(joined((builder, topic) => builder.table(topic)));
+    await expect.poll(async () => (await read(output)).length, patiently).toBeGreaterThanOrEqual(keys.length);
+    await first.close();
+    const moved = joined((builder, topic) => (topic === input ? builder.table(topic) : builder.stream(topic).repartition().toTable()));
+    await expect(start(moved)).rejects.toThrow(/STATE-STORE-\d+ fits only a table that reads its topic directly/);
+  });
+
   test('stops when a producer with a foreign partitioner appears', async () => {
     const { start, input, joined, errors } = await withCustomers(false);
     await start(joined());

@@ -63,8 +63,17 @@ export async function refuseRenumberedStores(
       .toSorted((left, right) => numberOf(left) - numberOf(right));
   if (await hasState([...atRisk])) {
     const moved = namesFrom([...atRisk]);
+    const inputs = topology.sources().flatMap(({ topics }) => topics);
+    // Behind a repartition, the rows of such a store would be in the partitions of other keys.
+    const formerTable = moved.find(
+      (store) => inputs.some((topic) => store.startsWith(`${topic}-STATE-STORE-`)) && !current.map(kindOf).includes(kindOf(store)),
+    );
+    const advice =
+      formerTable === undefined
+        ? keepingAdvice(moved)
+        : `${formerTable} fits only a table that reads its topic directly, so it cannot be kept`;
     throw new StreamsError(
-      `the stores with generated names are ${unnamed.join(', ')}, but the state is that of ${moved.join(', ')}, so a store could begin empty or get the state of another: a generated name changes when you add or remove a step before it. ${keepingAdvice(moved)}. ${check.resetAdvice}`,
+      `the stores with generated names are ${unnamed.join(', ')}, but the state is that of ${moved.join(', ')}, so a store could begin empty or get the state of another: a generated name changes when you add or remove a step before it. ${advice}. ${check.resetAdvice}`,
     );
   }
 
