@@ -15,13 +15,7 @@ export function roleOf(topology: Topology, store: string): number {
   const builder = topology.stores.get(store)!;
   const before = connectedNodes(topology, store, 'before');
   const after = connectedNodes(topology, store, 'after');
-  const inputs = before.flatMap((node) =>
-    node.kind !== 'source'
-      ? []
-      : node.pattern === null
-        ? node.topics.filter((topic) => !topology.internalTopics.has(topic))
-        : [node.pattern.source],
-  );
+  const inputs = before.flatMap((node) => inputsOf(topology, node));
   const steps = [...before, ...after].map((node) => (node.kind === 'sink' && typeof node.topic === 'string' ? node.topic : node.name));
   // The numbers of steps change when the store moves.
   const path = steps.map((step) => step.replaceAll(/\d{10}/g, ''));
@@ -58,6 +52,12 @@ export function connectedNodes(topology: Topology, store: string, side: 'before'
   for (const node of reached)
     for (const other of nodes) if (side === 'before' ? feeds(other, node) : feeds(node, other)) reached.add(other);
   return [...reached];
+}
+
+function inputsOf(topology: Topology, node: TopologyNode): string[] {
+  if (node.kind !== 'source') return [];
+  if (node.pattern !== null) return [node.pattern.source];
+  return node.topics.filter((topic) => !topology.internalTopics.has(topic));
 }
 
 function hashOf(texts: readonly string[]): number {

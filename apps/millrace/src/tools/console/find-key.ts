@@ -22,8 +22,9 @@ export async function partitionsOfKey(options: ConsoleProducerOptions, key: Buff
     return [];
   }
   const endingIn = (last: Searched['last']): number[] => searched.flatMap((one) => (one.last === last ? one.partition : []));
-  const [withValue, deleted] = [endingIn('value'), endingIn('tombstone')];
+  const withValue = endingIn('value');
   if (withValue.length > 0) return withValue;
+  const deleted = endingIn('tombstone');
   const problem = `${topic} has no value for this key. If you expected one, check --key and --key-format.`;
   if (deleted.length === 0 && searched.some(({ hasMisplacedKey }) => hasMisplacedKey))
     throw new ToolError(`${problem} Its keys are not where Kafka's partitioner puts them, so a tombstone needs --partition.`);
@@ -41,7 +42,8 @@ interface Searched {
 async function search(transfer: Transfer, topic: string, key: Buffer): Promise<Searched[]> {
   const [described] = requireAll(await transfer.admin.describeTopics([topic]), () => `describe ${topic}`);
   const partitions = described!.partitions.map(({ partition }) => ({ topic, partition }));
-  const [starts, ends] = [await offsetsAt(transfer, partitions, 'earliest'), await offsetsAt(transfer, partitions, 'latest')];
+  const starts = await offsetsAt(transfer, partitions, 'earliest');
+  const ends = await offsetsAt(transfer, partitions, 'latest');
   const ranges = partitions.map((place, index): Range & Searched => {
     return { ...place, start: starts[index]!, end: ends[index]!, last: null, hasMisplacedKey: false };
   });
