@@ -22,6 +22,7 @@ export { isStandardSchema } from './json/standard-schema.js';
 export { formatChanges } from './json/format-changes.js';
 export { httpOf } from './registry/client-http.js';
 export { avroLogicalTypes } from './avro/logical-types/logical-types.js';
+export { keyCommentsRefusal } from './key-comments.js';
 export { registersEveryChange } from './key-schema.js';
 export { localText } from './avro/logical-types/calendar.js';
 export { UnionBranches } from './avro/union-branches.js';

@@ -1,4 +1,5 @@
 /** Subjects of the schema registry. */
+import { keyCommentsRefusal } from '@millrace/serde/internal';
 import { RegistryError, type SchemaRegistryClient, type SchemaToRegister } from '@millrace/serde/registry';
 import type { FastifyInstance } from 'fastify';
 import type { Compatibility, SubjectDetails } from '../api.js';
@@ -59,6 +60,8 @@ export function addSchemaRoutes(server: FastifyInstance, services: Services): vo
   }
 
   async function register(subject: string, schema: SchemaToRegister): Promise<{ id: number }> {
+    const refusal = await keyCommentsRefusal(registry(), subject, schema);
+    if (refusal !== null) throw new ConsoleError(409, 'MOVES_KEYS', refusal);
     try {
       const { id } = await registry().register(subject, schema);
       registry().forget();
