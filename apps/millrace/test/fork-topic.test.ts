@@ -170,6 +170,37 @@ test.each([
   }
 });
 
+test('fails if retention.bytes applies only to the fork, and names every limit that deletes records', async () => {
+  await admin.createTopics([{ topic: 'sized', partitions: 2, configs: { 'cleanup.policy': 'compact', 'retention.bytes': '1000' } }]);
+  const send = (partition, timestamp) => producer.send({ topic: 'sized', partition, key: 'k', value: 'v'.repeat(600), timestamp });
+  const attempt = async (...settings) => {
+    const output = await fork(
+      'sized',
+      settings.flatMap((setting) => ['--config', setting]),
+    );
+    expect(await exists('sized-fork')).toBe(output.startsWith('0 '));
+    if (output.startsWith('0 ')) await admin.deleteTopics(['sized-fork']);
+    return output;
+  };
+  const policy = 'cleanup.policy=delete';
+  for (const partition of [0, 1]) await send(partition);
+  expect(await attempt(policy)).toMatch(/^0 Forked/);
+  await send(1);
+  expect(await attempt()).toMatch(/^0 Forked/);
+  expect(await attempt(policy)).toMatch('1 sized-fork has retention.bytes=1000, which could delete records that sized keeps. ');
+  expect(await attempt(policy, 'retention.bytes=1000')).toMatch(/^0 sized-fork has retention.bytes=1000.*\nForked/);
+  await send(0, 5);
+  expect(await attempt(policy)).toMatch('fork with --config retention.ms=-1 --config retention.bytes=-1.');
+  expect(await attempt(policy, 'retention.ms=-1', 'retention.bytes=-1')).toMatch(/^0 Forked/);
+});
+
+test('copies a topic that has reached its retention.bytes, with a warning', async () => {
+  await admin.createTopics([{ topic: 'full', configs: { 'retention.bytes': '1000' } }]);
+  await producer.sendBatch('full', [{ value: 'a'.repeat(600) }, { value: 'b'.repeat(600) }]);
+  expect(await fork('full')).toMatch(/^0 full-fork has retention.bytes=1000.*retention.bytes=-1.\nForked/);
+  expect(await read('full-fork')).toEqual(await read('full'));
+});
+
 test('deletes the new topic after a failure and after Ctrl-C', async () => {
   await admin.createTopics([{ topic: 'keyless' }]);
   await producer.send({ topic: 'keyless', value: 'x' });

@@ -31,6 +31,8 @@ const BATCH_OVERHEAD_BYTES = 128;
 const HEADER_OVERHEAD_BYTES = 10;
 /** Stands for the objects of a record, which outweigh the bytes of a small one. */
 const RECORD_OVERHEAD_BYTES = 256;
+/** For the lengths, offset and timestamp of a record in a log, and for the digits and lengths of an offset header. */
+const STORED_OVERHEAD_BYTES = 32;
 /** Bytes that do not compress grow by less than this factor. */
 const MAX_GROWTH = 1.01;
 /** Enough to fill a fast link at a distance, and a narrow one still carries it within the timeouts of a producer. */
@@ -157,7 +159,12 @@ export class RecordWriter {
   }
 }
 
-export function contentSizeOf({ key, value, headers }: Content): number {
+/** The size of a record in a log without compression. */
+export function storedSizeOf(record: Content): number {
+  return contentSizeOf(record) + STORED_OVERHEAD_BYTES;
+}
+
+function contentSizeOf({ key, value, headers }: Content): number {
   let bytes = (key?.length ?? 0) + (value?.length ?? 0);
   for (const header of headers) bytes += Buffer.byteLength(header.key) + (header.value?.length ?? 0) + HEADER_OVERHEAD_BYTES;
   return bytes;

@@ -5,7 +5,7 @@ import { ToolError } from '../../cli/tool.js';
 import { describeEachConfig } from '../batches.js';
 import type { Position, SavedTopic } from './manifest.js';
 import { savedBatches } from './partition-file.js';
-import { contentSizeOf } from './record-writer.js';
+import { storedSizeOf } from './record-writer.js';
 import type { Target } from './restore-partition.js';
 import { capacityBytes, lifetimeMs, retentionOverrides, settingsOf, topicDefaults, type Settings } from './retention.js';
 import { requireAll, type Transfer } from './transfer.js';
@@ -28,9 +28,6 @@ const limits: readonly Limit[] = [
   // The size in the cluster depends on compression, so the check takes the size without it.
   { name: 'retention.bytes', verb: 'could', of: capacityBytes, deletes: isDisplaced },
 ];
-
-/** For the lengths, offset and timestamp of a record, and for the digits and lengths of its offset header. */
-const RECORD_OVERHEAD_BYTES = 32;
 
 /**
  * @param topics with their new names, and with the settings of `--config`
@@ -91,7 +88,7 @@ function isTooOld(_target: Target, limitMs: number, nowMs: number): (record: Rec
 
 /** A broker deletes a record only if the later ones fill the limit. */
 function isDisplaced({ file, offsetHeader }: Target, limitBytes: number): (record: RecordView) => boolean {
-  const sizeOf = (record: RecordView): number => contentSizeOf(record) + (offsetHeader?.length ?? 0) + RECORD_OVERHEAD_BYTES;
+  const sizeOf = (record: RecordView): number => storedSizeOf(record) + (offsetHeader?.length ?? 0);
   let laterBytes = 0;
   for (const batch of savedBatches(file)) for (const record of batch) laterBytes += sizeOf(record);
   return (record) => (laterBytes -= sizeOf(record)) >= limitBytes;

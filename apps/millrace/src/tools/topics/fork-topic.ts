@@ -9,20 +9,19 @@ import { replicationFactors } from '@millrace/admin/internal/current-factors';
 import { CHECKS_AT_ONCE, type CopiedRange, hasGrown, MAX_ROUNDS, mayBeCleaned, tombstoneLifeMs } from '../backup/compaction.js';
 import { consistentCut } from '../backup/consistent-cut.js';
 import { readRanges, type Range } from '../backup/read-ranges.js';
-import { RecordWriter } from '../backup/record-writer.js';
+import { RecordWriter, storedSizeOf } from '../backup/record-writer.js';
 import { lateSetting } from '../backup/restore-topics.js';
-import { lifetimeMs, retentionOf, type Settings } from '../backup/retention.js';
+import { retentionOf } from '../backup/retention.js';
 import { offsetsAt, ownSettings, progressOf, requireAll, sum, withTransfer, type Transfer } from '../backup/transfer.js';
 import { keyValues } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
 import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
+import { checkRetention, type ForkContents } from './fork-retention.js';
 import type { TopicsOptions } from './topics.js';
 
-interface Copied {
-  readonly ranges: readonly CopiedRange[];
-  readonly oldestTimestamp: number;
-  readonly newestTimestamp: number;
+interface Copied extends ForkContents {
+  readonly ranges: readonly (CopiedRange & { readonly bytes: number })[];
 }
 
 const LONG_MAX = '9223372036854775807';
@@ -157,7 +156,7 @@ async function copyRecords(transfer: Transfer, ranges: readonly Range[], to: str
       if (error !== null) throw error;
     }
   };
-  const copied = ranges.map((range) => ({ ...range, records: 0 }));
+  const copied = ranges.map((range) => ({ ...range, records: 0, bytes: 0 }));
   let [oldestTimestamp, newestTimestamp] = [Infinity, -Infinity];
   let readCount = 0;
   try {
@@ -173,6 +172,7 @@ async function copyRecords(transfer: Transfer, ranges: readonly Range[], to: str
         newestTimestamp = Math.max(newestTimestamp, written);
       }
       range.records += wanted.length;
+      range.bytes += sum(wanted.map(storedSizeOf));
       readCount += records.length;
       if (wanted.length > 0) pending.push(write(writer, { topic: to, partition: range.partition }, wanted));
       await settle(MAX_PENDING_POLLS);
@@ -199,24 +199,4 @@ function write(writer: RecordWriter, target: TopicPartition, records: readonly C
     () => null,
     (error: Error) => error,
   );
-}
-
-/** A busy topic always has some expired records, which the original deletes too. They are no reason to fail. @throws ToolError */
-function checkRetention(
-  { io, platform }: Transfer,
-  { topic, to }: TopicsOptions,
-  original: Settings,
-  overrides: Settings,
-  { oldestTimestamp, newestTimestamp }: Copied,
-): void {
-  const keptMs = lifetimeMs({ ...original, ...overrides });
-  const limitMs = platform.clock.now() - keptMs;
-  if (oldestTimestamp >= limitMs) return;
-  const advice = 'To keep them, fork with --config retention.ms=-1.';
-  const lost = newestTimestamp < limitMs ? 'all its records' : keptMs < lifetimeMs(original) ? `records that ${topic} keeps` : null;
-  if (lost !== null && !('retention.ms' in overrides))
-    throw new ToolError(
-      `${to} has retention.ms=${keptMs}, which would delete ${lost}. ${advice} To let them expire, repeat the limit in --config.`,
-    );
-  io.err(`${to} has records that are older than its retention.ms=${keptMs}. ${advice}`);
 }
