@@ -1,5 +1,6 @@
 import { nodePlatform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { expect, test } from 'vitest';
 import { fileStreamSource } from '../src/connectors/file-stream-source.js';
 
@@ -166,6 +167,14 @@ test.each([
   const log = logFile();
   log.offset = { position };
   expect(await log.run()).toBe(expected);
+});
+
+knownBug('a file that was rotated after an offset without a checksum is read from its start', "expected 'e' to be 'cde'", async () => {
+  const log = logFile();
+  log.offset = { position: 4 };
+  log.move();
+  log.write('c\nd\ne\n');
+  expect(await log.run()).toBe('cde');
 });
 
 test('adds the checksum to an offset without one, and so follows the rotation of a quiet file', async () => {
