@@ -224,6 +224,44 @@ test('the console refuses to lock out the brokers', { timeout: 120_000 }, async 
   await expect.poll(() => cluster.running.get(1).node.logins.problems[0]?.kind, patience).toBe('credentials');
 });
 
+test('a slow login that has passed does not hide a later deletion of its credential', { timeout: 120_000 }, async () => {
+  const cluster = await secureCluster();
+  const { logins, platform } = cluster.running.get(1).node;
+  // The fourth response of a connection ends a login with SCRAM.
+  const held = [];
+  let isHolding = true;
+  const open = platform.network.connect.bind(platform.network);
+  vi.spyOn(platform.network, 'connect').mockImplementation(async (options) => {
+    const socket = await open(options);
+    const [start, writeAll] = [socket.start.bind(socket), socket.writeAll.bind(socket)];
+    let requests = 0;
+    socket.writeAll = (buffers) => {
+      if (Buffer.concat(buffers).includes('login-check')) requests++;
+      return writeAll(buffers);
+    };
+    socket.start = (handler) =>
+      start({
+        onBytes(view) {
+          const copy = Buffer.from(view);
+          if (isHolding && requests === 4) held.push(() => handler.onBytes(copy));
+          else handler.onBytes(copy);
+        },
+        onDrain: () => handler.onDrain(),
+        onClose: (error) => handler.onClose(error),
+      });
+    return socket;
+  });
+  await expect.poll(async () => (await logins.check(), held.length), patience).toBeGreaterThanOrEqual(nodeIds.length);
+  const deletion = ['--alter', '--user', 'broker', '--delete-config', 'SCRAM-SHA-512', '--allow-lockout'];
+  expect(await cluster.run(configsTool, deletion)).toMatchObject({ exitCode: 0 });
+  await cluster.settled();
+  // The deletion starts checks of its own, which must end while the logins are held.
+  for (let count = 0; count < 2; count++) await logins.check();
+  isHolding = false;
+  for (const release of held) release();
+  await expect.poll(() => logins.problems[0]?.kind, patience).toBe('credentials');
+});
+
 test('the documented change of the CA loses no record under load, with a restart in each phase', { timeout: 300_000 }, async () => {
   const cluster = await secureCluster();
   await using producer = new Producer(cluster.client);

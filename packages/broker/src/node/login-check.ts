@@ -84,6 +84,8 @@ export class LoginCheck {
   #lastEndMs = -Infinity;
   #isRunning = false;
   #storeChanges = 0;
+  /** Counts the changes of stores, credentials and ACLs that concern this node. */
+  #changes = 0;
   #askedTicket = 0;
   #doneTicket = 0;
   /** Tickets must be done in their order. */
@@ -154,7 +156,7 @@ export class LoginCheck {
     if (this.#security === null) return;
     this.#security.onChanged = () => {
       this.#storeChanges++;
-      void this.check();
+      this.#checkChange();
     };
     this.#security.peerTrial = (listener, next, inUse) => this.#tryStores(listener, next, inUse);
   }
@@ -164,7 +166,7 @@ export class LoginCheck {
     if (changes.scram.length + changes.acls.length === 0) return;
     const hasNewCredential = ({ user }: NodeUser): boolean => changes.scram.some((key) => key.endsWith(`:${user}`));
     const isChanged = (user: NodeUser): boolean => hasNewCredential(user) || (user.acls !== null && changes.acls.length > 0);
-    if (this.#isRunning && this.users.some(isChanged)) void this.check();
+    if (this.#isRunning && this.users.some(isChanged)) this.#checkChange();
     // Until the brokers have tried the new password, a tool would take its correction for a lockout.
     const { quorum, platform } = this.#shared;
     const brokers = this.reportedUsers.ofRunningBrokers(quorum.image);
@@ -195,6 +197,11 @@ export class LoginCheck {
   close(): void {
     this.#isRunning = false;
     this.#timer?.cancel();
+  }
+
+  #checkChange(): void {
+    this.#changes++;
+    void this.check();
   }
 
   #checkAfter(delayMs: number): void {
@@ -240,22 +247,28 @@ export class LoginCheck {
     const peers = tls === undefined && route.sasl === null ? [] : route.peers();
     const probeOf = ({ nodeId }: Peer): Probe => route.probes.get(nodeId) ?? { isRunning: false, problem: null, hasTimedOut: false };
     route.probes = new Map(peers.map((peer) => [peer.nodeId, probeOf(peer)]));
-    return peers.filter((peer) => !probeOf(peer).isRunning).map((peer) => this.#runProbe(probeOf(peer), route, peer, tls));
+    return peers.filter((peer) => !probeOf(peer).isRunning).map((peer) => this.#runProbe(probeOf(peer), route, peer));
   }
 
-  async #runProbe(probe: Probe, route: Route, peer: Peer, tls: Tls | undefined): Promise<void> {
+  /** Checks skip a running probe, so it logs in again if something has changed since its start. */
+  async #runProbe(probe: Probe, route: Route, peer: Peer): Promise<void> {
     const { clock } = this.#shared.platform;
-    const startMs = clock.monotonic();
-    probe.isRunning = true;
-    try {
-      probe.problem = await this.#problemWith(route, peer, tls);
-    } finally {
-      probe.isRunning = false;
-    }
-    // A timer can fire a little early.
-    probe.hasTimedOut = clock.monotonic() - startMs > TIMEOUT_MS - PAUSE_MS;
-    // Its check has ended without it.
-    if (this.#lastEndMs > startMs) this.#report();
+    const checkStartMs = clock.monotonic();
+    let changes: number;
+    do {
+      changes = this.#changes;
+      const startMs = clock.monotonic();
+      probe.isRunning = true;
+      try {
+        probe.problem = await this.#problemWith(route, peer, this.#security?.tlsAfterRestart(route.listener));
+      } finally {
+        probe.isRunning = false;
+      }
+      // A timer can fire a little early.
+      probe.hasTimedOut = clock.monotonic() - startMs > TIMEOUT_MS - PAUSE_MS;
+      // Its check has ended without it.
+      if (this.#lastEndMs > checkStartMs) this.#report();
+    } while (this.#changes !== changes);
   }
 
   #problemsOf(route: Route): LoginProblem[] {
