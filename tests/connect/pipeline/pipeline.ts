@@ -110,7 +110,7 @@ export class Pipeline {
   readonly #seed: number;
   readonly #configs = new Map<string, Record<string, string>>();
   /** The errors whose remedies were applied. */
-  readonly #repaired = new Set<string>();
+  readonly #repaired = new Map<string, object>();
   readonly #setup: Setup;
   #marks = 0;
   #story: Story;
@@ -320,11 +320,15 @@ export class Pipeline {
     if (config['errors.tolerance'] === 'none') await this.#configure(sink, { ...config, 'errors.tolerance': 'all' });
   }
 
-  async #repair(connector: string): Promise<void> {
+  async #errorOf(connector: string): Promise<string | undefined> {
     const { tasks } = JSON.parse(await this.#call('GET', `/${connector}/status`));
     const failed = tasks?.find(({ state }) => state === 'FAILED');
     // A table that is too large to read after each cascade does not stop the others.
-    const error = failed?.trace.split('\n    at ')[0] ?? /.*Remedy: set cascade.*/.exec(tasks?.[0]?.trace ?? '')?.[0];
+    return failed?.trace.split('\n    at ')[0] ?? /.*Remedy: set cascade.*/.exec(tasks?.[0]?.trace ?? '')?.[0];
+  }
+
+  async #repair(connector: string): Promise<void> {
+    const error = await this.#errorOf(connector);
     if (error === undefined) return;
     const config = this.#configs.get(connector);
     if (error.includes('may have lost keys')) {
@@ -341,8 +345,15 @@ export class Pipeline {
     const isOrdinary = config['column.optional'] === 'true' && !this.#story.breaksAvro && !names(this.#story.rekeyedNames);
     expect(isOrdinary, `an ordinary migration gave: ${error}`).toBe(false);
     const attempt = `${error} ${config['column.optional']}`;
-    expect(this.#repaired.has(attempt), `the remedy did not work: ${error}`).toBe(false);
-    this.#repaired.add(attempt);
+    if (this.#repaired.has(attempt)) {
+      const message = `the remedy did not work: ${error}`;
+      expect(this.#repaired.get(attempt), message).not.toBe(config);
+      // A change of settings returns before the task restarts, so the status can still have the error of the old ones.
+      await expect.poll(() => this.#errorOf(connector), { message, timeout: PATIENCE_MS }).not.toBe(error);
+      this.#repaired.set(attempt, config);
+      return;
+    }
+    this.#repaired.set(attempt, config);
 
     const option = /Remedy: set (\S+)=([^\s,]+)/.exec(error);
     const keyless = /Remedy: add `(\S+):(\S+)` to keyless.pk.fields/.exec(error);
