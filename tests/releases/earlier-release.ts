@@ -11,7 +11,7 @@ import type { Program } from '../processes/program.js';
 import { sharedDirectory } from '../settings/run-directory.js';
 
 /** Behaviour, the rolling upgrade and the rollback are compared with this release only. */
-export const LAST_RELEASE = { version: '0.9', commit: '6eef651a' } as const;
+export const LAST_RELEASE = { version: '0.10', commit: '13524cac' } as const;
 
 /** The code of the last release, or that of the work tree. */
 export type Version = 'earlier' | 'today';

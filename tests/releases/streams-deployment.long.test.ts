@@ -14,8 +14,7 @@ const { bootstrapServers, faults, producer, read, scene } = await streamsSetup({
 
 test.skipIf(missing !== null).each([
   ['classic', { heartbeatIntervalMs: 50 }],
-  // This is the upgrade step of the changelog.
-  ['streams', { isolationLevel: 'read_committed' }],
+  ['streams', {}],
 ] as const)(titled('a %s group counts each record once, although transactions are aborted', missing), async (groupProtocol, consumer) => {
   const { input, output, applicationId } = await scene({ partitions: 4 });
   const errors: Error[] = [];

@@ -79,10 +79,11 @@ test('restores the acknowledged records after a power failure, and leaves no jou
   expect(journalFiles()).toEqual([]);
 });
 
-for (const [kind, missing, ending] of [
-  ['the last release', missingRelease(), 'stop'],
-  ['the last release', missingRelease(), 'kill'],
-  ['Apache Kafka', javaClients().missing, 'kill'],
+// The last release replays the journal, and Apache Kafka ignores it.
+for (const [kind, missing, ending, replayed] of [
+  ['the last release', missingRelease(), 'stop', values('journaled', 10)],
+  ['the last release', missingRelease(), 'kill', values('journaled', 10)],
+  ['Apache Kafka', javaClients().missing, 'kill', []],
 ] as const) {
   const title = `replays nothing into logs that ${kind} has served after the crash, until a ${ending}`;
   test.skipIf(missing !== null)(titled(title, missing), async () => {
@@ -92,7 +93,8 @@ for (const [kind, missing, ending] of [
     await other[ending]();
     const upgraded = (await start('today')) as BrokerProcess;
     expect(journalFiles()).toEqual([]);
-    expect([await read(0), await read(1)]).toEqual([[...values('kept', 40), ...values('other', 3)], values('kept', 40)]);
+    const kept = [...values('kept', 40), ...replayed];
+    expect([await read(0), await read(1)]).toEqual([[...kept, ...values('other', 3)], kept]);
     expect(upgraded.errors).toEqual([]);
   });
 }

@@ -25,16 +25,9 @@ export interface OptionStep {
  * The upgrade steps for new defaults of the clients. Today's clients get these options in every area, unless the program sets them itself.
  * For example: `{ entry: 'Producers wait longer.', Producer: { lingerMs: 5 } }`.
  */
-export const optionSteps: OptionStep[] = [
-  { entry: 'A new group starts at the beginning.', Consumer: { autoOffsetReset: 'latest' } },
-  { entry: 'Consumers read only committed records.', Consumer: { isolationLevel: 'read_uncommitted' } },
-  { entry: 'Consumers create no topics.', Consumer: { allowAutoCreateTopics: true } },
-];
+export const optionSteps: OptionStep[] = [];
 
-export const clients: Changes<ClientProgram, ClientResult> = {
-  steps: [{ entry: 'Loops commit only what they have processed.', upgrade: (program) => ({ ...program, commitsAtEnd: true }) }],
-  corrections: [],
-};
+export const clients: Changes<ClientProgram, ClientResult> = { steps: [], corrections: [] };
 
 export const handlers: Changes<HandlerProgram, HandlerResult> = { steps: [], corrections: [] };
 
@@ -42,35 +35,8 @@ export const runEnds: Changes<RunEndProgram, RunEndResult> = { steps: [], correc
 
 export const serializers: Changes<SerializerProgram, SerializerResult> = { steps: [], corrections: [] };
 
-export const zod: Changes<ZodProgram, ZodResult> = {
-  steps: [],
-  corrections: [
-    {
-      entry: 'Values hold the output of their schema.',
-      covers: ({ side, writes }) => side === 'value' && writes === null,
-      expected: (program, _earlier, runEarlier) => runEarlier({ ...program, writes: 'output' }),
-    },
-    {
-      // The step depends on the keys that a topic has. `packages/serde/test/released-keys.test.ts` follows it.
-      entry: 'Keys of a Standard Schema need a choice.',
-      covers: ({ side, writes }) => side === 'key' && writes === null,
-      expected: () => 'rejected',
-    },
-  ],
-};
+export const zod: Changes<ZodProgram, ZodResult> = { steps: [], corrections: [] };
 
 export const streams: Changes<StreamsProgram, StreamsResult> = { steps: [], corrections: [] };
 
-export const pipelines: Changes<PipelineProgram, PipelineResult> = {
-  steps: [
-    {
-      entry: 'The copy mode is the default of `PostgresCdcSource`.',
-      upgrade: (program) => ({ ...program, options: { 'keep.copies.equal': 'false', ...program.options } }),
-    },
-    {
-      entry: 'NULL stays NULL',
-      upgrade: (program) => ({ ...program, options: { 'value.converter.replace.null.with.default': 'true', ...program.options } }),
-    },
-  ],
-  corrections: [],
-};
+export const pipelines: Changes<PipelineProgram, PipelineResult> = { steps: [], corrections: [] };

@@ -28,8 +28,6 @@ export interface ClientProgram {
   readonly reading: keyof typeof readings;
   /** The reading leaves its loop, fails or seeks back at the record with this index. */
   readonly at: number;
-  /** The reading commits before it reads on after a break, and before it closes after an array. */
-  readonly commitsAtEnd?: boolean;
 }
 
 export interface ClientResult {
@@ -49,7 +47,6 @@ interface Reading {
   readonly deadLetter: { topic: string; producer: InstanceType<Client['Producer']> };
   /** Notes a record, and returns whether it is the one at which the program does something. That is true only once. */
   see(record: ConsumerRecord): boolean;
-  readonly commitsAtEnd: boolean;
 }
 
 const LAST = 'last';
@@ -78,24 +75,24 @@ const readings = {
       break;
     }
   },
-  async 'break out of a loop, and read on'({ consumer, see, commitsAtEnd }: Reading) {
+  async 'break out of a loop, and read on'({ consumer, see }: Reading) {
     for (;;) {
       for await (const record of consumer.records()) {
         const breaks = see(record);
         if (isLast(record)) return;
         if (!breaks) continue;
-        if (commitsAtEnd) await consumer.commit();
+        await consumer.commit();
         break;
       }
     }
   },
-  async 'poll arrays'({ consumer, see, commitsAtEnd }: Reading) {
+  async 'poll arrays'({ consumer, see }: Reading) {
     for (let isOver = false; !isOver;) {
       const { records } = await consumer.poll({ timeoutMs: 100 });
       for (const record of records) see(record);
       isOver = records.some(isLast);
     }
-    if (commitsAtEnd) await consumer.commit();
+    await consumer.commit();
   },
   async 'poll, and seek back once'({ consumer, see }: Reading) {
     for (;;) {
@@ -214,7 +211,6 @@ export async function runClients({ client }: Libraries, bootstrapServers: string
   await readings[program.reading]({
     consumer,
     see,
-    commitsAtEnd: program.commitsAtEnd === true,
     deadLetter: { topic: `${topic}-dead`, producer },
   });
   await consumer.close();

@@ -8,23 +8,4 @@ export interface Patch {
   readonly edits: Readonly<Record<string, string>>;
 }
 
-export const patches: readonly Patch[] = [
-  // Consumers.
-  // Producers and the admin client.
-  // The kafkajs package and NestJS.
-  // Schema registry and serializers.
-  // Tools.
-  ...[
-    ['command-line', 'receipts', `echo '{"id":"a7"}' | npx millrace produce`],
-    ['exactly-once', 'sales', `printf '%s\\n' '{"price":40}'`],
-    ['recipes-for-consumers', 'sales', `echo '{"price":40}' | npx millrace produce`],
-  ].map(([page, topic, command]) => ({
-    step: '`produce` and `consume` need an existing topic',
-    file: `docs/guides/${page}.md`,
-    edits: { [command!]: `npx millrace topics create ${topic} --if-not-exists\n${command}` },
-  })),
-  // Streams.
-  { step: 'Windows need a grace period', file: 'examples/streams/ad-clicks.ts', edits: { '.before(0)': '.before(0).withGrace(0)' } },
-  // Other packages.
-  { step: 'Removed warning codes', file: 'docs/reference/warnings.md', edits: { ", 'MLR_IGNORED_MEMBER')": ')' } },
-];
+export const patches: readonly Patch[] = [];
