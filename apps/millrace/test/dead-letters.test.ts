@@ -1,6 +1,7 @@
+import { createHash } from 'node:crypto';
 import { startBroker } from '@millrace/broker';
-import { Kafka } from '@millrace/client';
-import { afterAll, beforeAll, expect, test } from 'vitest';
+import { ErrorCode, Kafka } from '@millrace/client';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { deadLettersTool } from '../src/tools/dead-letters.js';
 import { fakeIo } from './fake-io.js';
 
@@ -10,6 +11,7 @@ beforeAll(async () => {
   const properties = {
     'offsets.topic.num.partitions': 1,
     'transaction.state.log.num.partitions': 1,
+    'share.coordinator.state.topic.num.partitions': 1,
     'group.initial.rebalance.delay.ms': 0,
   };
   broker = await startBroker({ logLevel: 'silent', properties });
@@ -161,4 +163,82 @@ test('replays a job that a share worker has rejected, although its original is d
   await admin.deleteRecords([{ topic: 'queue', partition: 0, beforeOffset: 1 }]);
   expect(await kafka.replayDeadLetters('dlq.workers')).toEqual({ replayed: 1, skipped: 0 });
   await expect.poll(() => seen).toEqual(['a', 'a']);
+});
+
+/** Runs a worker that rejects each job at its first delivery. Returns the values that it gets. */
+function rejectOnce(topic, groupId) {
+  const worker = kafka.shareConsumer({ groupId, fetchMaxWaitMs: 20 });
+  onTestFinished(() => worker.close());
+  worker.subscribe(topic);
+  const seen = [];
+  const eachMessage = ({ message: { valueText } }) => {
+    seen.push(valueText);
+    return seen.indexOf(valueText) === seen.length - 1 ? 'reject' : undefined;
+  };
+  void worker.run({ eachMessage });
+  return seen;
+}
+
+test.each([
+  ['push_worker', null],
+  ['with-own-topic', 'dlq.chosen'],
+])('lists and replays the dead letters of the share group %s by its name', async (groupId, ownTopic) => {
+  const topic = `${groupId}-jobs`;
+  await create(topic);
+  await admin.alterShareGroupOffsets(groupId, [{ topic, partition: 0, offset: 0 }]);
+  const changes = [{ name: 'errors.deadletterqueue.topic.name', value: ownTopic }];
+  if (ownTopic !== null) await admin.alterConfigs([{ type: 'group', name: groupId, changes }]);
+  expect(await listed({ groupId })).toEqual([]);
+  expect(await kafka.replayDeadLetters({ groupId })).toEqual({ replayed: 0, skipped: 0 });
+
+  await producer.send({ topic, partition: 0, value: 'a' });
+  const seen = rejectOnce(topic, groupId);
+  await expect.poll(() => listed({ groupId })).toMatchObject([{ groupId, origin: { topic } }]);
+  const io = fakeIo();
+  for (const action of ['list', 'replay', 'list'])
+    await deadLettersTool.run([action, '--group', groupId, '--bootstrap-server', broker.bootstrapServers], io);
+  expect(io.printed()).toMatch(/replay: 1\nReplayed: 1. Skipped: 0.\n.*replay: 0/);
+  await expect.poll(() => seen).toEqual(['a', 'a']);
+});
+
+test("finds a group's topic with the prefix of the brokers", async () => {
+  const setPrefix = (value) =>
+    admin.alterConfigs([{ type: 'broker', name: '', changes: [{ name: 'errors.deadletterqueue.topic.name.prefix', value }] }]);
+  await setPrefix('dead-');
+  onTestFinished(() => setPrefix('dlq.'));
+  await producer.send({ topic: 'prefixed', value: 'a' });
+  rejectOnce('prefixed', 'prefixed');
+  await expect.poll(() => listed({ groupId: 'prefixed' }).catch(() => [])).toHaveLength(1);
+  expect(await listed('dead-prefixed')).toHaveLength(1);
+});
+
+test('takes neither a topic for a group, nor a group for a topic', async () => {
+  await create('named');
+  await admin.alterShareGroupOffsets('sharers', [{ topic: 'named', partition: 0, offset: 0 }]);
+  await admin.alterConsumerGroupOffsets('consumers', [{ topic: 'named', partition: 0, offset: 0 }]);
+  await expect(listed('sharers')).rejects.toMatchObject({
+    code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+    message: expect.stringContaining('--group'),
+  });
+  for (const groupId of ['named.dead', 'consumers'])
+    await expect(listed({ groupId })).rejects.toMatchObject({ code: ErrorCode.GROUP_ID_NOT_FOUND });
+  await admin.alterConfigs([{ type: 'group', name: 'sharers', changes: [{ name: 'errors.deadletterqueue.topic.name', value: '' }] }]);
+  await expect(listed({ groupId: 'sharers' })).rejects.toThrow('the brokers write no dead letters for it');
+  await expect(kafka.replayDeadLetters({ groupId: 'sharers' }, { to: 'named' })).rejects.toThrow('expected a dead-letter topic, or one');
+  await expect(deadLettersTool.run(['list'], fakeIo())).rejects.toThrow('Name a dead-letter topic, or a share group with --group.');
+});
+
+test('compresses the records that need it, and names one that is still too large', async () => {
+  await create('large', { 'max.message.bytes': '60000' });
+  const noise = (outputLength) => createHash('shake256', { outputLength }).update('seed').digest();
+  // The window of gzip is too small to find the repetition in the third value.
+  const values = [Buffer.from('a'), Buffer.alloc(200_000), Buffer.concat([noise(40_000), noise(40_000)]), noise(70_000), Buffer.from('z')];
+  const headers = headersOf('__consumer.errors.', { topic: 'large', partition: 0, offset: 0 });
+  for (const value of values) await producer.send({ topic: 'large.dead', value, headers });
+  await expect(kafka.replayDeadLetters('large.dead')).rejects.toThrow(
+    /0:3 of large.dead is too large for large.*--skip 0:3.* 3 dead letters/,
+  );
+  await admin.alterConfigs([{ type: 'topic', name: 'large', changes: [{ name: 'max.message.bytes', value: '80000' }] }]);
+  expect(await kafka.replayDeadLetters('large.dead')).toEqual({ replayed: 2, skipped: 0 });
+  expect((await recordsOf('large')).map((record) => record[2])).toEqual(values.map(text));
 });

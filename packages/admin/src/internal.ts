@@ -16,3 +16,8 @@ export { listGroups } from './list-groups.js';
 export { alterPartitionReassignments, listPartitionReassignments } from './partition-reassignments.js';
 export { adminOptionTable } from './admin.js';
 export { isInternalTopic } from './internal-topics.js';
+export {
+  DEAD_LETTER_PREFIX_SETTING,
+  DEAD_LETTER_TOPIC_SETTING,
+  defaultDeadLetterTopic,
+} from '@millrace/protocol/internal/dead-letter-names';

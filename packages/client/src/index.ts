@@ -1,7 +1,8 @@
 /** A Kafka client; see README.md. */
 export { Kafka } from './kafka.js';
 export type { DeadLetter } from './dead-letters/dead-letter.js';
-export type { ListDeadLettersOptions, ReplayDeadLettersOptions, ReplayResult } from './dead-letters/replay.js';
+export type { ListDeadLettersOptions, ReplayDeadLettersOptions } from './dead-letters/replay.js';
+export type { ReplayResult } from './dead-letters/replay-writer.js';
 export {
   type Acl,
   type AclAction,

@@ -5,14 +5,10 @@ import { Consumer, ShareConsumer, type ConsumerOptions, type ShareConsumerOption
 import { clientOptionTable, clientSettings, type ClientOptions, type Health, type HealthOptions } from '@millrace/network-client';
 import { Producer, type Data, type ProducerOptions } from '@millrace/producer';
 import type { DeadLetter } from './dead-letters/dead-letter.js';
+import type { LetterSource } from './dead-letters/letter-topic.js';
 import type { Session } from './dead-letters/read-to-end.js';
-import {
-  type ListDeadLettersOptions,
-  Replay,
-  type ReplayDeadLettersOptions,
-  type ReplayResult,
-  waitingLetters,
-} from './dead-letters/replay.js';
+import { type ListDeadLettersOptions, type ReplayDeadLettersOptions, replayLetters, waitingLetters } from './dead-letters/replay.js';
+import type { ReplayResult } from './dead-letters/replay-writer.js';
 import { kafkajsOptions } from './kafkajs-options.js';
 
 /** The options that say where the cluster is. `Kafka` has them already. */
@@ -55,20 +51,28 @@ export class Kafka {
   }
 
   /** Yields the dead letters that a topic has at the first read, except those that were replayed or skipped. */
-  async *listDeadLetters(topic: string, options: ListDeadLettersOptions = {}): AsyncGenerator<DeadLetter, void, void> {
+  listDeadLetters(topic: string, options?: ListDeadLettersOptions): AsyncGenerator<DeadLetter, void, void>;
+  /** Yields those that the brokers have written for the share group `groupId`. */
+  listDeadLetters(options: ListDeadLettersOptions & { groupId: string }): AsyncGenerator<DeadLetter, void, void>;
+  async *listDeadLetters(first: string | ListDeadLettersOptions, second?: ListDeadLettersOptions): AsyncGenerator<DeadLetter, void, void> {
+    const { source, options } = letterArguments('listDeadLetters()', first, second);
     const session = this.#session('listDeadLetters()', options, ['groupId', 'signal']);
     try {
-      for await (const letters of waitingLetters(session, topic, options.groupId)) for (const { letter } of letters) yield letter;
+      yield* waitingLetters(session, source, options.groupId);
     } finally {
       await session.admin.close();
     }
   }
 
   /** Writes the dead letters that `listDeadLetters` yields back to their topics, each one once. @throws before a write that would do harm */
-  async replayDeadLetters(topic: string, options: ReplayDeadLettersOptions = {}): Promise<ReplayResult> {
+  replayDeadLetters(topic: string, options?: ReplayDeadLettersOptions): Promise<ReplayResult>;
+  /** Replays those that the brokers have written for the share group `groupId`. */
+  replayDeadLetters(options: ReplayDeadLettersOptions & { groupId: string }): Promise<ReplayResult>;
+  async replayDeadLetters(first: string | ReplayDeadLettersOptions, second?: ReplayDeadLettersOptions): Promise<ReplayResult> {
+    const { source, options } = letterArguments('replayDeadLetters()', first, second);
     const session = this.#session('replayDeadLetters()', options, ['groupId', 'to', 'allowOtherGroups', 'skip', 'signal']);
     try {
-      return await new Replay(session, topic, options).run();
+      return await replayLetters(session, source, options);
     } finally {
       await session.admin.close();
     }
@@ -90,4 +94,16 @@ export class Kafka {
       await admin.close();
     }
   }
+}
+
+/** A string is always a topic, because a group and a topic can have the same name. @throws TypeError */
+function letterArguments(
+  call: string,
+  first: string | ReplayDeadLettersOptions,
+  second: ReplayDeadLettersOptions | undefined,
+): { source: LetterSource; options: ReplayDeadLettersOptions } {
+  if (typeof first === 'string') return { source: { topic: first }, options: second ?? {} };
+  if (typeof first?.groupId !== 'string' || first.groupId === '' || second !== undefined)
+    throw new TypeError(`${call}: expected a dead-letter topic, or one object with the groupId of a share group and the other options`);
+  return { source: { groupId: first.groupId }, options: first };
 }

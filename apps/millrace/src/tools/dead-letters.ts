@@ -7,7 +7,6 @@ import { withClient } from '../cli/cluster.js';
 import { type CommonOptions, withConnection, withJson } from '../cli/command.js';
 import type { ToolIo } from '../cli/io.js';
 import { withLoginFlags } from '../cli/login-flags.js';
-import { withName } from '../cli/short-command.js';
 import { type Tool, ToolError } from '../cli/tool.js';
 
 interface ListFlags extends CommonOptions {
@@ -25,9 +24,9 @@ type Place = Pick<DeadLetter, 'partition' | 'offset'>;
 const SHOWN_CHARACTERS = 200;
 
 export const deadLettersTool: Tool = actionTool('List and replay the records that a consumer or a share group could not process.', {
-  list: action<ListFlags>('List the dead letters of a topic that have not been replayed.', withCommonFlags, list),
+  list: action<ListFlags>('List the dead letters of a topic or a share group that have not been replayed.', withCommonFlags, list),
   replay: action<ReplayFlags>(
-    'Write each dead letter of a topic back to the topic of its original, once.',
+    'Write each dead letter of a topic or a share group back to the topic of its original, once.',
     (command) =>
       withCommonFlags(command)
         .option('--to <topic>', 'write to this topic instead, such as a retry topic of the group')
@@ -38,8 +37,13 @@ export const deadLettersTool: Tool = actionTool('List and replay the records tha
 });
 
 function withCommonFlags(command: Command): Command {
-  const connected = withLoginFlags(withConnection(withName(command, 'topic')));
-  return withJson(connected).option('--group <id>', 'only the dead letters of this group');
+  const connected = withLoginFlags(withConnection(command.argument('[topic]', 'the name of the dead-letter topic')));
+  return withJson(connected).option('--group <id>', 'only the dead letters of this group; without a topic, those of this share group');
+}
+
+/** An empty name is usually a variable that the shell did not have. */
+function requireSource(topic: string | undefined, { group }: ListFlags): void {
+  if ((topic ?? group ?? '') === '') throw new ToolError('Name a dead-letter topic, or a share group with --group.');
 }
 
 function addPlace(text: string, earlier: Place[] = []): Place[] {
@@ -48,10 +52,13 @@ function addPlace(text: string, earlier: Place[] = []): Place[] {
   return [...earlier, { partition: Number(partition), offset: Number(offset) }];
 }
 
-function list(flags: ListFlags, io: ToolIo, [topic = '']: readonly string[]): Promise<number> {
+function list(flags: ListFlags, io: ToolIo, [topic]: readonly string[]): Promise<number> {
+  requireSource(topic, flags);
+  const options = flags.group === undefined ? {} : { groupId: flags.group };
   return withKafka(flags, io, async (kafka) => {
     let count = 0;
-    for await (const letter of kafka.listDeadLetters(topic, flags.group === undefined ? {} : { groupId: flags.group })) {
+    const letters = topic === undefined ? kafka.listDeadLetters({ groupId: flags.group! }) : kafka.listDeadLetters(topic, options);
+    for await (const letter of letters) {
       count++;
       if (flags.json === true) io.out(JSON.stringify(jsonOf(letter)));
       else for (const line of linesOf(letter)) io.out(line);
@@ -60,11 +67,14 @@ function list(flags: ListFlags, io: ToolIo, [topic = '']: readonly string[]): Pr
   });
 }
 
-function replay(flags: ReplayFlags, io: ToolIo, [topic = '']: readonly string[]): Promise<number> {
+function replay(flags: ReplayFlags, io: ToolIo, [topic]: readonly string[]): Promise<number> {
+  requireSource(topic, flags);
   const { group, to, allowOtherGroups = false, skip = [] } = flags;
   const options = { allowOtherGroups, skip, ...(group !== undefined && { groupId: group }), ...(to !== undefined && { to }) };
   return withKafka(flags, io, async (kafka) => {
-    const result = await kafka.replayDeadLetters(topic, options);
+    const result = await (topic === undefined
+      ? kafka.replayDeadLetters({ ...options, groupId: group! })
+      : kafka.replayDeadLetters(topic, options));
     io.out(flags.json === true ? JSON.stringify(result) : `Replayed: ${result.replayed}. Skipped: ${result.skipped}.`);
   });
 }

@@ -1,16 +1,19 @@
 /** Which dead-letter topic a share group has (KIP-1191), and the creation of that topic. */
 import { type BrokerConfig, type GroupSettings, topicConfig } from '@millrace/config';
-import { crc32c, ErrorCode, errorMessage } from '@millrace/protocol/internal';
+import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
+import {
+  DEAD_LETTER_PREFIX_SETTING as PREFIX,
+  DEAD_LETTER_TOPIC_SETTING,
+  defaultDeadLetterTopic,
+} from '@millrace/protocol/internal/dead-letter-names';
 import { createTopicsApi } from '@millrace/protocol/messages/create-topics';
 import type { TopicCreationParts } from '../metadata/auto-create-topics.js';
 import { withinRoom } from '../metadata/partition-room.js';
 
-export const TOPIC_NAME = 'errors.deadletterqueue.topic.name';
+export const TOPIC_NAME: string = DEAD_LETTER_TOPIC_SETTING;
 export const COPY_RECORD = 'errors.deadletterqueue.copy.record.enable';
-const PREFIX = 'errors.deadletterqueue.topic.name.prefix';
 const AUTO_CREATE = 'errors.deadletterqueue.auto.create.topics.enable';
 const ENABLED = 'errors.deadletterqueue.group.enable';
-const MAX_NAME_LENGTH = 249;
 
 export interface DeadLetterSettings {
   readonly topic: string;
@@ -28,18 +31,9 @@ export function deadLetterSettings(
   broker: BrokerConfig,
   areNewTopicsPublic: boolean,
 ): DeadLetterSettings | null {
-  const topic = settings.isGiven(TOPIC_NAME) ? settings.string(TOPIC_NAME) : defaultTopicName(broker.string(PREFIX), groupId);
+  const topic = settings.isGiven(TOPIC_NAME) ? settings.string(TOPIC_NAME) : defaultDeadLetterTopic(broker.string(PREFIX), groupId);
   if (topic === '') return null;
   return { topic, copiesRecords: settings.isGiven(COPY_RECORD) ? settings.boolean(COPY_RECORD) : !areNewTopicsPublic };
-}
-
-/** A group ID may have any length and any characters. Underscores are replaced too, because the topics `a_b` and `a.b` cannot both exist. */
-export function defaultTopicName(prefix: string, groupId: string): string {
-  const start = prefix === '' ? 'dlq.' : prefix;
-  const name = start + groupId.replaceAll(/[^a-zA-Z0-9.-]/g, '-');
-  if (name === start + groupId && name.length <= MAX_NAME_LENGTH) return name;
-  const suffix = `-${(crc32c(new TextEncoder().encode(groupId)) >>> 0).toString(16).padStart(8, '0')}`;
-  return name.slice(0, MAX_NAME_LENGTH - suffix.length) + suffix;
 }
 
 /** Returns the topic's `max.message.bytes`. @throws an error that says why the topic may not be used, and how to change that */

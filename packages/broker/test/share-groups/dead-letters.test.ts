@@ -3,9 +3,9 @@ import { alterShareGroupOffsetsApi } from '@millrace/protocol/messages/alter-sha
 import { describeShareGroupOffsetsApi } from '@millrace/protocol/messages/describe-share-group-offsets';
 import { shareAcknowledgeApi } from '@millrace/protocol/messages/share-acknowledge';
 import { shareFetchApi } from '@millrace/protocol/messages/share-fetch';
+import { defaultDeadLetterTopic } from '@millrace/protocol/internal/dead-letter-names';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect, test } from 'vitest';
-import { defaultTopicName } from '../../src/share-groups/dead-letter-topic.js';
 import { findCoordinator, incrementalAlterConfigs } from '../apis.js';
 import { errorsIn } from '../outcomes.js';
 import { sharedBroker } from '../shared-broker.js';
@@ -99,8 +99,12 @@ test.each([
 
 test('derives a legal topic name of its own for each group', () => {
   const groups = ['a.b', 'a_b', 'a-b', 'a b', 'a/b', 'ä', 'ö', '.', 'x'.repeat(245), 'x'.repeat(246), 'x'.repeat(32_000)];
-  const names = groups.map((group) => defaultTopicName('dlq.', group));
+  const names = groups.map((group) => defaultDeadLetterTopic('dlq.', group));
   expect(names.filter((name) => !/^dlq\.[\w.-]{1,245}$/.test(name))).toEqual([]);
   expect(new Set(names.map((name) => name.replaceAll('.', '_'))).size).toBe(groups.length);
-  expect([names[0], defaultTopicName('', 'mailer'), defaultTopicName('dead-', 'mailer')]).toEqual(['dlq.a.b', 'dlq.mailer', 'dead-mailer']);
+  expect([names[0], defaultDeadLetterTopic('', 'mailer'), defaultDeadLetterTopic('dead-', 'mailer')]).toEqual([
+    'dlq.a.b',
+    'dlq.mailer',
+    'dead-mailer',
+  ]);
 });

@@ -1,14 +1,15 @@
 /** Lists the dead letters that wait for a replay, and writes them back to their topics. */
 import type { TopicDescription } from '@millrace/admin';
-import type { ProducerRecord } from '@millrace/producer';
 import { CONSUMER_PREFIX, type DeadLetter, ownHeaders, type ParsedLetter, parseLetter } from './dead-letter.js';
+import { type LetterSource, letterTopic } from './letter-topic.js';
 import { Originals } from './originals.js';
 import { partitionsOf, readToEnd, requiredTopic, type Session } from './read-to-end.js';
 import { progressTopicOf, ReplayProgress } from './replay-progress.js';
+import { type ReplayResult, type ReplayStep, ReplayWriter } from './replay-writer.js';
 import { topicsOfGroups } from './topic-readers.js';
 
 export interface ListDeadLettersOptions {
-  /** Only the dead letters of this group. Default: those of all groups. */
+  /** Only the dead letters of this group. Without a topic, it names the share group whose dead-letter topic is read. */
   groupId?: string;
   signal?: AbortSignal;
 }
@@ -22,70 +23,93 @@ export interface ReplayDeadLettersOptions extends ListDeadLettersOptions {
   skip?: readonly { readonly partition: number; readonly offset: number }[];
 }
 
-export interface ReplayResult {
-  readonly replayed: number;
-  readonly skipped: number;
+interface Copy extends Pick<DeadLetter, 'key' | 'value' | 'headers'> {
+  readonly topic: string;
+  readonly partition?: number;
 }
 
+/** Kafka's default, for a user who may not read the settings of the topic. */
+const DEFAULT_MAX_MESSAGE_BYTES = 1_048_588;
+/** The most that a batch and the frame of a codec add to one record, and that the lengths add to a header. */
+const BATCH_OVERHEAD_BYTES = 128;
+const HEADER_OVERHEAD_BYTES = 10;
+/** Bytes that do not compress grow by less than this factor. */
+const MAX_GROWTH = 1.01;
 const encoder = new TextEncoder();
 
-export async function* waitingLetters(session: Session, topic: string, groupId?: string): AsyncGenerator<ParsedLetter[], void, void> {
-  const described = await requiredTopic(session, topic);
+export async function* waitingLetters(session: Session, source: LetterSource, groupId?: string): AsyncGenerator<DeadLetter, void, void> {
+  const described = await letterTopic(session, source);
+  if (described === null) return;
   const progress = await ReplayProgress.read(session, described);
-  for await (const records of readToEnd(session, partitionsOf(described)))
-    yield records.map(parseLetter).filter(({ letter }) => letter.groupId === (groupId ?? letter.groupId) && !progress.has(letter));
+  for await (const letters of lettersOf(session, described, groupId))
+    for (const { letter } of letters) if (!progress.has(letter)) yield letter;
 }
 
-export class Replay {
+export async function replayLetters(session: Session, source: LetterSource, options: ReplayDeadLettersOptions): Promise<ReplayResult> {
+  const described = await letterTopic(session, source);
+  return described === null ? { replayed: 0, skipped: 0 } : new Replay(session, described, options).run();
+}
+
+async function* lettersOf(session: Session, topic: TopicDescription, groupId?: string): AsyncGenerator<ParsedLetter[], void, void> {
+  for await (const records of readToEnd(session, partitionsOf(topic)))
+    yield records.map(parseLetter).filter(({ letter }) => letter.groupId === (groupId ?? letter.groupId));
+}
+
+class Replay {
   readonly #session: Session;
+  readonly #letters: TopicDescription;
   readonly #topic: string;
   readonly #options: ReplayDeadLettersOptions;
   readonly #originals: Originals;
   /** The targets that were checked, by their name and the group. */
   readonly #targets = new Map<string, TopicDescription>();
+  /** `max.message.bytes` of each target. */
+  readonly #maxBytes = new Map<string, number>();
   #readers: Promise<Map<string, Set<string>> | null> | null = null;
-  #result = { replayed: 0, skipped: 0 };
 
-  constructor(session: Session, topic: string, options: ReplayDeadLettersOptions) {
+  constructor(session: Session, letters: TopicDescription, options: ReplayDeadLettersOptions) {
     this.#session = session;
-    this.#topic = topic;
+    this.#letters = letters;
+    this.#topic = letters.topic;
     this.#options = options;
     this.#originals = new Originals(session);
   }
 
   async run(): Promise<ReplayResult> {
-    const { kafka, admin, options } = this.#session;
-    const described = await requiredTopic(this.#session, this.#topic);
-    const progressTopic = progressTopicOf(this.#topic);
-    await admin.ensureTopics([{ topic: progressTopic, partitions: 1, configs: { 'cleanup.policy': 'compact' } }], options);
-    // The topic has already accepted records of this size.
-    const producer = kafka.producer({ transactionalId: progressTopic, maxRequestSize: 2 ** 27, bufferMemory: 2 ** 27 });
+    const { admin, options } = this.#session;
+    await admin.ensureTopics([{ topic: progressTopicOf(this.#topic), partitions: 1, configs: { 'cleanup.policy': 'compact' } }], options);
+    const writer = new ReplayWriter(this.#session, this.#letters);
     try {
-      // This fences any other replay and ends its transaction, so the progress is final when it is read.
-      await producer.transaction(() => {}, options);
-      const progress = new ReplayProgress(described);
-      for await (const letters of waitingLetters(this.#session, this.#topic, this.#options.groupId)) {
-        const done: DeadLetter[] = [];
-        const copies: ProducerRecord[] = [];
-        try {
-          for (const parsed of letters) {
-            if (!this.#isSkipped(parsed.letter)) copies.push(await this.#copyOf(parsed));
-            done.push(parsed.letter);
-          }
-        } finally {
-          const records = [...copies, ...progress.recordsFor(done)];
-          if (done.length > 0) await producer.transaction((one) => Promise.all(records.map((record) => one.send(record))), options);
-          this.#result.replayed += copies.length;
-          this.#result.skipped += done.length - copies.length;
-        }
-      }
-      return this.#result;
+      await writer.start();
+      for await (const letters of lettersOf(this.#session, this.#letters, this.#options.groupId)) await this.#replay(writer, letters);
+      return writer.result;
     } catch (error) {
-      if (error instanceof Error && this.#result.replayed > 0)
-        error.message += ` ${this.#result.replayed} dead letters were replayed, and the next replay continues after them.`;
+      if (error instanceof Error && writer.result.replayed > 0)
+        error.message += ` ${writer.result.replayed} dead letters were replayed, and the next replay continues after them.`;
       throw error;
     } finally {
-      await producer.close();
+      await writer.close();
+    }
+  }
+
+  /** Also writes the letters before one that it refuses. */
+  async #replay(writer: ReplayWriter, letters: readonly ParsedLetter[]): Promise<void> {
+    const steps: ReplayStep[] = [];
+    try {
+      for (const parsed of letters) {
+        const { letter } = parsed;
+        if (writer.hasReplayed(letter)) continue;
+        const copy = this.#isSkipped(letter) ? null : await this.#copyOf(parsed);
+        if (copy === null || !(await this.#mayBeTooLarge(copy))) {
+          steps.push({ letter, copy });
+          continue;
+        }
+        await writer.write(steps.splice(0));
+        if (!(await writer.writeLarge({ letter, copy })))
+          throw this.#refusal(letter, `is too large for ${copy.topic}, also if it is compressed. Raise max.message.bytes of that topic`);
+      }
+    } finally {
+      await writer.write(steps);
     }
   }
 
@@ -93,7 +117,7 @@ export class Replay {
     return this.#options.skip?.some((one) => one.partition === partition && one.offset === offset) === true;
   }
 
-  async #copyOf(parsed: ParsedLetter): Promise<ProducerRecord> {
+  async #copyOf(parsed: ParsedLetter): Promise<Copy> {
     const { letter } = parsed;
     const { origin } = letter;
     const topic = this.#options.to ?? origin?.topic;
@@ -117,6 +141,18 @@ export class Replay {
   #refusal({ partition, offset }: DeadLetter, reason: string): Error {
     const place = `${partition}:${offset}`;
     return new Error(`The dead letter ${place} of ${this.#topic} ${reason}, or give it up with \`skip\` (--skip ${place}).`);
+  }
+
+  /** Such a record is written alone. If it aborted a transaction with others, consumers with `read_uncommitted` would get those twice. */
+  async #mayBeTooLarge({ topic, key, value, headers }: Copy): Promise<boolean> {
+    if (!this.#maxBytes.has(topic)) {
+      const { admin, options } = this.#session;
+      const [described] = await admin.describeConfigs([{ type: 'topic', name: topic, names: ['max.message.bytes'] }], options);
+      this.#maxBytes.set(topic, Number(described!.configs[0]?.value ?? DEFAULT_MAX_MESSAGE_BYTES));
+    }
+    let bytes = BATCH_OVERHEAD_BYTES + (key?.length ?? 0) + (value?.length ?? 0);
+    for (const header of headers) bytes += encoder.encode(header.key).length + (header.value?.length ?? 0) + HEADER_OVERHEAD_BYTES;
+    return bytes * MAX_GROWTH > this.#maxBytes.get(topic)!;
   }
 
   /** @throws if a write to this topic would do harm */
