@@ -34,6 +34,8 @@ export class Driver {
   readonly responses = new Map<unknown, unknown>();
   readonly deadlines = new Map<string, number>();
   now = 1_000_000;
+  /** What requests and deadlines get as the time of day, if that clock stands still. */
+  wallClockMs: number | null = null;
   /** Settings of every group. */
   settings: Record<string, string> = {};
   topics: GroupTopics = topicsOf();
@@ -50,7 +52,7 @@ export class Driver {
   }
 
   get environment(): GroupEnvironment {
-    return { ...this.config, topics: () => this.topics, settingsOf: () => this.#groupSettings() };
+    return { ...this.config, monotonic: () => this.now, topics: () => this.topics, settingsOf: () => this.#groupSettings() };
   }
 
   #groupSettings(): Settings {
@@ -69,7 +71,7 @@ export class Driver {
       clientId: 'client',
       clientHost: '/127.0.0.1',
       apiVersion: 9,
-      now: this.now,
+      now: this.wallClockMs ?? this.now,
       random: () => this.#uuid(),
       token,
       ...context,
@@ -91,7 +93,7 @@ export class Driver {
     for (const { id, atMs, onlyIfAbsent } of decision.deadlines) {
       if (onlyIfAbsent === true && this.deadlines.has(id)) continue;
       if (atMs === null) this.deadlines.delete(id);
-      else this.deadlines.set(id, atMs);
+      else this.deadlines.set(id, atMs + this.now - (this.wallClockMs ?? this.now));
     }
     for (const { token, body } of decision.responses) {
       if (this.responses.has(token)) throw new Error(`request ${String(token)} got two responses`);
@@ -117,7 +119,7 @@ export class Driver {
       if (next === undefined) break;
       this.deadlines.delete(next[0]);
       this.now = Math.max(this.now, next[1]);
-      this.apply(this.coordinator.deadline(next[0], this.now));
+      this.apply(this.coordinator.deadline(next[0], this.wallClockMs ?? this.now));
     }
     this.now = end;
   }

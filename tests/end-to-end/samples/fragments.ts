@@ -296,7 +296,7 @@ const stateMachines: Fragment[] = [
     has: 'new GroupCoordinator',
     before: `import { noTopics, type GroupEnvironment } from '@millrace/coordinator';
       import { ErrorCode } from '@millrace/protocol';
-      const [topics, settingsOf] = [() => noTopics, vi.fn<GroupEnvironment['settingsOf']>()];
+      const [monotonic, topics, settingsOf] = [() => 0, () => noTopics, vi.fn<GroupEnvironment['settingsOf']>()];
       const request = { groupId: 'billing', generationId: 1, memberId: 'stranger', groupInstanceId: null, unknownTags: undefined };
       const [now, random, token, clientId, clientHost, apiVersion] = [0, () => '', 1, 'shop', '/127.0.0.1', 4];`,
     after: `expect(decision.responses).toMatchObject([{ token, body: { errorCode: ErrorCode.UNKNOWN_MEMBER_ID } }]);`,

@@ -22,7 +22,7 @@ export class StreamsTopics {
    * @returns the reasons of these failures by topic
    */
   create(node: TopicCreationParts, topics: readonly CreateTopicsRequestCreatableTopic[], retryAfterMs: number): Map<string, string> {
-    const now = node.platform.clock.now();
+    const now = node.platform.clock.monotonic();
     for (const [name, { retryMs }] of this.#failures) if (retryMs <= now) this.#failures.delete(name);
     const missing = topics.filter(({ name }) => !this.#failures.has(name) && !this.#beingCreated.has(name));
     if (missing.length > 0) void this.#send(node, missing, retryAfterMs);
@@ -34,7 +34,7 @@ export class StreamsTopics {
   async #send(node: TopicCreationParts, topics: CreateTopicsRequestCreatableTopic[], retryAfterMs: number): Promise<void> {
     const timeoutMs = node.controller.clientTimeoutMs;
     const fail = (name: string, reason: string): void => {
-      if (this.#failures.size < MAX_ERRORS) this.#failures.set(name, { reason, retryMs: node.platform.clock.now() + retryAfterMs });
+      if (this.#failures.size < MAX_ERRORS) this.#failures.set(name, { reason, retryMs: node.platform.clock.monotonic() + retryAfterMs });
     };
     for (const { name } of topics) this.#beingCreated.add(name);
     try {

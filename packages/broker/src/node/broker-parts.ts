@@ -269,6 +269,7 @@ function coordinators(
   const groups = new GroupCoordinators(platform, {
     environment: {
       ...settings.group,
+      monotonic: () => platform.clock.monotonic(),
       topics: () => groupTopics(quorum.image),
       settingsOf: (groupId) => groupSettings.of(groupId),
     },

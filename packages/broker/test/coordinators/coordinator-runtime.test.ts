@@ -50,7 +50,12 @@ function newRuntime(story: Story) {
   const { settings, dynamicConfig } = story.node.node;
   return new CoordinatorRuntime(story.host.platform, groupsPartition(story), {
     create: () =>
-      new GroupCoordinator({ ...settings.group, topics: () => noTopics, settingsOf: () => groupConfig({}, dynamicConfig.broker) }),
+      new GroupCoordinator({
+        ...settings.group,
+        monotonic: () => story.host.platform.clock.monotonic(),
+        topics: () => noTopics,
+        settingsOf: () => groupConfig({}, dynamicConfig.broker),
+      }),
     encode: encodeCoordinatorRecord,
     decode: decodeCoordinatorRecord,
     commitTimeoutMs: 5_000,

@@ -23,12 +23,14 @@ export interface GroupContext extends RequestMeans {
 export type GroupEvent =
   | { readonly type: 'classic-group-changed'; readonly group: DraftGroup }
   | { readonly type: 'classic-group-removed'; readonly groupId: string }
+  /** A group got a new target assignment at this monotonic time. */
+  | { readonly type: 'target-assigned'; readonly groupId: string; readonly atMs: number }
   /** The metadata hash of a consumer group was compared with these topics. */
   | { readonly type: 'topics-compared'; readonly groupId: string; readonly topics: GroupTopics }
   /** The regular expressions of a consumer group will be matched against the topics that this client may see. */
   | { readonly type: 'regexes-due'; readonly groupId: string; readonly mayDescribe: TopicFilter | undefined }
-  /** The match needs a further turn, or has ended (null). */
-  | { readonly type: 'regexes-matched'; readonly groupId: string; readonly refresh: RegexRefresh | null }
+  /** The match needs a further turn, or has ended (null), at this monotonic time. */
+  | { readonly type: 'regexes-matched'; readonly groupId: string; readonly refresh: RegexRefresh | null; readonly atMs: number }
   /** The metadata hash was compared with these topics, and the share coordinator may have been asked to begin new partitions. */
   | {
       readonly type: 'share-group-checked';

@@ -72,7 +72,7 @@ export class GroupCoordinator implements CoordinatorCore<CoordinatorRecord, Grou
   readonly #groups: Groups = new Groups();
 
   /** What is left out has Kafka's defaults, in a cluster without topics. */
-  constructor(environment: Partial<GroupEnvironment>) {
+  constructor(environment: Partial<GroupEnvironment> & Pick<GroupEnvironment, 'monotonic'>) {
     const settingsOf = (): Settings => readSettings(groupTable, new Map()).settings;
     this.#environment = { ...defaultGroupConfig, topics: () => noTopics, settingsOf, ...environment };
   }

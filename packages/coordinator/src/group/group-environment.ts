@@ -21,6 +21,8 @@ export interface GroupTopics {
 
 /** The settings of the broker, and what else it knows. */
 export interface GroupEnvironment extends GroupConfig {
+  /** The time for intervals. A request's `now` is for stored timestamps: it jumps when the clock is set, and a test can stop it. */
+  readonly monotonic: () => number;
   readonly topics: () => GroupTopics;
   /** The effective settings of a group, such as `consumer.session.timeout.ms`. */
   readonly settingsOf: (groupId: string) => GroupSettings;

@@ -95,6 +95,11 @@ export class Groups {
       case 'classic-group-removed':
         this.#live.delete(event.groupId);
         return;
+      case 'target-assigned': {
+        const group = this.logged(event.groupId);
+        if (group !== null) group.assignedMs = event.atMs;
+        return;
+      }
       case 'topics-compared': {
         const group = this.consumer(event.groupId);
         if (group !== null) group.comparedTopics = event.topics;
@@ -102,7 +107,9 @@ export class Groups {
       }
       case 'regexes-matched': {
         const group = this.consumer(event.groupId);
-        if (group !== null) group.regexRefresh = event.refresh;
+        if (group === null) return;
+        group.regexRefresh = event.refresh;
+        group.regexesMatchedMs = event.atMs;
         return;
       }
       case 'regexes-due': {

@@ -26,6 +26,8 @@ export interface LoggedGroup {
   readonly hasUnresolvedPattern?: boolean;
   /** The log has no record of the group any more. */
   readonly isDeleted: boolean;
+  /** Volatile: the monotonic time at which this coordinator made the target assignment, or -Infinity. */
+  assignedMs: number;
   /** Whether a member reads the topic, so that its offsets must be kept. */
   isSubscribed(topic: string): boolean;
   /** Undefined if there is no such member. */

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest';
-import { Driver } from '../driver.js';
+import { Driver, topicsOf } from '../driver.js';
 import { GROUP } from '../requests.js';
 import { beat, BILLS, describeGroup, ORDERS, twoTopics, written } from './requests.js';
 
@@ -209,4 +209,17 @@ test('limits the number of members', () => {
   expect(beat(driver, 'b').errorCode).toBe(81);
   beat(driver, 'a', -2, { instanceId: 'one' });
   expect(beat(driver, 'b', 0, { instanceId: 'one' }).errorCode).toBe(0);
+});
+
+test('assigns and matches regular expressions again while the wall clock stands still, and stores its time', () => {
+  const driver = driverWithTopics({ 'consumer.assignment.interval.ms': '1000' });
+  driver.wallClockMs = 5_000;
+  driver.topics = topicsOf();
+  const { epoch } = beat(driver, 'a', 0, { subscribedTopicNames: [], subscribedTopicRegex: 'ord.*' });
+  driver.pass(10_001);
+  driver.topics = { ...twoTopics(), version: 2 };
+  const before = beat(driver, 'a', epoch);
+  driver.pass(1_000);
+  expect(beat(driver, 'a', before.epoch).assignment).toEqual({ [ORDERS]: [0, 1, 2, 3] });
+  expect(driver.written).toContainEqual(expect.objectContaining({ value: expect.objectContaining({ assignmentTimestamp: 5_000 }) }));
 });

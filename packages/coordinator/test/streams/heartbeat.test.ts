@@ -349,3 +349,15 @@ test('an empty streams group can become a classic group, and a classic group wit
   driver.request((coordinator, context) => coordinator.joinGroup(join({ memberId: '', groupInstanceId: 'one' }), context));
   expect(beat(driver, 'a').errorCode).toBe(69);
 });
+
+test('ends the initial delay and the interval while the wall clock stands still', () => {
+  const driver = driverWithTopics({ 'streams.assignment.interval.ms': '1000', 'streams.initial.rebalance.delay.ms': '3000' });
+  driver.wallClockMs = 5_000;
+  const { epoch } = beat(driver, 'a');
+  driver.pass(3_000);
+  const assigned = beat(driver, 'a', epoch);
+  expect(assigned.tasks).toEqual({ active: all });
+  expect(beat(driver, 'b').status).toEqual([5]);
+  driver.pass(1_000);
+  expect(beat(driver, 'a', assigned.epoch).tasks.active).toHaveLength(2);
+});

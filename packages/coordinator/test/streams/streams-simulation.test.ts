@@ -47,6 +47,7 @@ class Thread {
   readonly #owned: Record<TaskRole, Set<string>> = { active: new Set(), standby: new Set(), warmup: new Set() };
   /** Something has changed since the last report, or a response did not arrive. */
   #mustReport = false;
+  #hasNewAssignment = false;
 
   constructor(memberId: string, processId: string, driver: Driver, ownership: Ownership) {
     this.memberId = memberId;
@@ -68,11 +69,15 @@ class Thread {
       this.#epoch = epoch;
       this.#mustReport = false;
       if (tasks !== null) this.#assigned = tasks;
+      this.#hasNewAssignment ||= tasks !== null;
     }
   }
 
   /** Adopts the last assignment: first without the old tasks, then with the new ones. */
   reconcile(): void {
+    // The coordinator also waits for this report if it revokes a task that the thread had not started yet.
+    this.#mustReport ||= this.#hasNewAssignment;
+    this.#hasNewAssignment = false;
     for (const role of taskRoles) {
       for (const task of this.#owned[role]) {
         if (this.#assigned[role]?.includes(task) === true) continue;
@@ -157,6 +162,8 @@ class Simulation extends Driver {
   #step(): void {
     const index = this.#random.below(this.#threads.length);
     const thread = this.#threads[index]!;
+    // Assignment intervals end between these steps too, when threads are slow to give up their tasks.
+    this.pass(this.#random.below(100));
     const dice = this.#random.next();
     if (dice < 0.5) thread.beat(this.#random.occurs(0.1));
     else if (dice < 0.9) thread.reconcile();

@@ -37,7 +37,7 @@ export class ConsumerGroup implements LoggedGroup {
   metadataHash = 0n;
   /** The group epoch of the target assignment. */
   assignmentEpoch: number = FIRST_EPOCH;
-  assignmentTimestampMs = 0;
+  assignedMs: number = -Infinity;
   isDeleted = false;
   /** The log has the topic metadata that Apache Kafka before 4.1 wrote. The next change deletes it. */
   hasPartitionMetadata = false;
@@ -47,6 +47,8 @@ export class ConsumerGroup implements LoggedGroup {
   mayDescribe: TopicFilter | undefined;
   /** Volatile: a match of the regular expressions that needs further turns. */
   regexRefresh: RegexRefresh | null = null;
+  /** Volatile: the monotonic time of the last match of the regular expressions. */
+  regexesMatchedMs: number = -Infinity;
   readonly members: Keyed<string, ConsumerMember>;
   /** Member ID by instance ID. */
   readonly staticMembers: Keyed<string, string>;
@@ -74,11 +76,12 @@ export class ConsumerGroup implements LoggedGroup {
     this.epoch = base.epoch;
     this.metadataHash = base.metadataHash;
     this.assignmentEpoch = base.assignmentEpoch;
-    this.assignmentTimestampMs = base.assignmentTimestampMs;
+    this.assignedMs = base.assignedMs;
     this.hasPartitionMetadata = base.hasPartitionMetadata;
     this.comparedTopics = base.comparedTopics;
     this.mayDescribe = base.mayDescribe;
     this.regexRefresh = base.regexRefresh;
+    this.regexesMatchedMs = base.regexesMatchedMs;
   }
 
   get hasMembers(): boolean {
@@ -159,7 +162,6 @@ export class ConsumerGroup implements LoggedGroup {
       }
       case 'consumer-group-target-assignment-metadata':
         this.assignmentEpoch = record.value?.assignmentEpoch ?? FIRST_EPOCH;
-        this.assignmentTimestampMs = record.value?.assignmentTimestamp ?? 0;
         return;
       case 'consumer-group-target-assignment-member': {
         const { value } = record;

@@ -76,19 +76,16 @@ function ensureValid(regex: string): void {
 }
 
 function refreshIfDue(turn: ConsumerTurn, isNew: boolean, mayDescribe: TopicFilter | undefined): void {
-  const { group, now, topics, environment } = turn;
+  const { group, monotonicMs, topics, environment } = turn;
   const subscribed = group.subscribedRegexes();
   if (subscribed.length === 0) return;
   // A refresh that is under way goes on, and includes new expressions.
   if (group.regexRefresh !== null) return turn.setDeadlineIfAbsent(regexesDeadline(group.groupId), 0);
-  let refreshedMs = -Infinity;
+  const refreshedMs = group.regexes.size === 0 ? -Infinity : group.regexesMatchedMs;
   let version = Infinity;
-  for (const regex of group.regexes.values()) {
-    refreshedMs = Math.max(refreshedMs, regex.timestampMs);
-    version = Math.min(version, regex.version);
-  }
-  if (now <= refreshedMs + MIN_REFRESH_INTERVAL_MS) return;
-  const isOutdated = version < topics.version || now > refreshedMs + environment.regexRefreshIntervalMs;
+  for (const regex of group.regexes.values()) version = Math.min(version, regex.version);
+  if (monotonicMs <= refreshedMs + MIN_REFRESH_INTERVAL_MS) return;
+  const isOutdated = version < topics.version || monotonicMs > refreshedMs + environment.regexRefreshIntervalMs;
   if (!isNew && !isOutdated && subscribed.length === group.regexes.size) return;
   turn.raise({ type: 'regexes-due', groupId: group.groupId, mayDescribe });
   turn.setDeadline(regexesDeadline(group.groupId), 0);
@@ -106,7 +103,7 @@ export function refreshRegexes(turn: ConsumerTurn): void {
     group.subscribedRegexes(),
   );
   const isDone = group.subscribedRegexes().every((regex) => refresh.matches.get(regex)?.next === refresh.names.length);
-  turn.raise({ type: 'regexes-matched', groupId: group.groupId, refresh: isDone ? null : refresh });
+  turn.raise({ type: 'regexes-matched', groupId: group.groupId, refresh: isDone ? null : refresh, atMs: turn.monotonicMs });
   if (!isDone) return turn.setDeadline(regexesDeadline(group.groupId), 0);
   let isChanged = false;
   for (const [regex, { matched }] of refresh.matches) {

@@ -22,10 +22,10 @@ const nothing: Assignment = new Map();
 
 /** Writes a new target if the epoch requires one and `consumer.assignment.interval.ms` has passed. Otherwise the last target stays. */
 export function updateTarget(turn: ConsumerTurn): void {
-  const { group, now, settings } = turn;
+  const { group, now, monotonicMs, settings } = turn;
   if (group.assignmentEpoch >= group.epoch) return;
   const intervalMs = settings.int('consumer.assignment.interval.ms');
-  if (group.assignmentTimestampMs !== 0 && now < group.assignmentTimestampMs + intervalMs) return;
+  if (monotonicMs < group.assignedMs + intervalMs) return;
   const assignor = assignors.get(assignorOf(turn)) ?? uniformAssignor;
   const targets = assignor.assign(assignorMembers(turn), turn.topics);
   for (const memberId of group.members.keys()) {
@@ -33,6 +33,7 @@ export function updateTarget(turn: ConsumerTurn): void {
     if (!sameTarget(group.targets.get(memberId), target)) turn.write(targetRecord(group.groupId, memberId, target));
   }
   turn.write(targetEpochRecord(group.groupId, group.epoch, now));
+  turn.raise({ type: 'target-assigned', groupId: group.groupId, atMs: monotonicMs });
 }
 
 /** The name of the assignor that most members ask for, or the default one. */

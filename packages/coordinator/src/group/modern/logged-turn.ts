@@ -16,6 +16,7 @@ export class LoggedTurn<Group extends LoggedGroup & { readonly epoch: number }> 
   readonly environment: GroupEnvironment;
   readonly group: Group;
   readonly now: number;
+  readonly monotonicMs: number;
   readonly topics: GroupTopics;
   readonly settings: GroupSettings;
   readonly #records: CoordinatorRecord[] = [];
@@ -28,6 +29,7 @@ export class LoggedTurn<Group extends LoggedGroup & { readonly epoch: number }> 
     this.environment = environment;
     this.group = draft;
     this.now = now;
+    this.monotonicMs = environment.monotonic();
     this.topics = environment.topics();
     this.settings = environment.settingsOf(draft.groupId);
   }

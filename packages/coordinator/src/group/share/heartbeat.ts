@@ -5,7 +5,7 @@ import type { GroupRecordOf } from '../../group-records.js';
 import type { CoordinatorLogEvent } from '../../coordinator-core.js';
 import type { CoordinatorRecord } from '../../records.js';
 import { sessionDeadline } from '../deadline-id.js';
-import { type Decision, type GroupContext, nothing, respondOnly } from '../decision.js';
+import { type Decision, type GroupContext, type GroupEvent, nothing, respondOnly } from '../decision.js';
 import type { GroupEnvironment, GroupTopics } from '../group-environment.js';
 import type { Groups } from '../groups.js';
 import type { Assignment, AssignorMember } from '../modern/assignor.js';
@@ -91,6 +91,8 @@ function beat(
   const settings = environment.settingsOf(groupId);
   const topics = environment.topics();
   const records: CoordinatorRecord[] = [];
+  const events: GroupEvent[] = [];
+  const monotonicMs = environment.monotonic();
   let member: ShareMember = {
     ...before,
     rackId: request.rackId ?? before.rackId,
@@ -118,8 +120,7 @@ function beat(
 
   let { assignmentEpoch } = group;
   let target: Assignment = group.targets.get(memberId) ?? new Map();
-  const isDue =
-    group.assignmentTimestampMs === 0 || context.now >= group.assignmentTimestampMs + settings.int('share.assignment.interval.ms');
+  const isDue = monotonicMs >= group.assignedMs + settings.int('share.assignment.interval.ms');
   if (assignmentEpoch < epoch && isDue) {
     const targets = assignShared(assignorMembers(members, group, topics), topics, (topicId, partition) =>
       isInitialized(group, topicId, partition),
@@ -127,13 +128,14 @@ function beat(
     for (const [id, assignment] of targets)
       if (!isSameAssignment(group.targets.get(id), assignment)) records.push(targetRecord(groupId, id, assignment));
     records.push(assignmentRecord(groupId, epoch, context.now));
+    events.push({ type: 'target-assigned', groupId, atMs: monotonicMs });
     assignmentEpoch = epoch;
     target = targets.get(memberId)!;
   }
   member = reconcile(member, assignmentEpoch, target, needsEpoch, topics);
   if (member.epoch !== before.epoch || !isSameAssignment(before.assigned, member.assigned)) records.push(currentRecord(groupId, member));
 
-  const initialize = statesToBegin(environment, group, names, topics, context.now);
+  const initialize = statesToBegin(environment, group, names, topics, monotonicMs);
   if (initialize.size > 0) {
     const deleting = new Map([...group.states.deleting].filter(([topicId]) => !initialize.has(topicId)));
     const initializing = withPartitions(group.states.initializing, initialize);
@@ -150,9 +152,10 @@ function beat(
     assignment: mustTell ? { topicPartitions: topicPartitions(member.assigned) } : null,
   };
   const result: ShareGroupHeartbeatResult = { response, initialize: initializations(group, epoch, initialize) };
+  events.push({ type: 'share-group-checked', groupId, topics, initializationMs: initialize.size > 0 ? monotonicMs : null });
   return {
     records,
-    events: [{ type: 'share-group-checked', groupId, topics, initializationMs: initialize.size > 0 ? context.now : null }],
+    events,
     responses: [{ token: context.token, body: result }],
     deadlines: [{ id: sessionDeadline(groupId, memberId), atMs: context.now + settings.int('share.session.timeout.ms') }],
     ...withLogEvents(logEvents),
@@ -243,9 +246,9 @@ function statesToBegin(
   { initializationMs, states }: ShareGroup,
   names: ReadonlySet<string>,
   topics: GroupTopics,
-  now: number,
+  monotonicMs: number,
 ): Map<string, NamedPartitions> {
-  const isWaiting = initializationMs !== null && now - initializationMs < environment.shareInitializeRetryMs;
+  const isWaiting = initializationMs !== null && monotonicMs - initializationMs < environment.shareInitializeRetryMs;
   const subscribed = new Map<string, NamedPartitions>();
   for (const name of names) {
     const topic = topics.byName(name);

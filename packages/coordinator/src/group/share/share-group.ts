@@ -47,14 +47,14 @@ export class ShareGroup implements LoggedGroup {
   metadataHash = 0n;
   /** The group epoch of the target assignment. */
   assignmentEpoch: number = FIRST_EPOCH;
-  assignmentTimestampMs = 0;
+  assignedMs: number = -Infinity;
   isDeleted = false;
   readonly members: Map<string, ShareMember> = new Map();
   readonly targets: Map<string, Assignment> = new Map();
   states: SharePartitionStates = noStates;
   /** Volatile: the topics that the metadata hash was last compared with. */
   comparedTopics: GroupTopics | null = null;
-  /** Volatile: the time of the last initialization request to the share coordinator, which is retried without a response. */
+  /** Volatile: the monotonic time of the last initialization request to the share coordinator, which is retried without a response. */
   initializationMs: number | null = null;
 
   constructor(groupId: string) {
@@ -111,7 +111,6 @@ export class ShareGroup implements LoggedGroup {
       }
       case 'share-group-target-assignment-metadata':
         this.assignmentEpoch = record.value?.assignmentEpoch ?? FIRST_EPOCH;
-        this.assignmentTimestampMs = record.value?.assignmentTimestamp ?? 0;
         return;
       case 'share-group-target-assignment-member':
         if (record.value === null) this.targets.delete(record.key.memberId);

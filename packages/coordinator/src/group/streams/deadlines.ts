@@ -12,6 +12,7 @@ import { timeoutReason } from '../group-log-events.js';
 export function onStreamsDeadline(environment: GroupEnvironment, group: StreamsGroup, deadline: DeadlineId, now: number): Decision {
   const turn = new StreamsTurn(environment, group, now);
   if (deadline.type === 'assignment') {
+    turn.update({ isDelayed: false });
     if (group.hasMembers && group.live.configured !== null) updateTarget(turn, group.live.configured);
     return turn.end();
   }

@@ -288,8 +288,8 @@ function offsetsOf(reported: NonNullable<Request['taskOffsets']>): Map<TaskId, n
 /** A group without members waits, because the instances of an application usually start together. */
 function delayAssignment(turn: StreamsTurn): void {
   const delayMs = turn.settings.int('streams.initial.rebalance.delay.ms');
-  if (delayMs === 0 || turn.now < turn.group.live.delayedUntilMs) return;
-  turn.update({ delayedUntilMs: turn.now + delayMs });
+  if (delayMs === 0 || turn.group.live.isDelayed) return;
+  turn.update({ isDelayed: true });
   turn.setDeadline(assignmentDeadline(turn.group.groupId), delayMs);
 }
 

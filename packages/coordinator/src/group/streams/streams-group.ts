@@ -23,8 +23,8 @@ export interface LiveState {
   /** The topics that `configured` was made from. */
   readonly comparedTopics: GroupTopics | null;
   readonly configured: ConfiguredTopology | null;
-  /** The first assignment waits for more members until then. */
-  readonly delayedUntilMs: number;
+  /** The first assignment waits for more members until the group's assignment deadline. */
+  readonly isDelayed: boolean;
   /** The member that asked the whole application to stop. */
   readonly shutdownRequestedBy: string | null;
   /** Increases when an endpoint or its partitions change. */
@@ -35,7 +35,7 @@ export interface LiveState {
 const newLiveState: LiveState = {
   comparedTopics: null,
   configured: null,
-  delayedUntilMs: 0,
+  isDelayed: false,
   shutdownRequestedBy: null,
   endpointEpoch: 0,
   taskOffsets: new Map(),
@@ -62,7 +62,7 @@ export class StreamsGroup implements LoggedGroup {
   descriptionEpochs: { readonly stored: number; readonly failed: number } = { stored: NO_TOPOLOGY_EPOCH, failed: NO_TOPOLOGY_EPOCH };
   /** The group epoch of the target assignment. */
   assignmentEpoch: number = FIRST_EPOCH;
-  assignmentTimestampMs = 0;
+  assignedMs: number = -Infinity;
   isDeleted = false;
   topology: Topology | null = null;
   live: LiveState = newLiveState;
@@ -93,7 +93,7 @@ export class StreamsGroup implements LoggedGroup {
     this.assignmentSettings = base.assignmentSettings;
     this.descriptionEpochs = base.descriptionEpochs;
     this.assignmentEpoch = base.assignmentEpoch;
-    this.assignmentTimestampMs = base.assignmentTimestampMs;
+    this.assignedMs = base.assignedMs;
     this.topology = base.topology;
     this.live = base.live;
     this.#readers = base.#readers;
@@ -171,7 +171,6 @@ export class StreamsGroup implements LoggedGroup {
       }
       case 'streams-group-target-assignment-metadata':
         this.assignmentEpoch = record.value?.assignmentEpoch ?? FIRST_EPOCH;
-        this.assignmentTimestampMs = record.value?.assignmentTimestamp ?? 0;
         return;
       case 'streams-group-target-assignment-member': {
         const { value } = record;

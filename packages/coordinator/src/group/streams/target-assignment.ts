@@ -18,11 +18,11 @@ export function assignmentSettings({ settings }: StreamsTurn): KeyValue[] {
 
 /** Writes a new target if the epoch requires one. Returns why it must wait, or null. */
 export function updateTarget(turn: StreamsTurn, { problem, subtopologies }: ConfiguredTopology): Status | null {
-  const { group, now, settings } = turn;
-  if (now < group.live.delayedUntilMs) return delayed('initial rebalance delay');
+  const { group, now, monotonicMs, settings } = turn;
+  if (group.live.isDelayed) return delayed('initial rebalance delay');
   if (group.assignmentEpoch >= group.epoch) return null;
   const intervalMs = settings.int('streams.assignment.interval.ms');
-  if (group.assignmentTimestampMs !== 0 && now < group.assignmentTimestampMs + intervalMs) return delayed('assignment interval');
+  if (monotonicMs < group.assignedMs + intervalMs) return delayed('assignment interval');
   const standbyReplicas = Number(group.assignmentSettings.find(({ key }) => key === STANDBY_REPLICAS)?.value ?? 0);
   const members = new Map(group.members);
   const targets =
@@ -32,6 +32,7 @@ export function updateTarget(turn: StreamsTurn, { problem, subtopologies }: Conf
     if (!sameTasks(group.targets.get(memberId), target)) turn.write(targetRecord(group.groupId, memberId, target));
   }
   turn.write(targetEpochRecord(group.groupId, group.epoch, now));
+  turn.raise({ type: 'target-assigned', groupId: group.groupId, atMs: monotonicMs });
   return null;
 }
 
