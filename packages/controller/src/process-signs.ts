@@ -3,9 +3,14 @@
  * heartbeat within a grace period, and its listener refuses a connection. Each of them alone also occurs while a broker runs.
  */
 import type { FeatureRange } from '@millrace/metadata';
+import { featureExtensions } from '@millrace/protocol/internal';
 
 /** Controllers that watch for these signs register this feature. Its only level is 0, so it is never finalized. */
-export const fastFailoverFeature: FeatureRange = { name: 'millrace.fast.failover', minSupportedVersion: 0, maxSupportedVersion: 0 };
+export const fastFailoverFeature: FeatureRange = {
+  name: featureExtensions.fastFailover.name,
+  minSupportedVersion: 0,
+  maxSupportedVersion: 0,
+};
 
 /**
  * A broker that runs connects again in half of this time, also with TLS and SASL at a round trip of 30 ms. With a longer period, the retry

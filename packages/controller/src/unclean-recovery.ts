@@ -4,10 +4,15 @@
  * their partitions keep Kafka's rule: the last leader is elected.
  */
 import { type FeatureRange, type MetadataImage, NO_LEADER, type PartitionRegistration } from '@millrace/metadata';
+import { featureExtensions } from '@millrace/protocol/internal';
 import { type ControllerState, elrEnabled, hasOnlineDirectory, isActive } from './controller-state.js';
 
 /** Brokers and controllers that take part register this feature. Its only level is 0, so it is never finalized. */
-export const uncleanRecoveryFeature: FeatureRange = { name: 'millrace.unclean.recovery', minSupportedVersion: 0, maxSupportedVersion: 0 };
+export const uncleanRecoveryFeature: FeatureRange = {
+  name: featureExtensions.uncleanRecovery.name,
+  minSupportedVersion: 0,
+  maxSupportedVersion: 0,
+};
 
 export interface LogEnd {
   /** The latest leader epoch in the log; -1 for none. */

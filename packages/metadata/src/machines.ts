@@ -2,10 +2,11 @@
  * Which brokers are one machine: the node of a configuration file, and the further processes that its supervisor derives from it. A further
  * process names that node in a feature of its registration, because Kafka's controllers and snapshots keep features that they do not know.
  */
+import { featureExtensions } from '@millrace/protocol/internal';
 import type { BrokerRegistration } from './broker-registration.js';
 import type { FeatureRange } from './features.js';
 
-const FEATURE_PREFIX = 'millrace.machine.';
+const FEATURE_PREFIX = featureExtensions.machine.name;
 
 export interface Machine {
   /** The `node.id` in its file, which is the ID of its first process. */

@@ -1,9 +1,10 @@
-/** The codecs of all definitions, the layouts of stored records, the WebAssembly modules, and the page of error codes. */
+/** The codecs of all definitions, the layouts of stored records, the WebAssembly modules, and the pages of error codes and extensions. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { errors } from '../src/error-table.ts';
 import { crc32cBytesFile } from './crc32c-wasm.ts';
+import { extensionsPage } from './extensions-page.ts';
 import { emitLayouts } from './generator/layouts.ts';
 import { generatedDirectory, generatePackage, packagesWithDefinitions } from './generator/packages.ts';
 import { kernelsBytesFile } from './kernels-wasm.ts';
@@ -19,6 +20,7 @@ export function generatedFiles(): Map<string, string | null> {
   files.set(fileURLToPath(new URL('../src/crc/crc32c-wasm-bytes.ts', import.meta.url)), crc32cBytesFile());
   files.set(fileURLToPath(new URL('../src/compression/kernels-wasm-bytes.ts', import.meta.url)), kernelsBytesFile());
   files.set(fileURLToPath(new URL('../../../docs/reference/errors.md', import.meta.url)), errorsPage());
+  files.set(fileURLToPath(new URL('../../../docs/reference/protocol-extensions.md', import.meta.url)), extensionsPage());
   files.set(fileURLToPath(new URL('../../../apps/millrace/src/generated/record-layouts.ts', import.meta.url)), emitLayouts());
   return files;
 }

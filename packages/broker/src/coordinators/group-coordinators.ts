@@ -10,9 +10,8 @@ import {
   type RequestMeans,
 } from '@millrace/coordinator';
 import type { Platform, Timer } from '@millrace/platform';
-import { hasReconnectsTag } from '@millrace/protocol/internal';
+import { hasReconnectsTag, type Tagged } from '@millrace/protocol/internal';
 import type { WatchedConnection } from '../metadata/broker-processes.js';
-import type { Tagged } from '../metadata/tagged-fields.js';
 import { CoordinatorMetrics } from '../metrics/coordinator-metrics.js';
 import { GroupCounts } from '../metrics/group-counts.js';
 import type { CoordinatorType } from './coordinator-runtime.js';

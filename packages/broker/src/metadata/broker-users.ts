@@ -6,7 +6,7 @@ import type { BrokerUsers, NodeUser } from '@millrace/config';
 import { type MetadataImage, scramKey } from '@millrace/metadata';
 import type { UnknownTag } from '@millrace/protocol';
 import { scramMechanisms } from '@millrace/protocol/internal/sasl';
-import { BROKER_USERS_TAG, linesOfTag, type Tagged, tagOfLines } from './tagged-fields.js';
+import { linesOfTag, type Tagged, tagOfLines } from '@millrace/protocol/internal';
 
 const MAX_REPORT_BYTES = 16 * 1024;
 
@@ -18,7 +18,7 @@ interface Heartbeat extends Tagged {
 /** Leaves out the users that neither a credential nor an ACL can lock out. */
 export function brokerUsersTags(users: readonly NodeUser[]): UnknownTag[] {
   const exposed = users.filter(({ mechanism, acls }) => mechanism !== null || acls !== null);
-  return exposed.length === 0 ? [] : [tagOfLines(BROKER_USERS_TAG, [JSON.stringify(exposed)])];
+  return exposed.length === 0 ? [] : [tagOfLines('brokerUsers', [JSON.stringify(exposed)])];
 }
 
 /** A deleted credential counts at once, so that it can be created again before the next check. */
@@ -51,7 +51,7 @@ export class ReportedUsers {
 
 /** A field that cannot be read must not cost the broker its session. */
 function usersIn(heartbeat: Tagged): NodeUser[] {
-  const [text] = linesOfTag(heartbeat, BROKER_USERS_TAG) ?? [];
+  const [text] = linesOfTag(heartbeat, 'brokerUsers') ?? [];
   if (text === undefined || Buffer.byteLength(text) > MAX_REPORT_BYTES) return [];
   try {
     const users: unknown = JSON.parse(text);

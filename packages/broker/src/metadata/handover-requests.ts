@@ -1,8 +1,8 @@
 /** The handovers that the active controller has requested from leaders, and the ones that they are ready for. It lives for one term. */
 import { isActive } from '@millrace/controller';
 import type { MetadataImage, MetadataRecord } from '@millrace/metadata';
+import type { Tagged } from '@millrace/protocol/internal';
 import { type Handover, handoverTag, type Leadership, readyTicketOf } from './handover-tags.js';
-import type { Tagged } from './tagged-fields.js';
 
 export interface HandoverRequest extends Handover {
   readonly brokerId: number;

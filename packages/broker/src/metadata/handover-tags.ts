@@ -2,7 +2,7 @@
  * How the controller and a leader agree on a planned election: in a tagged field of BrokerHeartbeat, which Apache Kafka ignores. The response
  * names the partitions and a ticket. A request has the ticket for which the broker is ready, or 0.
  */
-import { HANDOVER_TAG, type Tagged } from './tagged-fields.js';
+import { type Tagged, tagOfText, textOfTag } from '@millrace/protocol/internal';
 
 export interface Leadership {
   readonly topicId: string;
@@ -19,20 +19,15 @@ export interface Handover {
 }
 
 export function handoverTag(value: number | Handover): Tagged {
-  return { unknownTags: [{ tag: HANDOVER_TAG, data: Buffer.from(JSON.stringify(value)) }] };
+  return { unknownTags: [tagOfText('handover', JSON.stringify(value))] };
 }
 
 /** Infinity for a broker that does not prepare handovers, so that nobody waits for it. */
 export function readyTicketOf(request: Tagged): number {
-  return Number(textOf(request) ?? Infinity);
+  return Number(textOfTag(request, 'handover') ?? Infinity);
 }
 
 export function handoverOf(response: Tagged): Handover | null {
   // Only `handoverTag` on the controller writes this field.
-  return JSON.parse(textOf(response) ?? 'null') as Handover | null;
-}
-
-function textOf({ unknownTags }: Tagged): string | undefined {
-  const data = unknownTags?.find(({ tag }) => tag === HANDOVER_TAG)?.data;
-  return data && Buffer.from(data).toString();
+  return JSON.parse(textOfTag(response, 'handover') ?? 'null') as Handover | null;
 }

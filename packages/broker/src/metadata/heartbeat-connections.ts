@@ -7,11 +7,10 @@ import { type BrokerConnection, ConnectionPool, type ConnectTimeouts, type SaslO
 import type { Logger, Platform } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { sleep } from '@millrace/platform/waiting';
-import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
+import { ErrorCode, KafkaError, linesOfTag, type Tagged, tagOfLines } from '@millrace/protocol/internal';
 import { brokerHeartbeatApi } from '@millrace/protocol/messages/broker-heartbeat';
 import type { MetadataQuorum } from '../quorum/metadata-quorum.js';
 import type { EarlyFence } from './early-fence.js';
-import { ANNOUNCEMENT_TAG, linesOfTag, type Tagged, tagOfLines } from './tagged-fields.js';
 
 export interface Announcement {
   readonly brokerId: number;
@@ -38,7 +37,7 @@ const MAX_RESPONSE_BYTES = 1024 * 1024;
 
 /** Null for an ordinary heartbeat. */
 export function announcementOf(heartbeat: Tagged): Announcement | null {
-  const [id, epoch, listenerName] = linesOfTag(heartbeat, ANNOUNCEMENT_TAG) ?? [];
+  const [id, epoch, listenerName] = linesOfTag(heartbeat, 'announcement') ?? [];
   const brokerId = Number(id);
   const brokerEpoch = Number(epoch);
   if (listenerName === undefined || !Number.isSafeInteger(brokerId) || !Number.isSafeInteger(brokerEpoch)) return null;
@@ -163,7 +162,7 @@ export class HeartbeatConnections {
       currentMetadataOffset: -1,
       wantFence: false,
       wantShutDown: false,
-      unknownTags: [tagOfLines(ANNOUNCEMENT_TAG, [String(nodeId), String(this.#brokerEpoch), listenerName])],
+      unknownTags: [tagOfLines('announcement', [String(nodeId), String(this.#brokerEpoch), listenerName])],
     });
     if (errorCode !== ErrorCode.NONE) throw new KafkaError(errorCode);
   }

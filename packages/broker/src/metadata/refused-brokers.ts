@@ -6,7 +6,7 @@
 import type { LoginProblem } from '@millrace/config';
 import type { MetadataImage } from '@millrace/metadata';
 import type { UnknownTag } from '@millrace/protocol';
-import { linesOfTag, REFUSING_CONTROLLERS_TAG, type Tagged, tagOfLines } from './tagged-fields.js';
+import { linesOfTag, type Tagged, tagOfLines } from '@millrace/protocol/internal';
 
 const MAX_CONTROLLERS = 16;
 
@@ -18,12 +18,12 @@ interface Report {
 
 export function refusingControllersTag(ticket: number, problems: readonly LoginProblem[], controllerListener: string): UnknownTag {
   const ids = problems.flatMap(({ listener, peer }) => (listener === controllerListener && peer !== undefined ? String(peer.nodeId) : []));
-  return tagOfLines(REFUSING_CONTROLLERS_TAG, [String(ticket), ...ids]);
+  return tagOfLines('refusingControllers', [String(ticket), ...ids]);
 }
 
 /** Null if the message has none. */
 export function checkTicketOf(message: Tagged): number | null {
-  const ticket = Number(linesOfTag(message, REFUSING_CONTROLLERS_TAG)?.[0]);
+  const ticket = Number(linesOfTag(message, 'refusingControllers')?.[0]);
   return Number.isSafeInteger(ticket) ? ticket : null;
 }
 
@@ -33,15 +33,13 @@ export class RefusedBrokers {
 
   /** Call this for each heartbeat of a registered broker. */
   report(brokerId: number, heartbeat: Tagged): void {
-    const controllerIds = (linesOfTag(heartbeat, REFUSING_CONTROLLERS_TAG) ?? []).slice(1, 1 + MAX_CONTROLLERS).map(Number);
+    const controllerIds = (linesOfTag(heartbeat, 'refusingControllers') ?? []).slice(1, 1 + MAX_CONTROLLERS).map(Number);
     this.#reports.set(brokerId, { ticket: checkTicketOf(heartbeat), controllerIds });
   }
 
   /** For the response to a heartbeat. */
   tagsFor(brokerId: number): UnknownTag[] {
-    return this.#ticket === 0 || this.#hasChecked(brokerId, this.#ticket)
-      ? []
-      : [tagOfLines(REFUSING_CONTROLLERS_TAG, [`${this.#ticket}`])];
+    return this.#ticket === 0 || this.#hasChecked(brokerId, this.#ticket) ? [] : [tagOfLines('refusingControllers', [`${this.#ticket}`])];
   }
 
   /** Asks the brokers for a new check. The time tells the ticket from those of other controllers. */

@@ -1,8 +1,8 @@
 /** Prepares the partitions of this broker for the elections that the controller announces, and for its own shutdown or fence. */
 import type { Platform } from '@millrace/platform';
 import { sleep } from '@millrace/platform/waiting';
+import type { Tagged } from '@millrace/protocol/internal';
 import { type Handover, handoverOf, handoverTag } from '../metadata/handover-tags.js';
-import type { Tagged } from '../metadata/tagged-fields.js';
 import { HANDOVER_HOLD_MS, HANDOVER_SEAL_MS } from './handover-gate.js';
 import type { Partitions } from './partitions.js';
 

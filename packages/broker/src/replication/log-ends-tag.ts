@@ -2,9 +2,9 @@
 import type { LogEndReport } from '@millrace/controller';
 import { type MetadataImage, NO_LEADER } from '@millrace/metadata';
 import type { UnknownTag } from '@millrace/protocol';
+import { linesOfTag, type Tagged, tagOfLines } from '@millrace/protocol/internal';
 import type { Partition } from './partition.js';
 import type { Partitions } from './partitions.js';
-import { linesOfTag, LOG_ENDS_TAG, type Tagged, tagOfLines } from '../metadata/tagged-fields.js';
 
 const linePattern = /^([\w-]{22}) (\d{1,10}) (\d{1,10}) (?:none|(-1|\d{1,10}) (\d{1,16}) (fit|unfit))$/;
 
@@ -20,12 +20,12 @@ export function logEndsTags(nodeId: number, image: MetadataImage, partitions: Pa
       lines.push(`${id} ${index} ${leaderEpoch} ${logEndText(partition)}`);
     });
   }
-  return lines.length === 0 ? [] : [tagOfLines(LOG_ENDS_TAG, lines)];
+  return lines.length === 0 ? [] : [tagOfLines('logEnds', lines)];
 }
 
 /** Null if the heartbeat has no such field. */
 export function reportedLogEnds(request: Tagged): LogEndReport[] | null {
-  return linesOfTag(request, LOG_ENDS_TAG)?.flatMap((line) => parseLine(line) ?? []) ?? null;
+  return linesOfTag(request, 'logEnds')?.flatMap((line) => parseLine(line) ?? []) ?? null;
 }
 
 function logEndText(partition: Partition | undefined): string {

@@ -6,7 +6,7 @@
 import type { UnknownTag } from '@millrace/protocol';
 import type { Log } from '@millrace/storage';
 import { topicsWithReserve } from '@millrace/storage';
-import { linesOfTag, REPLICA_HEALTH_TAG, type Tagged, tagOfLines } from '../metadata/tagged-fields.js';
+import { linesOfTag, type Tagged, tagOfLines } from '@millrace/protocol/internal';
 
 export type ReplicaHealth = 'fit' | 'cannotRead' | 'cannotAppend';
 
@@ -31,12 +31,12 @@ export function isHealthier(one: ReplicaHealth, other: ReplicaHealth): boolean {
 /** The field for a Fetch request. The partitions of the request that it does not name are fit. */
 export function healthTag(unfit: readonly HealthReport[]): UnknownTag {
   const lines = unfit.map(({ topicId, partition, health }) => `${topicId}/${partition} ${health}`);
-  return tagOfLines(REPLICA_HEALTH_TAG, lines);
+  return tagOfLines('replicaHealth', lines);
 }
 
 /** The unfit replicas of a Fetch request, by `<topic ID>/<partition>`. Null if it has none. */
 export function reportedHealth(request: Tagged): ReadonlyMap<string, ReplicaHealth> | null {
-  const lines = linesOfTag(request, REPLICA_HEALTH_TAG);
+  const lines = linesOfTag(request, 'replicaHealth');
   if (lines === null) return null;
   const unfit = new Map<string, ReplicaHealth>();
   for (const line of lines) {

@@ -2,7 +2,7 @@
 import type { BrokerConfig } from '@millrace/config';
 import type { RefusedAcknowledgement, SharePartitionLimits } from '@millrace/coordinator';
 import type { FeatureRange, MetadataImage } from '@millrace/metadata';
-import { ErrorCode, errorMessage, type ShareGroupRules } from '@millrace/protocol/internal';
+import { ErrorCode, errorMessage, featureExtensions, type ShareGroupRules } from '@millrace/protocol/internal';
 import type { ShareAcknowledgeRequestAcknowledgementBatch } from '@millrace/protocol/messages/share-acknowledge';
 import type { GroupSettings } from '../coordinators/group-environment.js';
 import type { ShareMetrics } from '../metrics/share-metrics.js';
@@ -29,7 +29,11 @@ export interface ShareGroupsEnvironment {
 }
 
 /** A broker registers this if its share groups start at the beginning and have a dead-letter topic by default. */
-export const shareDefaultsFeature: FeatureRange = { name: 'millrace.share.defaults', minSupportedVersion: 0, maxSupportedVersion: 0 };
+export const shareDefaultsFeature: FeatureRange = {
+  name: featureExtensions.shareDefaults.name,
+  minSupportedVersion: 0,
+  maxSupportedVersion: 0,
+};
 
 /** Whether the feature `share.version` enables share groups in this cluster. */
 export function supportsShareGroups({ image }: { readonly image: MetadataImage }): boolean {

@@ -2,9 +2,8 @@
  * What a share worker must know about its group. A Millrace broker adds it as a tagged field to a ShareGroupHeartbeat response, if the
  * request has an empty field with the same tag. Apache Kafka ignores that field.
  */
-import type { UnknownTag } from './unknown-tag.js';
-
-const TAG = 19_810;
+import type { UnknownTag } from '../unknown-tag.js';
+import { hasTag, type Tagged, tagOfBytes, tagOfText, textOfTag } from './tagged-fields.js';
 
 export interface ShareGroupRules {
   /** `share.delivery.count.limit` */
@@ -15,26 +14,22 @@ export interface ShareGroupRules {
   readonly skipsByDefault: boolean;
 }
 
-interface Tagged {
-  readonly unknownTags?: readonly UnknownTag[] | undefined;
-}
+export const shareRulesRequest: UnknownTag = /* @__PURE__ */ tagOfBytes('shareRules');
 
-export const shareRulesRequest: UnknownTag = { tag: TAG, data: new Uint8Array(0) };
-
-export function requestsShareRules({ unknownTags }: Tagged): boolean {
-  return unknownTags?.some(({ tag }) => tag === TAG) === true;
+export function requestsShareRules(request: Tagged): boolean {
+  return hasTag(request, 'shareRules');
 }
 
 export function shareRulesTag(rules: ShareGroupRules): UnknownTag {
-  return { tag: TAG, data: new TextEncoder().encode(JSON.stringify(rules)) };
+  return tagOfText('shareRules', JSON.stringify(rules));
 }
 
 /** Returns null if the response lacks the field, or another kind of broker uses its tag. */
-export function shareRulesOf({ unknownTags }: Tagged): ShareGroupRules | null {
-  const data = unknownTags?.find(({ tag }) => tag === TAG)?.data;
-  if (data === undefined) return null;
+export function shareRulesOf(response: Tagged): ShareGroupRules | null {
+  const text = textOfTag(response, 'shareRules');
+  if (text === null) return null;
   try {
-    const { deliveryLimit, lossReason, skipsByDefault } = JSON.parse(new TextDecoder().decode(data)) as ShareGroupRules;
+    const { deliveryLimit, lossReason, skipsByDefault } = JSON.parse(text) as ShareGroupRules;
     const isValid = Number.isInteger(deliveryLimit) && deliveryLimit >= 2 && (lossReason === null || typeof lossReason === 'string');
     return isValid ? { deliveryLimit, lossReason, skipsByDefault } : null;
   } catch {
