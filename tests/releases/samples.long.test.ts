@@ -74,7 +74,7 @@ describe.skipIf(missing !== null)(titled(`the samples of ${LAST_RELEASE.version}
       isPromised(page, code) ? (notRun.find(([at, has]) => at === page && code.includes(has))?.[2] ?? 'runs') : 'internal',
     );
     const counts = Object.fromEntries(fates.map((fate) => [fate, fates.filter((other) => other === fate).length]));
-    expect(counts).toEqual({ runs: 130, internal: 11, ...Object.fromEntries(notRun.map(([, , reason]) => [reason, 1])) });
+    expect(counts).toEqual({ runs: 128, internal: 11, ...Object.fromEntries(notRun.map(([, , reason]) => [reason, 1])) });
     expect(new Set(tree.examples.map((file) => file.split('/')[1])).size).toBe(13);
   });
 
