@@ -7,20 +7,20 @@ test('the data has several segments, marks, tiered segments, backups, processes,
   const paths = archiveNames(/./).flatMap((archive) => Object.keys(readArchive(archive).files).map((path) => `${archive}/${path}`));
   for (const pattern of [
     '^fc8ad32.*killed.*/orders-0/0+20\\.log$',
-    ...['56be7bc8', 'db212a05', '4be72aa1', '96d88131', 'a0cafbad', 'fac1091a', 'f3c3c2b3', '6eef651a'].flatMap((release) => [
+    ...['56be7bc8', 'db212a05', '4be72aa1', '96d88131', 'a0cafbad', 'fac1091a', 'f3c3c2b3', '6eef651a', '13524cac'].flatMap((release) => [
       `^${release}-cluster-killed.*\\.unsynced\\.deleted$`,
       `^${release}-cluster-stopped.*/remote/tiered/.*\\.log$`,
       `^${release}-node-killed.*/backup/.*orders`,
       `^${release}-node-killed.*/state/.*data\\.mdb$`,
     ]),
-    ...['db212a05', '4be72aa1', '96d88131', 'a0cafbad', 'fac1091a', 'f3c3c2b3', '6eef651a'].flatMap((release) => [
+    ...['db212a05', '4be72aa1', '96d88131', 'a0cafbad', 'fac1091a', 'f3c3c2b3', '6eef651a', '13524cac'].flatMap((release) => [
       `^${release}-processes-killed.*/millrace\\.processes/1001/orders-\\d/.*\\.log$`,
       `^${release}-streams-killed.*/state/.*data\\.mdb$`,
       `^${release}-mysql.*/history-0/.*\\.log$`,
       `^${release}-mariadb.*/history-0/.*\\.log$`,
       `^${release}-mongodb.*/connect-offset-\\d/.*\\.log$`,
     ]),
-    ...['4be72aa1', '96d88131', 'a0cafbad', 'fac1091a', 'f3c3c2b3', '6eef651a'].flatMap((release) => [
+    ...['4be72aa1', '96d88131', 'a0cafbad', 'fac1091a', 'f3c3c2b3', '6eef651a', '13524cac'].flatMap((release) => [
       `^${release}-stores-killed.*/state/.*data\\.mdb$`,
       `^${release}-damage-killed.*/damaged-0/.*\\.damaged$`,
       `^${release}-damage-killed.*/skipped-0/.*\\.aside$`,
@@ -32,8 +32,9 @@ test('the data has several segments, marks, tiered segments, backups, processes,
       `^fac1091a-node-${end}.*/schemas\\.jsonl$`,
       `^f3c3c2b3-node-${end}.*/schemas\\.jsonl$`,
       `^6eef651a-node-${end}.*/schemas\\.jsonl$`,
+      `^13524cac-node-${end}.*/schemas\\.jsonl$`,
     ]),
-    ...['fac1091a', 'f3c3c2b3', '6eef651a'].flatMap((release) => [
+    ...['fac1091a', 'f3c3c2b3', '6eef651a', '13524cac'].flatMap((release) => [
       `^${release}-notes-standalone.*/offsets$`,
       `^${release}-notes-distributed.*/connect-offsets-\\d/.*\\.log$`,
       `^${release}-notes-exactly-once.*/connect-offsets-\\d/.*\\.log$`,

@@ -1,7 +1,7 @@
 /**
  * Lets a release write the files of data/. Build its commit in a directory of its own, then:
  *
- *     node --import tsx tests/releases/write-data.ts <directory> <commit> <node|cluster|processes|streams|stores|damage> <stopped|killed>
+ *     node --import tsx tests/releases/write-data.ts <directory> <commit> <node|cluster|processes|streams|stores|damage|queue> <stopped|killed>
  *     node --import tsx tests/releases/write-data.ts <directory> <commit> <mysql|mariadb|mongodb|sink|profiles> stopped
  *     node --import tsx tests/releases/write-data.ts <directory> <commit> notes-<standalone|distributed|exactly-once> stopped
  */
@@ -70,6 +70,7 @@ function write(): Promise<object> {
   if (kind === 'streams') return writeOperators();
   if (kind === 'stores') return writeStores();
   if (kind === 'damage') return writeDamage();
+  if (kind === 'queue') return writeQueue();
   if (kind === 'profiles') return writeProfiles();
   const mode = workerModes.find((one) => kind === `notes-${one}`);
   return mode === undefined ? writeCluster() : writeNotes(mode);
@@ -234,6 +235,54 @@ async function writeNotes(mode: (typeof workerModes)[number]): Promise<object> {
   await worker.stop();
   await stopNodes();
   return { mode, connectors, files: readFiles(directory) };
+}
+
+/** Leaves unfinished jobs between finished ones, dead letters of which some are replayed, and scheduled records. */
+async function writeQueue(): Promise<object> {
+  const kafka = new (await load('client')).Kafka({ bootstrapServers });
+  await create('jobs', 1);
+  const writer = kafka.producer();
+  const jobs = Array.from({ length: 20 }, (_, index) => ({ value: `job ${index}` }));
+  await writer.sendBatch('jobs', jobs);
+  const worker = kafka.shareConsumer({ groupId: 'mailer', shareAcknowledgementMode: 'explicit' });
+  worker.subscribe('jobs');
+  const polled = [];
+  await until(async () => polled.push(...(await worker.poll())) === jobs.length);
+  const acknowledge = async (type: string, offsets: readonly number[]): Promise<void> => {
+    for (const offset of offsets) worker.acknowledge(polled[offset], type);
+    await worker.commit();
+  };
+  const untilDeadLetters = (count: number) =>
+    until(async () => {
+      const topics = await client.listTopics();
+      if (!topics.some(({ topic }) => topic === 'dlq.mailer')) return false;
+      return (await topicContents(packages, bootstrapServers, 'dlq.mailer')).partitions[0]!.end === count;
+    });
+  await acknowledge('accept', [0, 1, 2, 4, 6, 8, 9, 10, 12, 13, 14, 16, 17, 18, 19]);
+  await acknowledge('reject', [5, 11]);
+  await untilDeadLetters(2);
+  await kafka.replayDeadLetters('dlq.mailer');
+  await acknowledge('reject', [15]);
+  await untilDeadLetters(3);
+  await acknowledge('release', [3, 7]);
+  await worker.close();
+
+  for (const id of ['later', 'cancelled']) await writer.schedule({ topic: 'jobs', value: id }, { id, delayMs: 3_600_000 });
+  await writer.cancelScheduled('jobs', 'cancelled');
+  await writer.schedule({ topic: 'jobs', value: 'delivered' }, { delayMs: 1 });
+  const scheduler = new streams.Scheduler({ topic: 'jobs', bootstrapServers });
+  await scheduler.start();
+  await until(async () => JSON.stringify(await topicContents(packages, bootstrapServers, 'jobs')).includes('delivered'));
+  await scheduler.close();
+  await writer.schedule({ topic: 'jobs', value: 'not yet read' }, { delayMs: 3_600_000 });
+  await writer.close();
+  await stopNodes();
+  return {
+    unfinished: ['job 3', 'job 7', 'job 5', 'job 11', 'delivered'],
+    scheduled: ['later', 'not yet read'],
+    deadLetters: ['job 15'],
+    files: readFiles(directory),
+  };
 }
 
 async function writeProfiles(): Promise<object> {
