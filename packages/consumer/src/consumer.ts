@@ -182,15 +182,23 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     return this.#acceptedOffsets();
   }
 
-  /** The next `poll` returns these records again, such as after an aborted transaction. Partitions given up since then are left out. */
+  /**
+   * The next read returns these records again, and those after them in their partitions. It never moves a partition forward, so the order
+   * of the records and of the calls does not matter. Partitions given up since then are left out.
+   */
   rewind(records: Iterable<ConsumerRecord>): void {
-    const first = new Map<string, ConsumerRecord>();
+    const lowest = new Map<PartitionState, ConsumerRecord>();
     for (const record of records) {
-      const key = partitionKey(record.topic, record.partition);
-      if (!first.has(key)) first.set(key, record);
+      const state = this.#partitions.get(partitionKey(record.topic, record.partition));
+      if (state !== undefined && record.offset < (lowest.get(state)?.offset ?? Infinity)) lowest.set(state, record);
     }
-    for (const [key, record] of first)
-      if (this.#partitions.has(key)) this.#sought(record, 'rewind').seek(record.offset, record.leaderEpoch);
+    for (const [state, record] of lowest) {
+      this.#core.handed.rewind(state, record.offset);
+      state.rewind(record);
+      // The lane does not count as moved, so it still puts back the earlier records that it has not processed.
+      this.#core.runs.runner?.lanes.get(state)?.onSeek();
+      this.#core.departure.onSeek(state);
+    }
     this.#core.changed.raise();
   }
 
@@ -536,7 +544,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#core.handed.forget(state);
     this.#core.runs.runner?.onSeek(state);
     this.#core.departure.onSeek(state);
-    state.finished = null;
+    state.finished = state.rewound = null;
     return state;
   }
 

@@ -39,6 +39,8 @@ export class HandedOut {
   #polled: { readonly records: PolledRecords; readonly progress: PollProgress; list: ConsumerRecord[] | null } | null = null;
   /** By partition key, the offset before which the application has committed the records of that poll. Infinity after a seek. */
   readonly #settled = new Map<string, number>();
+  /** By partition key, the offset from which the application has rewound the records of that poll. */
+  readonly #rewound = new Map<string, number>();
   /** The first record of each partition that is on its way through a pipeline, and the offset of the last. */
   readonly #streamed = new Map<PartitionState, { first: Place; last: number }>();
   /** The first places of the recent polls of a loop, in two windows of at least `READ_AHEAD_RECORDS`. */
@@ -58,6 +60,7 @@ export class HandedOut {
   polled(records: PolledRecords): PollProgress {
     this.#polled = { records, list: null, progress: { finished: 0, isIterated: false, hasEnded: false, isListed: false } };
     if (this.#settled.size > 0) this.#settled.clear();
+    if (this.#rewound.size > 0) this.#rewound.clear();
     return this.#polled.progress;
   }
 
@@ -166,6 +169,17 @@ export class HandedOut {
     return places;
   }
 
+  /** The records from this offset on are read again. Those before it stay unprocessed if they are. */
+  rewind(state: PartitionState, offset: number): void {
+    this.putBackAhead(state);
+    if (this.current !== null && isOf(state, this.current) && this.current.offset >= offset) this.current = null;
+    if (this.#polled !== null) this.#rewound.set(state.key, Math.min(offset, this.#rewound.get(state.key) ?? Infinity));
+    const known = this.#streamed.get(state);
+    if (known === undefined) return;
+    if (known.first.offset >= offset) this.#streamed.delete(state);
+    else known.last = Math.min(known.last, offset - 1);
+  }
+
   /** The application has chosen another position. */
   forget(state: PartitionState): void {
     this.#ahead = this.#ahead.filter((record) => !isOf(state, record));
@@ -225,7 +239,7 @@ export class HandedOut {
 
   #isOpen({ topic, partition, offset }: ConsumerRecord): boolean {
     const key = partitionKey(topic, partition);
-    return this.#assigned.has(key) && offset >= (this.#settled.get(key) ?? 0);
+    return this.#assigned.has(key) && offset >= (this.#settled.get(key) ?? 0) && offset < (this.#rewound.get(key) ?? Infinity);
   }
 
   #stateOf({ topic, partition }: ConsumerRecord): PartitionState | undefined {

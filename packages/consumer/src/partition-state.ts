@@ -3,6 +3,7 @@ import { partitionKey } from '@millrace/network-client';
 import type { BrokerFetches } from './broker-fetches.js';
 import type { AutoOffsetReset } from './consumer-options.js';
 import type { FetchedRecords } from './fetched-records.js';
+import type { Place } from './handed-out.js';
 import type { FinishedRecords } from './run/finished-records.js';
 
 /** The records of a response stay in memory together, as long as one of them is needed. */
@@ -37,6 +38,8 @@ export class PartitionState {
   topicId: string | null = null;
   /** Where to begin if the position is not known; null: at the committed offset. */
   reset: AutoOffsetReset | null = null;
+  /** The lowest record that was rewound while the position was not known. The position that is found must not be after it. */
+  rewound: Place | null = null;
   /** `autoOffsetReset` chooses the position because there is no committed offset. It holds until the first fetch response, or a seek. */
   isStarting = false;
   /** The group has assigned the partition, and the listener's `onAssigned` has not returned yet. */
@@ -154,6 +157,17 @@ export class PartitionState {
     this.reset = null;
     this.isStarting = false;
     this.fetched = null;
+    if (this.rewound === null || !this.hasPosition) return;
+    const { rewound } = this;
+    this.rewound = null;
+    this.rewind(rewound);
+  }
+
+  /** Moves the position back to this record, and never forward. */
+  rewind({ offset, leaderEpoch }: Place): void {
+    this.finished = null;
+    if (this.position > offset) this.seek(offset, leaderEpoch);
+    else if (!this.hasPosition && offset < (this.rewound?.offset ?? Infinity)) this.rewound = { offset, leaderEpoch };
   }
 
   /** Moves the position behind the taken records. Markers and aborted records count, so its epoch is that of the last batch of any kind. */

@@ -151,6 +151,7 @@ export class Departure {
       if (former === undefined) continue;
       this.#successors.set(former, state);
       state.isPaused = former.isPaused;
+      state.rewound = former.rewound;
       if (!this.#sought.has(former)) state.former = former.hasPosition && !this.#wasTransactional ? former : null;
       else if (former.hasPosition) state.continueFrom(former);
       else if (former.reset !== null) state.resetTo(former.reset);
