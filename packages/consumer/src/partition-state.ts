@@ -71,8 +71,8 @@ export class PartitionState {
   turn = 0;
   /** How often the application has moved the position during a run. Each time makes the records in progress stale. */
   seeks = 0;
-  /** How often the partition was paused. A batch handler can pause and resume it within one call. */
-  pauses = 0;
+  /** Set while a batch handler runs, which can pause and resume the partition within one call. It runs in the context of the pause. */
+  onPause: (() => void) | null = null;
   highWatermark = -1;
   lastStableOffset = -1;
   /** Since when an open transaction has held `lastStableOffset` below the high watermark; null without one. */
@@ -104,7 +104,7 @@ export class PartitionState {
   }
 
   set isPaused(value: boolean) {
-    if (value) this.pauses++;
+    if (value) this.onPause?.();
     this.#isPaused = value;
     this.onChange?.(this);
   }

@@ -1,6 +1,5 @@
 /** Only processed records are committed, in every way of reading. */
 import { memoryLogger } from '@millrace/platform/memory';
-import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { describe, expect, test } from 'vitest';
 import type { Consumer, ConsumerRecord } from '../src/index.js';
 import { GroupWorld } from './group-world.js';
@@ -241,50 +240,6 @@ test('close warns of an array that is not committed', async () => {
   consumer.subscribe('t');
   await world.run(async () => [(await poll(consumer)).records, await consumer.close()]);
   expect(logger.lines).toContainEqual(expect.stringContaining('t-0: the array of the last poll is not committed'));
-});
-
-test.each<[string, number, { resolves: boolean; pauses: boolean; resumes?: boolean }]>([
-  ['resolves and pauses', 4, { resolves: true, pauses: true }],
-  ['resolves, pauses and resumes', 4, { resolves: true, pauses: true, resumes: true }],
-  ['only resolves', 10, { resolves: true, pauses: false }],
-  ['only pauses', 10, { resolves: false, pauses: true }],
-])('a batch handler that %s has offset %i committed', async (_, offset, { resolves, pauses, resumes }) => {
-  const read = (consumer: Consumer): Promise<void> =>
-    consumer.run({
-      eachBatch({ resolveOffset }) {
-        if (resolves) resolveOffset(3);
-        if (pauses) consumer.pause([at]);
-        if (resumes) consumer.resume([at]);
-        void consumer.stop();
-      },
-    });
-  expect(await committedAfter(read)).toBe(offset);
-});
-
-/** Reads batches of five, resolves each record, and pauses before the one at `busyAt`. */
-const pausingAt = (busyAt) => (consumer) =>
-  consumer.run({
-    eachBatch({ messages, resolveOffset, pause }) {
-      for (const { offset } of messages) {
-        if (offset === busyAt) {
-          pause();
-          void consumer.stop();
-          return;
-        }
-        resolveOffset(offset);
-      }
-    },
-  });
-
-test.each([1, 2, 3, 4, 5, 6, 7, 8, 9])(
-  'a batch handler that resolves each record and pauses at offset %i has that offset committed',
-  async (offset) => {
-    expect(await committedAfter(pausingAt(offset), { maxPollRecords: 5 })).toBe(offset);
-  },
-);
-
-knownBug('a batch handler that pauses at the first record of its run keeps that batch', 'expected 5 to be +0', async () => {
-  expect(await committedAfter(pausingAt(0), { maxPollRecords: 5 })).toBe(0);
 });
 
 test('origin is a plain object with four members', async () => {

@@ -156,34 +156,58 @@ test('pauses and resumes', async () => {
 });
 
 test.each([
-  ['resolves and pauses', { resolves: true, pauses: true }, '2'],
-  ['only resolves', { resolves: true, pauses: false }, '5'],
-  ['only pauses', { resolves: false, pauses: true }, '5'],
-])('commits the resolved part of a batch only if its handler also pauses: %s', async (_, { resolves, pauses }, expected) => {
-  await using world = await startWorld(ours);
-  await world.topic('orders', 1, 5);
-  const consumer = await world.consumer('orders');
-  const committed = nextEvent(consumer, 'COMMIT_OFFSETS');
-  await consumer.run({
-    async eachBatch({ resolveOffset, pause }) {
-      if (resolves) resolveOffset('1');
-      if (pauses) pause();
-    },
-  });
-  await committed;
-  expect(await world.committed('orders')).toEqual([expected]);
-});
+  [undefined, [], 'argument', '-1', true],
+  [undefined, [], 'consumer', '-1', true],
+  [undefined, ['1'], 'consumer', '2', true],
+  [true, ['1'], 'argument', '2', true],
+  [undefined, ['1'], 'nobody', '5', false],
+  [undefined, ['1'], 'outsider', '5', false],
+  [undefined, ['4', '2'], 'argument', '5', false],
+  [true, [], 'argument', '5', false],
+  [false, ['1'], 'argument', '2', false],
+])(
+  'with eachBatchAutoResolve %s, a batch with the resolved offsets %j and a pause by the %s has offset %s committed, and crashes: %s',
+  async (eachBatchAutoResolve, offsets, pauser, expected, crashes) => {
+    await using world = await startWorld(ours);
+    await world.topic('orders', 1, 5);
+    const consumer = await world.consumer('orders');
+    const crashed = [];
+    consumer.on(consumer.events.CRASH, ({ payload }) => crashed.push([payload.restart, payload.error.message]));
+    const [entered, released, returned] = [gate(), gate(), gate()];
+    await consumer.run({
+      eachBatchAutoResolve,
+      async eachBatch({ resolveOffset, pause }) {
+        entered.open();
+        await released;
+        for (const offset of offsets) resolveOffset(offset);
+        if (pauser === 'argument') pause();
+        if (pauser === 'consumer') consumer.pause([{ topic: 'orders' }]);
+        returned.open();
+      },
+    });
+    await entered;
+    // The handler's own pause must count also if the partition is paused already.
+    if (pauser === 'outsider' || pauser === 'consumer') consumer.pause([{ topic: 'orders' }]);
+    released.open();
+    await returned;
+    if (crashes) await until(() => crashed.length > 0);
+    await consumer.stop();
+    expect(await world.committed('orders')).toEqual([expected]);
+    expect(crashed).toEqual(crashes ? [[false, expect.stringContaining('pass eachBatchAutoResolve: false to run')]] : []);
+  },
+);
 
-test('repeats a batch at whose first message a handler pauses, if that handler has resolved an earlier one', async () => {
+test('with eachBatchAutoResolve false, repeats a batch at whose first message a handler pauses', async () => {
   await using world = await startWorld(ours);
   await world.topic('orders', 1, 2);
   const consumer = await world.consumer('orders');
   const seen = [];
   let isBusy = true;
   await consumer.run({
+    eachBatchAutoResolve: false,
     async eachBatch({ batch, resolveOffset, pause }) {
       for (const { offset } of batch.messages) {
-        if (offset === '2' && isBusy) {
+        if (isBusy) {
           isBusy = false;
           return pause()();
         }
@@ -193,8 +217,6 @@ test('repeats a batch at whose first message a handler pauses, if that handler h
     },
   });
   await expect.poll(() => seen).toEqual(['0', '1']);
-  await (await world.producer()).send({ topic: 'orders', messages: [{ value: 'a' }, { value: 'b' }] });
-  await expect.poll(() => seen).toEqual(['0', '1', '2', '3']);
 });
 
 test.each([

@@ -36,7 +36,7 @@ export interface MillraceClientOptions {
 /** The options of `consumer.run`, without those that choose the handler or end the run. */
 export interface MillraceRunOptions extends Omit<
   RunOptions,
-  'eachMessage' | 'eachBatch' | 'transaction' | 'callsPerTransaction' | 'stopAtEnd' | 'signal' | 'deadLetter'
+  'eachMessage' | 'eachBatch' | 'eachBatchAutoResolve' | 'transaction' | 'callsPerTransaction' | 'stopAtEnd' | 'signal' | 'deadLetter'
 > {
   /** The default of `producer` is the module's producer. */
   deadLetter?: Pick<DeadLetterOptions, 'topic'> & Partial<DeadLetterOptions>;

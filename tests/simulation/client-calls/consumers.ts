@@ -42,6 +42,8 @@ async function join(scene: Scene, plan: Plan, pattern?: RegExp): Promise<() => P
   const handlers = (commit: (topic: string, partition: number, offset: number) => Promise<void>) =>
     way === 'each batch'
       ? {
+          // An unsteady handler returns early.
+          ...(isUnsteady && { eachBatchAutoResolve: false }),
           async eachBatch({ batch, messages = batch.messages, topic, partition, resolveOffset, pause, signal }) {
             const claim = (): Promise<void> => {
               resolveOffset(messages.at(-1).offset);

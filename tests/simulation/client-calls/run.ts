@@ -3,6 +3,7 @@
  * moment. The seed chooses the API, the story, the options, the latency and the outages.
  */
 import { warmUp } from '../warm-up.js';
+import { batches } from './batches.js';
 import { group } from './consumers.js';
 import { jobs } from './jobs.js';
 import { loops } from './loops.js';
@@ -17,7 +18,7 @@ export async function runClientCalls(seed: number): Promise<number> {
   await warmUp();
   // Only our own API has `stopAtEnd` and loops, and that has the odd seeds.
   const story = seed % 8 === 7 ? jobs : seed % 8 === 1 ? loops : stories[seed % stories.length]!;
-  const checked = await tell(seed, story);
+  const checked = (await tell(seed, story)) + (await tell(seed, batches));
   // The kafkajs package has fewer choices in this story, so half of its seeds suffice.
   return seed % 4 === 0 ? checked : checked + (await tell(seed, starts));
 }

@@ -21,9 +21,23 @@ export class Scope {
   /** That of the latest invocation. Code with an earlier token was started by a handler that has returned, and cannot wait for it. */
   token: Token = { scope: this };
 
+  /** Whether the current code is a part of the latest invocation. */
+  get isCurrent(): boolean {
+    return currentToken() === this.token;
+  }
+
   invoke<Given>(handler: (given: Given) => unknown, given: Given): unknown {
     this.token = { scope: this };
     return context.within(this.token, handler, given);
+  }
+
+  /** Runs `work` as the only invocation, outside of `HandlerCalls`. */
+  async follow(work: () => unknown): Promise<void> {
+    try {
+      await context.begin(this.token, work);
+    } finally {
+      context.end();
+    }
   }
 }
 

@@ -9,7 +9,7 @@ import type { PartitionState } from '../partition-state.js';
 import type { Runner } from './runner.js';
 
 /** `health` reports a record that has outlasted the default retries. */
-const STUCK_AFTER_FAILURES = 5;
+export const STUCK_AFTER_FAILURES = 5;
 
 /** Calls a handler for some records, one after the other. A rejection ends the run. */
 export type Task = () => Promise<void>;

@@ -1,10 +1,18 @@
 /** Processes the records of one poll in the order of their partition. A record of a retry topic waits here, unprocessed, until it is due. */
+import { partitionText, type HealthProblem } from '@millrace/network-client';
 import type { ConsumerRecord, PolledRecords } from '../consumer-record.js';
 import type { PartitionState } from '../partition-state.js';
-import type { Task } from './lane.js';
+import { batchInDoubt, batchOutcome, type BatchReturn } from './batch-outcome.js';
+import { STUCK_AFTER_FAILURES, type Task } from './lane.js';
 import { RecordLane, type LaneCall, type RunParts } from './record-lane.js';
 import type { AddCall } from './run-transactions.js';
 import type { SharingLane } from './shared-transactions.js';
+
+/** What a call of `eachBatch` has done with its argument. */
+interface BatchReport {
+  usedResolve: boolean;
+  hasPaused: boolean;
+}
 
 export class OrderedLane extends RecordLane implements SharingLane {
   readonly #polled: PolledRecords;
@@ -16,6 +24,8 @@ export class OrderedLane extends RecordLane implements SharingLane {
   #givenUp = 0;
   /** How many records from `#next` on are in a shared transaction that has not ended. */
   #ahead = 0;
+  /** How many calls of `eachBatch` in a row have returned without a processed record. */
+  #idleCalls = 0;
 
   constructor(run: RunParts, state: PartitionState, polled: PolledRecords) {
     super(run, state);
@@ -68,6 +78,12 @@ export class OrderedLane extends RecordLane implements SharingLane {
     this.#ahead = 0;
   }
 
+  override problem(): HealthProblem | null {
+    if (this.#idleCalls <= STUCK_AFTER_FAILURES || this.isDone) return super.problem();
+    const place = `${partitionText(this.state)} is stuck at offset ${this.firstUnprocessed!.offset}`;
+    return { code: 'RECORD_STUCK', text: `${place}, which ${this.#idleCalls} calls of eachBatch have not resolved` };
+  }
+
   override onEnd(): void {
     super.onEnd();
     const handled = this.#next - this.#givenUp;
@@ -80,12 +96,13 @@ export class OrderedLane extends RecordLane implements SharingLane {
   async #process(call: LaneCall): Promise<void> {
     const { slice, settings } = this.run;
     const retries = this.newRetries();
-    while (!this.isDone && !this.isStopping && this.readyRecord === undefined) {
+    let doubt: TypeError | null = null;
+    while (doubt === null && !this.isDone && !this.isStopping && this.delay === null && this.readyRecord === undefined) {
       const record = this.firstUnprocessed!;
       if (this.postponeUntilDue(record)) return;
       try {
         if (slice.isOver) await slice.next();
-        else if (settings.eachMessage === undefined) await this.#eachBatch(call);
+        else if (settings.eachMessage === undefined) doubt = await this.#eachBatch(call);
         else {
           await this.eachMessage(record, retries, call);
           this.#next++;
@@ -98,26 +115,58 @@ export class OrderedLane extends RecordLane implements SharingLane {
         this.#givenUp++;
       }
     }
+    if (doubt !== null) throw doubt;
   }
 
-  async #eachBatch(call: LaneCall): Promise<void> {
-    const end = Math.min(this.#records.length, this.#next + (this.run.transactions?.batchLimit.maxRecords ?? Infinity));
-    const { pauses } = this.state;
-    await this.#callForBatch(this.#records.slice(this.#next, end), call);
-    // A handler that reports its progress and pauses may have returned at any record, also at the first of this batch.
-    if (!this.run.hasResolved || this.state.pauses === pauses) this.#next = end;
+  /** Returns the error that ends the run, if the call has left its batch in doubt. */
+  async #eachBatch(call: LaneCall): Promise<TypeError | null> {
+    const { transactions, settings } = this.run;
+    const { state } = this;
+    const start = this.#next;
+    const messages = this.#records.slice(start, start + (transactions?.batchLimit.maxRecords ?? Infinity));
+    // Both are read first, because the handler can change the array.
+    const end = start + messages.length;
+    const lastOffset = messages.at(-1)!.offset;
+    const report: BatchReport = { usedResolve: false, hasPaused: false };
+    const onPause = (): void => void (report.hasPaused ||= call.scope.isCurrent);
+    state.onPause = onPause;
+    try {
+      await this.#callForBatch(messages, call, report);
+    } finally {
+      // After an abandoned call, the next lane of the partition may have begun.
+      if (state.onPause === onPause) state.onPause = null;
+    }
+    const resolved = this.#next >= end ? 'all' : report.usedResolve ? 'part' : 'nothing';
+    const returned: BatchReturn = { api: 'millrace', autoResolve: settings.eachBatchAutoResolve, resolved, hasPaused: report.hasPaused };
+    const outcome = transactions === null ? batchOutcome(returned) : 'whole batch';
+    if (outcome === 'in doubt' && !this.#isRestDropped) return batchInDoubt(state, lastOffset, returned);
+    if (outcome === 'whole batch') this.#next = end;
+    this.#idleCalls = this.#next > start ? 0 : this.#idleCalls + 1;
+    // Without a backoff, a handler that resolves nothing would be called in a busy loop.
+    if (this.#idleCalls > 0 && !this.isDone && !this.isStopping) this.runner.postpone(this, settings.retryBackoffMs);
+    return null;
   }
 
-  #callForBatch(messages: ConsumerRecord[], call: LaneCall): unknown {
+  /** The application has said where the partition goes on, with a seek or by rewinding all unprocessed records. */
+  get #isRestDropped(): boolean {
+    return this.isMoved || (this.state.hasPosition && this.state.position <= this.firstUnprocessed!.offset);
+  }
+
+  #callForBatch(messages: ConsumerRecord[], call: LaneCall, report: BatchReport = { usedResolve: false, hasPaused: false }): unknown {
     const { topic, partition } = this.state;
     const { eachBatch } = this.run.settings;
     const resolveOffset = (offset: number): void => {
       if (this.run.transactions !== null)
         throw new TypeError('resolveOffset: cannot be used with transaction, which commits the whole batch or nothing');
-      this.run.hasResolved = true;
+      report.usedResolve = true;
       while (this.firstUnprocessed !== undefined && this.firstUnprocessed.offset <= offset) this.#next++;
     };
-    const processing = { topic, partition, signal: call.signal, pause: this.pause, messages, resolveOffset };
+    // It counts also where the asynchronous context is lost, as in a browser.
+    const pause = (): (() => void) => {
+      report.hasPaused = true;
+      return this.pause();
+    };
+    const processing = { topic, partition, signal: call.signal, pause, messages, resolveOffset };
     return this.run.spans.around(messages, () => this.callHandler(call, messages, eachBatch!, processing));
   }
 }

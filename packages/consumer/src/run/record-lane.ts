@@ -41,8 +41,6 @@ export interface RunParts {
   /** Null unless `callsPerTransaction` is above 1. */
   readonly shared: SharedTransactions | null;
   readonly slowCalls: SlowCalls;
-  /** Whether any call of `eachBatch` has used `resolveOffset`. */
-  hasResolved: boolean;
 }
 
 /** The calls that one task makes, one after the other. */

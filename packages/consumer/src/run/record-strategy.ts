@@ -62,7 +62,6 @@ export function recordStrategy(
     transactions,
     shared,
     slowCalls,
-    hasResolved: false,
   };
   return {
     runner,

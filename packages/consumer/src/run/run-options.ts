@@ -36,7 +36,7 @@ export interface MessageProcessing extends Processing {
 export interface BatchProcessing extends Processing {
   /** Records of the partition in order, at most `maxPollRecords`. */
   readonly messages: readonly ConsumerRecord[];
-  /** Marks the records up to this offset as processed. If the call fails or pauses the partition, only the others are processed again. */
+  /** Marks the records up to this offset as processed. A call that uses it must resolve its last record or throw, unless `eachBatchAutoResolve` is set. */
   resolveOffset(offset: number): void;
 }
 
@@ -54,6 +54,8 @@ type TransactionalDeadLetters<Transaction extends RunTransaction> = [Transaction
 export interface RunOptions<Transaction extends RunTransaction = never> {
   eachMessage?: (processing: MessageProcessing & InTransaction<Transaction>) => unknown;
   eachBatch?: (processing: BatchProcessing & InTransaction<Transaction>) => unknown;
+  /** Whether a return from `eachBatch` marks the whole batch as processed, or only the resolved records. Default: the run fails if that is unclear. */
+  eachBatchAutoResolve?: boolean | undefined;
   /** A producer with a `transactionalId`. Each call of the handler runs in a transaction that also commits the offsets of its records. */
   transaction?: TransactionalProducer<Transaction>;
   /** Default 1. Above that, the calls that are ready share a transaction. If it fails, they are repeated one by one. */
@@ -93,6 +95,11 @@ export const runOptionTable: OptionTable<RunOptions> = {
   eachBatch: {
     type: '(processing) => Promise<void>',
     about: 'Called for each batch of records of one partition, in place of `eachMessage`.',
+  },
+  eachBatchAutoResolve: {
+    type: 'boolean',
+    about:
+      'With `true`, a return from `eachBatch` marks the whole batch as processed, and with `false` only the resolved records. Default: the whole batch, but the run fails [if that is unclear](../../docs/reference/consumer.md#when-a-batch-counts-as-processed).',
   },
   transaction: {
     type: 'Producer',
@@ -174,12 +181,12 @@ const kafkajsOptions = {
   autoCommit: 'enableAutoCommit of the consumer',
   autoCommitInterval: 'autoCommitIntervalMs of the consumer',
   autoCommitThreshold: 'autoCommitIntervalMs of the consumer, or call commit',
-  eachBatchAutoResolve: 'resolveOffset, and throw to leave the rest of a batch unprocessed',
 };
 
 export interface RunSettings {
   eachMessage: RunOptions['eachMessage'];
   eachBatch: RunOptions['eachBatch'];
+  eachBatchAutoResolve: boolean | undefined;
   transaction: TransactionalProducer | undefined;
   callsPerTransaction: number;
   partitionsConcurrentlyProcessed: number;
@@ -230,6 +237,7 @@ export function runSettings(options: RunOptions): RunSettings {
   return {
     eachMessage,
     eachBatch,
+    eachBatchAutoResolve: checkedAutoResolve(options),
     transaction: checkedTransaction(options),
     callsPerTransaction: number('callsPerTransaction'),
     partitionsConcurrentlyProcessed: number('partitionsConcurrentlyProcessed'),
@@ -246,6 +254,15 @@ export function runSettings(options: RunOptions): RunSettings {
     deadLetter,
     signal: checkSignal('run', options.signal),
   };
+}
+
+function checkedAutoResolve(options: RunOptions): boolean | undefined {
+  if (options.eachBatchAutoResolve === undefined) return undefined;
+  const autoResolve = booleanOption(runOptionTable, options, 'eachBatchAutoResolve');
+  if (options.eachBatch === undefined) throw new TypeError('run: eachBatchAutoResolve needs eachBatch');
+  if (!autoResolve && options.transaction !== undefined)
+    throw new TypeError('run: eachBatchAutoResolve: false cannot be used with transaction, which commits the whole batch or nothing');
+  return autoResolve;
 }
 
 function checkedTransaction(options: RunOptions): TransactionalProducer | undefined {

@@ -1,11 +1,15 @@
 /** The lane of kafkajs: passes all that was fetched for a partition to `eachMessage` or `eachBatch`, and commits afterwards. */
 import {
+  batchInDoubt,
+  batchOutcome,
+  type BatchReturn,
   type ConsumerCore,
   FetchedRecords,
   type HandlerRetries,
   Lane,
   type PartitionState,
   type Runner,
+  Scope,
   type SlowCalls,
   type Task,
 } from '@millrace/consumer/internal';
@@ -16,7 +20,7 @@ import { KafkaJSError } from '../errors.js';
 import type { Events } from '../events.js';
 import { notRetried } from '../translate-error.js';
 import type { Logger } from '../types/client.js';
-import type { Batch, EachBatchHandler, EachMessageHandler } from '../types/consumer.js';
+import type { Batch, EachBatchHandler, EachBatchPayload, EachMessageHandler } from '../types/consumer.js';
 import { FetchedBatch } from './batch.js';
 import { checkedOffsets, type CommitPolicy, isRebalanceError } from './offsets.js';
 import type { RunSettings } from './settings.js';
@@ -32,8 +36,6 @@ export interface LaneParts {
   readonly slowCalls: SlowCalls;
   /** They outlive a lane, because a failed message is fetched again. */
   readonly retries: WeakMap<PartitionState, HandlerRetries>;
-  /** Whether any call of `eachBatch` has used `resolveOffset`. */
-  hasResolved: boolean;
   isRunning(): boolean;
   /** Returns the function that resumes the partition. */
   pause(state: PartitionState): () => void;
@@ -165,37 +167,51 @@ export class BatchLane extends Lane {
 
   async #eachBatch(batch: Batch, handler: EachBatchHandler): Promise<void> {
     const { commits, run, slowCalls } = this.#parts;
+    const { state } = this;
     const lastMessage = Number(batch.messages.at(-1)!.offset);
-    const { pauses } = this.state;
+    let resolved: BatchReturn['resolved'] = 'nothing';
+    let hasPaused = false;
+    const payload: EachBatchPayload = {
+      batch,
+      heartbeat: this.#heartbeat,
+      pause: () => {
+        hasPaused = true;
+        return this.#pause();
+      },
+      resolveOffset: (given) => {
+        const offset = offsetNumber('resolveOffset: offset', given, -1);
+        // Concurrent work resolves its offsets in any order, so the highest one counts.
+        if (resolved !== 'all') resolved = offset >= lastMessage ? 'all' : 'part';
+        this.#resolve(offset === lastMessage ? this.#end : offset + 1);
+      },
+      commitOffsetsIfNecessary: async (given) => {
+        if (this.#isLost) throw this.#interruption();
+        if (given?.topics !== undefined) await commits.commit(checkedOffsets('commitOffsetsIfNecessary', given.topics));
+        else if (given || commits.isDue) await commits.commitResolved();
+      },
+      uncommittedOffsets: () => commits.uncommitted(),
+      isRunning: () => !this.#interruptsIf(!this.#parts.isRunning()),
+      isStale: () => this.#interruptsIf(this.#isStale),
+    };
+    const scope = new Scope();
+    state.onPause = () => void (hasPaused ||= scope.isCurrent);
     slowCalls.begin(this, Number(batch.firstOffset()));
     try {
-      await handler({
-        batch,
-        heartbeat: this.#heartbeat,
-        pause: this.#pause,
-        resolveOffset: (given) => {
-          const offset = offsetNumber('resolveOffset: offset', given, -1);
-          this.#parts.hasResolved = true;
-          this.#resolve(offset === lastMessage ? this.#end : offset + 1);
-        },
-        commitOffsetsIfNecessary: async (given) => {
-          if (this.#isLost) throw this.#interruption();
-          if (given?.topics !== undefined) await commits.commit(checkedOffsets('commitOffsetsIfNecessary', given.topics));
-          else if (given || commits.isDue) await commits.commitResolved();
-        },
-        uncommittedOffsets: () => commits.uncommitted(),
-        isRunning: () => !this.#interruptsIf(!this.#parts.isRunning()),
-        isStale: () => this.#interruptsIf(this.#isStale),
-      });
+      // The context shows whether `consumer.pause` comes from this call. It slows down promises, so it is used only where that matters.
+      if (run.eachBatchAutoResolve === false) await handler(payload);
+      else await scope.follow(() => handler(payload));
     } catch (error) {
       this.#report('eachBatch', batch.firstOffset(), error);
       throw error;
     } finally {
       slowCalls.end(this);
+      state.onPause = null;
     }
-    // A handler that reports its progress and pauses may have returned at any message, also at the first of this batch.
-    this.#interruptsIf(this.#parts.hasResolved && this.state.pauses > pauses);
-    if (run.resolvesAll && !this.#wasInterrupted) this.#resolve(this.#end);
+    if (this.#wasInterrupted || this.#isStale) return;
+    const returned: BatchReturn = { api: 'kafkajs', autoResolve: run.eachBatchAutoResolve, resolved, hasPaused };
+    const outcome = batchOutcome(returned);
+    if (outcome === 'in doubt') throw batchInDoubt(state, lastMessage, returned);
+    if (outcome === 'whole batch') this.#resolve(this.#end);
   }
 
   get #mayGoOn(): boolean {

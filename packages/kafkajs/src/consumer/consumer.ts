@@ -141,6 +141,7 @@ export function createConsumer(shared: Shared, config: ConsumerConfig): Consumer
     });
     const { pauses, member } = running(call);
     pauses.set(selection, call === 'pause');
+    if (call === 'pause') member?.notePause(selection);
     member?.applyControls();
   };
 

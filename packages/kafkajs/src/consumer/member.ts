@@ -22,7 +22,7 @@ import type { Assigner } from '../types/consumer.js';
 import { BatchLane, isWorthRetry, type LaneParts } from './batch-lane.js';
 import { GroupEvents } from './group-events.js';
 import { CommitPolicy, isRebalanceError, type NumberedOffset } from './offsets.js';
-import type { Pauses } from './pauses.js';
+import type { Pauses, TopicSelection } from './pauses.js';
 import type { RunSettings } from './settings.js';
 
 /** What a program can set as soon as it has called `run`, before the consumer is connected. */
@@ -110,7 +110,6 @@ export class Member implements RunStrategy {
       runner: this.runner,
       commits: this.commits,
       retries: new WeakMap(),
-      hasResolved: false,
       slowCalls: new SlowCalls({
         timers: platform.timers,
         logger,
@@ -166,6 +165,13 @@ export class Member implements RunStrategy {
     }
     if (hasSought) void this.#commitOrWarn();
     this.#core.changed.raise();
+  }
+
+  /** A batch handler may pause a partition that is paused already, which `applyControls` does not notice. */
+  notePause(selection: TopicSelection): void {
+    for (const state of this.runner.lanes.keys())
+      if (selection.some(({ topic, partitions }) => topic === state.topic && (partitions?.includes(state.partition) ?? true)))
+        state.onPause?.();
   }
 
   /** The assigned partitions that pass the filter, by topic. */

@@ -7,7 +7,8 @@ import type { CommitRules } from './offsets.js';
 export interface RunSettings {
   readonly eachMessage: EachMessageHandler | null;
   readonly eachBatch: EachBatchHandler | null;
-  readonly resolvesAll: boolean;
+  /** Undefined if the program has left the option out. */
+  readonly eachBatchAutoResolve: boolean | undefined;
   readonly concurrency: number;
   readonly rules: CommitRules;
 }
@@ -54,14 +55,14 @@ export function runSettings(config: ConsumerRunConfig): RunSettings {
     autoCommit = true,
     autoCommitInterval = null,
     autoCommitThreshold = null,
-    eachBatchAutoResolve = true,
+    eachBatchAutoResolve,
   } = config;
   if (eachMessage) checkFunction('run: eachMessage', eachMessage);
   if (eachBatch) checkFunction('run: eachBatch', eachBatch);
   return {
     eachMessage: eachMessage || null,
     eachBatch: eachBatch || null,
-    resolvesAll: Boolean(eachBatchAutoResolve),
+    eachBatchAutoResolve: eachBatchAutoResolve === undefined ? undefined : Boolean(eachBatchAutoResolve),
     concurrency: amount('run: partitionsConsumedConcurrently', config.partitionsConsumedConcurrently ?? 1, 1),
     rules: {
       isAutomatic: Boolean(autoCommit),

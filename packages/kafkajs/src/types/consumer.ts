@@ -64,7 +64,7 @@ export type ConsumerGroup = { groupId: string; generationId: number; memberId: s
 export type ConsumerRunConfig = {
   eachMessage?: EachMessageHandler;
   eachBatch?: EachBatchHandler;
-  /** A batch counts as processed when `eachBatch` returns. Default true. */
+  /** A batch counts as processed when `eachBatch` returns. Default true, but a call that pauses must then resolve its last offset. */
   eachBatchAutoResolve?: boolean;
   /** Default 1. */
   partitionsConsumedConcurrently?: number;
