@@ -149,7 +149,7 @@ export const plantedClusterBugs: readonly PlantedBug[] = [
     found: /was acknowledged at offset/,
     plant: () =>
       inPartitions((partition) => {
-        partition.whenCommitted = (_offset, run) => run(0);
+        partition.writes.whenCommitted = (_offset, run) => run(0);
       }),
   },
   {

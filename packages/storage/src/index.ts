@@ -16,7 +16,7 @@ export {
 } from './directory/log-manager.js';
 export { formatDirectory, readMetaProperties, writeMetaProperties, type MetaProperties } from './directory/meta-properties.js';
 export { readTopicId, writeTopicId } from './directory/partition-metadata.js';
-export type { AppendOptions, AppendResult, RecordError } from './log/append-result.js';
+export { type AppendOptions, type AppendResult, type RecordError, refused } from './log/append-result.js';
 export { type CheckedBatch, decompressTask, mayBeLarge } from './log/batch-checks.js';
 export type { EpochEntry } from './log/leader-epochs.js';
 export { Log } from './log/log.js';

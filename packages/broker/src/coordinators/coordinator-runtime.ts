@@ -220,12 +220,12 @@ export class CoordinatorRuntime<Core extends CoordinatorCore<Record, Event, Effe
     };
     const onTimeout = (): void => {
       // Clients retry for as long as the outage lasts, so the responses to their reads must not pile up.
-      if (records.length === 0 && effects.length === 0) this.#partition.cancelWhenCommitted(complete);
+      if (records.length === 0 && effects.length === 0) this.#partition.writes.cancelWhenCommitted(complete);
       for (const { token } of responses)
         this.#finish(token as Responder, (waiting) => waiting.fail(appendErrorCode(ErrorCode.REQUEST_TIMED_OUT)));
     };
     const timer = highWatermark >= logEndOffset ? null : timers.schedule(commitTimeoutMs, onTimeout, { keepAlive: false });
-    this.#partition.whenCommitted(logEndOffset, complete);
+    this.#partition.writes.whenCommitted(logEndOffset, complete);
   }
 
   #carryOut(effect: Effect): void {

@@ -113,6 +113,6 @@ function writeTo(node: MarkerParts, partition: Partition | ErrorCode, marker: Ma
 
 function committed(partition: Partition): Promise<ErrorCode> {
   return new Promise((resolve) => {
-    partition.whenCommitted(partition.log.logEndOffset, (errorCode) => resolve(errorCode as ErrorCode));
+    partition.writes.whenCommitted(partition.log.logEndOffset, (errorCode) => resolve(errorCode as ErrorCode));
   });
 }

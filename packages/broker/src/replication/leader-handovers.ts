@@ -46,7 +46,7 @@ export class LeaderHandovers {
 
   /** Closes the gates of all partitions. Returns those whose followers still lack acknowledged records. */
   holdAll(holdMs: number = this.#holdMs): string[] {
-    return [...this.#partitions.all()].filter((partition) => !partition.prepareHandover(holdMs)).map(({ name }) => name);
+    return [...this.#partitions.all()].filter((partition) => !partition.writes.prepareHandover(holdMs)).map(({ name }) => name);
   }
 
   prepareShutdown(): Promise<void> {
@@ -69,7 +69,7 @@ export class LeaderHandovers {
         });
       await sleep(timers, POLL_MS);
     }
-    const sealAll = (): boolean => [...this.#partitions.all()].filter((partition) => !partition.sealHandover(sealMs)).length === 0;
+    const sealAll = (): boolean => [...this.#partitions.all()].filter((partition) => !partition.writes.sealHandover(sealMs)).length === 0;
     const sealEndMs = clock.monotonic() + RESPONSES_LIMIT_MS;
     while (!sealAll() && clock.monotonic() < sealEndMs) await sleep(timers, POLL_MS);
   }
@@ -79,8 +79,8 @@ export class LeaderHandovers {
     const late = this.#requested?.leaderships.filter(({ topicId, partition: index, leaderEpoch }) => {
       const partition = this.#partitions.get(topicId, index);
       if (partition === undefined || partition.isOffline || partition.leaderEpoch > leaderEpoch) return false;
-      if (partition.leaderEpoch < leaderEpoch || !partition.prepareHandover(this.#holdMs)) return true;
-      return isFinal && !partition.sealHandover(HANDOVER_SEAL_MS);
+      if (partition.leaderEpoch < leaderEpoch || !partition.writes.prepareHandover(this.#holdMs)) return true;
+      return isFinal && !partition.writes.sealHandover(HANDOVER_SEAL_MS);
     });
     return late?.length === 0;
   }

@@ -1,18 +1,24 @@
 /**
- * A replica of a partition on this node. The metadata say whether it is the leader or a follower. The leader accepts appends, tracks the
- * followers and advances the high watermark. A follower appends the records of its fetcher and truncates its log where the leader's differs.
+ * A replica of a partition on this node. The leader tracks the followers, and `LeaderWrites` acknowledges its writes. A follower appends the
+ * records of its fetcher, and truncates its log where the leader's differs. The invariants:
+ *
+ * - Only the metadata change the role, the leader epoch never goes back, and an epoch has one leader.
+ * - A leader never truncates its log, and changes the in-sync set only through the controller, with one request at a time.
+ * - A follower joins the in-sync set only with all committed records, and its high watermark never passes its leader's.
  */
 import assert from 'node:assert';
 import type { PartitionRegistration } from '@millrace/metadata';
 import type { Clock } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol/internal';
 import { type AppendOptions, type AppendResult, type CheckedBatch, type Log, type LogCopy, OffsetWaiters } from '@millrace/storage';
-import type { OffsetRange } from '@millrace/storage';
+import { type OffsetRange, refused } from '@millrace/storage';
 import { isInternalTopic } from '../internal-topics.js';
+import { storedOffset } from './acknowledgement-rule.js';
 import { type CopyVerdict, FollowerCopies } from './follower-copies.js';
 import { HANDOVER_HOLD_MS, HANDOVER_SEAL_MS, HandoverGate } from './handover-gate.js';
 import { InSyncReplicas, type ReplicaAssignment } from './in-sync-replicas.js';
 import type { IsrChange } from './isr-changes.js';
+import { LeaderWrites } from './leader-writes.js';
 import { healthOf, type ReplicaHealth } from './replica-health.js';
 import { Resignation } from './resignation.js';
 import { type NeedsSync, UnreplicatedSync } from './unreplicated-sync.js';
@@ -41,16 +47,8 @@ export interface ReplicaNode {
   readonly repairs?: { add(partition: Partition): void; suspect(partition: Partition, offset: number, bytes: number): void } | undefined;
 }
 
-const failedLog: AppendResult = {
-  errorCode: ErrorCode.KAFKA_STORAGE_ERROR,
-  errorMessage: 'The log directory is offline.',
-  baseOffset: -1,
-  lastOffset: -1,
-  logAppendTimeMs: -1,
-  duplicate: false,
-  recordErrors: [],
-};
-const resigning: AppendResult = { ...failedLog, errorMessage: 'The replica is damaged and hands over its leadership.' };
+const failedLog = refused(ErrorCode.KAFKA_STORAGE_ERROR, 'The log directory is offline.');
+const resigning = refused(ErrorCode.KAFKA_STORAGE_ERROR, 'The replica is damaged and hands over its leadership.');
 const NO_LEADER = -1;
 /** Tombstones stay for this long after another replica has read from this one to repair itself. */
 const REPAIR_HOLD_MS = 30_000;
@@ -62,6 +60,7 @@ export class Partition {
   readonly topic: string;
   readonly topicId: string;
   readonly index: number;
+  readonly writes: LeaderWrites;
   /** Whether the settings of the topic limit the bandwidth of this replica (KIP-73). */
   throttled: { readonly asLeader: boolean; readonly asFollower: boolean } = { asLeader: false, asFollower: false };
   /** The damaged offsets that no reachable replica can supply. */
@@ -75,9 +74,6 @@ export class Partition {
   #repairHold: LogCopy | null = null;
   readonly #resignation: Resignation;
   readonly #sync: UnreplicatedSync;
-  readonly #committedWaiters = new OffsetWaiters<number>(ErrorCode.NONE);
-  readonly #writtenWaiters = new OffsetWaiters<number>(ErrorCode.NONE);
-  readonly #gate: HandoverGate;
   readonly #deletedWaiters = new OffsetWaiters<number>(ErrorCode.NONE);
   readonly #dataWaiters = new Set<DataWaiter>();
   #leaderId = NO_LEADER;
@@ -100,9 +96,9 @@ export class Partition {
     this.index = log.partition;
     this.#log = log;
     this.#node = node;
-    this.#gate = new HandoverGate(node.clock, node.mayBeFenced);
     this.#resignation = new Resignation(node.maxLagMs);
     this.#sync = new UnreplicatedSync(node.needsSync);
+    this.writes = new LeaderWrites(this, new HandoverGate(node.clock, node.mayBeFenced), this.#sync);
     this.#watchLog();
   }
 
@@ -223,7 +219,15 @@ export class Partition {
   /** Whether followers need each high watermark at once: one is about to lead, or could commit nothing if this leader failed. */
   get isHighWatermarkUrgent(): boolean {
     const replicas = this.#replicas;
-    return replicas === null || replicas.isr.length <= this.#minIsr(replicas) || this.#gate.isClosed(replicas.hasPendingChange);
+    return replicas === null || replicas.isr.length <= this.#minIsr(replicas) || this.writes.isHandingOver;
+  }
+
+  /** See `WriteFacts`. */
+  get followersOffset(): number {
+    const replicas = this.#replicas;
+    if (replicas === null) return Infinity;
+    const inSync = replicas.highWatermark(Infinity);
+    return replicas.isr.length < replicas.all.length ? Math.min(inSync, this.#lowestJoining(replicas)) : inSync;
   }
 
   /** Whether a reassignment adds a replica on this broker. */
@@ -241,7 +245,7 @@ export class Partition {
     return this.log.checkAhead(batch, { leaderEpoch: this.#leaderEpoch, origin: 'client', now });
   }
 
-  /** Appends a batch as the leader. Returns KAFKA_STORAGE_ERROR if the log directory failed or is full. */
+  /** Appends as the leader; clients use `writes.append`. Returns KAFKA_STORAGE_ERROR if the log directory failed or is full. */
   append(
     batch: Uint8Array,
     origin: AppendOptions['origin'],
@@ -260,54 +264,6 @@ export class Partition {
     });
     if (result.errorCode === ErrorCode.KAFKA_STORAGE_ERROR) this.#removeUnfit();
     return result;
-  }
-
-  /** Calls `run` when the high watermark reaches `offset`, now if it already has; with an error code if it never will while this node leads. */
-  whenCommitted(offset: number, run: (errorCode: number) => void): void {
-    if (!this.isLeader) run(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    else if (this.log.highWatermark >= offset) run(ErrorCode.NONE);
-    else if (this.isOffline) run(ErrorCode.KAFKA_STORAGE_ERROR);
-    else this.#committedWaiters.add(offset, run);
-  }
-
-  cancelWhenCommitted(run: (errorCode: number) => void): void {
-    this.#committedWaiters.remove(run);
-  }
-
-  /** Calls `run` when this leader has all records before `offset`, and during a handover its successors too. acks=1 waits for this. */
-  whenWritten(offset: number, run: (errorCode: number) => void): void {
-    const replicas = this.#replicas;
-    if (replicas === null) return run(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    if (this.#gate.isClosed(replicas.hasPendingChange) && !this.isOffline) {
-      this.#gate.wait(offset, run);
-      return this.#releaseHeld(replicas);
-    }
-    this.#gate.pass(offset);
-    if (this.#ownOffset() >= offset) run(ErrorCode.NONE);
-    else if (this.isOffline) run(ErrorCode.KAFKA_STORAGE_ERROR);
-    else this.#writtenWaiters.add(offset, run);
-  }
-
-  /** Makes acks=1 wait for the followers for `holdMs`. Returns whether every in-sync replica has all acknowledged records. */
-  prepareHandover(holdMs: number): boolean {
-    // A follower may get to lead while its broker shuts down.
-    const wasUrgent = this.isHighWatermarkUrgent;
-    this.#gate.close(holdMs);
-    if (!wasUrgent) this.notifyData();
-    if (this.#replicas === null || this.isOffline) return true;
-    return Math.max(this.log.highWatermark, this.#replicas.highWatermark(Infinity)) >= this.#acknowledgedOffset();
-  }
-
-  /** Refuses new writes of clients for `sealMs`. Returns whether the earlier ones have their responses, or the seal has ended. */
-  sealHandover(sealMs: number): boolean {
-    const gate = this.#gate;
-    gate.seal(sealMs, this.log.logEndOffset);
-    if (this.#replicas === null || this.isOffline || !gate.isSealed()) return true;
-    return !this.#hasWaitingWrites() && (this.isUnderMinIsr || this.log.highWatermark >= gate.sealedOffset);
-  }
-
-  isSealed(): boolean {
-    return this.#gate.isSealed();
   }
 
   /** The first offset that this leader or a follower on an active broker still has. */
@@ -403,7 +359,7 @@ export class Partition {
       return ErrorCode.UNKNOWN_LEADER_EPOCH;
     }
     replicas.recordHealth(replicaId, health);
-    this.advanceHighWatermark();
+    this.writes.advance();
     if (!this.#deletedWaiters.isEmpty) this.#deletedWaiters.reached(this.lowWatermark);
     const isr = replicas.withJoining(replicaId, this.log.highWatermark, this.#epochStartOffset);
     if (isr !== null && this.#isEligible(replicaId, brokerEpoch) && this.#mayJoin(isr, fetchOffset)) this.#requestIsr(replicas, isr);
@@ -427,7 +383,7 @@ export class Partition {
 
   /** Completes what waits only for followers that were fenced or have stopped before they joined the in-sync set. */
   stopWaitingForAbsent(): void {
-    if ((this.isUnderReplicated || this.#hasWaitingWrites()) && !this.isOffline) this.advanceHighWatermark();
+    if ((this.isUnderReplicated || this.writes.hasWaitingWrites) && !this.isOffline) this.writes.advance();
     if (this.isLeader && !this.#deletedWaiters.isEmpty) this.#deletedWaiters.reached(this.lowWatermark);
   }
 
@@ -450,7 +406,7 @@ export class Partition {
     replicas.abandonRequest();
     replicas.update({ ...changed, replicas: replicas.all }, this.#node.clock.monotonic());
     this.#sync.update(this.log, replicas);
-    this.advanceHighWatermark();
+    this.writes.advance();
   }
 
   /** The controller did not change the in-sync set, and will not do so later. */
@@ -459,7 +415,7 @@ export class Partition {
     this.#replicas!.abandonRequest();
     this.#sync.update(this.log, this.#replicas!);
     this.#resignation.end();
-    this.advanceHighWatermark();
+    this.writes.advance();
   }
 
   /** Appends records as the leader has them. Returns an error code. @param onStored as in `Log.appendAsFollower` */
@@ -477,7 +433,7 @@ export class Partition {
 
   /** The end of the records that this replica would keep after a restart. */
   get storedOffset(): number {
-    return this.#committableOffset();
+    return storedOffset(this.#log, this.#sync.isRequired);
   }
 
   /** Resolves when this replica would keep its records after a restart. Only then may its leader count on them. */
@@ -511,43 +467,12 @@ export class Partition {
     this.#failWaiters();
   }
 
-  advanceHighWatermark(): void {
-    const replicas = this.#replicas;
-    const { log } = this;
-    if (replicas !== null && this.#hasWaitingWrites()) this.#releaseHeld(replicas);
-    if (replicas === null || replicas.isr.length < this.#minIsr(replicas)) return;
-    const inSync = Math.min(replicas.highWatermark(this.#committableOffset()), log.logEndOffset);
-    if (!log.updateHighWatermark(replicas.isr.length < replicas.all.length ? Math.min(inSync, this.#lowestJoining(replicas)) : inSync))
-      return;
-    this.#committedWaiters.reached(log.highWatermark);
-    this.notifyData('committed');
-  }
-
-  /** Unlike the high watermark, this does not depend on min.insync.replicas, which does not apply to acks=1. */
-  #releaseHeld(replicas: InSyncReplicas): void {
-    const own = this.#ownOffset();
-    const isClosed = this.#gate.isClosed(replicas.hasPendingChange);
-    const offset = isClosed ? Math.min(replicas.highWatermark(own), this.#lowestJoining(replicas)) : own;
-    this.#writtenWaiters.reached(offset);
-    this.#gate.release(offset);
-  }
-
-  /** Whether writes with acks=1 wait for the disk or for the followers. */
-  #hasWaitingWrites(): boolean {
-    return this.#gate.hasWaiters || !this.#writtenWaiters.isEmpty;
-  }
-
   /** The controller replaces a leaving leader in the same step in which the last new replica joins the in-sync set. */
   #mayJoin(isr: readonly number[], fetchOffset: number): boolean {
     const endsLeadership = this.#isLeaving && this.#addingReplicas.every((id) => isr.includes(id));
-    if (endsLeadership && !this.prepareHandover(HANDOVER_HOLD_MS)) return false;
-    if (this.#gate.isClosed(false) && fetchOffset < this.#acknowledgedOffset()) return false;
-    return !endsLeadership || this.sealHandover(HANDOVER_SEAL_MS);
-  }
-
-  /** Writes that a full disk has failed were never acknowledged, and no follower can read them. */
-  #acknowledgedOffset(): number {
-    return Math.min(this.#gate.acknowledgedOffset, this.#writtenWaiters.isEmpty ? this.#ownOffset() : Infinity);
+    if (endsLeadership && !this.writes.prepareHandover(HANDOVER_HOLD_MS)) return false;
+    if (this.writes.isBehindHandover(fetchOffset)) return false;
+    return !endsLeadership || this.writes.sealHandover(HANDOVER_SEAL_MS);
   }
 
   #lowestJoining(replicas: InSyncReplicas): number {
@@ -579,7 +504,7 @@ export class Partition {
       if (this.log.config.flushMessages === 1 && this.log.durableOffset < this.log.logEndOffset) this.log.flush().catch(() => {});
     } else this.#replicas.update(registration, now);
     this.#sync.update(this.log, this.#replicas);
-    this.advanceHighWatermark();
+    this.writes.advance();
   }
 
   #follow(leaderId: number, leaderEpoch: number): void {
@@ -592,10 +517,8 @@ export class Partition {
   }
 
   #failWaiters(): void {
-    this.#committedWaiters.fail(-1, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    this.writes.reset();
     this.#deletedWaiters.fail(-1, ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    this.#writtenWaiters.fail(-1, ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    this.#gate.reset();
     this.notifyData();
   }
 
@@ -620,7 +543,7 @@ export class Partition {
     const now = clock.monotonic();
     const resignation = this.#resignation;
     resignation.beginIfDue(now, this.health);
-    if (!resignation.isUnderWay(now) || this.log.highWatermark < this.#ownOffset()) return;
+    if (!resignation.isUnderWay(now) || this.log.highWatermark < storedOffset(this.#log, false)) return;
     const others = replicas.isr.filter((id) => id !== nodeId);
     if (others.some((id) => (replicas.follower(id)?.lastFetchMs ?? -1) <= resignation.beganMs)) return;
     resignation.noteRequested(now);
@@ -654,24 +577,9 @@ export class Partition {
     return Math.min(this.log.config.minInSyncReplicas, replicas.all.length - added);
   }
 
-  /**
-   * The end of what counts as stored on this node: the written records, or the synced ones with flush.messages=1. It is a method because
-   * private getters are slow in Node.js 20.
-   */
-  #ownOffset(): number {
-    return this.log.config.flushMessages === 1 ? this.log.durableOffset : this.log.writtenOffset;
-  }
-
-  /** The end of what this replica contributes to the high watermark. */
-  #committableOffset(): number {
-    return this.#sync.isRequired ? this.log.durableOffset : this.#ownOffset();
-  }
-
   #written(): void {
     if (this.#isClosed || this.#replicas === null) return;
-    // Otherwise the writes that were waiting for the disk wait for the followers too.
-    if (this.#node.mayBeFenced?.() !== true) this.#writtenWaiters.reached(this.#ownOffset());
-    this.advanceHighWatermark();
+    this.writes.advance();
     // Followers read up to the end of the log, not only what is committed.
     if (this.#replicas.all.length > 1) this.notifyData('written');
   }
@@ -679,17 +587,12 @@ export class Partition {
   /** Producers get the error at once. Coordinators wait for room: an error would close them, and their requests have a time-out. */
   #onDiskFull(): void {
     this.#removeUnfit();
-    if (isInternalTopic(this.topic)) return;
-    this.#committedWaiters.fail(this.#ownOffset(), ErrorCode.KAFKA_STORAGE_ERROR);
-    this.#writtenWaiters.fail(this.#ownOffset(), ErrorCode.KAFKA_STORAGE_ERROR);
-    this.#gate.fail(this.#ownOffset(), ErrorCode.KAFKA_STORAGE_ERROR);
+    if (!isInternalTopic(this.topic)) this.writes.failAfter(storedOffset(this.#log, false));
   }
 
   /** The high watermark of a failed log does not move any more, also not over records that were written but never flushed. */
   #onLogFailed(): void {
-    this.advanceHighWatermark();
-    this.#committedWaiters.fail(-1, ErrorCode.KAFKA_STORAGE_ERROR);
-    this.#writtenWaiters.fail(-1, ErrorCode.KAFKA_STORAGE_ERROR);
-    this.#gate.fail(-1, ErrorCode.KAFKA_STORAGE_ERROR);
+    this.writes.advance();
+    this.writes.failAfter(-1);
   }
 }

@@ -14,6 +14,7 @@ import { readBatches } from '../log-records.js';
 import type { TopicCreationParts } from '../metadata/auto-create-topics.js';
 import type { BrokerPeers } from '../metadata/broker-peers.js';
 import { findPartitionById, type ReplicaParts } from '../replication/find-partition.js';
+import { ACKS_ALL } from '../replication/leader-writes.js';
 import type { Partition } from '../replication/partition.js';
 import { type DeadLetterSettings, ensureDeadLetterTopic } from './dead-letter-topic.js';
 
@@ -131,7 +132,7 @@ async function attemptSend(node: DeadLetterParts, topic: string, sourceIndex: nu
   // A broker in a container may be unable to connect to its own advertised address.
   if (leader === node.nodeId) return appendHere(node, found.id, index, records);
   const topicData = [{ topicId: found.id, partitionData: [{ index, records }] }];
-  const request = { transactionalId: null, acks: -1, timeoutMs: node.settings.requestTimeoutMs, topicData };
+  const request = { transactionalId: null, acks: ACKS_ALL, timeoutMs: node.settings.requestTimeoutMs, topicData };
   try {
     const { responses } = await node.peers.send(leader, produceApi, request, 'dead-letters');
     return responses[0]?.partitionResponses[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
@@ -145,22 +146,19 @@ async function appendHere(node: DeadLetterParts, topicId: string, index: number,
   const { clock, timers } = node.platform;
   const partition = findPartitionById(node, topicId, index);
   if (typeof partition === 'number') return partition;
-  if (partition.isUnderMinIsr) return ErrorCode.NOT_ENOUGH_REPLICAS;
-  if (partition.isSealed()) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
   // The log changes the header of the batch, and may still hold its bytes during a retry.
-  const appended = partition.append(records.slice(), 'client', clock.now());
+  const appended = partition.writes.append(records.slice(), ACKS_ALL, clock.now());
   if (appended.errorCode !== ErrorCode.NONE) return appended.errorCode;
-  const errorCode = await new Promise<number>((resolve) => {
+  return new Promise<number>((resolve) => {
     const done = (outcome: number): void => {
       timer.cancel();
       resolve(outcome);
     };
     const expire = (): void => {
-      partition.cancelWhenCommitted(done);
+      partition.writes.cancelWhenCommitted(done);
       resolve(ErrorCode.REQUEST_TIMED_OUT);
     };
     const timer = timers.schedule(node.settings.requestTimeoutMs, expire, { keepAlive: false });
-    partition.whenCommitted(appended.lastOffset + 1, done);
+    partition.writes.whenCommitted(appended.lastOffset + 1, done);
   });
-  return errorCode === ErrorCode.NONE && partition.isUnderMinIsr ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND : errorCode;
 }

@@ -302,7 +302,7 @@ describe('offsets', () => {
       const { topics } = await story.request(offsetCommit, commit(3), 9);
       expect(topics[0]!.partitions[0]!.errorCode).toBe(ErrorCode.COORDINATOR_NOT_AVAILABLE);
       expect(story.nowMs - before).toBeGreaterThanOrEqual(1000);
-      for (const partition of partitions) partition.advanceHighWatermark();
+      for (const partition of partitions) partition.writes.advance();
       expect((await fetched(story))[1]).toHaveLength(1);
     }));
 

@@ -59,7 +59,7 @@ test('lists groups at once, and fails their other reads after the commit timeout
     const list = () => story.ask(id, listGroups, { statesFilter: [], typesFilter: [] });
     expect(await timed(story, id, list)).toMatchObject([{ errorCode: NONE, groups: [{ groupId: 'g1' }, { groupId: 'g2' }] }, 0]);
 
-    const cancel = vi.spyOn(story.replica(id, '__consumer_offsets'), 'cancelWhenCommitted');
+    const cancel = vi.spyOn(story.replica(id, '__consumer_offsets').writes, 'cancelWhenCommitted');
     const offsets = async () => (await story.ask(id, offsetFetch, { groups: [{ groupId: 'g2', topics: null }] }, 8)).groups[0];
     const reads = [
       offsets,

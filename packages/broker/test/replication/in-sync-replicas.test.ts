@@ -24,7 +24,7 @@ async function leader(first: Partial<PartitionRegistration>, minInSyncReplicas =
     async write(count: number) {
       expect(partition.append(batch(Array<string>(count).fill('a')), 'client', Date.UTC(2026, 0, 1)).errorCode).toBe(ErrorCode.NONE);
       await log.whenWritten(log.logEndOffset);
-      partition.advanceHighWatermark();
+      partition.writes.advance();
     },
     fetch: (id: number, offset: number, brokerEpoch = id * 100) => partition.recordFetch(id, brokerEpoch, offset, 0),
     requested: () => node.requested.map(({ isr }) => isr.map(({ brokerId }) => brokerId)),

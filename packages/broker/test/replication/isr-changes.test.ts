@@ -59,7 +59,7 @@ const result = (errorCode: number, isr: number[] = [], partitionEpoch = 0): Alte
 /** The leader appends two records that broker 2 does not have. Returns whether they are committed. */
 function commitsAlone({ partition, log }: ReturnType<typeof leader>): boolean {
   log.writtenOffset = log.logEndOffset = 12;
-  partition.advanceHighWatermark();
+  partition.writes.advance();
   return log.highWatermark === 12;
 }
 

@@ -74,7 +74,7 @@ test('a leader accepts writes again if its handover does not end', () =>
     // Each refusal takes 100 ms, because it waits for the next leader.
     for (const waitMs of [0, 1800, 100, 1000]) {
       await story.wait(waitMs);
-      story.replica(leader, 't').sealHandover(2000);
+      story.replica(leader, 't').writes.sealHandover(2000);
       codes.push((await story.produceTo(leader, 't', batch(['a']))).errorCode);
     }
     expect(codes).toEqual([ErrorCode.NOT_LEADER_OR_FOLLOWER, ErrorCode.NOT_LEADER_OR_FOLLOWER, 0, 0]);

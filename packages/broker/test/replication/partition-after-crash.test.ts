@@ -22,7 +22,7 @@ test('flushes them with flush.messages=1, so that consumers and retried batches 
   partition.update(registration({ leaderEpoch: 1 }));
   expect(partition.log.logEndOffset).toBe(1);
   expect(partition.append(bytes.slice(), 'client', NOW_MS)).toMatchObject({ duplicate: true, baseOffset: 0 });
-  const errorCode = await new Promise<number>((resolve) => partition.whenCommitted(1, resolve));
+  const errorCode = await new Promise<number>((resolve) => partition.writes.whenCommitted(1, resolve));
   expect(errorCode).toBe(0);
   expect(partition.log).toMatchObject({ flushedOffset: 1, highWatermark: 1 });
 });

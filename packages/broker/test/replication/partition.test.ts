@@ -52,7 +52,7 @@ function partitionWith(flushMessages: number) {
   const partition = new Partition(log as unknown as Log, testNode());
   partition.update(registration());
   const results: string[] = [];
-  const waitFor = (offset: number) => partition.whenCommitted(offset, (errorCode) => results.push(`${offset}: ${errorCode}`));
+  const waitFor = (offset: number) => partition.writes.whenCommitted(offset, (errorCode) => results.push(`${offset}: ${errorCode}`));
   return { log, results, waitFor };
 }
 

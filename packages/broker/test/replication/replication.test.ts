@@ -39,7 +39,7 @@ test.each([
     expect(await after(15)).toEqual([early, early]);
     expect(await after(50)).toEqual([1, 1]);
     await story.produceTo(leader, 't', batch(['b']));
-    story.replica(leader, 't').prepareHandover(1000);
+    story.replica(leader, 't').writes.prepareHandover(1000);
     expect(await after(15)).toEqual([2, 2]);
   }),
 );

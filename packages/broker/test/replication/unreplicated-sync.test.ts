@@ -46,7 +46,7 @@ test.for([
   await write();
   for (const id of isr.slice(1)) partition.recordFetch(id, id * 100, 1, 0);
   const written: number[] = [];
-  partition.whenWritten(1, (errorCode) => written.push(errorCode));
+  partition.writes.whenWritten(1, (errorCode) => written.push(errorCode));
   expect([written, log.highWatermark]).toEqual([[0], syncs ? 0 : 1]);
   await settle();
   expect([log.highWatermark, log.durableOffset]).toEqual([1, syncs ? 1 : 0]);

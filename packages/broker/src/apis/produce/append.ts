@@ -21,14 +21,13 @@ import { isInternalTopic } from '../../internal-topics.js';
 import { CloseConnection } from '../../network/client-connection.js';
 import { validateRecords } from '../../record-validation/validate-records.js';
 import { findPartition, findPartitionById, findReplica, findReplicaById, type FoundPartition } from '../../replication/find-partition.js';
+import { ACKS_ALL } from '../../replication/leader-writes.js';
 import type { Partition } from '../../replication/partition.js';
 import type { RequestContext } from '../handler.js';
 import type { BrokerServices } from '../services.js';
 import type { Checked } from './check-ahead.js';
 import { DelayedProduce, type ProduceResult } from './delayed-produce.js';
 
-/** acks=all */
-const ALL_IN_SYNC = -1;
 const MAX_PARTITIONS_IN_ONE_TURN = 1000;
 /** The first record of a partition also creates its file, so this many take about 5 ms. */
 const PARTITIONS_PER_STEP = 80;
@@ -137,7 +136,7 @@ function respond(
   // Kafka leaves out topics without partitions.
   const response = { responses: responses.every(hasPartitions) ? responses : responses.filter(hasPartitions), throttleTimeMs: 0 };
   // As in Kafka, the timeout is for replicas only. With acks=1 the response follows the write, however long that takes.
-  return delayed.respondWith(response, acks === ALL_IN_SYNC ? request.timeoutMs : null);
+  return delayed.respondWith(response, acks === ACKS_ALL ? request.timeoutMs : null);
 }
 
 function hasPartitions({ partitionResponses }: ProduceResponseTopicProduceResponse): boolean {
@@ -176,25 +175,17 @@ function appendOne(
     node.trafficMetrics.refused(partition.topic, records.length, invalid.errorCode);
     return { ...failedPartition(data.index, invalid.errorCode, invalid.errorMessage), recordErrors: [...invalid.recordErrors] };
   }
-  if (acks === ALL_IN_SYNC && partition.isUnderMinIsr) {
-    expectAgain(node, partition, records);
-    return failedPartition(
-      data.index,
-      ErrorCode.NOT_ENOUGH_REPLICAS,
-      `${partition.name} has fewer in-sync replicas than min.insync.replicas.`,
-    );
-  }
-  // With acks=0 nobody would retry.
-  if (acks !== 0 && partition.isSealed()) {
-    expectAgain(node, partition, records);
-    delayed.waitForSuccessor(partition);
-    return failedPartition(data.index, ErrorCode.NOT_LEADER_OR_FOLLOWER, `${partition.name} is moving to another leader.`);
-  }
   const { memory } = context;
   memory?.hold();
   const more = { checked: ahead?.batch, onStored: memory?.release };
-  const appended = partition.append(records, 'client', node.platform.clock.now(), more);
+  const appended = partition.writes.append(records, acks, node.platform.clock.now(), more);
   if (appended.errorCode !== ErrorCode.NONE || appended.duplicate) memory?.release();
+  // The leader has refused the batch before the log saw it, so it does not count as rejected traffic.
+  if (appended.errorCode === ErrorCode.NOT_ENOUGH_REPLICAS || appended.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) {
+    expectAgain(node, partition, records);
+    if (appended.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) delayed.waitForSuccessor(partition);
+    return failedPartition(data.index, appended.errorCode, appended.errorMessage);
+  }
   if (appended.errorCode !== ErrorCode.NONE) {
     node.trafficMetrics.refused(partition.topic, records.length, appended.errorCode);
     if (appended.errorCode === ErrorCode.KAFKA_STORAGE_ERROR) expectAgain(node, partition, records);
@@ -214,7 +205,7 @@ function appendOne(
     logAppendTimeMs: appended.logAppendTimeMs,
     logStartOffset: partition.log.logStartOffset,
   };
-  if (acks !== 0) delayed.waitFor(partition, appended.lastOffset + 1, acks === ALL_IN_SYNC, response);
+  if (acks !== 0) delayed.waitFor(partition, appended.lastOffset + 1, acks === ACKS_ALL, response);
   return response;
 }
 

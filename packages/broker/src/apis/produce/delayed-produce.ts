@@ -27,19 +27,16 @@ export class DelayedProduce {
   }
 
   waitFor(partition: Partition, offset: number, acksAll: boolean, response: ProduceResponsePartitionProduceResponse): void {
-    if (acksAll && partition.log.highWatermark >= offset) return;
     this.#outstanding++;
     response.errorCode = ErrorCode.REQUEST_TIMED_OUT;
     const done = (errorCode: number): void => {
       if (this.#hasExpired) return;
-      // The record is in the log, but on fewer replicas than was asked for.
-      const isUnsafe = errorCode === ErrorCode.NONE && acksAll && partition.isUnderMinIsr;
-      response.errorCode = isUnsafe ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND : errorCode;
-      if (response.errorCode !== ErrorCode.NONE) removeOffset(response);
+      response.errorCode = errorCode;
+      if (errorCode !== ErrorCode.NONE) removeOffset(response);
       if (--this.#outstanding === 0) this.#finish?.();
     };
-    if (acksAll) partition.whenCommitted(offset, done);
-    else partition.whenWritten(offset, done);
+    if (acksAll) partition.writes.whenCommitted(offset, done);
+    else partition.writes.whenWritten(offset, done);
   }
 
   /** Delays a refusal until it can name the next leader, because a client then retries without its backoff. */
