@@ -26,6 +26,7 @@ export class PartitionQueue {
   #epoch = -1;
   #nextSequence = 0;
   #needsNewEpoch = false;
+  #needsNewId = false;
   /** Whether the broker acknowledged a batch of this epoch. */
   #isEstablished = false;
   /** The orders of the last batches that got a sequence in this epoch: those that the broker remembers once it has them all. */
@@ -67,6 +68,7 @@ export class PartitionQueue {
   next(): ProducerBatch | undefined {
     const head = this.waiting[0];
     if (head === undefined || !this.hasSequences(head)) return head;
+    if (this.#identity?.isKnown === false) return undefined;
     const first = this.inFlight[0];
     if (this.#needsNewEpoch && (first !== undefined || !this.#isStale)) return undefined;
     // A broker that does not know this producer accepts any first sequence. If two batches were in flight, the second could arrive first.
@@ -153,9 +155,23 @@ export class PartitionQueue {
     if (this.#identity.producerId === this.#producerId && this.#identity.epoch === this.#epoch) this.#identity.raiseEpoch();
   }
 
+  /** Starts again at sequence 0 with another producer ID, as soon as nothing is in flight. */
+  replaceProducerId(): void {
+    this.#needsNewEpoch = true;
+    this.#needsNewId = true;
+    // Another partition may have replaced the ID already.
+    if (this.#identity?.producerId === this.#producerId) this.#identity.drop();
+  }
+
+  /** Whether another attempt could write the batch twice, because the broker cannot recognize it under a new producer ID. */
+  wouldDuplicate(batch: ProducerBatch): boolean {
+    return this.#needsNewId && batch.mayBeWritten;
+  }
+
   #assignSequence(batch: ProducerBatch, identity: ProducerIdentity): void {
     if (this.#needsNewEpoch || (batch.baseSequence < 0 && this.#isStale)) {
       this.#needsNewEpoch = false;
+      this.#needsNewId = false;
       this.#producerId = identity.producerId;
       this.#epoch = identity.epoch;
       this.#nextSequence = 0;

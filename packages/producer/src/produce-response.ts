@@ -9,6 +9,8 @@ export type BatchOutcome =
   | 'retry'
   /** The broker does not know the sequences before this batch. Send it again in a new producer epoch. */
   | 'new epoch'
+  /** The broker refuses the producer ID. Send it again with another one, unless an earlier attempt may have written it. */
+  | 'new producer ID'
   /** It is too large for the broker. Send it in two halves. */
   | 'split'
   /** It cannot succeed. */
@@ -31,9 +33,17 @@ export function batchOutcome(errorCode: number, identity: ProducerIdentity | nul
     case ErrorCode.UNKNOWN_PRODUCER_ID:
     case ErrorCode.INVALID_PRODUCER_EPOCH:
       return ifLost;
+    // Azure Event Hubs returns this after an outage, also without a transactional ID.
+    case ErrorCode.INVALID_PRODUCER_ID_MAPPING:
+      return ifLost === 'fail' ? 'fail' : 'new producer ID';
     default:
       return isRetriable(errorCode) ? 'retry' : 'fail';
   }
+}
+
+/** Whether the broker has refused the batch for its producer ID or sequence. After other failures, the batch may be in the log. */
+export function isCertainlyRefused(errorCode: number): boolean {
+  return errorCode === ErrorCode.INVALID_PRODUCER_ID_MAPPING || errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
 }
 
 /** Whether another broker may lead the partition by now, so that metadata must be refreshed before the retry. */

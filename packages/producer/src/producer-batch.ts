@@ -57,6 +57,8 @@ export class ProducerBatch {
   /** When the first attempt failed. */
   failedMs: number = Infinity;
   baseSequence = -1;
+  /** An attempt with this sequence has failed in a way that leaves open whether the broker has the batch. */
+  mayBeWritten = false;
   logStartOffset = -1;
   /** Its records have failed after `deliveryTimeoutMs`, while the response is still awaited. */
   isExpired = false;
@@ -166,6 +168,7 @@ export class ProducerBatch {
 
   clearSequence(): void {
     this.baseSequence = -1;
+    this.mayBeWritten = false;
   }
 
   /** Returns the record batch with the current sequence. */

@@ -1,5 +1,5 @@
 /**
- * The producer id and epoch of an idempotent producer. A broker assigns the id once. This client raises the epoch itself when the
+ * The producer id and epoch of an idempotent producer. A broker assigns the id, and another if it refuses that one. This client raises the epoch itself when the
  * sequences of a partition must start again, which is safe because no other producer has this id (KIP-360). For a transactional producer
  * only the transaction coordinator raises it, between transactions.
  */
@@ -57,10 +57,12 @@ export class ProducerIdentity {
       this.needsNewEpoch = true;
       return;
     }
-    if (this.epoch < MAX_EPOCH) {
-      this.epoch++;
-      return;
-    }
+    if (this.epoch < MAX_EPOCH) this.epoch++;
+    else this.drop();
+  }
+
+  /** The next batch that needs an id requests another one. */
+  drop(): void {
     this.producerId = -1;
     this.epoch = -1;
   }

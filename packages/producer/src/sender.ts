@@ -21,7 +21,7 @@ import { firstLingerState, lingerAfterRequest, type LingerState } from './linger
 import { abortedRecord, type OpenTransaction } from './open-transaction.js';
 import type { PartitionQueue } from './partition-queue.js';
 import { prepareProduce, REQUEST_OVERHEAD_BYTES, type OutgoingBatch } from './produce-request.js';
-import { batchOutcome, mayHaveMoved } from './produce-response.js';
+import { batchOutcome, isCertainlyRefused, mayHaveMoved } from './produce-response.js';
 import type { ProducerBatch } from './producer-batch.js';
 import type { ProducerIdentity } from './producer-identity.js';
 import type { ProducerMetrics } from './producer-metrics.js';
@@ -448,6 +448,12 @@ export class Sender {
     const keepsFailing = this.#client.platform.clock.monotonic() >= batch.failedMs + DOUBT_AFTER_MS;
     if (queue.seeksLeader || keepsFailing) this.#refreshMetadata();
     if (outcome === 'new epoch') queue.startNewEpoch();
+    if (outcome === 'new producer ID') {
+      // Without a new ID, the batch would be sent with the refused one until its deadline.
+      if (batch.baseSequence < 0 || !queue.hasSequences(batch)) return this.#fail(queue, batch, failure);
+      queue.replaceProducerId();
+      this.#failSome(queue, (other) => queue.wouldDuplicate(other), refusedIdFailure(queue));
+    }
     if (outcome === 'fail') {
       const records = new Map(
         response.recordErrors.map((record) => [record.batchIndex, produceFailure(queue, errorCode, record.batchIndexErrorMessage)]),
@@ -500,6 +506,8 @@ export class Sender {
     const nowMs = this.#client.platform.clock.monotonic();
     const { isEnding, rule } = this.#client.retryPolicy;
     batch.failedMs = Math.min(batch.failedMs, nowMs);
+    batch.mayBeWritten ||= batch.baseSequence >= 0 && !(failure instanceof KafkaError && isCertainlyRefused(failure.code));
+    if (queue.wouldDuplicate(batch)) return this.#fail(queue, batch, refusedIdFailure(queue));
     if (batch.attempts > this.#settings.retries || isEnding) return this.#giveUp(queue, batch, failure);
     if (nowMs >= this.#deadlineMs(batch)) return this.#fail(queue, batch, this.#timeoutFailure(queue, batch, failure));
     if (queue.isBroken || this.#listener.transaction()?.isFatal === true) return this.#fail(queue, batch, failure);
@@ -627,6 +635,11 @@ export class Sender {
 
 function bytesOf(batches: readonly OutgoingBatch[]): number {
   return batches.reduce((sum, { batch }) => sum + batch.encodedBytes, 0);
+}
+
+function refusedIdFailure(queue: PartitionQueue): KafkaError {
+  const detail = 'the broker refuses the producer ID. An earlier attempt may have written this record, so a retry could write it twice';
+  return produceFailure(queue, ErrorCode.INVALID_PRODUCER_ID_MAPPING, detail);
 }
 
 function produceFailure(queue: PartitionQueue, errorCode: number, detail: string | null): KafkaError {

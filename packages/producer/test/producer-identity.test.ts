@@ -1,5 +1,5 @@
 import { FakeBroker } from '@millrace/network-client/fake-broker';
-import { batchProducerEpoch, ErrorCode } from '@millrace/protocol/internal';
+import { batchProducerEpoch, batchProducerId, ErrorCode } from '@millrace/protocol/internal';
 import { initProducerIdApi } from '@millrace/protocol/messages/init-producer-id';
 import { produceApi } from '@millrace/protocol/messages/produce';
 import { expect, test } from 'vitest';
@@ -86,4 +86,34 @@ test('raises the epoch once when two partitions have lost the producer', async (
   });
   expect(epochs).toEqual([0, 0, 1, 1]);
   expect(world.logs.map(({ values }) => values.join(''))).toEqual(['ab', 'ab']);
+});
+
+test('replaces a refused producer ID once for all partitions, and sends the refused records again', async () => {
+  const world = new ProducerWorld(41, 2);
+  const producer = world.producer();
+  const send = (value: string) => Promise.all([0, 1].map((partition) => producer.send({ topic: 't', partition, value })));
+  await world.run(async () => {
+    await send('first');
+    world.fault = (bytes) => (batchProducerId(bytes, 0) === 40 ? ErrorCode.INVALID_PRODUCER_ID_MAPPING : undefined);
+    await send('second');
+    await producer.close();
+  });
+  for (const log of world.logs) expect(log.values).toEqual(['first', 'second']);
+  expect(world.identities).toBe(2);
+});
+
+test('fails a record that may have been written with the refused producer ID, and goes on', async () => {
+  const world = new ProducerWorld(42);
+  const faults = ['late replicas' as const, ErrorCode.INVALID_PRODUCER_ID_MAPPING];
+  world.fault = () => faults.shift();
+  const producer = world.producer();
+  await world.run(async () => {
+    await expect(producer.send({ topic: 't', value: 'in doubt' })).rejects.toMatchObject({
+      name: 'INVALID_PRODUCER_ID_MAPPING',
+      message: expect.stringContaining('An earlier attempt may have written this record'),
+    });
+    await producer.send({ topic: 't', value: 'next' });
+    await producer.close();
+  });
+  expect(world.logs[0]!.values).toEqual(['in doubt', 'next']);
 });

@@ -1,5 +1,5 @@
 /** Many small worlds with lost requests and responses, refusals and resets. */
-import { ErrorCode } from '@millrace/protocol';
+import { batchProducerId, ErrorCode } from '@millrace/protocol/internal';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { ProducerWorld, type Fault } from './producer-world.js';
@@ -18,13 +18,35 @@ test('writes every record once and in order, and resolves with its offset', asyn
   }
 });
 
-async function runSeed(seed: number) {
+test('with refused producer IDs, writes no record twice or out of order, and reports each that it may have lost', async () => {
+  let failures = 0;
+  for (const seed of seeds({ short: 15, full: 1_000 })) {
+    const { logs, results } = await runSeed(seed, 0.04);
+    for (const log of logs) expect(log, `seed ${seed}`).toEqual(values.filter((value) => log.includes(value)));
+    for (const [index, result] of results.entries()) {
+      if (result instanceof Error) expect(result.message, `seed ${seed}`).toContain('An earlier attempt may have written this record');
+      else expect(logs[index % 3], `seed ${seed}`).toContain(String(index));
+    }
+    failures += results.filter((result) => result instanceof Error).length;
+  }
+  expect(failures).toBeGreaterThan(0);
+});
+
+/** @param refusalRate how likely a batch makes the broker refuse its producer ID from then on */
+async function runSeed(seed: number, refusalRate = 0) {
   const world = new ProducerWorld(seed, 3);
   const { random } = world.simulation;
   const pause = (ms) => new Promise((resolve) => world.simulation.after(ms, resolve));
   world.simulation.network.faults.resetRate = 0.01 + (seed % 5) * 0.01;
-  world.fault = (bytes) =>
-    bytes.length > 150 ? ErrorCode.MESSAGE_TOO_LARGE : random.float() < 0.15 ? faults[random.below(faults.length)] : undefined;
+  const refused = new Set<string>();
+  world.fault = (bytes, partition) => {
+    // With odd seeds, each partition refuses an ID on its own.
+    const id = `${batchProducerId(bytes, 0)} ${seed % 2 === 1 ? partition : ''}`;
+    if (refusalRate > 0 && random.float() < refusalRate) refused.add(id);
+    if (refused.has(id)) return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
+    if (bytes.length > 150) return ErrorCode.MESSAGE_TOO_LARGE;
+    return random.float() < 0.15 ? faults[random.below(faults.length)] : undefined;
+  };
   const lingerMs = seed % 11 < 2 ? undefined : seed % 3;
   const producer = world.producer({
     lingerMs,
@@ -36,7 +58,8 @@ async function runSeed(seed: number) {
   const results = await world.run(async () => {
     const sent = [];
     for (const value of values) {
-      sent.push(producer.send({ topic: 't', partition: Number(value) % 3, value }));
+      const sending = producer.send({ topic: 't', partition: Number(value) % 3, value });
+      sent.push(refusalRate > 0 ? sending.catch((error) => error) : sending);
       // Pauses and awaited records make a producer without lingerMs start and stop lingering.
       if (lingerMs === undefined && random.float() < 0.1) await (random.float() < 0.5 ? sent.at(-1) : pause(random.below(5)));
     }
