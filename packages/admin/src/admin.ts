@@ -55,6 +55,7 @@ import { describeLogDirs, type LogDirDescription } from './describe-log-dirs.js'
 import { describeMetadataQuorum, type QuorumDescription } from './describe-metadata-quorum.js';
 import { describeProducers, type PartitionProducers } from './describe-producers.js';
 import { describeTopics, listTopics, type TopicDescription, type TopicListing } from './describe-topics.js';
+import { ensureTopics } from './ensure-topics.js';
 import { electLeaders, type ElectionResult, type ElectionType } from './elect-leaders.js';
 import { apiVersions, describeFeatures, updateFeatures, type FeatureMetadata, type FeatureUpdate } from './features.js';
 import { listConfigResources } from './list-config-resources.js';
@@ -151,13 +152,14 @@ export class Admin {
   }
 
   /**
-   * Creates those of the topics that do not exist. An existing topic stays as it is, even if its partitions or configs differ.
-   * @throws ChangeError if a topic could not be created. The other topics are created.
+   * Creates those of the topics that do not exist. An existing topic is never changed.
+   * @throws ChangeError if a topic could not be created, or exists with fewer partitions or with another default for one of the configs.
+   * A value that was set on the topic is accepted. The other topics are created.
    */
   async ensureTopics(topics: readonly NewTopic[], options?: SignalOptions & QuotaOptions): Promise<void> {
     check.newTopics('ensureTopics: topics', topics);
     check.switches('retryOnQuotaViolation')('ensureTopics: options', options);
-    await this.#change(options, (context) => createTopics(context, topics, options));
+    await this.#change(options, (context) => ensureTopics(context, topics, options));
   }
 
   /** Deletes topics, each given by its name or as `{ topicId }`. */
