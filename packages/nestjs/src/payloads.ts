@@ -1,6 +1,7 @@
-/** Converts between payloads and records. The classes of the installed NestJS do the work, so the results are those of its Kafka transport. */
+/** Converts between payloads and records. The classes of the installed NestJS do the work, except where they would lose data. */
+import { isUtf8 } from 'node:buffer';
 import type { MessageProcessing, ProducerRecord } from '@millrace/client';
-import type { KafkaParser } from '@nestjs/microservices';
+import { KafkaParser } from '@nestjs/microservices';
 import { KafkaRequestDeserializer } from '@nestjs/microservices/deserializers/kafka-request.deserializer.js';
 import { KafkaRequestSerializer } from '@nestjs/microservices/serializers/kafka-request.serializer.js';
 import type { MillraceMessage } from './context.js';
@@ -17,16 +18,37 @@ interface OutgoingMessage {
   readonly timestamp?: string | number | null;
 }
 
+/** NestJS would decode any bytes as UTF-8, and replace those that are invalid. */
+export class PayloadParser extends KafkaParser {
+  override decode(value: Buffer): ReturnType<KafkaParser['decode']> {
+    return Buffer.isBuffer(value) && !isUtf8(value) ? value : super.decode(value);
+  }
+}
+
+class PlainSerializer extends KafkaRequestSerializer {
+  override encode(value: unknown): ReturnType<KafkaRequestSerializer['encode']> {
+    return super.encode(defined(value));
+  }
+}
+
 /** Tells a value from `{ key, value, headers }` by NestJS's rule, and leaves key and value to a typed topic. */
 class TypedSerializer extends KafkaRequestSerializer {
   override encode(value: unknown): never {
-    return (value ?? null) as never; // the base class declares the types of encoded values
+    return defined(value) as never; // the base class declares the types of encoded values
   }
 }
 
 const deserializer = new KafkaRequestDeserializer();
-const plainSerializer = new KafkaRequestSerializer();
+const plainSerializer = new PlainSerializer();
 const typedSerializer = new TypedSerializer();
+
+/** NestJS would turn a missing value into a tombstone, which deletes the key from a compacted topic. It never encodes a missing key. */
+function defined(value: unknown): unknown {
+  if (value !== undefined) return value;
+  throw new TypeError(
+    'emit: the message has no value. For a tombstone, set value: null. To send an object with a property named key, wrap it: { value: object }',
+  );
+}
 
 export async function readPayload(
   { message: record, origin }: MessageProcessing,

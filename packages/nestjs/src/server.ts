@@ -1,14 +1,14 @@
 /** The server: passes the records of one `consumer.run` to the handlers of `@EventPattern`. Retries, dead letters and commits are left to the run. */
 import type { ClientEvents, Consumer, Health, HealthOptions, MessageProcessing, Producer, RunOptions } from '@millrace/client';
 import type { Timer } from '@millrace/platform';
-import { KafkaParser, Server, type CustomTransportStrategy, type MessageHandler } from '@nestjs/microservices';
+import { Server, type CustomTransportStrategy, type MessageHandler } from '@nestjs/microservices';
 import { CloseTimer } from './close-timer.js';
 import { MillraceContext } from './context.js';
 import { callHandler } from './handler-errors.js';
 import { MILLRACE_TRANSPORT, type HandlerProblem } from './handlers.js';
 import { numberOption, runOptionTable, warn } from './millrace.js';
 import { kafkaOf, nestLogger, platformOf, type MillraceModuleOptions } from './options.js';
-import { readPayload } from './payloads.js';
+import { PayloadParser, readPayload } from './payloads.js';
 
 const START_WARNING_MS = 30_000;
 
@@ -18,7 +18,7 @@ export class MillraceServer extends Server implements CustomTransportStrategy {
   readonly #options: MillraceModuleOptions;
   readonly #producer: Producer;
   readonly #consumer: Consumer | null;
-  readonly #parser: KafkaParser;
+  readonly #parser: PayloadParser;
   readonly #closeTimer: CloseTimer | null;
   readonly #problems: readonly HandlerProblem[];
   readonly #handlers = new Map<string, MessageHandler[]>();
@@ -35,7 +35,7 @@ export class MillraceServer extends Server implements CustomTransportStrategy {
     this.#options = options;
     this.#producer = producer;
     this.#problems = problems;
-    this.#parser = new KafkaParser(options.parser);
+    this.#parser = new PayloadParser(options.parser);
     const { closeTimeoutMs } = options;
     this.#closeTimer = closeTimeoutMs === undefined ? null : new CloseTimer(platformOf(options).timers, closeTimeoutMs);
     this.#consumer = options.consumer === undefined ? null : kafkaOf(options).consumer(options.consumer);

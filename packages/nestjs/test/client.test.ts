@@ -31,6 +31,16 @@ test('emit completes with the offset that the broker has acknowledged, also for 
   expect(await broker.readRecords({ topic: 'acknowledged' })).toMatchObject([{ keyText: '7', valueText: '{"item":"lamp"}' }]);
 });
 
+test('emit writes a tombstone only for the value null', async () => {
+  const client = newClient();
+  const upload = { key: 'uploads/a.png' };
+  for (const message of [upload, upload, { key: 'a', value: undefined }])
+    await expect(lastValueFrom(client.emit('uploads', message))).rejects.toThrow('emit: the message has no value');
+  await lastValueFrom(client.emit('uploads', { value: { key: 'uploads/a.png' } }));
+  await lastValueFrom(client.emit('uploads', { key: 'a', value: null }));
+  expect(await broker.readRecords({ topic: 'uploads' })).toMatchObject([{ valueText: '{"key":"uploads/a.png"}' }, { value: null }]);
+});
+
 test('emit fails with the error of the broker, and logs it', async () => {
   broker.faults.inject({ api: 'Produce', topic: 'refused', error: 'TOPIC_AUTHORIZATION_FAILED' });
   await expect(lastValueFrom(newClient().emit('refused', 'lamp'))).rejects.toThrow('Not authorized');

@@ -199,6 +199,13 @@ test('a tracer gets the topic as the pattern, and its end hook runs in the conte
 });
 
 describe('parser', () => {
+  test('gives handlers the bytes of a value that is not UTF-8', async () => {
+    const bytes = Buffer.from('089601', 'hex');
+    const received = [];
+    await consume('mixed', [bytes, Buffer.from('{"a":"é"}'), Buffer.from('é')], (value) => received.push(value));
+    expect(received).toEqual([bytes, { a: 'é' }, 'é']);
+  });
+
   test('with keepBinary gives handlers the bytes', async () => {
     const values = [Buffer.from([255, 254, 1]), Buffer.from('{"a":1}')];
     const received = [];
