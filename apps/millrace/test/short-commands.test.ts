@@ -14,6 +14,7 @@ import { fakeIo, type FakeIoOptions } from './fake-io.js';
 const properties = {
   'offsets.topic.num.partitions': 1,
   'share.coordinator.state.topic.num.partitions': 1,
+  'transaction.state.log.num.partitions': 1,
   // Retention would delete the records that have fixed timestamps.
   'log.initial.task.delay.ms': 3_600_000,
 };
@@ -529,4 +530,22 @@ test('groups reset does not rewind the repartition topic of a Streams applicatio
   const refused = await millrace('groups reset tally --to-earliest --execute');
   expect([refused, await offsets()]).toEqual([{ code: 1, out: '', err: expect.stringContaining('streams-application-reset') }, [7, 7]]);
   expect([(await millrace('groups reset tally --topic tally-input --to-earliest --execute')).code, await offsets()]).toEqual([0, [0, 7]]);
+});
+
+test("consume skips aborted records and starts a new group at the beginning, unlike Kafka's tool", async () => {
+  await create('payouts');
+  const producer = new Producer({ ...client, transactionalId: 'payer' });
+  const mistake = await producer.beginTransaction();
+  await mistake.send({ topic: 'payouts', value: '9000' });
+  await mistake.abort();
+  await producer.transaction((transaction) => transaction.send({ topic: 'payouts', value: '90' }));
+  await producer.close();
+  await broker.readRecords({ topic: 'payouts', count: 1 });
+  const printed = async (line: string) => (await millrace(line)).out;
+  expect(await printed('consume payouts --exit-at-end')).toBe('90\n');
+  expect(await printed('consume payouts --last 2 --exit-at-end')).toBe('90\n');
+  expect(await printed('consume payouts --group payouts -n 1')).toBe('90\n');
+  for (const flag of ['--isolation-level read_uncommitted', '--command-property isolation.level=read_uncommitted'])
+    expect(await printed(`consume payouts --exit-at-end ${flag}`)).toBe('9000\n90\n');
+  expect(await printed('console-consumer --topic payouts --exit-at-end')).toBe('9000\n90\n');
 });

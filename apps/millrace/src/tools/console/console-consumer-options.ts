@@ -44,12 +44,26 @@ export interface ConsumerFlags extends PrintingFlags {
   'consumer.config'?: string;
 }
 
-/** @param randomGroup a number for the name of a new group, if none is given */
-export async function consoleConsumerOptions(args: readonly string[], io: ToolIo, randomGroup: number): Promise<ConsoleConsumerOptions> {
-  return consumerOptionsOf(parseFlags<ConsumerFlags>(consumerCommand(io), args), io, randomGroup);
+/** What applies unless a flag or a setting says otherwise. */
+export interface ConsumerDefaults {
+  readonly isolationLevel: 'read_uncommitted' | 'read_committed';
+  /** Where a named group starts if it has no committed offset. */
+  readonly groupStart: 'earliest' | 'latest';
 }
 
-export async function consumerOptionsOf(flags: ConsumerFlags, io: ToolIo, randomGroup: number): Promise<ConsoleConsumerOptions> {
+const kafkaDefaults: ConsumerDefaults = { isolationLevel: 'read_uncommitted', groupStart: 'latest' };
+
+/** @param randomGroup a number for the name of a new group, if none is given */
+export async function consoleConsumerOptions(args: readonly string[], io: ToolIo, randomGroup: number): Promise<ConsoleConsumerOptions> {
+  return consumerOptionsOf(parseFlags<ConsumerFlags>(consumerCommand(io), args), io, randomGroup, kafkaDefaults);
+}
+
+export async function consumerOptionsOf(
+  flags: ConsumerFlags,
+  io: ToolIo,
+  randomGroup: number,
+  defaults: ConsumerDefaults,
+): Promise<ConsoleConsumerOptions> {
   if ((flags.topic === undefined) === (flags.include === undefined)) throw new ToolError('Exactly one of --include/--topic is required.');
   if (flags.partition !== undefined && flags.topic === undefined) throw new ToolError('The topic is required when partition is specified.');
   if (flags.offset !== undefined && flags.partition === undefined)
@@ -64,11 +78,11 @@ export async function consumerOptionsOf(flags: ConsumerFlags, io: ToolIo, random
     from: startOffset(flags),
     skipMessageOnError: flags.skipMessageOnError === true,
     ...(await printOptions(flags, io)),
-    ...consumerProperties(flags, randomGroup, io),
+    ...consumerProperties(flags, randomGroup, io, defaults),
   };
 }
 
-export function consumerCommand(io: ToolIo): Command {
+export function consumerCommand(io: ToolIo, defaults: ConsumerDefaults = kafkaDefaults): Command {
   const command = withBootstrap(toolCommand('Print the records of a topic.', io))
     .option('--topic <name>', 'the topic')
     .option('--include <pattern>', 'topics that match this regular expression')
@@ -79,7 +93,7 @@ export function consumerCommand(io: ToolIo): Command {
     .option('--last <count>', 'start with the last records of each partition', numberFrom(0, MAX_LAST))
     .option('--exit-at-end', 'exit after the records that exist now; starts at the beginning unless another start is given')
     .option('--group <group>', 'the consumer group (default: a new one)')
-    .option('--isolation-level <level>', 'read_uncommitted (the default) or read_committed')
+    .option('--isolation-level <level>', `read_uncommitted or read_committed (default: ${defaults.isolationLevel})`)
     .option('--skip-message-on-error', 'skip records that cannot be printed');
   return withPrinting(command, OLDER_CONFIG_FLAG);
 }
@@ -114,6 +128,7 @@ function consumerProperties(
   flags: ConsumerFlags,
   randomGroup: number,
   io: ToolIo,
+  defaults: ConsumerDefaults,
 ): Pick<ConsoleConsumerOptions, 'properties' | 'address' | 'range'> {
   const { given, group } = givenSettings(flags, { flag: OLDER_CONFIG_FLAG, file: flags['consumer.config'] }, io);
   const level = flags.isolationLevel;
@@ -124,9 +139,11 @@ function consumerProperties(
   const address = clusterAddress(flags, given, io);
   const range = rangeOf(flags, group, io);
   const joinsGroup = flags.partition === undefined && (range === null || range.from === null);
+  const defaultStart = group !== undefined && joinsGroup ? defaults.groupStart : 'latest';
   const properties = {
     'client.id': 'console-consumer',
-    'auto.offset.reset': flags.fromBeginning || (range !== null && flags.offset === undefined) ? 'earliest' : 'latest',
+    'auto.offset.reset': flags.fromBeginning || (range !== null && flags.offset === undefined) ? 'earliest' : defaultStart,
+    ...(defaults.isolationLevel !== kafkaDefaults.isolationLevel && { 'isolation.level': defaults.isolationLevel }),
     // A misspelt topic must not be created and then reported as empty.
     ...(range !== null && { 'allow.auto.create.topics': 'false' }),
     ...given,
