@@ -555,10 +555,11 @@ describe('the option transaction', () => {
     }),
   );
 
-  test.each([true, false])('ends the run if the dead-letter topic is missing: with the same producer %s', (isSame) =>
+  test.each([true, false])('ends the run if it may not create the dead-letter topic: with the same producer %s', (isSame) =>
     inScene(
       committedOnly,
       async (scene) => {
+        scene.broker.faults.inject({ api: 'CreateTopics', error: 'TOPIC_AUTHORIZATION_FAILED' });
         const transaction = scene.kafka.producer({ transactionalId: 'p' });
         const producer = isSame ? transaction : scene.kafka.producer();
         const eachMessage = () => Promise.reject(new Error('no'));

@@ -83,7 +83,7 @@ export { beforeExit, ChangeSignal, waitForFarewell } from './waits.js';
 export { withTimeout } from '@millrace/platform/waiting';
 export { DOUBT_AFTER_MS } from './failure-streaks.js';
 export { leaveGroup } from './leave-group.js';
-export { isTopicMissing } from './missing-topic.js';
+export { createMissingTopic, withOwnConnections } from './missing-topic.js';
 export { pacedRefresh } from './paced-refresh.js';
 export { fetchStoredOffsets } from './committed-offsets.js';
 export { checkOffsets, CommitTopics, type IdentifiedOffset, type OffsetToCommit } from './offsets-to-commit.js';

@@ -11,10 +11,11 @@ import {
   type SignalOptions,
   type TracedRecord,
 } from '@millrace/network-client';
-import { abortable, checkHealth, checkSignal, isTopicMissing, onAbort, serialized, signalOf } from '@millrace/network-client';
+import { abortable, checkHealth, checkSignal, onAbort, serialized, signalOf } from '@millrace/network-client';
 import { warn } from '@millrace/platform/warnings';
 import { BATCH_HEADER_BYTES, codecNames, encodeRecordSize, ErrorCode, KafkaError, partitionForKey } from '@millrace/protocol/internal';
 import type { BlockedRecords } from './blocked-records.js';
+import { FailureTopics } from './failure-topics.js';
 import type { OpenTransaction } from './open-transaction.js';
 import type { Partitioner } from './partitioner.js';
 import type { ProducerBatch } from './producer-batch.js';
@@ -57,6 +58,7 @@ export class Producer<K = Data, V = Data> {
   readonly #partitioner: Partitioner | undefined;
   readonly #core: ProducerCore;
   readonly #transactions: TransactionQueue;
+  #failureTopics: FailureTopics | undefined;
   /** Aborted when `close` must stop waiting. */
   readonly #hurry = new AbortController();
   #closing: Promise<void> | null = null;
@@ -230,9 +232,9 @@ export class Producer<K = Data, V = Data> {
     );
   }
 
-  /** @internal Whether this producer's cluster is known to lack the topic, and not to create it. For the dead letters of a consumer. */
-  isTopicMissing(topic: string, signal: AbortSignal): Promise<boolean> {
-    return isTopicMissing(this.#client.settings, topic, signal);
+  /** @internal For the retry and dead-letter topics of a consumer. */
+  failureTopics(): FailureTopics {
+    return (this.#failureTopics ??= new FailureTopics(this.#client, this.#settings.deliveryTimeoutMs));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -74,6 +74,17 @@ export interface FailureRoute {
   write(copy: DeadLetterRecord): Promise<unknown>;
 }
 
+/** The part of a `Producer` that creates topics. The consumer does not depend on that package. */
+interface FailureTopics {
+  createAhead(topic: string, configs: Readonly<Record<string, string>>, signal: AbortSignal): Promise<string | null>;
+  createBeforeWrite(topic: string, configs: Readonly<Record<string, string>>): Promise<void>;
+}
+
+/** A dead letter outlives its original, so no default of the cluster may delete it. */
+const deadLetterConfigs = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' };
+const DAY_MS = 86_400_000;
+/** Kafka's default. A retry topic with a delay of days needs this much after the delay, or its records could expire while they wait. */
+const USUAL_RETENTION_MS = 7 * DAY_MS;
 /** The names follow those of Kafka Connect (`__connect.errors.topic`) and Kafka Streams. */
 const HEADER_PREFIX = '__consumer.errors.';
 const BROKER_HEADER_PREFIX = '__dlq.errors.';
@@ -89,22 +100,27 @@ export function checkDeadLetter(deadLetter: DeadLetterOptions): void {
     throw new TypeError(`run: deadLetter.producer: expected a Producer or a function, got ${valueText(deadLetter.producer)}`);
 }
 
-/** Checks in the background. Only a `Producer` shows which cluster gets the dead letters. Returns a function that ends the check. */
+/** Creates a missing topic in the background, and warns if the cluster refuses. Returns a function that ends the attempt. */
 export function warnOfMissingTopic(consumer: object, deadLetter: DeadLetterOptions | undefined, logger: Logger): () => void {
-  const producer = deadLetter?.producer as { isTopicMissing?(topic: string, signal: AbortSignal): Promise<boolean> } | undefined;
-  if (typeof producer?.isTopicMissing !== 'function' || checkedTopics.get(consumer) === deadLetter!.topic) return () => {};
-  const { topic } = deadLetter!;
+  const topics = deadLetter === undefined ? undefined : failureTopicsOf(deadLetter);
+  if (deadLetter === undefined || topics === undefined || checkedTopics.get(consumer) === deadLetter.topic) return () => {};
+  const { topic } = deadLetter;
   const abort = new AbortController();
-  const onResult = (isMissing: unknown): void => {
+  const onResult = (refusal: string | null): void => {
     checkedTopics.set(consumer, topic);
-    if (isMissing !== true) return;
+    if (refusal === null) return;
     const message =
-      'the dead-letter topic is missing. Unless the cluster creates topics automatically, the first dead letter will end the run. Create the topic';
-    warn(logger, 'MLR_DEAD_LETTER_MISSING', message, { fields: { topic } });
+      'the dead-letter topic is missing, and the cluster refuses to create it. The first dead letter may end the run. Create the topic with retention.ms=-1';
+    warn(logger, 'MLR_DEAD_LETTER_MISSING', message, { fields: { topic, error: refusal } });
   };
-  // A mock of a producer has this method too, and returns no promise.
-  Promise.resolve(producer.isTopicMissing(topic, abort.signal)).then(onResult, () => {}); // the run does not need the result
+  // After a failure, the first dead letter makes another attempt.
+  topics.createAhead(topic, deadLetterConfigs, abort.signal).then(onResult, () => {});
   return () => abort.abort();
+}
+
+/** Only a `Producer` shows which cluster gets the dead letters. A mock of one has its methods too, and they return nothing. */
+function failureTopicsOf({ producer }: DeadLetterOptions): FailureTopics | undefined {
+  return (producer as { failureTopics?(): FailureTopics | undefined }).failureTopics?.();
 }
 
 /** Writes the record to the retry topic, or else to the dead-letter topic. @throws the record's error if it has nowhere to go, or that of the write */
@@ -131,6 +147,10 @@ export async function moveFailedRecord(route: FailureRoute, failed: FailedRecord
   if (retry !== undefined) {
     const where = { ...fields, retryTopic: retry.topic };
     logger.warn('processing a record failed, writing it to a retry topic', where);
+    if (retry.delayMs > DAY_MS) {
+      const retentionMs = Math.min(Math.ceil(retry.delayMs) + USUAL_RETENTION_MS, Number.MAX_SAFE_INTEGER);
+      await failureTopicsOf(deadLetter)?.createBeforeWrite(retry.topic, { ...deadLetterConfigs, 'retention.ms': String(retentionMs) });
+    }
     // A retry needs the whole record.
     const omitted = await sendWhatFits({ ...letter, essential: { attempts: context.origin['attempts'] } }, sendTo(retry.topic), true);
     if (omitted !== null) route.failureMetrics.retries++;
@@ -139,6 +159,7 @@ export async function moveFailedRecord(route: FailureRoute, failed: FailedRecord
   }
   const where = { ...fields, deadLetterTopic: deadLetter.topic };
   logger.error('a record could not be processed, writing it to the dead-letter topic', where);
+  await failureTopicsOf(deadLetter)?.createBeforeWrite(deadLetter.topic, deadLetterConfigs);
   const omitted = await sendWhatFits(letter, sendTo(deadLetter.topic));
   route.failureMetrics.deadLetters++;
   if (omitted !== '') logger.error('a dead letter was too large, and is written in part', { ...where, omitted });
