@@ -42,6 +42,22 @@ test('a worker that starts before its topic exists gets the first jobs', () =>
     expect(done).toEqual(['first']);
   }));
 
+test.each([
+  ['t', 0],
+  ['later', 4_000],
+])('a new queue gets its first job from the topic %s within a second', (topic, delayMs) =>
+  inScene({}, async (scene) => {
+    let doneMs = Infinity;
+    const eachMessage = (): void => void (doneMs = Math.min(doneMs, scene.simulation.timeMs));
+    void workerOf(scene, topic).run({ eachMessage });
+    await scene.wait(delayMs);
+    const sentMs = scene.simulation.timeMs;
+    await scene.kafka.producer().send({ topic, value: 'first' });
+    await scene.until(() => doneMs < Infinity);
+    expect(doneMs - sentMs).toBeLessThan(1_000);
+  }),
+);
+
 test('keeps a rejected job whole, also if it is as large as its topic allows', () =>
   inScene({}, async (scene) => {
     expectLoggedErrors("rejecting it to the group's dead-letter topic");

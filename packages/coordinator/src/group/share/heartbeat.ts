@@ -1,5 +1,5 @@
 /** ShareGroupHeartbeat (KIP-932): the whole protocol of a member of a share group. */
-import { type Decoded, ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
+import { type Decoded, ErrorCode, requestsShareRules, ZERO_UUID } from '@millrace/protocol/internal';
 import type { ShareGroupHeartbeatRequest, ShareGroupHeartbeatResponse } from '@millrace/protocol/messages/share-group-heartbeat';
 import type { GroupRecordOf } from '../../group-records.js';
 import type { CoordinatorLogEvent } from '../../coordinator-core.js';
@@ -41,6 +41,8 @@ export interface ShareGroupHeartbeatResult {
 const LEAVE_EPOCH = -1;
 const FIRST_RECORDS_OF_NEW_PARTITION = 0;
 const BY_SETTINGS = -1;
+const MIN_EARLY_HEARTBEAT_MS = 25;
+const MISSING_TOPIC_HEARTBEAT_MS = 250;
 
 export function shareGroupHeartbeat(
   environment: GroupEnvironment,
@@ -120,8 +122,11 @@ function beat(
 
   let { assignmentEpoch } = group;
   let target: Assignment = group.targets.get(memberId) ?? new Map();
-  const isDue = monotonicMs >= group.assignedMs + settings.int('share.assignment.interval.ms');
-  if (assignmentEpoch < epoch && isDue) {
+  // Other clients get Kafka's timing, in which a new group waits for a whole heartbeat interval.
+  const isEager = requestsShareRules(request) && before.assigned.size === 0;
+  const isFirstAssignment = isEager && [...group.targets.values()].every(({ size }) => size === 0);
+  const dueInMs = isFirstAssignment ? 0 : group.assignedMs + settings.int('share.assignment.interval.ms') - monotonicMs;
+  if (assignmentEpoch < epoch && dueInMs <= 0) {
     const targets = assignShared(assignorMembers(members, group, topics), topics, (topicId, partition) =>
       isInitialized(group, topicId, partition),
     );
@@ -143,12 +148,19 @@ function beat(
   }
   const mustTell =
     request.memberEpoch === 0 || request.subscribedTopicNames !== null || !isSameAssignment(before.assigned, member.assigned);
+  const waitsMs = [
+    assignmentEpoch < epoch ? dueInMs : Infinity,
+    // The wait doubles with each heartbeat, so an unavailable share coordinator causes few of them.
+    initialize.size > 0 ? 0 : group.states.initializing.size > 0 ? monotonicMs - (group.initializationMs ?? -Infinity) : Infinity,
+    member.topicNames.some((name) => topics.byName(name) === undefined) ? MISSING_TOPIC_HEARTBEAT_MS : Infinity,
+  ];
+  const earlyMs = isEager && member.assigned.size === 0 ? Math.max(MIN_EARLY_HEARTBEAT_MS, Math.ceil(Math.min(...waitsMs))) : Infinity;
   const response: ShareGroupHeartbeatResponse = {
     throttleTimeMs: 0,
     errorCode: ErrorCode.NONE,
     memberId,
     memberEpoch: member.epoch,
-    heartbeatIntervalMs: settings.int('share.heartbeat.interval.ms'),
+    heartbeatIntervalMs: Math.min(settings.int('share.heartbeat.interval.ms'), earlyMs),
     assignment: mustTell ? { topicPartitions: topicPartitions(member.assigned) } : null,
   };
   const result: ShareGroupHeartbeatResult = { response, initialize: initializations(group, epoch, initialize) };
