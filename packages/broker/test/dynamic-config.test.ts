@@ -1,6 +1,7 @@
-import { loadBrokerConfig } from '@millrace/config';
+import { loadBrokerConfig, withDynamicSettings } from '@millrace/config';
 import { MetadataImage } from '@millrace/metadata';
 import { expect, test } from 'vitest';
+import { brokerChangeProblem } from '../src/dynamic-config/broker-changes.js';
 import { DynamicConfig } from '../src/dynamic-config/dynamic-config.js';
 import { embeddedDefaults } from '../src/start-broker.js';
 
@@ -23,4 +24,17 @@ test.each([
     dynamic.ofTopic(image, 'orders');
   }
   expect(warnings).toEqual(expected);
+});
+
+test.each(['', '1'])("refuses a group's setting for broker '%s', but keeps or deletes one that is stored", (name) => {
+  const { config } = loadBrokerConfig({ properties: embeddedDefaults({}) });
+  const stored = new Map([['share.auto.offset.reset', 'latest']]);
+  expect(brokerChangeProblem(name, stored, MetadataImage.empty, config)).toBe(
+    'share.auto.offset.reset is a setting of a group, not of a broker. ' +
+      'Set it for each group: millrace configs --alter --group <group> --add-config share.auto.offset.reset=<value>',
+  );
+  const image = { configValues: () => stored };
+  expect(withDynamicSettings(config, stored, stored).problems).toEqual([]);
+  expect(brokerChangeProblem(name, new Map(stored).set('log.retention.ms', '1000'), image, config)).toBeNull();
+  expect(brokerChangeProblem(name, new Map(), image, config)).toBeNull();
 });

@@ -67,7 +67,11 @@ export function configurationPage(): string {
   sections.push('## Topics', 'A topic inherits missing settings from the broker.', settingsMarkdown(ofKafka, effectText));
   const validation = topicSettings.filter(({ name }) => name.startsWith('confluent.')).map(({ internal: _, ...setting }) => setting);
   sections.push('### Record validation', VALIDATION_INTRODUCTION, settingsMarkdown(validation, effectText));
-  sections.push('## Groups', 'A group inherits missing settings from the broker.', settingsMarkdown(groupSettings, effectText));
+  sections.push(
+    '## Groups',
+    "A group inherits a missing setting from the broker's setting with the prefix `group.`, if there is one. Set the others for each group: a broker refuses them.",
+    settingsMarkdown(groupSettings, effectText),
+  );
   sections.push(
     '## Client metrics',
     settingsMarkdown(clientMetricsSettings, () => 'yes'),

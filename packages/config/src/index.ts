@@ -44,6 +44,7 @@ export {
   describeGroup,
   describeTopic,
   groupConfig,
+  groupSettingProblem,
   groupTable,
   topicConfig,
   topicTable,

@@ -6,6 +6,7 @@ import { settingsOfEnvironment } from './environment.js';
 import type { ConfigProblem } from './problem.js';
 import { propertiesWarnings, parseProperties, PropertiesError } from './properties.js';
 import { missingProtection } from './protection.js';
+import { groupSettingProblem } from './resource-config.js';
 import { isSecretSetting } from './secrets.js';
 import type { Given } from './settings.js';
 import { brokerTable } from './tables/broker.js';
@@ -50,7 +51,7 @@ export function loadBrokerConfig(sources: BrokerConfigSources): LoadedBrokerConf
   errors.push(...problems);
   // Rules between settings need settings that are valid on their own.
   if (errors.length === 0) errors.push(...checkBrokerConfig(config));
-  errors.push(...missingProtection(config));
+  errors.push(...missingProtection(config), ...groupSettingsIn(given, sources));
   const unknownToAll = unknown.filter((name) => !isOfTieredStorage(name, config));
   // A listener for clients and nodes is checked in both uses.
   const distinctErrors = [
@@ -61,6 +62,16 @@ export function loadBrokerConfig(sources: BrokerConfigSources): LoadedBrokerConf
     warnings: [...propertiesWarnings(sources.text ?? '', sources.file ?? 'properties'), ...warningsOf(given, unknownToAll)],
     errors: syntaxErrors.length > 0 ? syntaxErrors : distinctErrors,
   };
+}
+
+function groupSettingsIn(given: ReadonlyMap<string, Given>, { environment = {} }: BrokerConfigSources): ConfigProblem[] {
+  const ofEnvironment = new Map(settingsOfEnvironment(environment));
+  return [...given].flatMap(([name, { origin }]) => {
+    // A variable such as KAFKA_CONSUMER_SESSION_TIMEOUT_MS can be meant for an application in the same shell, so it only causes a warning.
+    const mayBeOfClient = ofEnvironment.has(name) && /^(consumer|streams)\./.test(name);
+    const reason = mayBeOfClient ? null : groupSettingProblem(name);
+    return reason === null ? [] : [{ name, value: null, reason, allowed: null, origin }];
+  });
 }
 
 /** Leaves out defaults whose synonym was given, such as `log.dirs` if there is a `log.dir`. */

@@ -16,6 +16,8 @@ export const topicTable: SettingsTable = settingsTable(topicSettings);
 export const groupTable: SettingsTable = settingsTable(groupSettings);
 export const clientMetricsTable: SettingsTable = settingsTable(clientMetricsSettings);
 
+const RECORD_LOCKS = 'share.partition.max.record.locks';
+
 /** The effective settings of a topic. Ignores bad values, which `checkTopicOverrides` reports. */
 export function topicConfig(overrides: Readonly<Record<string, string>>, broker: BrokerConfig): TopicSettings {
   return effective(topicTable, overrides, broker);
@@ -75,6 +77,15 @@ export function checkGroupOverrides(overrides: Readonly<Record<string, string>>,
     if (max === null) return [plainProblem(name, `${name} must be greater than or equal to ${min}`)];
     return [plainProblem(name, `${name} must be in the range ${min} to ${max} inclusive.`)];
   });
+}
+
+/** Why a broker cannot have this setting; null unless it is a group's. A broker that stored it would never apply it. */
+export function groupSettingProblem(name: string): string | null {
+  const setting = brokerTable.has(name) ? undefined : groupTable.get(name);
+  if (setting === undefined) return null;
+  const forAll = setting.serverSynonyms?.[0]?.name;
+  const remedy = `Set it for each group: millrace configs --alter --group <group> --add-config ${name}=<value>`;
+  return `${name} is a setting of a group, not of a broker. ${remedy}${forAll === undefined ? '' : `. For all groups, set ${forAll}`}`;
 }
 
 const matchSelectors = [
@@ -181,6 +192,9 @@ function readEffective(table: SettingsTable, overrides: Readonly<Record<string, 
 }
 
 function inheritedText(setting: Setting, broker: BrokerConfig): string | null {
+  // Our default exceeds every maximum that Apache Kafka allows, and must not override one.
+  if (setting.name === RECORD_LOCKS && !broker.isGiven(`group.${RECORD_LOCKS}`))
+    return String(Math.min(broker.int(`group.${RECORD_LOCKS}`), broker.int('group.share.max.partition.max.record.locks')));
   for (const { name, times } of setting.serverSynonyms ?? []) {
     const text = broker.text(name);
     if (text === null) continue;

@@ -220,3 +220,21 @@ describe('settings of brokers and groups', () => {
     });
   });
 });
+
+test.each([
+  [{}, 25_000],
+  [{ 'group.share.partition.max.record.locks': '2000' }, 2_000],
+  [{ 'group.share.max.partition.max.record.locks': '4000' }, 4_000],
+  [{ 'group.share.min.partition.max.record.locks': '2000' }, 25_000],
+])('a share group on a broker with %j may have %i locks', (properties, locks) => {
+  expect(groupConfig({}, broker(properties)).int('share.partition.max.record.locks')).toBe(locks);
+});
+
+test("refuses a group's setting among those of a node, except for a variable that an application may use", () => {
+  const refused = (sources: Parameters<typeof loadBrokerConfig>[0]): string[] =>
+    loadBrokerConfig(sources).errors.flatMap(({ name, reason }) => (reason.includes('is a setting of a group') ? name : []));
+  const text = 'share.auto.offset.reset=latest\nconsumer.session.timeout.ms=50000\ngroup.share.delivery.count.limit=3';
+  expect(refused({ text })).toEqual(['share.auto.offset.reset', 'consumer.session.timeout.ms']);
+  const environment = { KAFKA_SHARE_AUTO_OFFSET_RESET: 'latest', KAFKA_CONSUMER_SESSION_TIMEOUT_MS: '50000' };
+  expect(refused({ environment })).toEqual(['share.auto.offset.reset']);
+});

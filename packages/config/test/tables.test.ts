@@ -44,14 +44,23 @@ const tables = {
   brokerQuota: settingsTable(brokerQuotas),
 };
 
-/** Where Kafka's default can lose records. */
+/** Where Kafka's default can lose records, or hold them up. */
 const ownDefaults: Record<string, string> = {
   'broker errors.deadletterqueue.auto.create.topics.enable': 'true',
   'group errors.deadletterqueue.copy.record.enable': 'true',
   'group share.auto.offset.reset': 'earliest',
   'group share.isolation.level': 'read_committed',
+  'group share.partition.max.record.locks': '25000',
+  'broker group.share.partition.max.record.locks': '25000',
+  'broker group.share.max.partition.max.record.locks': '50000',
   'broker default.replication.factor': '3',
   'broker offsets.retention.minutes': '525600',
+};
+
+/** Where our default is outside Kafka's range. Each of these includes that range. */
+const ownChecks: Record<string, string> = {
+  'broker group.share.partition.max.record.locks': '[100,...,50000]',
+  'broker group.share.max.partition.max.record.locks': '[2000,...,50000]',
 };
 
 describe.each(Object.entries(tables))('the %s table', (kind, table) => {
@@ -69,7 +78,7 @@ describe.each(Object.entries(tables))('the %s table', (kind, table) => {
       importance: setting.importance,
       default: ownDefaults[`${kind} ${setting.name}`] ?? setting.default ?? null,
     });
-    expect(ours?.check).toEqual(setting.validator);
+    expect(ours?.check).toEqual(ownChecks[`${kind} ${setting.name}`] ?? setting.validator);
     expect(ours?.update).toEqual(setting.update);
     expect(ours?.required ?? false).toBe(setting.required ?? false);
     if (setting.serverSynonyms) expect(ours?.serverSynonyms).toEqual(setting.serverSynonyms);

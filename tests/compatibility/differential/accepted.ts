@@ -40,6 +40,11 @@ export const accepted: readonly Accepted[] = [
     path: /\["(share\.(auto\.offset\.reset|isolation\.level)|errors\.deadletterqueue\.(auto\.create\.topics|copy\.record)\.enable)"\]\.value$/,
     reason: 'share groups skip and discard no record by default',
   },
+  {
+    api: 'DescribeConfigs',
+    path: /\["(group\.)?share\.(max\.)?partition\.max\.record\.locks"[^\]]*\]\.value$/,
+    reason: 'share groups may have more unfinished records by default',
+  },
   // What docs/reference/limits.md limits.
   {
     api: 'ApiVersions',

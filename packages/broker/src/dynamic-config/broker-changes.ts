@@ -8,6 +8,7 @@ import {
   dynamicProtectionProblem,
   dynamicSaslProblem,
   dynamicValueProblem,
+  groupSettingProblem,
   isListenerLimit,
   ListenerError,
   listenerNameOf,
@@ -60,7 +61,7 @@ function settingProblem(name: string, key: string, text: string, own: BrokerConf
   if (name !== '' && key === 'min.insync.replicas') return `${key} can be set for all brokers only`;
   if (isListenerLimit(key) && own.controllerListenerNames.some((one) => key.startsWith(`listener.name.${one.toLowerCase()}.`)))
     return `Cannot update these configs dynamically: [${key}]. Set the limits of a controller listener in server.properties`;
-  return dynamicSaslProblem(key, text) ?? dynamicProtectionProblem(key, text);
+  return groupSettingProblem(key) ?? dynamicSaslProblem(key, text) ?? dynamicProtectionProblem(key, text);
 }
 
 /** Compares new listeners with the registered ones. Those have the advertised addresses, so only names and protocols can be compared. */
