@@ -48,6 +48,8 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Broker: the last batches in memory', 'packages/storage/test/log-tail.test.ts > the logs of a node share a limit in bytes, and use the memory again'],
   ['Broker: fetch sessions', `${BROKER} > limits the bytes of fetch sessions`],
   ['Broker: partitions of all share sessions', 'packages/broker/test/share-groups/share-sessions.test.ts > limits the partitions of all sessions together'],
+  ['Broker: the stored state of a share partition', 'packages/coordinator/test/share-partition/share-partition.test.ts > stops at the limit of stored ranges, also within a batch of the log'],
+  ["Broker: handlers' errors that wait for their dead letters", 'packages/broker/test/share-groups/handler-failures.test.ts > keeps errors up to the limit of the broker, and frees their room', 'packages/protocol/test/extensions.test.ts > cuts a long error between characters'],
   ['Broker: producers of all partitions', 'packages/storage/test/producer-limit.test.ts > evicts transactional producers by their age too, but never one with an open transaction'],
   ['Broker: committed offsets that are idle for over seven days', 'packages/broker/test/coordinators/idle-offsets.test.ts > keeps offsets for a year, and evicts the oldest idle ones at the limit (seed %i)'],
   ['Broker: producers of a partition whose first batch is awaited', 'packages/storage/test/producer-state.test.ts > has any sequence again after producer.id.expiration.ms, and behind 1,000 other producers'],

@@ -1,6 +1,6 @@
 /** DescribeShareGroupOffsets (KIP-932, KIP-1226): where share groups are in their partitions, and how many records are left. */
 import type { NamedPartitions } from '@millrace/coordinator';
-import { AclOperation, AclResourceType, type Decoded, ErrorCode, errorMessage, ZERO_UUID } from '@millrace/protocol/internal';
+import { AclOperation, AclResourceType, type Decoded, ErrorCode, errorMessage, tagOfBytes, ZERO_UUID } from '@millrace/protocol/internal';
 import {
   describeShareGroupOffsetsApi,
   type DescribeShareGroupOffsetsRequest,
@@ -89,7 +89,7 @@ async function describeTopic(node: BrokerServices, groupId: string, topicName: s
       partitions: partitions.map((partitionIndex) => ({ partitionIndex, ...unknown, errorCode: ErrorCode.NONE })),
     };
   const described = partitions.map(async (partition): Promise<Topic['partitions'][number]> => {
-    const request = { partition, leaderEpoch: -1 };
+    const request = { partition, leaderEpoch: -1, unknownTags: [tagOfBytes('skipsFinished')] };
     const summary = await requestShareState(node, readShareStateSummary, { groupId, topicId, partition }, request);
     const { errorCode, startOffset, leaderEpoch, deliveryCompleteCount = UNKNOWN } = summary;
     if (errorCode !== ErrorCode.NONE)

@@ -5,13 +5,22 @@ import { onGroup } from '../access/guard.js';
 import { nodeEndpoints } from '../metadata/endpoints.js';
 import { FINAL_EPOCH, INITIAL_EPOCH } from '../share-groups/share-sessions.js';
 import { type AnyHandler, handler } from './handler.js';
-import { acknowledgeAll, byTopic, endSession, leadersOf, noLeader, refusedInSession, refusedMember } from './shared/share-sessions.js';
+import {
+  acknowledgeAll,
+  byTopic,
+  endSession,
+  leadersOf,
+  noLeader,
+  refusedInSession,
+  refusedMember,
+  tagsOfResult,
+} from './shared/share-sessions.js';
 
 export const shareAcknowledge: AnyHandler = handler(shareAcknowledgeApi, {
   // The handler checks the topics, because a session has more than the request names.
   permission: onGroup(AclOperation.READ, refusedInSession),
   async handle(node, request, context): Promise<ShareAcknowledgeResponse> {
-    const { groupId, memberId, shareSessionEpoch, isRenewAck } = request;
+    const { groupId, memberId, shareSessionEpoch } = request;
     const refused = refusedMember(node, groupId, memberId);
     if (refused !== null) return refusedInSession(refused);
     const session =
@@ -19,13 +28,14 @@ export const shareAcknowledge: AnyHandler = handler(shareAcknowledgeApi, {
         ? ErrorCode.INVALID_SHARE_SESSION_EPOCH
         : node.shareGroups.sessions.continue(groupId!, memberId!, shareSessionEpoch);
     if (typeof session === 'number') return refusedInSession(session);
-    const results = await acknowledgeAll(node, session, request.topics, context, isRenewAck);
-    if (shareSessionEpoch === FINAL_EPOCH) await endSession(node, session, context);
-    const responses = byTopic(results, ({ partition, errorCode, errorMessage: text, leader }) => ({
-      partitionIndex: partition,
-      errorCode,
-      errorMessage: errorCode === ErrorCode.NONE ? null : text,
-      currentLeader: leader ?? noLeader,
+    const results = await acknowledgeAll(node, session, request, context);
+    if (shareSessionEpoch === FINAL_EPOCH) await endSession(node, session, request, context);
+    const responses = byTopic(results, (result) => ({
+      partitionIndex: result.partition,
+      errorCode: result.errorCode,
+      errorMessage: result.errorCode === ErrorCode.NONE ? null : result.errorMessage,
+      currentLeader: result.leader ?? noLeader,
+      unknownTags: tagsOfResult(result),
     }));
     return {
       throttleTimeMs: 0,

@@ -1,6 +1,6 @@
 /** ShareFetch (KIP-932): a member of a share group acquires records, and can acknowledge earlier ones in the same request. */
 import { sleep } from '@millrace/platform/waiting';
-import { AclOperation, type Decoded, ErrorCode, errorMessage } from '@millrace/protocol/internal';
+import { AclOperation, type Decoded, ErrorCode, errorMessage, hasTag, recordLocksTag, tagOfBytes } from '@millrace/protocol/internal';
 import { shareFetchApi, type ShareFetchRequest, type ShareFetchResponse } from '@millrace/protocol/messages/share-fetch';
 import { occurrences, onGroup, split } from '../access/guard.js';
 import { nodeEndpoints } from '../metadata/endpoints.js';
@@ -28,10 +28,17 @@ import {
   otherLeader,
   refusedInSession,
   refusedMember,
+  tagsOfResult,
 } from './shared/share-sessions.js';
 
 const STRICT = 1;
 const noRecords = new Uint8Array(0);
+
+interface Fetched {
+  readonly fetched: readonly FetchedPartition[];
+  /** The partitions whose window is full. Empty unless the client has asked for them. */
+  readonly full: TopicPartitionIds;
+}
 
 export const shareFetch: AnyHandler = handler(shareFetchApi, {
   // The handler checks the topics, because a session has more than the request names.
@@ -50,11 +57,13 @@ export const shareFetch: AnyHandler = handler(shareFetchApi, {
       .filter(({ partitions }) => partitions.length > 0);
     const isFinal = request.shareSessionEpoch === FINAL_EPOCH;
     const [acknowledged, fetched] = await Promise.all([
-      acknowledgeAll(node, session, withAcknowledgements, context, request.isRenewAck),
-      isFinal || request.isRenewAck ? [] : fetchRecords(node, session, request, context),
+      acknowledgeAll(node, session, { ...request, topics: withAcknowledgements }, context),
+      isFinal || request.isRenewAck ? { fetched: [], full: [] } : fetchRecords(node, session, request, context),
     ]);
-    if (isFinal) await endSession(node, session, context);
-    return respond(node, session, fetched, acknowledged, context);
+    if (isFinal) await endSession(node, session, request, context);
+    const response = respond(node, session, fetched, acknowledged, context);
+    if (!hasTag(request, 'shareWorker')) return response;
+    return { ...response, unknownTags: [recordLocksTag(node.shareGroups.settingsOf(session.groupId).limits.recordLocks)] };
   },
 });
 
@@ -99,7 +108,7 @@ async function fetchRecords(
   session: ShareSession,
   request: Decoded<ShareFetchRequest>,
   context: RequestContext,
-): Promise<FetchedPartition[]> {
+): Promise<Fetched> {
   const partitions = [...session.partitions.values()];
   // Each fetch checks all topics of the session, because the ACLs may have changed since it began.
   const isReadable = new Map<string, boolean>();
@@ -119,15 +128,17 @@ async function fetchRecords(
     batchSize: request.batchSize,
     isStrict: request.shareAcquireMode === STRICT,
   };
-  const fetched = await new ShareFetch(node, session, allowed, options).run(context.connection);
+  const fetch = new ShareFetch(node, session, allowed, options);
+  const fetched = await fetch.run(context.connection);
   const errorCode = ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-  return [...fetched, ...denied.map(({ topicId, partition }) => ({ topicId, partition, errorCode, records: noRecords, acquired: [] }))];
+  const refused = denied.map(({ topicId, partition }) => ({ topicId, partition, errorCode, records: noRecords, acquired: [] }));
+  return { fetched: [...fetched, ...refused], full: hasTag(request, 'shareWorker') ? fetch.fullPartitions() : [] };
 }
 
 function respond(
   node: BrokerServices,
   session: ShareSession,
-  fetched: readonly FetchedPartition[],
+  { fetched, full }: Fetched,
   acknowledged: readonly AcknowledgeResult[],
   context: RequestContext,
 ): ShareFetchResponse {
@@ -138,7 +149,8 @@ function respond(
   const keyOf = ({ topicId, partition }: { topicId: string; partition: number }): string => `${topicId}:${partition}`;
   const results = new Map(fetched.map((one) => [keyOf(one), one]));
   const acknowledgements = new Map(acknowledged.map((one) => [keyOf(one), one]));
-  const named = new Set([...results.keys(), ...acknowledgements.keys()]);
+  const fullPartitions = new Map(full.map((one) => [keyOf(one), one]));
+  const named = new Set([...results.keys(), ...acknowledgements.keys(), ...fullPartitions.keys()]);
   for (const [key, partition] of [...session.partitions]) {
     if (partition.mustRespond) named.add(key);
     const hasFailed = (results.get(key)?.errorCode ?? ErrorCode.NONE) !== ErrorCode.NONE;
@@ -150,7 +162,7 @@ function respond(
     }
   }
   const partitions = [...named].map((key) => {
-    const ids = results.get(key) ?? acknowledgements.get(key) ?? session.partitions.get(key)!;
+    const ids = results.get(key) ?? acknowledgements.get(key) ?? fullPartitions.get(key) ?? session.partitions.get(key)!;
     const { errorCode = ErrorCode.NONE, records = noRecords, acquired = [] } = results.get(key) ?? {};
     const leader = otherLeader(node, ids.topicId, ids.partition, errorCode);
     return {
@@ -161,9 +173,10 @@ function respond(
       acquired,
       leader,
       acknowledgement: acknowledgements.get(key),
+      isFull: fullPartitions.has(key),
     };
   });
-  const responses = byTopic(partitions, ({ partition, errorCode, records, acquired, leader, acknowledgement }) => ({
+  const responses = byTopic(partitions, ({ partition, errorCode, records, acquired, leader, acknowledgement, isFull }) => ({
     partitionIndex: partition,
     errorCode,
     errorMessage: errorCode === ErrorCode.NONE ? null : errorMessage(errorCode),
@@ -172,6 +185,7 @@ function respond(
     currentLeader: leader ?? acknowledgement?.leader ?? noLeader,
     records,
     acquiredRecords: [...acquired],
+    unknownTags: [...tagsOfResult(acknowledgement), ...(isFull ? [tagOfBytes('windowFull')] : [])],
   }));
   return {
     throttleTimeMs: 0,

@@ -15,7 +15,7 @@ import type {
 import type { RequestMeans } from '@millrace/coordinator';
 import type { Api } from '@millrace/network-client';
 import { backoffMs, sleep } from '@millrace/platform/waiting';
-import { type Decoded, ErrorCode, errorMessage, KafkaError } from '@millrace/protocol/internal';
+import { type Decoded, ErrorCode, errorMessage, hasTag, KafkaError } from '@millrace/protocol/internal';
 import { deleteShareGroupStateApi } from '@millrace/protocol/messages/delete-share-group-state';
 import {
   initializeShareGroupStateApi,
@@ -84,7 +84,7 @@ export const deleteShareState: ShareStateOperation<{ partition: number }, Delete
 
 export const readShareStateSummary: ShareStateOperation<ReadShareGroupStateSummaryRequestPartitionData, ShareStateSummary> = {
   api: readShareGroupStateSummaryApi,
-  decide: (core, key, _data, means) => core.readSummary(key, means),
+  decide: (core, key, data, means) => core.readSummary(key, means, hasTag(data, 'skipsFinished')),
   failed: { stateEpoch: 0, leaderEpoch: 0, startOffset: 0 },
 };
 

@@ -3,14 +3,16 @@ import { backoffMs, sleep } from '@millrace/platform/waiting';
 import {
   ErrorCode,
   errorMessage,
+  type HandlerFailure,
   isRetriable,
   KafkaError,
+  type OffsetRange,
   RecordBatchBuilder,
   type RecordHeader,
   RecordReader,
 } from '@millrace/protocol/internal';
 import { produceApi } from '@millrace/protocol/messages/produce';
-import { readBatches } from '../log-records.js';
+import { readChunks } from '../log-records.js';
 import type { TopicCreationParts } from '../metadata/auto-create-topics.js';
 import type { BrokerPeers } from '../metadata/broker-peers.js';
 import { findPartitionById, type ReplicaParts } from '../replication/find-partition.js';
@@ -21,6 +23,7 @@ import { type DeadLetterSettings, ensureDeadLetterTopic } from './dead-letter-to
 const HEADER_PREFIX = '__dlq.errors.';
 /** Only a single record can make a batch larger. */
 const MAX_BATCH_BYTES = 1024 * 1024;
+const READ_BYTES = 64 * 1024;
 const ATTEMPTS = 5;
 const RETRY_MS = 100;
 const encoder = new TextEncoder();
@@ -34,10 +37,17 @@ const remedies: Readonly<Record<number, string>> = {
 export interface DeadLetters {
   readonly groupId: string;
   readonly source: Partition;
-  readonly firstOffset: number;
-  readonly lastOffset: number;
+  /** In ascending order, and at least one. */
+  readonly ranges: readonly FailedRange[];
+}
+
+interface FailedRange extends OffsetRange {
   readonly deliveryCount: number;
   readonly reason: string;
+}
+
+interface Failures {
+  get(offset: number): HandlerFailure | undefined;
 }
 
 interface Original {
@@ -56,21 +66,39 @@ interface DeadLetterParts extends TopicCreationParts, ReplicaParts {
  * Writes one batch, so that a retry repeats no earlier one, and returns the last offset that needs no further dead letter.
  * @throws an error that says why that is impossible
  */
-export async function writeDeadLetters(node: DeadLetterParts, settings: DeadLetterSettings, letters: DeadLetters): Promise<number> {
-  const maxBytes = Math.min(await ensureDeadLetterTopic(node, settings.topic), MAX_BATCH_BYTES);
+export async function writeDeadLetters(
+  node: DeadLetterParts,
+  settings: DeadLetterSettings,
+  letters: DeadLetters,
+  failures: Failures,
+): Promise<number> {
+  const topicBytes = await ensureDeadLetterTopic(node, settings.topic);
+  const { source, ranges } = letters;
+  let { lastOffset } = ranges.at(-1)!;
   // These records are dead letters already, and their copies would be delivered to the group without end.
-  if (letters.source.topic === settings.topic) return letters.lastOffset;
+  if (source.topic === settings.topic) return lastOffset;
   const now = node.platform.clock.now();
-  const builder = new RecordBatchBuilder({ maxBytes });
-  let { lastOffset } = letters;
+  const newBuilder = (): RecordBatchBuilder => new RecordBatchBuilder({ maxBytes: Math.min(topicBytes, MAX_BATCH_BYTES) });
+  let builder = newBuilder();
+  let index = 0;
   for await (const original of readOriginals(node, letters)) {
-    const { key, value, headers, isMissing } = settings.copiesRecords ? original : withoutContent(original.offset);
+    const { offset } = original;
+    while (ranges[index]!.lastOffset < offset) index++;
+    const { key, value, headers, isMissing } = settings.copiesRecords ? original : withoutContent(offset);
     const own = headers.filter((header) => !header.key.startsWith(HEADER_PREFIX));
-    if (builder.append(now, key, value, [...own, ...headersOf(letters, original.offset, isMissing !== true)]) >= 0) continue;
-    lastOffset = original.offset - 1;
-    break;
+    const append = (failure: HandlerFailure | undefined): boolean =>
+      builder.append(now, key, value, [...own, ...headersOf(letters, ranges[index]!, offset, isMissing !== true, failure)]) >= 0;
+    // An error can quote the content, so it goes only where the content goes.
+    if (!append(settings.copiesRecords ? failures.get(offset) : undefined)) {
+      lastOffset = offset - 1;
+      break;
+    }
+    // Only a first record can exceed the limit. Its error must not be the reason why it cannot be written.
+    if (builder.estimatedSize <= topicBytes) continue;
+    builder = newBuilder();
+    append(undefined);
   }
-  if (builder.recordCount > 0) await send(node, settings.topic, letters.source.index, builder.build());
+  if (builder.recordCount > 0) await send(node, settings.topic, source.index, builder.build());
   return lastOffset;
 }
 
@@ -79,38 +107,65 @@ function withoutContent(offset: number): Original {
 }
 
 /** Leaves out transaction markers and compacted offsets. A record that retention has deleted has no content. */
-async function* readOriginals(node: DeadLetterParts, { source, firstOffset, lastOffset }: DeadLetters): AsyncGenerator<Original> {
+async function* readOriginals(node: DeadLetterParts, { source, ranges }: DeadLetters): AsyncGenerator<Original> {
+  const end = ranges.at(-1)!.lastOffset + 1;
+  let index = 0;
+  /** The next offset that is wanted, or the end. */
+  let offset = ranges[0]!.firstOffset;
+  function skipTo(next: number): void {
+    while (index < ranges.length && ranges[index]!.lastOffset < next) index++;
+    offset = Math.max(offset, next, ranges[index]?.firstOffset ?? end);
+  }
   function* recordsIn(batch: RecordReader): Generator<Original> {
-    if (batch.isControl) return;
-    for (let record = batch.nextRecord(); record !== undefined; record = batch.nextRecord())
-      if (record.offset >= firstOffset && record.offset <= lastOffset) yield record;
-  }
-  let offset = firstOffset;
-  // Both starts of the log can move during each wait.
-  while (offset <= lastOffset && offset < source.log.localLogStartOffset) {
-    if (offset < source.log.logStartOffset) {
-      yield withoutContent(offset++);
-      continue;
+    while (!batch.isControl && offset < end && offset <= batch.lastOffset) {
+      const record = batch.nextRecord();
+      if (record === undefined) break;
+      skipTo(record.offset);
+      if (record.offset === offset && offset < end) yield record;
     }
-    const read = (await source.log.environment.remoteReads?.copiesOf?.(source.log)(offset)) ?? 'absent';
-    if (typeof read === 'string') throw new Error(`offset ${offset} is ${read} in remote storage. Check that storage`);
-    for (const reader = new RecordReader(read.records); offset <= lastOffset && reader.nextBatch(); offset = reader.lastOffset + 1)
-      yield* recordsIn(reader);
+    skipTo(batch.lastOffset + 1);
   }
-  for await (const batch of readBatches(node.platform.timers, source, offset, lastOffset + 1)) yield* recordsIn(batch);
+  while (offset < end) {
+    // Both starts of the log can move during each wait.
+    if (offset < source.log.logStartOffset) {
+      yield withoutContent(offset);
+      skipTo(offset + 1);
+    } else if (offset < source.log.localLogStartOffset) {
+      const read = (await source.log.environment.remoteReads?.copiesOf?.(source.log)(offset)) ?? 'absent';
+      if (typeof read === 'string') throw new Error(`offset ${offset} is ${read} in remote storage. Check that storage`);
+      for (const reader = new RecordReader(read.records); offset < end && reader.nextBatch();) yield* recordsIn(reader);
+    } else {
+      // Each read begins at a wanted record, because millions of others can lie in between.
+      const chunks = readChunks(node.platform.timers, source, READ_BYTES, offset, end);
+      const { done, value: batches } = await chunks.next();
+      await chunks.return();
+      if (done === true) return;
+      const from = offset;
+      for (const batch of batches) yield* recordsIn(batch);
+      if (offset === from) throw new Error(`no whole batch at offset ${offset} of ${source.name}`);
+    }
+  }
 }
 
-function headersOf({ source, groupId, deliveryCount, reason }: DeadLetters, offset: number, isWhole: boolean): RecordHeader[] {
-  return [
-    ['topic', source.topic],
-    ['partition', source.index],
-    ['offset', offset],
-    ['group', groupId],
-    ['delivery.count', deliveryCount],
-    ['message', reason],
+function headersOf(
+  { source, groupId }: DeadLetters,
+  { deliveryCount, reason }: FailedRange,
+  offset: number,
+  isWhole: boolean,
+  failure: HandlerFailure | undefined,
+): RecordHeader[] {
+  return Object.entries({
+    topic: source.topic,
+    partition: source.index,
+    offset,
+    group: groupId,
+    'delivery.count': deliveryCount,
+    message: failure?.message ?? reason,
+    ...(failure === undefined ? {} : { reason, attempts: failure.attempts, exception: failure.exception }),
+    ...(failure === undefined || failure.stack === '' ? {} : { stacktrace: failure.stack }),
     // Apache Kafka drops the record's own headers, so without this one a replay must read the original.
-    ...(isWhole ? [['copy', 'whole']] : []),
-  ].map(([name, value]) => ({ key: `${HEADER_PREFIX}${name}`, value: encoder.encode(String(value)) }));
+    ...(isWhole ? { copy: 'whole' } : {}),
+  }).map(([name, value]) => ({ key: `${HEADER_PREFIX}${name}`, value: encoder.encode(String(value)) }));
 }
 
 /** Writes a batch to the partition that belongs to the source, and tries again while that has no leader. */

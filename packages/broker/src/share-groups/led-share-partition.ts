@@ -4,35 +4,35 @@
  */
 import {
   type AcquiredRecords,
+  type Acknowledgement,
   type Acquisition,
-  type DeadLetters,
   RecordState,
   type RefusedAcknowledgement,
   SharePartition,
   type StateChange,
 } from '@millrace/coordinator';
 import type { Timer } from '@millrace/platform';
-import { WarningLimit } from '@millrace/platform/warnings';
-import { ErrorCode, errorMessage } from '@millrace/protocol/internal';
-import type { ShareAcknowledgeRequestAcknowledgementBatch } from '@millrace/protocol/messages/share-acknowledge';
+import { type AcknowledgementDetails, ErrorCode, errorMessage, type HandlerFailure, type OffsetRange } from '@millrace/protocol/internal';
 import { readShareState, requestShareState, type ShareStateParts, writeShareState } from '../coordinators/share-state.js';
 import type { ShareMetrics, SharePartitionName } from '../metrics/share-metrics.js';
 import type { ReplicaParts } from '../replication/find-partition.js';
 import type { DataWaiter, Partition } from '../replication/partition.js';
-import { writeDeadLetters } from './dead-letters.js';
+import { DeadLetterSender } from './dead-letter-sender.js';
 import { startOffsetOf, type StartOffsetParts } from './start-offset.js';
 import type { ShareGroups, ShareGroupSettings } from './share-groups.js';
 
 /** The group begins in this partition: its settings say where. */
 const UNINITIALIZED = -1;
-const DEAD_LETTER_RETRY_MS = 5_000;
-const REJECTED = 'Offset rejected by client.';
-const DELIVERED_TOO_OFTEN = 'Offset delivery count exceeded the threshold.';
 const accepted: RefusedAcknowledgement = { errorCode: ErrorCode.NONE, errorMessage: '' };
 
 export interface SharePartitionParts extends ReplicaParts, ShareStateParts, StartOffsetParts {
   readonly shareGroups: ShareGroups;
   readonly shareMetrics: ShareMetrics;
+}
+
+export interface AcknowledgeOutcome extends RefusedAcknowledgement {
+  /** If the error applies only to some records. */
+  readonly refused?: readonly OffsetRange[];
 }
 
 export class LedSharePartition {
@@ -41,15 +41,13 @@ export class LedSharePartition {
   readonly #leaderEpoch: number;
   readonly #node: SharePartitionParts;
   readonly #waiters = new Set<DataWaiter>();
+  readonly #loading: Promise<void>;
   #state: SharePartition | null = null;
   #stateEpoch = 0;
   #errorCode: number = ErrorCode.NONE;
-  #sendsDeadLetters = false;
-  /** Set from a failed write of dead letters until the next successful one. */
-  #retryTimer: Timer | null = null;
-  readonly #heldReports: WarningLimit;
-  /** Resolves when the dead letters are written, or a write has failed. */
-  archiving: Promise<void> = Promise.resolve();
+  #deadLetters: DeadLetterSender | null = null;
+  /** The acknowledgements and releases that are being written. */
+  readonly #writes = new Set<Promise<unknown>>();
   #lockTimer: { readonly timer: Timer; readonly atMs: number } | null = null;
   /** Whether a fetch reads the log now. Another one would read the same records. */
   isReading = false;
@@ -59,10 +57,9 @@ export class LedSharePartition {
     this.groupId = groupId;
     this.partition = partition;
     this.#leaderEpoch = partition.leaderEpoch;
-    this.#heldReports = new WarningLimit(node.platform.clock);
-    const held = (): number => (this.#retryTimer === null ? 0 : (this.#state?.deadLetterCount ?? 0));
+    const held = (): number => this.#deadLetters?.heldCount ?? 0;
     node.shareMetrics.addPartition(this.#name, () => this.#state?.inFlightCount ?? 0, held);
-    this.#load().catch((error: unknown) => {
+    this.#loading = this.#load().catch((error: unknown) => {
       node.platform.logger.error(`cannot load the state of group ${groupId} for ${partition.name}`, { error: String(error) });
       this.close(ErrorCode.UNKNOWN_SERVER_ERROR);
     });
@@ -80,6 +77,18 @@ export class LedSharePartition {
     return this.#node.shareGroups.settingsOf(this.groupId);
   }
 
+  /** Resolves when the dead letters are written, or a write has failed. */
+  get archiving(): Promise<void> {
+    return this.#deadLetters?.archiving ?? Promise.resolve();
+  }
+
+  /** Whether records wait that the group cannot get until it has finished others. */
+  isFull({ limits, readCommitted }: ShareGroupSettings): boolean {
+    if (this.#state === null || this.errorCode !== ErrorCode.NONE) return false;
+    const { log } = this.partition;
+    return this.#state.isFullBefore(readCommitted ? log.lastStableOffset : log.highWatermark, limits);
+  }
+
   /** Returns where to read records that can be acquired; null if there are none now. */
   nextFetchOffset(settings: ShareGroupSettings): number | null {
     if (this.#state === null || this.isReading || this.errorCode !== ErrorCode.NONE) return null;
@@ -90,22 +99,46 @@ export class LedSharePartition {
   acquire(request: Acquisition, settings: ShareGroupSettings): AcquiredRecords[] {
     if (this.#state === null || this.errorCode !== ErrorCode.NONE) return [];
     const acquired = this.#state.acquire(request, settings.limits, this.#now);
-    if (acquired.length > 0) this.#watchLocks();
+    if (acquired.length > 0) this.#watchLocks(this.#now + settings.limits.lockMs);
     return acquired;
   }
 
-  /** Resolves when the acknowledgements are written, or with the reason why they are refused. */
-  async acknowledge(memberId: string, batches: ShareAcknowledgeRequestAcknowledgementBatch[]): Promise<RefusedAcknowledgement> {
-    if (this.#state === null) return refusal(this.errorCode === ErrorCode.NONE ? ErrorCode.COORDINATOR_NOT_AVAILABLE : this.errorCode);
-    const change = this.#state.acknowledge(memberId, batches, this.settings.limits, this.#now);
-    if (change === null) return accepted;
-    return 'errorCode' in change ? change : this.#writeAndComplete(change);
+  /**
+   * Resolves when the acknowledgements are written, or with the reason why they are refused.
+   * @param details null for a client that expects Kafka's rules
+   */
+  async acknowledge(
+    memberId: string,
+    batches: readonly Acknowledgement[],
+    details: AcknowledgementDetails | null,
+  ): Promise<AcknowledgeOutcome> {
+    // A late accept can be the first request of a new session.
+    if (this.#state === null && details !== null) await this.#loading;
+    const state = this.#state;
+    if (state === null) return refusal(this.errorCode === ErrorCode.NONE ? ErrorCode.COORDINATOR_NOT_AVAILABLE : this.errorCode);
+    const { limits } = this.settings;
+    const result =
+      details === null
+        ? state.acknowledge(memberId, batches, limits, this.#now)
+        : state.acknowledgeSeparately(memberId, batches, details.uncounted, limits, this.#now);
+    if (result === 'busy') {
+      await Promise.all(this.#writes);
+      return this.acknowledge(memberId, batches, details);
+    }
+    if (result === null) return accepted;
+    if ('errorCode' in result) return result;
+    if ('changed' in result) return this.#commit(result);
+    // Such releases take effect without a write.
+    if (details!.uncounted.length > 0) this.notify();
+    const outcome = result.change === null ? accepted : await this.#commit(result.change, details!.failures);
+    return outcome !== accepted || result.refusal === null ? outcome : { ...result.refusal, refused: result.refused };
   }
 
   /** The member has left. Its records become available to others. */
-  async release(memberId: string): Promise<void> {
-    const change = this.#state?.release(memberId, this.settings.limits) ?? null;
-    if (change !== null) await this.#writeAndComplete(change);
+  async release(memberId: string, isUncounted: boolean): Promise<void> {
+    const change = this.#state?.release(memberId, this.settings.limits, isUncounted) ?? null;
+    if (change !== null) await this.#commit(change);
+    else if (isUncounted) this.notify();
   }
 
   watch(waiter: DataWaiter): void {
@@ -125,7 +158,7 @@ export class LedSharePartition {
     this.#errorCode = errorCode;
     this.#lockTimer?.timer.cancel();
     this.#lockTimer = null;
-    this.#retryTimer?.cancel();
+    this.#deadLetters?.close();
     this.notify();
   }
 
@@ -160,22 +193,39 @@ export class LedSharePartition {
     }
     this.#node.shareMetrics.loaded(this.#now - begunMs);
     this.#state = new SharePartition(start, stateBatches);
+    this.#deadLetters = new DeadLetterSender(this.#node, this, this.#state, (change) => this.#write(change));
     this.notify();
-    this.#sendDeadLetters();
+    this.#deadLetters.send();
   }
 
-  async #writeAndComplete(change: StateChange): Promise<RefusedAcknowledgement> {
-    const errorCode = await this.#write(change);
-    this.#state?.complete(change, errorCode === ErrorCode.NONE);
+  async #commit(change: StateChange, failures: readonly HandlerFailure[] = []): Promise<RefusedAcknowledgement> {
+    const write = this.#writeAndComplete(change, failures);
+    this.#writes.add(write);
+    try {
+      return await write;
+    } finally {
+      this.#writes.delete(write);
+    }
+  }
+
+  async #writeAndComplete(change: StateChange, failures: readonly HandlerFailure[]): Promise<RefusedAcknowledgement> {
+    let errorCode: number = ErrorCode.UNKNOWN_SERVER_ERROR;
+    try {
+      errorCode = await this.#write(change);
+    } finally {
+      // Other acknowledgements of these records wait for this.
+      this.#state!.complete(change, errorCode === ErrorCode.NONE);
+    }
     // A lock can have expired meanwhile.
-    if (errorCode !== ErrorCode.NONE) this.#watchLocks();
+    if (errorCode !== ErrorCode.NONE) this.#watchLocks(this.#state!.nextExpiryMs);
     else this.#logDiscarded(change);
+    if (errorCode === ErrorCode.NONE && this.#errorCode === ErrorCode.NONE) this.#deadLetters!.failures.keep(failures, change);
     this.notify();
-    this.#sendDeadLetters();
+    this.#deadLetters!.send();
     return errorCode === ErrorCode.NONE ? accepted : refusal(errorCode);
   }
 
-  async #write({ startOffset, deliveryCompleteCount, stateBatches }: StateChange): Promise<number> {
+  async #write({ startOffset, deliveryCompleteCount, stateBatches }: Omit<StateChange, 'changed'>): Promise<number> {
     if (this.errorCode !== ErrorCode.NONE) return this.errorCode;
     const epochs = { stateEpoch: this.#stateEpoch, leaderEpoch: this.#leaderEpoch };
     const data = { partition: this.partition.index, ...epochs, startOffset, deliveryCompleteCount, stateBatches: [...stateBatches] };
@@ -185,8 +235,8 @@ export class LedSharePartition {
     return errorCode;
   }
 
-  #logDiscarded({ stateBatches }: StateChange): void {
-    const archived = stateBatches.filter(({ deliveryState }) => deliveryState === RecordState.ARCHIVED);
+  #logDiscarded({ changed }: StateChange): void {
+    const archived = changed.filter(({ deliveryState }) => deliveryState === RecordState.ARCHIVED);
     if (archived.length === 0) return;
     const { deadLetters, limits } = this.settings;
     for (const batch of deadLetters === null ? archived : []) {
@@ -196,79 +246,14 @@ export class LedSharePartition {
     }
   }
 
-  #sendDeadLetters(): void {
-    if (this.#sendsDeadLetters) return;
-    this.#sendsDeadLetters = true;
-    this.archiving = this.#archiveDeadLetters();
-  }
-
-  async #archiveDeadLetters(): Promise<void> {
-    try {
-      for (let letters = this.#nextDeadLetters; letters !== null; letters = this.#nextDeadLetters) {
-        const change = this.#state!.archive({ ...letters, lastOffset: await this.#writeDeadLetters(letters) });
-        this.#retryTimer = null;
-        if (change === null) continue;
-        // If this fails, the records are written to the dead-letter topic again after a restart.
-        await this.#write(change);
-        this.#state!.complete(change, true);
-        this.notify();
-      }
-      this.#retryTimer = null;
-      this.#sendsDeadLetters = false;
-    } catch (error) {
-      this.#holdDeadLetters(error as Error);
-    }
-  }
-
-  /** The records stay open, so the partition delivers at most `share.partition.max.record.locks` offsets past them. */
-  #holdDeadLetters({ message }: Error): void {
-    if (this.errorCode !== ErrorCode.NONE) return;
-    const { logger, timers } = this.#node.platform;
-    // A single failure is usual while the topic is created or its leader changes.
-    if (this.#retryTimer !== null && this.#heldReports.allows()) {
-      const topic = `${this.settings.deadLetters?.topic}, the dead-letter topic of group ${this.groupId}`;
-      logger.error(`holding ${this.#state!.deadLetterCount} records of ${this.partition.name} until they can be written to ${topic}`, {
-        error: message,
-      });
-    }
-    const retry = (): void => void (this.archiving = this.#archiveDeadLetters());
-    this.#retryTimer = timers.schedule(DEAD_LETTER_RETRY_MS, retry, { keepAlive: false });
-  }
-
-  get #nextDeadLetters(): DeadLetters | null {
-    const letters = this.errorCode === ErrorCode.NONE ? this.#state?.deadLetters : null;
-    if (letters == null) return null;
-    // The range changes when it is archived.
-    const { firstOffset, lastOffset, deliveryCount, isRejected } = letters;
-    return { firstOffset, lastOffset, deliveryCount, isRejected };
-  }
-
-  /** Returns the last offset that may be archived. */
-  async #writeDeadLetters(letters: DeadLetters): Promise<number> {
-    const { deadLetters, limits } = this.settings;
-    const { logger } = this.#node.platform;
-    const { isRejected, deliveryCount, firstOffset } = letters;
-    const reason = isRejected || deliveryCount < limits.deliveryCount ? REJECTED : DELIVERED_TOO_OFTEN;
-    const lastOffset =
-      deadLetters === null
-        ? letters.lastOffset
-        : await writeDeadLetters(this.#node, deadLetters, { groupId: this.groupId, source: this.partition, reason, ...letters });
-    this.#node.shareMetrics.deadLetters.mark(lastOffset - firstOffset + 1);
-    const records = `records ${firstOffset} to ${lastOffset} of ${this.partition.name}`;
-    if (deadLetters === null) logger.warn(`discarded ${records}: group ${this.groupId} has no dead-letter topic`);
-    else if (!isRejected)
-      logger.warn(`wrote ${records} to ${deadLetters.topic}, the dead-letter topic of group ${this.groupId}`, { reason });
-    return lastOffset;
-  }
-
-  #watchLocks(): void {
-    const atMs = this.#state?.nextExpiryMs ?? null;
+  /** Looks for expired locks no later than at this time. */
+  #watchLocks(atMs: number | null): void {
     if (atMs === null || this.#errorCode !== ErrorCode.NONE || (this.#lockTimer !== null && this.#lockTimer.atMs <= atMs)) return;
     this.#lockTimer?.timer.cancel();
     const run = (): void => {
       this.#lockTimer = null;
       this.#releaseExpired();
-      this.#watchLocks();
+      this.#watchLocks(this.#state!.nextExpiryMs);
     };
     const delayMs = Math.max(0, Math.ceil(atMs - this.#now));
     this.#lockTimer = { timer: this.#node.platform.timers.schedule(delayMs, run, { keepAlive: false }), atMs };
@@ -279,13 +264,16 @@ export class LedSharePartition {
     if (change === null) return;
     this.#node.shareMetrics.lockExpired(
       this.#name,
-      change.stateBatches.reduce((sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1, 0),
+      change.changed.reduce((sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1, 0),
     );
     this.#logDiscarded(change);
     this.notify();
-    this.#sendDeadLetters();
+    this.#deadLetters!.send();
     // If this fails, the deliveries do not count after a restart.
-    this.#write(change).catch((error: unknown) => {
+    const onWritten = (errorCode: number): void => {
+      if (errorCode !== ErrorCode.NONE) this.#state!.writeAgain(change);
+    };
+    this.#write(change).then(onWritten, (error: unknown) => {
       this.#node.platform.logger.error(`cannot write the state of group ${this.groupId} for ${this.partition.name}`, {
         error: String(error),
       });

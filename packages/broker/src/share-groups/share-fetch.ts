@@ -67,6 +67,14 @@ export class ShareFetch implements DataWaiter {
     }
   }
 
+  /** The partitions in which records wait that the group cannot get until it has finished others. */
+  fullPartitions(): TopicPartitionIds {
+    const settings = this.#shared[0]?.settings;
+    return this.#shared
+      .filter((shared) => shared.isFull(settings!))
+      .map(({ partition }) => ({ topicId: partition.topicId, partition: partition.index }));
+  }
+
   /** Resolves with the partitions that have records or an error. */
   async run(connection: ClientConnection): Promise<FetchedPartition[]> {
     const { maxWaitMs, maxBytes, maxRecords } = this.#options;
@@ -184,9 +192,15 @@ export class ShareFetch implements DataWaiter {
     }
     const aborted = settings.readCommitted ? shared.partition.log.collectAborted(fetchOffset, upperBoundOffset) : [];
     if (aborted === null) return failed(shared, ErrorCode.KAFKA_STORAGE_ERROR);
+    // If the session has ended during the read, the records would stay locked, and use up a delivery that nobody got.
+    const { groupId, memberId } = this.#session;
+    if (this.#node.shareGroups.sessions.find(groupId, memberId) !== this.#session) {
+      this.#timeIsOver = true;
+      return failed(shared, ErrorCode.NONE);
+    }
     const batches = fetchedBatches(records, aborted);
     const { batchSize, isStrict } = this.#options;
-    const request = { memberId: this.#session.memberId, fetchOffset, batches, maxRecords, batchSize, isStrict };
+    const request = { memberId, fetchOffset, batches, maxRecords, batchSize, isStrict };
     const acquired = shared.acquire(request, settings);
     const { topicId, index: partition } = shared.partition;
     const wanted = acquired.length === 0 ? noRecords : recordsOf(records, batches, acquired);

@@ -1,15 +1,22 @@
 /** The share groups that fetch from this node: the sessions of their members, and the partitions that they share. */
 import type { BrokerConfig } from '@millrace/config';
-import type { RefusedAcknowledgement, SharePartitionLimits } from '@millrace/coordinator';
+import type { Acknowledgement, SharePartitionLimits } from '@millrace/coordinator';
 import type { FeatureRange, MetadataImage } from '@millrace/metadata';
-import { ErrorCode, errorMessage, featureExtensions, type ShareGroupRules } from '@millrace/protocol/internal';
-import type { ShareAcknowledgeRequestAcknowledgementBatch } from '@millrace/protocol/messages/share-acknowledge';
+import { type AcknowledgementDetails, ErrorCode, errorMessage, featureExtensions, type ShareGroupRules } from '@millrace/protocol/internal';
 import type { GroupSettings } from '../coordinators/group-environment.js';
 import type { ShareMetrics } from '../metrics/share-metrics.js';
 import { findPartitionById } from '../replication/find-partition.js';
 import { COPY_RECORD, deadLetterSettings, type DeadLetterSettings, TOPIC_NAME } from './dead-letter-topic.js';
-import { LedSharePartition, type SharePartitionParts } from './led-share-partition.js';
+import { type FailureRoom, MAX_FAILURE_BYTES } from './handler-failures.js';
+import { type AcknowledgeOutcome, LedSharePartition, type SharePartitionParts } from './led-share-partition.js';
 import { type ShareSession, ShareSessions } from './share-sessions.js';
+
+/** With these, a snapshot fits into a batch of the default size on every broker, also on those of Apache Kafka. */
+const MAX_STATE_RANGES = 50_000;
+const MIN_STATE_RANGES = 1_000;
+const RANGE_BYTES = 20;
+/** For the rest of a snapshot, above all the group ID. */
+const SNAPSHOT_RESERVE_BYTES = 48_000;
 
 export interface ShareGroupSettings {
   readonly limits: SharePartitionLimits;
@@ -42,6 +49,7 @@ export function supportsShareGroups({ image }: { readonly image: MetadataImage }
 
 export class ShareGroups {
   readonly sessions: ShareSessions;
+  readonly failureRoom: FailureRoom = { freeBytes: MAX_FAILURE_BYTES };
   readonly #environment: ShareGroupsEnvironment;
   /** By group, topic ID and partition. */
   readonly #partitions = new Map<string, Map<string, LedSharePartition>>();
@@ -64,6 +72,7 @@ export class ShareGroups {
         lockMs: settings.int('share.record.lock.duration.ms'),
         deliveryCount: settings.int('share.delivery.count.limit'),
         recordLocks: settings.int('share.partition.max.record.locks'),
+        stateRanges: stateRangesOf(environment.broker()),
         canRenew: settings.boolean('share.renew.acknowledge.enable'),
         hasDeadLetterTopic: deadLetters !== null,
       },
@@ -114,21 +123,23 @@ export class ShareGroups {
     { groupId, memberId }: Pick<ShareSession, 'groupId' | 'memberId'>,
     topicId: string,
     index: number,
-    batches: ShareAcknowledgeRequestAcknowledgementBatch[],
-  ): Promise<RefusedAcknowledgement> {
-    const found = findPartitionById(node, topicId, index);
+    batches: readonly Acknowledgement[],
+    details: AcknowledgementDetails | null,
+  ): Promise<AcknowledgeOutcome> {
+    // A late accept needs no earlier fetch, so the state may have to be loaded for it.
+    const found = details === null ? findPartitionById(node, topicId, index) : this.partition(node, groupId, topicId, index);
     if (typeof found === 'number') return { errorCode: found, errorMessage: errorMessage(found) };
     const shared = this.#partitions.get(groupId)?.get(`${topicId}:${index}`);
-    if (shared !== undefined) return shared.acknowledge(memberId, batches);
+    if (shared !== undefined) return shared.acknowledge(memberId, batches, details);
     return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: errorMessage(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) };
   }
 
-  /** Ends a session. The records of its member become available to others. */
-  async release(session: ShareSession, metrics: ShareMetrics): Promise<void> {
+  /** Ends a session. The records of its member become available to others; with `isUncounted`, as if it had never got them. */
+  async release(session: ShareSession, metrics: ShareMetrics, isUncounted: boolean = false): Promise<void> {
     if (!this.sessions.end(session)) return;
     const { groupId, memberId } = session;
     const partitions = this.#partitions.get(groupId);
-    await Promise.all([...(partitions?.values() ?? [])].map((partition) => partition.release(memberId)));
+    await Promise.all([...(partitions?.values() ?? [])].map((partition) => partition.release(memberId, isUncounted)));
     // The last member can leave dead letters behind. They would otherwise wait for the next one.
     if (!this.sessions.hasGroup(groupId)) await Promise.all([...(partitions?.values() ?? [])].map(({ archiving }) => archiving));
     if (this.sessions.hasGroup(groupId) || this.#partitions.get(groupId) !== partitions) return;
@@ -142,4 +153,10 @@ export class ShareGroups {
       for (const partition of partitions.values()) partition.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     this.#partitions.clear();
   }
+}
+
+/** A snapshot of the state is one record. If it were too large to append, no acknowledgement could be stored any more. */
+function stateRangesOf(broker: BrokerConfig): number {
+  const fitting = Math.floor((broker.int('message.max.bytes') - SNAPSHOT_RESERVE_BYTES) / RANGE_BYTES);
+  return Math.max(MIN_STATE_RANGES, Math.min(MAX_STATE_RANGES, fitting));
 }

@@ -12,8 +12,9 @@ import type { ReadShareGroupStateRequest, ReadShareGroupStateResponse } from '@m
 import type { ReadShareGroupStateSummaryResponse } from '@millrace/protocol/messages/read-share-group-state-summary';
 import type { WriteShareGroupStateRequest, WriteShareGroupStateResponse } from '@millrace/protocol/messages/write-share-group-state';
 import type { CoordinatorCore, CoordinatorDecision, LogPosition, RequestMeans } from '../coordinator-core.js';
+import { isTerminal, type RecordState } from '../share-partition/in-flight-ranges.js';
 import type { SharePartitionKey, ShareSnapshotRecord, ShareStateRecord, ShareUpdateRecord } from './share-state-record.js';
-import { combineStateBatches, type StateBatch } from './state-batches.js';
+import { applyStateBatches, combineStateBatches, type StateBatch } from './state-batches.js';
 
 type InitializeRequest = Decoded<InitializeShareGroupStateRequest>['topics'][number]['partitions'][number];
 type ReadRequest = Decoded<ReadShareGroupStateRequest>['topics'][number]['partitions'][number];
@@ -133,17 +134,21 @@ export class ShareCoordinator implements CoordinatorCore<ShareStateRecord, never
     return respond<DeleteShareStateResult>(token, key, success, this.#states.has(idOf(key)) ? [tombstone(key)] : []);
   }
 
-  /** The start offset is -1 if there is no state. */
-  readSummary(key: SharePartitionKey, { token }: RequestMeans): ShareStateDecision {
+  /**
+   * The start offset is -1 if there is no state.
+   * @param skipsFinished moves it past finished records. A leader stores the start offset from before its change, so it lags behind.
+   */
+  readSummary(key: SharePartitionKey, { token }: RequestMeans, skipsFinished: boolean = false): ShareStateDecision {
     const refused = invalid(key, {}) ?? this.#unknownPartition(key);
     const state = refused === null ? this.#states.get(idOf(key)) : undefined;
     const { stateEpoch = 0, leaderEpoch = 0, startOffset = UNINITIALIZED, deliveryCompleteCount = UNINITIALIZED } = state ?? {};
+    const skipped = skipsFinished && state !== undefined ? leadingFinished(state) : 0;
     const body = {
       ...(refused ?? success),
       stateEpoch,
       leaderEpoch,
-      startOffset: refused === null ? startOffset : 0,
-      deliveryCompleteCount,
+      startOffset: refused === null ? startOffset + skipped : 0,
+      deliveryCompleteCount: deliveryCompleteCount === UNINITIALIZED ? UNINITIALIZED : Math.max(0, deliveryCompleteCount - skipped),
     };
     return respond<ShareStateSummary>(token, key, body);
   }
@@ -187,7 +192,8 @@ export class ShareCoordinator implements CoordinatorCore<ShareStateRecord, never
       const lastLeaderEpoch = Math.max(value.leaderEpoch, state?.lastLeaderEpoch ?? 0);
       // Other snapshots, such as those of an initialization, do not start a new count in Kafka.
       const updates = state === undefined || state.updates >= this.#environment.updatesPerSnapshot ? 0 : state.updates;
-      this.#states.set(id, { ...value, key, deliveryCompleteCount, lastLeaderEpoch, updates, snapshotAt: offset });
+      const stateBatches = combineStateBatches(value.stateBatches, value.startOffset);
+      this.#states.set(id, { ...value, key, stateBatches, deliveryCompleteCount, lastLeaderEpoch, updates, snapshotAt: offset });
     } else {
       this.#states.set(id, updated(key, state, record.value, offset));
     }
@@ -216,7 +222,7 @@ export class ShareCoordinator implements CoordinatorCore<ShareStateRecord, never
     const startOffset = Math.max(change.startOffset, state.startOffset);
     const deliveryCompleteCount = completeCount(state, change);
     if (state.updates >= this.#environment.updatesPerSnapshot) {
-      const stateBatches = combineStateBatches([...state.stateBatches, ...change.stateBatches], startOffset);
+      const stateBatches = applyStateBatches(state.stateBatches, change.stateBatches, startOffset);
       const timestamps = { createTimestamp: now, writeTimestamp: now };
       return snapshot(state, { leaderEpoch, startOffset, deliveryCompleteCount, stateBatches, ...timestamps });
     }
@@ -235,13 +241,24 @@ function completeCount(state: ShareState, change: Change): number {
   return Math.max(change.deliveryCompleteCount, state.deliveryCompleteCount);
 }
 
+/** The number of finished offsets from the start offset on, up to the first unfinished one. */
+function leadingFinished({ startOffset, stateBatches }: ShareState): number {
+  let offset = startOffset;
+  for (const { firstOffset, lastOffset, deliveryState } of stateBatches) {
+    if (firstOffset !== offset || !isTerminal(deliveryState as RecordState)) break;
+    offset = lastOffset + 1;
+  }
+  return offset - startOffset;
+}
+
 function updated(key: SharePartitionKey, state: ShareState | undefined, value: ShareUpdateRecord['value'], offset: number): ShareState {
   const { snapshotEpoch, leaderEpoch, startOffset, deliveryCompleteCount = UNINITIALIZED, stateBatches } = value;
   if (state === undefined) {
     // Its snapshot was deleted from the log. Kafka goes on without it too.
     const times = { createTimestamp: 0, writeTimestamp: 0 };
     const epochs = { snapshotEpoch, stateEpoch: 0, leaderEpoch, lastLeaderEpoch: leaderEpoch };
-    return { key, ...epochs, startOffset, deliveryCompleteCount, ...times, stateBatches, updates: 1, snapshotAt: offset };
+    const combined = combineStateBatches(stateBatches, startOffset);
+    return { key, ...epochs, startOffset, deliveryCompleteCount, ...times, stateBatches: combined, updates: 1, snapshotAt: offset };
   }
   const start = startOffset === UNINITIALIZED ? state.startOffset : startOffset;
   return {
@@ -250,7 +267,7 @@ function updated(key: SharePartitionKey, state: ShareState | undefined, value: S
     lastLeaderEpoch: Math.max(leaderEpoch, state.lastLeaderEpoch),
     startOffset: start,
     deliveryCompleteCount,
-    stateBatches: combineStateBatches([...state.stateBatches, ...stateBatches], start),
+    stateBatches: applyStateBatches(state.stateBatches, stateBatches, start),
     updates: state.updates + 1,
   };
 }

@@ -8,6 +8,9 @@ export interface StateBatch {
   readonly deliveryCount: number;
 }
 
+/** With more ranges than this, one pass over all of them is cheaper than a splice for each. */
+const MAX_LOCAL_BATCHES = 1_000;
+
 /**
  * Returns ranges that do not overlap, from `startOffset` on. Where the given ones overlap, the one with the higher delivery count wins,
  * and then the one with the higher state. Neighbours with the same state become one range.
@@ -29,6 +32,32 @@ export function combineStateBatches(batches: readonly StateBatch[], startOffset:
     open = open.filter(({ lastOffset }) => lastOffset >= from);
   }
   return combined;
+}
+
+/** The same for `stored` ranges that are combined already. It looks only at those near the changes, because there can be tens of thousands. */
+export function applyStateBatches(stored: readonly StateBatch[], changes: readonly StateBatch[], startOffset: number): StateBatch[] {
+  const batches = stored.slice(indexOf(stored, startOffset));
+  if (batches.length > 0 && batches[0]!.firstOffset < startOffset) batches[0] = { ...batches[0]!, firstOffset: startOffset };
+  if (changes.length > MAX_LOCAL_BATCHES) return combineStateBatches([...batches, ...changes], startOffset);
+  for (const change of combineStateBatches(changes, startOffset)) {
+    const from = indexOf(batches, change.firstOffset - 1);
+    const near = batches.slice(from, indexOf(batches, change.lastOffset + 1) + 1);
+    if (near.length > MAX_LOCAL_BATCHES) return combineStateBatches([...batches, ...changes], startOffset);
+    batches.splice(from, near.length, ...combineStateBatches([...near, change], startOffset));
+  }
+  return batches;
+}
+
+/** Returns the index of the first batch that ends at `offset` or later. */
+function indexOf(batches: readonly StateBatch[], offset: number): number {
+  let low = 0;
+  let high = batches.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (batches[middle]!.lastOffset < offset) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 function isLater(one: StateBatch, other: StateBatch): boolean {

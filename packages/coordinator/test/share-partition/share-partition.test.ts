@@ -1,8 +1,16 @@
 import { ErrorCode } from '@millrace/protocol';
 import { expect, test } from 'vitest';
 import { type Acquisition, SharePartition, type SharePartitionLimits, type StateChange } from '../../src/index.js';
+import { combineStateBatches, type StateBatch } from '../../src/share-state/state-batches.js';
 
-const limits: SharePartitionLimits = { lockMs: 30_000, deliveryCount: 5, recordLocks: 2_000, canRenew: true, hasDeadLetterTopic: false };
+const limits: SharePartitionLimits = {
+  lockMs: 30_000,
+  deliveryCount: 5,
+  recordLocks: 2_000,
+  stateRanges: 50_000,
+  canRenew: true,
+  hasDeadLetterTopic: false,
+};
 const [ACCEPT, RELEASE, REJECT, RENEW] = [1, 2, 3, 4] as const;
 
 /** Batches of the log, each from one offset to the next. */
@@ -49,7 +57,7 @@ test('moves its start when the acknowledgement is written, and not before', () =
   const partition = new SharePartition(0, []);
   partition.acquire(fetched('a', batches(0, 10)), limits, 0);
   const change = acknowledge(partition, 'a', 0, 4, [ACCEPT, ACCEPT, RELEASE, REJECT, ACCEPT]);
-  expect(change).toEqual({
+  expect(change).toMatchObject({
     startOffset: 0,
     deliveryCompleteCount: 4,
     stateBatches: [
@@ -97,7 +105,7 @@ test('delivers records again when their lock expires, until the delivery limit',
   const strict = { ...limits, deliveryCount: 2 };
   partition.acquire(fetched('a', batches(0, 10)), strict, 0);
   expect(partition.releaseExpired(strict, 29_999)).toBeNull();
-  expect(partition.releaseExpired(strict, 30_000)).toEqual({
+  expect(partition.releaseExpired(strict, 30_000)).toMatchObject({
     startOffset: 0,
     deliveryCompleteCount: 0,
     stateBatches: [{ firstOffset: 0, lastOffset: 9, deliveryState: 0, deliveryCount: 1 }],
@@ -120,9 +128,9 @@ test('archives rejected records after they were written to the dead-letter topic
   ]);
   // After a restart they are still there.
   for (const one of [partition, new SharePartition(0, [{ firstOffset: 1, lastOffset: 2, deliveryState: 3, deliveryCount: 1 }])]) {
-    expect(one.deadLetters).toMatchObject({ firstOffset: 1, lastOffset: 2, deliveryCount: 1 });
-    expect(written(one, one.archive(one.deadLetters!)).stateBatches).toMatchObject([{ firstOffset: 1, lastOffset: 2, deliveryState: 4 }]);
-    expect(one.deadLetters).toBeNull();
+    expect(one.deadLetters(9)).toMatchObject([{ firstOffset: 1, lastOffset: 2, deliveryCount: 1 }]);
+    expect(written(one, one.archive(one.deadLetters(9))).stateBatches).toMatchObject([{ firstOffset: 1, lastOffset: 2, deliveryState: 4 }]);
+    expect(one.deadLetters(9)).toEqual([]);
   }
 });
 
@@ -202,4 +210,87 @@ test('skips whole aborted batches in the strict mode, and does not count them', 
     { firstOffset: 6_000, lastOffset: 6_001, deliveryCount: 1 },
   ]);
   expect(partition.startOffset).toBe(6_000);
+});
+
+/** Acquires one record, and acknowledges it unless the type is null. Returns null if the partition delivers nothing. */
+function processOne(
+  partition: SharePartition,
+  offset: number,
+  type: number | null,
+  given: SharePartitionLimits,
+): StateChange | 'held' | null {
+  if (partition.nextFetchOffset(given) === null) return null;
+  expect(partition.acquire(fetched('a', batches(offset, offset + 1)), given, 0)).toHaveLength(1);
+  const acknowledgement = { firstOffset: offset, lastOffset: offset, acknowledgeTypes: [type!] };
+  return type === null ? 'held' : written(partition, partition.acknowledge('a', [acknowledgement], given, 0));
+}
+
+test('delivers any number of records past an unfinished one, and stores the finished ones as one range', () => {
+  const partition = new SharePartition(0, []);
+  const few = { ...limits, recordLocks: 2, stateRanges: 4 };
+  let stored: StateBatch[] = [];
+  processOne(partition, 0, null, few);
+  for (let offset = 1; offset <= 300; offset++) {
+    const change = processOne(partition, offset, offset % 2 === 0 ? ACCEPT : REJECT, few) as StateChange;
+    stored = combineStateBatches([...stored, ...change.stateBatches], 0);
+  }
+  expect(stored).toEqual([
+    { firstOffset: 1, lastOffset: 299, deliveryState: 4, deliveryCount: 1 },
+    { firstOffset: 300, lastOffset: 300, deliveryState: 2, deliveryCount: 1 },
+  ]);
+  expect([partition.startOffset, partition.inFlightCount]).toEqual([0, 1]);
+});
+
+test('stops at the limit of stored ranges, also within a batch of the log', () => {
+  const partition = new SharePartition(0, []);
+  const few = { ...limits, stateRanges: 10 };
+  for (let offset = 0; offset < 6; offset++) processOne(partition, offset, offset % 2 === 0 ? null : ACCEPT, few);
+  expect(partition.acquire(fetched('a', batches(6, 100)), few, 0)).toEqual([{ firstOffset: 6, lastOffset: 9, deliveryCount: 1 }]);
+  expect([partition.isFullBefore(100, few), partition.isFullBefore(10, few)]).toEqual([true, false]);
+});
+
+test('does not count dead letters as locks', () => {
+  const partition = new SharePartition(0, []);
+  const few = { ...limits, recordLocks: 2, hasDeadLetterTopic: true };
+  for (let offset = 0; offset < 10; offset++) expect(processOne(partition, offset, REJECT, few)).not.toBeNull();
+  expect(partition.deadLetterCount).toBe(10);
+});
+
+test('gives back the delivery of an uncounted release, even the last one', () => {
+  const partition = new SharePartition(0, [{ firstOffset: 0, lastOffset: 2, deliveryState: 0, deliveryCount: 1 }]);
+  const two = { ...limits, deliveryCount: 2 };
+  partition.acquire(fetched('a', batches(0, 3)), two, 0);
+  const release = [{ firstOffset: 0, lastOffset: 1, acknowledgeTypes: [RELEASE] }];
+  const result = partition.acknowledgeSeparately('a', release, [{ firstOffset: 1, lastOffset: 2 }], two, 0);
+  expect(result).toMatchObject({ change: { changed: [{ firstOffset: 0, lastOffset: 0, deliveryState: 4 }] }, refused: [] });
+  expect(partition.release('a', two, true)).toBeNull();
+  expect(partition.acquire(fetched('b', batches(0, 3)), two, 0)).toEqual([
+    { firstOffset: 1, lastOffset: 1, deliveryCount: 2 },
+    { firstOffset: 2, lastOffset: 2, deliveryCount: 2 },
+  ]);
+});
+
+test('allows a late accept, except of a dead letter, and then any acknowledgement of the present holder', () => {
+  const partition = new SharePartition(0, []);
+  const withTopic = { ...limits, hasDeadLetterTopic: true };
+  partition.acquire(fetched('late', batches(0, 4)), withTopic, 0);
+  partition.releaseExpired(withTopic, 30_000);
+  partition.acquire(fetched('b', batches(0, 4), { maxRecords: 3, isStrict: true }), withTopic, 30_000);
+  written(partition, partition.acknowledge('b', [{ firstOffset: 0, lastOffset: 0, acknowledgeTypes: [REJECT] }], withTopic, 30_000));
+  const all = [{ firstOffset: 0, lastOffset: 5, acknowledgeTypes: [ACCEPT] }];
+  const result = partition.acknowledgeSeparately('late', all, [], withTopic, 35_000);
+  expect(result).toMatchObject({
+    refused: [
+      { firstOffset: 0, lastOffset: 0 },
+      { firstOffset: 4, lastOffset: 5 },
+    ],
+  });
+  // The write can still fail.
+  expect(acknowledge(partition, 'b', 1, 2, [ACCEPT])).toBe('busy');
+  expect(written(partition, result === 'busy' ? null : result.change).changed).toEqual([
+    { firstOffset: 1, lastOffset: 3, deliveryState: 2, deliveryCount: 2 },
+  ]);
+  for (const type of [RENEW, RELEASE, REJECT, ACCEPT]) expect(acknowledge(partition, 'b', 1, 2, [type])).toBeNull();
+  expect(acknowledge(partition, 'c', 1, 2, [ACCEPT])).toMatchObject({ errorCode: ErrorCode.INVALID_RECORD_STATE });
+  expect([partition.inFlightCount, partition.nextFetchOffset(withTopic)]).toEqual([1, 4]);
 });

@@ -30,6 +30,7 @@ export type TagName =
   | 'handlerFailures'
   | 'refusedRecords'
   | 'windowFull'
+  | 'skipsFinished'
   | 'reconnects'
   | 'nextHeartbeat';
 
@@ -112,6 +113,12 @@ export const tagExtensions: Readonly<Record<TagName, TagExtension>> = {
     place: 'Partition of a ShareFetch response',
     bytes: 'Empty',
     meaning: 'Records wait in the partition, but the group has too many unfinished ones to get them.',
+  },
+  skipsFinished: {
+    tag: 19_817,
+    place: 'Partition of a ReadShareGroupStateSummary request',
+    bytes: 'Empty',
+    meaning: 'The response has the first unfinished offset as its start offset, and counts only the finished records after it.',
   },
   reconnects: {
     tag: 19_820,

@@ -1,9 +1,21 @@
 /** What ShareFetch and ShareAcknowledge share: the member, its session, and its acknowledgements. */
-import type { RefusedAcknowledgement } from '@millrace/coordinator';
-import { AclOperation, AclResourceType, ErrorCode, errorMessage } from '@millrace/protocol/internal';
+import {
+  type AcknowledgementDetails,
+  acknowledgementDetailsOf,
+  AclOperation,
+  AclResourceType,
+  ErrorCode,
+  errorMessage,
+  hasTag,
+  ProtocolError,
+  refusedRecordsTag,
+  type Tagged,
+  type UnknownTag,
+} from '@millrace/protocol/internal';
 import type { ShareAcknowledgeRequestAcknowledgementBatch, ShareAcknowledgeResponse } from '@millrace/protocol/messages/share-acknowledge';
 import type { ShareFetchResponse } from '@millrace/protocol/messages/share-fetch';
 import { currentLeader } from '../../metadata/endpoints.js';
+import type { AcknowledgeOutcome } from '../../share-groups/led-share-partition.js';
 import { supportsShareGroups } from '../../share-groups/share-groups.js';
 import type { ShareSession } from '../../share-groups/share-sessions.js';
 import type { RequestContext } from '../handler.js';
@@ -29,9 +41,14 @@ export function closeListenerOf({ groupId, memberId }: ShareSession): string {
   return `share session ${memberId} of ${groupId}`;
 }
 
-export async function endSession(node: BrokerServices, session: ShareSession, { connection }: RequestContext): Promise<void> {
+export async function endSession(
+  node: BrokerServices,
+  session: ShareSession,
+  request: Tagged,
+  { connection }: RequestContext,
+): Promise<void> {
   connection.closeListeners.delete(closeListenerOf(session));
-  await node.shareGroups.release(session, node.shareMetrics);
+  await node.shareGroups.release(session, node.shareMetrics, hasTag(request, 'uncountedClose'));
 }
 
 export interface Leader {
@@ -41,7 +58,7 @@ export interface Leader {
 
 export const noLeader: Leader = { leaderId: 0, leaderEpoch: 0 };
 
-export interface AcknowledgeResult extends RefusedAcknowledgement {
+export interface AcknowledgeResult extends AcknowledgeOutcome {
   readonly topicId: string;
   readonly partition: number;
   /** The leader, if the client must go there. */
@@ -64,31 +81,37 @@ export function mayRead({ image }: BrokerServices, topicId: string, { access }: 
   return name === undefined || access.allows(AclOperation.READ, AclResourceType.TOPIC, name, true, partitions);
 }
 
+interface AcknowledgedPartition extends Tagged {
+  readonly partitionIndex: number;
+  readonly acknowledgementBatches: ShareAcknowledgeRequestAcknowledgementBatch[];
+}
+
+interface AcknowledgingRequest extends Tagged {
+  readonly topics: readonly { readonly topicId: string; readonly partitions: readonly AcknowledgedPartition[] }[];
+  readonly isRenewAck: boolean;
+}
+
 /** Passes on the acknowledgements of a ShareAcknowledge or ShareFetch request. */
 export function acknowledgeAll(
   node: BrokerServices,
   session: ShareSession,
-  topics: readonly {
-    readonly topicId: string;
-    readonly partitions: readonly {
-      readonly partitionIndex: number;
-      readonly acknowledgementBatches: ShareAcknowledgeRequestAcknowledgementBatch[];
-    }[];
-  }[],
+  request: AcknowledgingRequest,
   context: RequestContext,
-  isRenewAck: boolean,
 ): Promise<AcknowledgeResult[]> {
-  const mostType = context.apiVersion >= 2 ? RENEW : REJECT;
-  const results = topics.flatMap(({ topicId, partitions }) => {
+  const mostType = context.apiVersion >= 2 && request.isRenewAck ? RENEW : REJECT;
+  const isOfWorker = hasTag(request, 'shareWorker');
+  const results = request.topics.flatMap(({ topicId, partitions }) => {
     const topic = node.image.topicById(topicId)?.name;
     const isAllowed = mayRead(node, topicId, context, () => partitions.length);
-    return partitions.map(async ({ partitionIndex: partition, acknowledgementBatches: batches }): Promise<AcknowledgeResult> => {
-      const isValid = areValid(batches, mostType) && (isRenewAck || !batches.some((batch) => batch.acknowledgeTypes.includes(RENEW)));
-      const result = !isValid
-        ? refusal(ErrorCode.INVALID_REQUEST)
-        : isAllowed
-          ? await node.shareGroups.acknowledge(node, session, topicId, partition, batches)
-          : refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    return partitions.map(async (acknowledged): Promise<AcknowledgeResult> => {
+      const { partitionIndex: partition, acknowledgementBatches: batches } = acknowledged;
+      const details = isOfWorker ? detailsOf(acknowledged) : null;
+      const result =
+        details === 'invalid' || !areValid(batches, mostType)
+          ? refusal(ErrorCode.INVALID_REQUEST)
+          : isAllowed
+            ? await node.shareGroups.acknowledge(node, session, topicId, partition, batches, details)
+            : refusal(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
       if (topic !== undefined) node.trafficMetrics.shareAcknowledged(topic, result.errorCode === ErrorCode.NONE);
       if (result.errorCode === ErrorCode.NONE) countRecords(node, batches);
       return { topicId, partition, ...result, leader: otherLeader(node, topicId, partition, result.errorCode) };
@@ -97,7 +120,21 @@ export function acknowledgeAll(
   return Promise.all(results);
 }
 
-function refusal(errorCode: ErrorCode): RefusedAcknowledgement {
+/** For the partition of a response. */
+export function tagsOfResult(result: AcknowledgeResult | undefined): UnknownTag[] {
+  return result?.refused === undefined ? [] : [refusedRecordsTag(result.refused)];
+}
+
+function detailsOf(partition: Tagged): AcknowledgementDetails | 'invalid' {
+  try {
+    return acknowledgementDetailsOf(partition);
+  } catch (error) {
+    if (error instanceof ProtocolError) return 'invalid';
+    throw error;
+  }
+}
+
+function refusal(errorCode: ErrorCode): AcknowledgeOutcome {
   return { errorCode, errorMessage: errorMessage(errorCode) };
 }
 
