@@ -10,6 +10,7 @@ export const slowFiles: readonly string[] = [
   'apps/console/test/open-id.test.ts',
   'apps/millrace-broker/test/processes/kept-retention.test.ts',
   'apps/millrace-broker/test/processes/process-directories.test.ts',
+  'apps/millrace/test/backup-queues.test.ts',
   'apps/millrace/test/backup.test.ts',
   'apps/millrace/test/balancer-setting.test.ts',
   'apps/millrace/test/certificates.test.ts',

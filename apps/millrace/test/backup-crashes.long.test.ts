@@ -1,12 +1,8 @@
 /** Backups of a broker in virtual time: runs that are killed at each file call, and transactions that race with the cut. */
 import { Admin } from '@millrace/admin';
-import { format, startNode } from '@millrace/broker';
-import { apiTable } from '@millrace/broker/internal';
-import { loadBrokerConfig } from '@millrace/config';
 import { Consumer } from '@millrace/consumer';
 import { Simulation, type SimulatedNode } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
-import { codecByName, ensureCodec } from '@millrace/protocol/internal';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { backup } from '../src/tools/backup/backup.js';
@@ -14,6 +10,7 @@ import { readCompleteManifest } from '../src/tools/backup/manifest.js';
 import { partitionFiles, savedBatches } from '../src/tools/backup/partition-file.js';
 import { restore } from '../src/tools/backup/restore.js';
 import { fakeIo } from './fake-io.js';
+import { loadBrokerModules, startSimulatedBroker } from './simulated-broker.js';
 
 const BROKER = 'broker:9092';
 const topics = ['credits', 'debits'];
@@ -77,31 +74,10 @@ class Bank {
 }
 
 async function inBank(seed: number, story: (bank: Bank) => Promise<void>): Promise<void> {
-  // Loading a module takes real time, while the simulation would go on.
-  for (const api of apiTable) await api.load();
-  for (const name of ['lz4', 'zstd']) await ensureCodec(codecByName(name)!.id);
+  await loadBrokerModules();
   const simulation = new Simulation(seed);
-  const { config } = loadBrokerConfig({
-    properties: {
-      'process.roles': 'broker,controller',
-      'node.id': '1',
-      listeners: 'PLAINTEXT://:9092,CONTROLLER://:9093',
-      'advertised.listeners': `PLAINTEXT://${BROKER}`,
-      'controller.listener.names': 'CONTROLLER',
-      'controller.quorum.bootstrap.servers': 'broker:9093',
-      'log.dirs': '/data',
-      'offsets.topic.replication.factor': '1',
-      'offsets.topic.num.partitions': '1',
-      'transaction.state.log.replication.factor': '1',
-      'transaction.state.log.min.isr': '1',
-      'transaction.state.log.num.partitions': '1',
-      'log.retention.ms': '-1',
-    },
-  });
-  const { platform } = simulation.node('broker');
-  format(platform, config, { clusterId: 'AAAAAAAAAAAAAAAAAAAAAA', initialVoters: 'standalone', features: new Map() });
   const told = async (): Promise<void> => {
-    await startNode(platform, config, { preloadHandlers: true });
+    await startSimulatedBroker(simulation, 'broker');
     const bank = new Bank(simulation);
     await bank.admin.createTopics(topics.map((topic) => ({ topic, partitions: 1 })));
     await story(bank);

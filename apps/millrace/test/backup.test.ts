@@ -269,7 +269,9 @@ test('restores and continues a backup of the first format, which has no doubts',
   const directory = join(root, 'released');
   await cp(join(import.meta.dirname, 'released-backup'), directory, { recursive: true });
   chmodSync(directory, 0o755);
-  expect(await run('restore', 'released')).toMatch(/^0 This backup does not record whether.*records: 2, groups: 1/);
+  expect(await run('restore', 'released')).toMatch(
+    /^0 This backup does not record whether.*\n.*lacks .* share groups.*records: 2, groups: 1/,
+  );
   expect(await positionOf('readers', 'copy.released')).toMatchObject({ offset: 1 });
 
   // The topic of this broker takes the place of the one that was saved.

@@ -14,7 +14,10 @@ export interface DeadLetter {
   readonly value: Uint8Array | null;
   /** Without the headers that describe the failure. */
   readonly headers: readonly RecordHeader[];
-  /** Where the record was read first. This and the other facts are null if its headers lack them. */
+  /**
+   * Where the record was read first. This and the other facts are null if its headers lack them. The offset is -1 in a restored dead letter
+   * whose original was not in the backup.
+   */
   readonly origin: { readonly topic: string; readonly partition: number; readonly offset: number } | null;
   readonly groupId: string | null;
   readonly error: string | null;
@@ -30,28 +33,57 @@ export interface ParsedLetter {
 
 export const CONSUMER_PREFIX = '__consumer.errors.';
 const BROKER_PREFIX = '__dlq.errors.';
+/** The offset of an original that was deleted before a backup. Another record can have its offset after a restore. */
+export const DELETED_OFFSET = -1;
 const decoder = new TextDecoder();
+const encoder = new TextEncoder();
 
 export function parseLetter({ partition, offset, timestamp, key, value, headers }: ConsumerRecord): ParsedLetter {
-  // Each writer appends its headers, so the last one belongs to the latest failure.
-  const isOfBroker = headers.at(-1)?.key.startsWith(BROKER_PREFIX) === true;
-  const text = (name: string): string | null => {
-    const wanted = (isOfBroker ? BROKER_PREFIX : CONSUMER_PREFIX) + name;
-    const found = headers.findLast((header) => header.key === wanted)?.value ?? null;
-    return found === null ? null : decoder.decode(found);
-  };
-  const topic = text('topic');
-  const place = [text('partition'), text('offset')];
-  const hasOrigin = topic !== null && place.every((digits) => /^\d{1,15}$/.test(digits ?? ''));
-  const origin = hasOrigin ? { topic, partition: Number(place[0]), offset: Number(place[1]) } : null;
-  const failure = { origin, groupId: text('group'), error: text('message') };
+  const prefix = prefixOf(headers);
+  const text = (name: string): string | null => textOf(headers, prefix + name);
+  const failure = { origin: originOf(headers), groupId: text('group'), error: text('message') };
   return {
     letter: { partition, offset, timestamp, key, value, headers: ownHeaders(headers), ...failure },
-    isWhole: isOfBroker ? text('copy') === 'whole' : text('omitted') === null,
+    isWhole: prefix === BROKER_PREFIX ? text('copy') === 'whole' : text('omitted') === null,
     originTimestamp: text('timestamp'),
   };
 }
 
+export function originOf(headers: readonly RecordHeader[]): DeadLetter['origin'] {
+  const prefix = prefixOf(headers);
+  const topic = textOf(headers, `${prefix}topic`);
+  if (topic === null) return null;
+  const partition = textOf(headers, `${prefix}partition`) ?? '';
+  const offset = textOf(headers, `${prefix}offset`) ?? '';
+  return /^\d{1,15}$/.test(partition) && /^(?:\d{1,15}|-1)$/.test(offset)
+    ? { topic, partition: Number(partition), offset: Number(offset) }
+    : null;
+}
+
+/** The headers of a dead letter whose original has moved to this topic and offset. */
+export function withOrigin(headers: readonly RecordHeader[], topic: string, offset: number): RecordHeader[] {
+  const prefix = prefixOf(headers);
+  const texts = new Map([
+    [`${prefix}topic`, topic],
+    [`${prefix}offset`, String(offset)],
+  ]);
+  return headers.map((header) => (texts.has(header.key) ? { key: header.key, value: encoder.encode(texts.get(header.key)) } : header));
+}
+
 export function ownHeaders(headers: readonly RecordHeader[]): RecordHeader[] {
-  return headers.filter(({ key }) => !key.startsWith(CONSUMER_PREFIX) && !key.startsWith(BROKER_PREFIX));
+  return headers.filter((header) => !describesFailure(header));
+}
+
+/** Each writer appends its headers, so the last of them belongs to the latest failure. A restore can add another header after them. */
+function prefixOf(headers: readonly RecordHeader[]): string {
+  return headers.findLast(describesFailure)?.key.startsWith(BROKER_PREFIX) === true ? BROKER_PREFIX : CONSUMER_PREFIX;
+}
+
+function describesFailure({ key }: RecordHeader): boolean {
+  return key.startsWith(CONSUMER_PREFIX) || key.startsWith(BROKER_PREFIX);
+}
+
+function textOf(headers: readonly RecordHeader[], name: string): string | null {
+  const found = headers.findLast(({ key }) => key === name)?.value ?? null;
+  return found === null ? null : decoder.decode(found);
 }

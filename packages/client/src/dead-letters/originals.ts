@@ -1,7 +1,7 @@
 /** Reads the records that incomplete dead letters refer to. */
 import { existingTopic } from '@millrace/admin/internal';
 import type { ConsumerRecord } from '@millrace/consumer';
-import type { ParsedLetter } from './dead-letter.js';
+import { DELETED_OFFSET, type ParsedLetter } from './dead-letter.js';
 import { readToEnd, type Session } from './read-to-end.js';
 
 export class Originals {
@@ -16,7 +16,7 @@ export class Originals {
   /** Returns null if the original has been deleted. */
   async of(parsed: ParsedLetter): Promise<ConsumerRecord | null> {
     const { origin } = parsed.letter;
-    if (origin === null) return null;
+    if (origin === null || origin.offset === DELETED_OFFSET) return null;
     const { topic, partition, offset } = origin;
     const find = (): ConsumerRecord | undefined =>
       this.#recent.find((record) => record.offset === offset && record.partition === partition && record.topic === topic);

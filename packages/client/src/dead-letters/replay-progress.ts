@@ -12,6 +12,29 @@ export function progressTopicOf(topic: string): string {
   return `${topic}.replayed`;
 }
 
+/** What one record of the progress is about. Its value is the offset of the last dead letter that was replayed. */
+export interface ProgressPlace {
+  /** With the ID, a dead-letter topic that was deleted and created again starts without progress. */
+  readonly topicId: string;
+  readonly partition: number;
+  readonly groupId: string | null;
+}
+
+export function progressKey({ topicId, partition, groupId }: ProgressPlace): string {
+  return JSON.stringify([topicId, partition, groupId]);
+}
+
+/** Returns null if no replay has written this key. */
+export function parseProgressKey(key: string): ProgressPlace | null {
+  try {
+    const [topicId, partition, groupId] = JSON.parse(key) as [string, number, string | null];
+    const place = { topicId, partition, groupId };
+    return typeof topicId === 'string' && Number.isInteger(partition) && progressKey(place) === key ? place : null;
+  } catch {
+    return null;
+  }
+}
+
 export class ReplayProgress {
   readonly #letters: TopicDescription;
   readonly #lastOffsets = new Map<string, number>();
@@ -44,8 +67,7 @@ export class ReplayProgress {
     return Array.from(last, ([key, value]) => ({ topic: progressTopicOf(this.#letters.topic), key, value }));
   }
 
-  /** With the topic ID, a dead-letter topic that was deleted and created again starts without progress. */
   #keyOf({ partition, groupId }: DeadLetter): string {
-    return JSON.stringify([this.#letters.topicId, partition, groupId]);
+    return progressKey({ topicId: this.#letters.topicId, partition, groupId });
   }
 }

@@ -9,6 +9,9 @@ export interface Writer {
   readonly name: string;
 }
 
+/** The header with the leader's signature. Other registries ignore it. */
+export const WRITER_HEADER = 'millrace.writer';
+
 export type Verdict = 'applies' | 'void';
 
 export class LeaderClaims {

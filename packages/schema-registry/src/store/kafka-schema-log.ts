@@ -6,6 +6,7 @@ import type { ClientOptions } from '@millrace/network-client';
 import { NetworkError, type Platform } from '@millrace/platform';
 import { Producer, type RecordMetadata } from '@millrace/producer';
 import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
+import { WRITER_HEADER } from '../core/leader-claims.js';
 import type { EncodedRecord, LogEntry } from '../records/log-entry.js';
 import { LogTimeoutError, RecordTooLargeError, type LogReader, type SchemaLog, type WrittenRecord } from './schema-log.js';
 
@@ -16,8 +17,6 @@ export interface KafkaSchemaLogOptions {
   readonly maxRequestSize: number;
 }
 
-/** The header with the leader's signature. Other registries ignore it. */
-const WRITER_HEADER = 'millrace.writer';
 const DEFAULT_BUFFER_MEMORY = 33_554_432;
 const CLOSE_TIMEOUT_MS = 1_000;
 const RECORDS_OF_A_POLL = 5_000;

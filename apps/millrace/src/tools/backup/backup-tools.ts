@@ -47,7 +47,7 @@ export const restoreTool: Tool = {
 };
 
 function backupCommand(io: ToolIo): Command {
-  return sharedCommand('Back up topics and consumer group offsets to a directory. Later runs are incremental.', io)
+  return sharedCommand('Back up topics and the positions of groups to a directory. Later runs are incremental.', io)
     .addOption(new Option('--compression <codec>', 'the compression codec of the backup files').choices(codecs).default('zstd'))
     .option('--max-wait-ms <number>', 'how long to wait for a consistent cut across transactions and offset commits', wholeNumber, 10_000)
     .option('--require-consistent', 'fail and keep the last backup, instead of saving one that may not be a consistent cut')
@@ -72,5 +72,5 @@ function sharedCommand(description: string, io: ToolIo): Command {
   return withBootstrap(toolCommand(description, io))
     .requiredOption('--directory <path>', 'the directory of the backup')
     .option('--include <pattern>', 'the topics, as a regular expression (default: all that are not internal)')
-    .option('--groups <pattern>', "the consumer groups, as a regular expression; '' for none", '.*');
+    .option('--groups <pattern>', "the consumer groups and share groups, as a regular expression; '' for none", '.*');
 }

@@ -1,5 +1,6 @@
 /** Saves what topics contain at a consistent cut. A later run continues where the last one has come, also after a crash. */
 import { join } from 'node:path';
+import type { TopicListing } from '@millrace/admin';
 import { partitionKey } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol/internal';
@@ -12,12 +13,14 @@ import { codecs, type BackupFlags } from './backup-tools.js';
 import { CompactionCheck } from './compaction-check.js';
 import { MAX_ROUNDS } from './compaction.js';
 import { consistentCut, type Cut } from './consistent-cut.js';
+import { omissionsOf, progressTopicsOf } from './left-out-topics.js';
 import {
   ACLS_FILE,
   emptyPartition,
   readCompleteManifest,
   readManifest,
   readProgress,
+  repeatsText,
   warningsOf,
   writeManifest,
   writeProgress,
@@ -28,6 +31,7 @@ import { checkFiles, partitionFiles, separateByCase } from './partition-file.js'
 import { neededOffsets } from './purged-topics.js';
 import { retentionOf } from './retention.js';
 import { saveRecords } from './save-records.js';
+import { mergeShareGroups, savedShareGroups } from './save-share-groups.js';
 import { newAdmin, ownSettings, PATTERN_ADVICE, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
 
 const LOCK_FILE = 'backup.lock';
@@ -45,16 +49,17 @@ export async function backup(flags: BackupFlags, io: ToolIo, disk: Disk = nodeDi
   if (flags.check !== true)
     await withTransfer(flags, io, async (transfer) => void (reported = await saveLocked(transfer, disk, flags)), platform);
   const manifest = readCompleteManifest(files, directory);
-  const { topics, positions, completeAsOf, doubts = [] } = manifest;
+  const { topics, positions, shareGroups = [], completeAsOf, doubts = [] } = manifest;
   const partitions = partitionFiles(files, directory, topics);
   if (flags.check === true) checkFiles(partitions, io);
   for (const warning of warningsOf(files, directory, manifest)) io.err(warning);
   if (flags.requireConsistent === true && manifest.doubts?.length !== 0)
     throw new ToolError(`The backup of ${completeAsOf} may not be a consistent cut.`);
   const [records, bytes] = [sum(partitions.map(({ saved }) => saved.records)), sum(partitions.map(({ saved }) => saved.bytes))];
-  const groups = new Set(positions.map(({ group }) => group)).size;
+  const groups = new Set(positions.map(({ group }) => group)).size + shareGroups.length;
   const state = topicsWithGaps(topics, []).length === 0 ? 'is intact' : 'has gaps';
   io.out(`The backup of ${completeAsOf} ${state}. Topics: ${topics.length}, records: ${records}, groups: ${groups}, bytes: ${bytes}.`);
+  for (const group of shareGroups) io.out(repeatsText(group));
   if (doubts.length > 0) io.out('It may not be a consistent cut.');
   if (doubts.length > 0 && flags.failIfIncomplete === true)
     throw new ToolError(`--fail-if-incomplete: the backup of ${completeAsOf} may be incomplete.`);
@@ -106,6 +111,7 @@ async function save(transfer: Transfer, disk: Disk, flags: BackupFlags, last: Ma
     const all = [...older, ...topics];
     if (files.exists(join(directory, LOCK_FILE.toUpperCase()))) separateByCase(all);
     const partitions = partitionFiles(files, directory, topics);
+    const queues = await savedShareGroups(transfer, cut.shareStarts, partitions, cut.ends);
     const needed = neededOffsets(cut.positions);
     const purged = partitions.filter(({ topic, partition }) => needed.has(partitionKey(topic, partition)));
     // An application has processed whatever it deleted before this cut.
@@ -116,8 +122,9 @@ async function save(transfer: Transfer, disk: Disk, flags: BackupFlags, last: Ma
     store();
     await saveRecords(transfer, partitions, cut.ends, needed, last, codecs.indexOf(flags.compression), store);
     begun = topics;
+    const listed = await transfer.admin.listTopics();
     try {
-      await requireSameTopics(transfer, topics);
+      requireSameTopics(listed, topics);
       const overtaken = await compaction.overtakenTopics(partitions);
       const isPurgedPastCut = purged.some(({ saved }) => saved.lostOffsets !== undefined);
       if ((overtaken.length > 0 || isPurgedPastCut) && round < MAX_ROUNDS) continue;
@@ -131,7 +138,13 @@ async function save(transfer: Transfer, disk: Disk, flags: BackupFlags, last: Ma
     requireNoDoubts(doubts, flags);
     await saveAcls(transfer, disk, directory);
     const positions = [...(last?.positions.filter(({ topic }) => !names.has(topic)) ?? []), ...cut.positions];
-    return writeManifest(files, directory, { format: 1, completeAsOf: began, doubts, topics: all, positions });
+    const shareGroups = mergeShareGroups(last?.shareGroups ?? [], queues, names);
+    const omissions = omissionsOf(
+      all,
+      shareGroups,
+      listed.map(({ topic }) => topic),
+    );
+    return writeManifest(files, directory, { format: 1, completeAsOf: began, doubts, omissions, topics: all, positions, shareGroups });
   }
 }
 
@@ -197,8 +210,8 @@ function requireNoDoubts(doubts: readonly string[], { requireConsistent }: Backu
 }
 
 /** Records are fetched by the name of their topic, which another topic can have taken meanwhile. */
-async function requireSameTopics({ admin }: Transfer, topics: readonly SavedTopic[]): Promise<void> {
-  const ids = new Map((await admin.listTopics()).map(({ topic, topicId }) => [topic, topicId]));
+function requireSameTopics(listed: readonly TopicListing[], topics: readonly SavedTopic[]): void {
+  const ids = new Map(listed.map(({ topic, topicId }) => [topic, topicId]));
   const replaced = topics.find(({ topic, topicId }) => ids.get(topic) !== topicId);
   if (replaced !== undefined) throw new ToolError(`Topic ${replaced.topic} was deleted while it was saved. Run the command again.`);
 }
@@ -218,15 +231,17 @@ async function saveAcls({ admin, io }: Transfer, { files }: Disk, directory: str
 
 /** The topics of this run, each with what is saved of it so far. The entries are copies, so the last manifest stays as it is. */
 async function topicsToSave(
-  { admin, platform, properties }: Transfer,
+  transfer: Transfer,
   complete: readonly SavedTopic[],
   unfinished: readonly SavedTopic[],
   include: string,
 ): Promise<SavedTopic[]> {
+  const { admin, platform, properties } = transfer;
   const all = (await admin.listTopics()).map(({ topic }) => topic);
   const names = all.filter(topicPattern(include));
   if (all.length === 0) throw new ToolError(`No topic matches ${include}: the cluster has none that this user may describe.`);
   if (names.length === 0) throw new ToolError(`No topic matches ${include}: ${PATTERN_ADVICE}`);
+  names.push(...(await progressTopicsOf(transfer, names, all)));
   const described = requireAll(await admin.describeTopics(names), ({ topic }) => `describe ${topic}`);
   const settings = await admin.describeConfigs(names.map((name) => ({ type: 'topic', name })));
   const configs = new Map(requireAll(settings, ({ name }) => `read the settings of ${name}`).map((one) => [one.name, one.configs]));

@@ -6,12 +6,15 @@ import { partitionKey, type TopicPartition } from '@millrace/network-client';
 import { sleep } from '@millrace/platform/waiting';
 import { topicPattern } from '../../cli/topic-filter.js';
 import type { Position } from './manifest.js';
+import { readShareStarts, type ShareStarts } from './save-share-groups.js';
 import { offsetsAt, type Transfer } from './transfer.js';
 
 export interface Cut {
   /** In the order of the partitions. */
   readonly ends: readonly number[];
   readonly positions: readonly Position[];
+  /** Workers do not acknowledge jobs in transactions, so these only have to be older than the ends. */
+  readonly shareStarts: ShareStarts;
   /** These end at their first open transaction. */
   readonly open: readonly TopicPartition[];
   /** Transactions went on writing to these after their end was read. */
@@ -32,9 +35,8 @@ export async function consistentCut(
 ): Promise<Cut> {
   const { clock, timers, random } = transfer.platform;
   const endMs = clock.monotonic() + maxWaitMs;
-  const topics = new Set(partitions.map(({ topic }) => topic));
   for (let attempt = 1; ; attempt++) {
-    const cut = await tryCut(transfer, partitions, () => positionsOf(transfer, groups, topics));
+    const cut = await tryCut(transfer, partitions, groups);
     if (cut.open.length + cut.busy.length + cut.moved.length === 0 || clock.monotonic() >= endMs) return cut;
     if (attempt === 10) transfer.io.progress(`Looking for a moment between transactions and commits, for up to ${maxWaitMs} ms.`);
     transfer.signal.throwIfAborted();
@@ -47,17 +49,22 @@ export async function consistentCut(
  * them has ended if the stable offsets have reached them. It is then in the second positions, because OffsetFetch waits for pending commits
  * (KIP-447), and all its records are before the second high watermarks. So it is whole if neither has moved.
  */
-async function tryCut(transfer: Transfer, partitions: readonly TopicPartition[], readPositions: () => Promise<Position[]>): Promise<Cut> {
-  const positions = await readPositions();
+async function tryCut(transfer: Transfer, partitions: readonly TopicPartition[], pattern: string): Promise<Cut> {
+  const topics = new Set(partitions.map(({ topic }) => topic));
+  const { consumers, sharers } = await groupsOf(transfer, pattern);
+  const shareStarts = await readShareStarts(transfer, sharers, partitions);
+  const positions = await positionsOf(transfer, consumers, topics);
   const first = await offsetsAt(transfer, partitions, 'latest', false);
   const stable = await offsetsAt(transfer, partitions, 'latest');
   const second = await offsetsAt(transfer, partitions, 'latest', false);
   const known = new Set(positions.map((position) => JSON.stringify(position)));
-  const moved = (await readPositions()).filter((position) => !known.has(JSON.stringify(position)));
+  const later = await positionsOf(transfer, (await groupsOf(transfer, pattern)).consumers, topics);
+  const moved = later.filter((position) => !known.has(JSON.stringify(position)));
   const grown = partitions.filter((_, index) => second[index] !== first[index]);
   return {
     ends: first.map((end, index) => Math.min(end, stable[index]!)),
     positions,
+    shareStarts,
     open: partitions.filter((_, index) => stable[index]! < first[index]!),
     busy: await withTransactions(transfer, grown),
     moved: [...new Set(moved.map(({ group }) => group))],
@@ -77,10 +84,15 @@ async function withTransactions({ admin }: Transfer, partitions: readonly TopicP
 }
 
 /** The groups are listed each time, because a transaction can contain the first commit of one. */
-async function positionsOf({ admin }: Transfer, pattern: string, topics: ReadonlySet<string>): Promise<Position[]> {
-  if (pattern === '') return [];
-  const listed = (await admin.listGroups()).filter(({ type }) => type.toLowerCase() !== 'share');
-  const groups = listed.map(({ groupId }) => groupId).filter(topicPattern(pattern));
+async function groupsOf({ admin }: Transfer, pattern: string): Promise<{ consumers: string[]; sharers: string[] }> {
+  const isGroup = topicPattern(pattern);
+  const listed = pattern === '' ? [] : (await admin.listGroups()).filter(({ groupId }) => isGroup(groupId));
+  const namesOf = (isShare: boolean): string[] =>
+    listed.filter(({ type }) => (type.toLowerCase() === 'share') === isShare).map(({ groupId }) => groupId);
+  return { consumers: namesOf(false), sharers: namesOf(true) };
+}
+
+async function positionsOf({ admin }: Transfer, groups: readonly string[], topics: ReadonlySet<string>): Promise<Position[]> {
   const committed = await Promise.all(groups.map((group) => admin.listConsumerGroupOffsets(group)));
   return groups.flatMap((group, index) =>
     committed[index]!.flatMap(({ topic, partition, offset, metadata }) =>

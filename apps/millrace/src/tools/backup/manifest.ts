@@ -14,6 +14,10 @@ export interface Manifest {
   readonly completeAsOf: string;
   readonly topics: readonly SavedTopic[];
   readonly positions: readonly Position[];
+  /** @compat 0.10 Missing in its backups. */
+  readonly shareGroups?: readonly SavedShareGroup[];
+  /** A sentence for each topic that was left out, although the saved ones need it. @compat 0.10 Missing in its backups. */
+  readonly omissions?: readonly string[];
   /** A sentence for each reason why the backup may not be a consistent cut. Missing if its run did not record them. */
   readonly doubts?: readonly string[];
 }
@@ -44,6 +48,8 @@ export interface SavedPartition {
   lostOffsets?: number;
   /** How many keys have a last saved value that compaction has removed. Missing if no run has checked the partition as a compacted one. */
   staleKeys?: number;
+  /** Whether a saved record looks as if it had the ID of a schema. */
+  hasSchemaIds?: true;
 }
 
 export interface Position {
@@ -53,6 +59,26 @@ export interface Position {
   readonly offset: number;
   readonly metadata: string;
 }
+
+export interface SavedShareGroup {
+  readonly group: string;
+  /** The settings that the group has set itself. Null if the user was not allowed to read them. */
+  readonly configs: Readonly<Record<string, string>> | null;
+  readonly positions: readonly SharePosition[];
+}
+
+export interface SharePosition {
+  readonly topic: string;
+  readonly partition: number;
+  /** All earlier jobs are finished. Or `NOT_STARTED`. */
+  readonly offset: number;
+  /** At most this many later jobs are finished too, and run again after a restore. */
+  readonly finished: number;
+}
+
+/** The group has not read the partition yet, so its `share.auto.offset.reset` decides where it starts. */
+export const NOT_STARTED = -1;
+export const SCHEMAS_TOPIC = '_schemas';
 
 export const emptyPartition: Readonly<SavedPartition> = {
   firstOffset: -1,
@@ -73,6 +99,8 @@ const example: Manifest = {
   topics: [{ topic: '', topicId: '', replicationFactor: 1, configs: {}, partitions: [emptyPartition] }],
   positions: [{ group: '', topic: '', partition: 0, offset: 0, metadata: '' }],
 };
+
+const shareExample = { group: '', positions: [{ topic: '', partition: 0, offset: 0, finished: 0 }] };
 
 /** Null if the directory has no backup. @throws ToolError that names the wrong member */
 export function readManifest(files: Files, directory: string): Manifest | null {
@@ -106,6 +134,9 @@ function readChecked(files: Files, path: string): Manifest | null {
     if (manifest?.format !== 1) throw new Error(`format=${String(manifest?.format)}: expected 1`);
     requireShape(manifest, example, '$');
     requireShape(manifest.doubts ?? [], [''], '$.doubts');
+    requireShape(manifest.omissions ?? [], [''], '$.omissions');
+    requireShape(manifest.shareGroups ?? [], [shareExample], '$.shareGroups');
+    for (const { configs } of manifest.shareGroups ?? []) requireShape(Object.values(configs ?? {}), [''], '$.shareGroups[].configs');
     // The names become paths.
     const wrong = manifest.topics.find(({ topic }) => !/^[\w.-]+$/.test(topic));
     if (wrong !== undefined) throw new Error(`${wrong.topic} is not the name of a topic`);
@@ -128,13 +159,33 @@ export function readCompleteManifest(files: Files, directory: string): Manifest 
 
 /** What a user must know before relying on the backup. */
 export function warningsOf(files: Files, directory: string, manifest: Manifest): readonly string[] {
-  const { completeAsOf, doubts } = manifest;
+  const { completeAsOf, doubts, omissions = [], shareGroups } = manifest;
   const unknown = 'This backup does not record whether it is a consistent cut. Run `millrace backup` again to get one that does.';
   const isOutdated = (readProgress(files, directory, manifest) ?? []).length > 0;
   return [
     ...(doubts ?? [unknown]),
+    ...omissions,
+    ...shareGroupWarnings(shareGroups),
     ...(isOutdated ? [`A later run has not finished. This is the complete backup of ${completeAsOf}.`] : []),
   ];
+}
+
+function shareGroupWarnings(groups: readonly SavedShareGroup[] | undefined): string[] {
+  if (groups === undefined)
+    return [
+      'This backup is from release 0.10 or earlier, and lacks the positions and settings of share groups. After a restore, their workers get all saved jobs again. Run `millrace backup` again to add them.',
+    ];
+  return groups
+    .filter(({ configs }) => configs === null)
+    .map(
+      ({ group }) => `The backup lacks the settings of share group ${group}. To save them, allow its user DescribeConfigs for the group.`,
+    );
+}
+
+/** How many jobs of the group a restore repeats. */
+export function repeatsText({ group, positions }: SavedShareGroup): string {
+  const count = positions.reduce((total, { finished }) => total + finished, 0);
+  return `Share group ${group}: a restore repeats ${count === 0 ? 'none' : `at most ${count}`} of the jobs that were finished at the backup.`;
 }
 
 /** The one step that makes a run count. */

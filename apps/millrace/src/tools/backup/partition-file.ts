@@ -104,6 +104,7 @@ export class PartitionWriter {
     this.#batch.append(timestamp, key, value, headers, offset - this.#baseOffset);
     if (this.#written.records++ === 0) this.#written.firstOffset = offset;
     this.#written.lastOffset = offset;
+    if (hasSchemaPrefix(value) || hasSchemaPrefix(key) || headers.some(isSchemaIdHeader)) this.#written.hasSchemaIds = true;
     if (this.#batch.estimatedSize >= BATCH_BYTES) this.#writeBatch();
   }
 
@@ -135,6 +136,15 @@ export class PartitionWriter {
     this.#written.checksum = nextChecksum(this.#written.checksum, bytes);
     this.#batch = null;
   }
+}
+
+/** The wire format of a schema registry begins with a zero byte and an ID in four bytes. No schema has the ID 0, as a small number would. */
+function hasSchemaPrefix(bytes: Uint8Array | null): boolean {
+  return bytes !== null && bytes.length >= 5 && bytes[0] === 0 && (bytes[1]! | bytes[2]! | bytes[3]! | bytes[4]!) !== 0;
+}
+
+function isSchemaIdHeader({ key }: { readonly key: string }): boolean {
+  return key === '__value_schema_id' || key === '__key_schema_id';
 }
 
 function* batchesOf(source: PartitionFile): Generator<Uint8Array> {

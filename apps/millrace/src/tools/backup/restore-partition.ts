@@ -4,18 +4,22 @@
  */
 import type { ConsumerRecord } from '@millrace/consumer';
 import type { TopicPartition } from '@millrace/network-client';
-import { batchRecordCount, type RecordReader, type RecordView } from '@millrace/protocol/internal';
+import { batchRecordCount, type RecordReader } from '@millrace/protocol/internal';
 import { ToolError } from '../../cli/tool.js';
-import { batchAt, readerOf, savedBatches, type PartitionFile } from './partition-file.js';
+import { batchAt, readerOf, type PartitionFile } from './partition-file.js';
 import type { Content } from './record-writer.js';
 
 export interface Target extends TopicPartition {
   readonly file: PartitionFile;
-  /** The offset of the first saved record. Empty records fill the offsets before it, and are deleted at the end. */
+  /** The records before this offset belong to the cluster, and stay. */
+  readonly start: number;
+  /** The offset of the first saved record. Empty records fill the offsets from `start` up to it, and are deleted at the end. */
   readonly base: number;
   /** The offset after the last one. */
   readonly end: number;
   readonly offsetHeader: string | null;
+  /** Adapts a saved record that refers to the former cluster. Each run must get the same result, because it compares the records. */
+  readonly rewrite: (record: Content) => Content;
 }
 
 const filler: Content = { key: null, value: null, headers: [], timestamp: -1 };
@@ -56,7 +60,7 @@ export class Contents {
   }
 
   #at(offset: number): Content | undefined {
-    const { file, offsetHeader } = this.#target;
+    const { file, offsetHeader, rewrite } = this.#target;
     while (this.#reader !== null || this.#position < file.saved.bytes) {
       if (this.#reader === null) {
         const bytes = batchAt(file, this.#position);
@@ -66,7 +70,7 @@ export class Contents {
       }
       const record = this.#reader.nextRecord()!;
       if (++this.#offset >= this.#batchEnd) this.#reader = null;
-      if (this.#offset > offset) return offsetHeader === null ? record : withOffset(record, offsetHeader);
+      if (this.#offset > offset) return offsetHeader === null ? rewrite(record) : withOffset(rewrite(record), offsetHeader, record.offset);
     }
     return undefined;
   }
@@ -78,22 +82,7 @@ export function foreignRecord({ topic, partition }: TopicPartition, offset: numb
   );
 }
 
-/** For each former position, the new offset of the first record at or after it. */
-export function translateOffsets({ file, base, end }: Target, positions: readonly number[]): Map<number, number> {
-  const translated = new Map(positions.map((position) => [position, end]));
-  const waiting = positions.filter((position) => position <= file.saved.lastOffset).toSorted((left, right) => right - left);
-  let next = base;
-  for (const batch of savedBatches(file)) {
-    if (waiting.length === 0) break;
-    for (const { offset } of batch) {
-      while ((waiting.at(-1) ?? Infinity) <= offset) translated.set(waiting.pop()!, next);
-      next++;
-    }
-  }
-  return translated;
-}
-
-function withOffset({ key, value, timestamp, headers, offset }: RecordView, name: string): Content {
+function withOffset({ key, value, timestamp, headers }: Content, name: string, offset: number): Content {
   return { key, value, timestamp, headers: [...headers, { key: name, value: Buffer.from(String(offset)) }] };
 }
 

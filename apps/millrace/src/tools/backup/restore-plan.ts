@@ -15,6 +15,8 @@ export interface PlannedTopic extends SavedTopic {
   readonly existing: TopicDescription | null;
 }
 
+type GroupOffset = Omit<Position, 'metadata'>;
+
 interface Limit {
   readonly name: string;
   readonly verb: string;
@@ -38,7 +40,7 @@ export async function planTopics(
   transfer: Transfer,
   topics: readonly SavedTopic[],
   targets: readonly Target[],
-  positions: readonly Position[],
+  positions: readonly GroupOffset[],
   given: Settings,
 ): Promise<PlannedTopic[]> {
   const { admin, client, io, platform } = transfer;
@@ -100,7 +102,7 @@ function isDisplaced({ file, offsetHeader }: Target, limitBytes: number): (recor
  */
 function lostRecords(
   targets: readonly Target[],
-  positions: readonly Position[] | null,
+  positions: readonly GroupOffset[] | null,
   testOf: (target: Target) => (record: RecordView) => boolean,
 ): string | null {
   const readers = positions?.filter(({ topic }) => topic === targets[0]?.file.topic) ?? [];

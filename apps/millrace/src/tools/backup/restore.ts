@@ -1,7 +1,6 @@
 /** Writes a backup to a cluster. It checks the files and the existing records before it writes the first record. */
 import { join } from 'node:path';
 import { resultsOf } from '@millrace/admin/internal/results-of';
-import { partitionKey } from '@millrace/network-client';
 import { nodeFiles, type Platform } from '@millrace/platform';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { keyValues } from '../../cli/command.js';
@@ -9,12 +8,15 @@ import type { ToolIo } from '../../cli/io.js';
 import { ToolError } from '../../cli/tool.js';
 import { topicPattern } from '../../cli/topic-filter.js';
 import type { RestoreFlags } from './backup-tools.js';
-import { ACLS_FILE, readCompleteManifest, warningsOf, type Position, type SavedTopic } from './manifest.js';
+import { ACLS_FILE, readCompleteManifest, repeatsText, warningsOf, type SavedTopic } from './manifest.js';
 import { checkFiles, partitionFiles, type PartitionFile } from './partition-file.js';
 import { PARTITIONS_AT_ONCE, readRanges } from './read-ranges.js';
 import { RecordWriter } from './record-writer.js';
-import { Contents, foreignRecord, translateOffsets, type Target } from './restore-partition.js';
+import { DeadLetterLinks, withReplayProgress } from './restore-dead-letters.js';
+import { commitPositions, restoreShareGroups } from './restore-groups.js';
+import { Contents, foreignRecord, type Target } from './restore-partition.js';
 import { planTopics } from './restore-plan.js';
+import { afterRegistryClaims } from './restore-schemas.js';
 import { applyLateSettings, checkTimestampTypes, createTopics } from './restore-topics.js';
 import { offsetsAt, PATTERN_ADVICE, progressOf, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
 
@@ -26,22 +28,21 @@ export async function restore(flags: RestoreFlags, io: ToolIo, platform?: Platfo
   const files = platform?.files ?? nodeFiles();
   const manifest = readCompleteManifest(files, directory);
   const [isTopic, isGroup] = [topicPattern(include), topicPattern(flags.groups)];
-  const matching = manifest.topics.filter(({ topic }) => isTopic(topic));
-  const chosen = withoutRemoteMetadata(matching, prefix, io);
+  const filesOf = (saved: SavedTopic): PartitionFile[] => partitionFiles(files, directory, [saved]);
+  const chosen = withoutRemoteMetadata(withReplayProgress(manifest.topics, isTopic, filesOf, io), prefix, io);
   if (chosen.length === 0) throw new ToolError(`No topic of the backup matches ${include}: ${PATTERN_ADVICE}`);
   const given = keyValues(flags.config);
   const positions = manifest.positions.filter(({ group }) => isGroup(group));
-  const topics = chosen.map((saved) => ({
-    ...saved,
-    topic: prefix + saved.topic,
-    configs: { ...saved.configs, ...given },
-  }));
-  const targets = chosen.flatMap((saved, index) =>
-    partitionFiles(files, directory, [saved]).map((file) => targetOf(file, topics[index]!, flags)),
-  );
+  const shareGroups = manifest.shareGroups?.filter(({ group }) => isGroup(group)) ?? [];
+  const renamed = (saved: SavedTopic): SavedTopic => ({ ...saved, topic: prefix + saved.topic, configs: { ...saved.configs, ...given } });
+  const targetsOf = (saved: SavedTopic, isChosen: boolean): Target[] =>
+    filesOf(saved).map((file) => targetOf(file, renamed(saved), flags, isChosen));
+  const topics = chosen.map(renamed);
+  const planned = chosen.flatMap((saved) => targetsOf(saved, true));
+  const others = manifest.topics.filter((saved) => !chosen.includes(saved)).flatMap((saved) => targetsOf(saved, false));
   try {
     checkFiles(
-      targets.map(({ file }) => file),
+      planned.map(({ file }) => file),
       io,
     );
   } catch (error) {
@@ -49,21 +50,32 @@ export async function restore(flags: RestoreFlags, io: ToolIo, platform?: Platfo
   }
   for (const warning of warningsOf(files, directory, manifest)) io.err(warning);
   const write = async (transfer: Transfer): Promise<void> => {
-    await createTopics(transfer, await planTopics(transfer, topics, targets, positions, given), flags.replicationFactor);
+    const readers = [...positions, ...shareGroups.flatMap(({ group, positions: own }) => own.map((one) => ({ ...one, group })))];
+    await createTopics(transfer, await planTopics(transfer, topics, planned, readers, given), flags.replicationFactor);
+    const links = await DeadLetterLinks.read(transfer, manifest.topics, planned, others);
+    const targets: Target[] = [];
+    for (const target of planned) {
+      const linked: Target = { ...target, rewrite: (record) => links.rewrite(target, record) };
+      targets.push(flags.keepOffsets === true ? linked : await afterRegistryClaims(transfer, linked));
+    }
     await writeRecords(transfer, targets, (await compare(transfer, targets)).map(resumeOffset));
     await deleteFillers(transfer, targets);
     const equal = sum((await compare(transfer, targets)).map((found) => found.equal));
     await applyLateSettings(transfer, topics);
-    const groups = await commitPositions(transfer, targets, positions);
+    const consumerGroups = await commitPositions(transfer, targets, positions);
+    const queues = await restoreShareGroups(transfer, targets, shareGroups);
     const records = sum(targets.map(({ file }) => file.saved.records));
     const moved = targets.filter(({ file: { saved }, end }) => saved.records > 0 && saved.lastOffset !== end - 1);
     if (equal < records) io.err(`Retention or compaction has already removed ${records - equal} of the records.`);
-    io.out(`Restored and compared. Topics: ${topics.length}, records: ${records}, groups: ${groups}.`);
+    io.out(`Restored and compared. Topics: ${topics.length}, records: ${records}, groups: ${consumerGroups + queues.length}.`);
     io.out(
       moved.length === 0
         ? 'All records have their former offsets.'
         : `Records of these topics have new offsets, and the positions of groups follow them: ${[...new Set(moved.map(({ topic }) => topic))].join(', ')}`,
     );
+    if (links.changedTopics.size > 0)
+      io.out(`Dead letters in these topics name the new topics and offsets of their originals: ${[...links.changedTopics].join(', ')}`);
+    for (const group of queues) io.out(repeatsText(group));
     if ((manifest.doubts ?? []).length > 0) io.out('The backup may not be a consistent cut.');
   };
   await withTransfer(flags, io, write, platform);
@@ -84,17 +96,25 @@ function withoutRemoteMetadata(topics: readonly SavedTopic[], prefix: string, io
   return others;
 }
 
-function targetOf(file: PartitionFile, { topic, configs, retention }: SavedTopic, { keepOffsets, offsetHeader }: RestoreFlags): Target {
+/** @param isChosen false for a partition that only another run can restore */
+function targetOf(
+  file: PartitionFile,
+  { topic, configs, retention }: SavedTopic,
+  { keepOffsets, offsetHeader }: RestoreFlags,
+  isChosen: boolean,
+): Target {
   const { records, firstOffset, lastOffset, nextOffset } = file.saved;
-  const base = keepOffsets !== true ? 0 : records === 0 ? nextOffset : firstOffset;
+  const first = records === 0 ? nextOffset : firstOffset;
   const hasGaps =
     (records > 0 && lastOffset - firstOffset >= records) ||
-    (base > 0 && { ...retention, ...configs }['cleanup.policy']?.includes('compact') === true);
-  if (keepOffsets === true && hasGaps)
+    (first > 0 && { ...retention, ...configs }['cleanup.policy']?.includes('compact') === true);
+  if (keepOffsets === true && hasGaps && isChosen)
     throw new ToolError(
       `--keep-offsets: ${file.topic}-${file.partition} has gaps in its offsets, which a producer cannot write. Use --offset-header instead.`,
     );
-  return { file, topic, partition: file.partition, base, end: base + records, offsetHeader: offsetHeader ?? null };
+  const base = keepOffsets === true && !hasGaps ? first : 0;
+  const offsets = { start: 0, base, end: base + records };
+  return { file, topic, partition: file.partition, ...offsets, offsetHeader: offsetHeader ?? null, rewrite: (record) => record };
 }
 
 interface Compared {
@@ -110,7 +130,7 @@ async function compare(transfer: Transfer, targets: readonly Target[]): Promise<
   const [starts, ends] = [await offsetsAt(transfer, targets, 'earliest'), await offsetsAt(transfer, targets, 'latest')];
   const progress = progressOf(transfer, 'Comparing', sum(ends) - sum(starts));
   const ranges = targets.map((target, index) => {
-    const [start, end] = [starts[index]!, ends[index]!];
+    const [start, end] = [Math.max(starts[index]!, target.start), ends[index]!];
     if (end > target.end) throw foreignRecord(target, target.end);
     return { target, topic: target.topic, partition: target.partition, start, end, equal: 0 };
   });
@@ -154,37 +174,7 @@ async function writeRecords(transfer: Transfer, targets: readonly Target[], star
 }
 
 async function deleteFillers({ admin }: Transfer, targets: readonly Target[]): Promise<void> {
-  const filled = targets.flatMap(({ topic, partition, base }) => (base === 0 ? [] : [{ topic, partition, beforeOffset: base }]));
+  const filled = targets.flatMap(({ topic, partition, start, base }) => (base === start ? [] : [{ topic, partition, beforeOffset: base }]));
   if (filled.length > 0)
     requireAll(await resultsOf(admin.deleteRecords(filled)), ({ topic, partition }) => `move the start of ${topic}-${partition}`);
-}
-
-/** Returns the number of groups. A group that has read further since an earlier restore keeps its position. */
-async function commitPositions({ admin }: Transfer, targets: readonly Target[], saved: readonly Position[]): Promise<number> {
-  const positions = targets.flatMap((target) => {
-    const own = saved.filter(({ topic, partition }) => partition === target.partition && topic === target.file.topic);
-    const offsets = translateOffsets(
-      target,
-      own.map(({ offset }) => offset),
-    );
-    return own.map((position) => ({ ...position, topic: target.topic, offset: offsets.get(position.offset)! }));
-  });
-  const groups = new Set(positions.map(({ group }) => group));
-  await mapConcurrently(groups, async (name) => {
-    const committed = new Map(
-      (await admin.listConsumerGroupOffsets(name)).map((one) => [partitionKey(one.topic, one.partition), one.offset]),
-    );
-    const newer = positions.filter(
-      ({ group, topic, partition, offset }) => group === name && offset > (committed.get(partitionKey(topic, partition)) ?? -1),
-    );
-    if (newer.length === 0) return;
-    await admin.alterConsumerGroupOffsets(name, newer).catch((error: Error) => {
-      const isDenied = error.name.endsWith('_AUTHORIZATION_FAILED');
-      const advice = isDenied ? 'Allow this user Read for the group and its topics' : 'Stop its members';
-      throw new ToolError(
-        `The records are restored, but not the positions of group ${name}: ${error.message} ${advice} or leave it out with --groups, and run the command again.`,
-      );
-    });
-  });
-  return groups.size;
 }
