@@ -37,6 +37,7 @@ for (let total = 3 * 6 * machines.length; total > 0;) {
     const average = averages.get(name) ?? { sum: 0, count: 0 };
     averages.set(name, { sum: average.sum + (value ?? 0), count: average.count + 1 });
   }
+  reader.processed(records);
   total -= records.count;
 }
 await reader.close();

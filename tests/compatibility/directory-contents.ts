@@ -9,6 +9,7 @@ import { Consumer } from '@millrace/consumer';
 import { Producer, type Transaction } from '@millrace/producer';
 import { RecordBatchBuilder } from '@millrace/protocol';
 import { expect } from 'vitest';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { Peer, type Message } from './differential/peer.js';
 import { untilCoordinated } from './differential/scenarios/coordinators.js';
 import { succeed } from './foreign-process.js';
@@ -191,7 +192,7 @@ export class Contents {
   async #join(turn: number): Promise<void> {
     const member = new Consumer({ bootstrapServers: this.#bootstrap, groupId: NEW_GROUP, groupProtocol: 'consumer' });
     member.subscribe('grows');
-    while (member.assignment().length < turn + 2) await member.poll({ timeoutMs: 100 });
+    while (member.assignment().length < turn + 2) await pollProcessed(member, { timeoutMs: 100 });
     await member.commit([{ topic: 'grows', partition: 0, offset: turn }]);
     await member.close();
   }

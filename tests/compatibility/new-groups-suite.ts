@@ -10,6 +10,7 @@ import {
 } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { Peer } from './differential/peer.js';
 import type { BrokerOfSuite } from './our-clients-suite.js';
 
@@ -86,7 +87,7 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>, isApache: boo
     for (const consumer of [one, two]) consumer.subscribe(topic);
     const seen: string[] = [];
     const takeTurn = async (consumer: Consumer): Promise<void> => {
-      for (const record of await consumer.poll({ timeoutMs: 100 })) seen.push(record.valueText!);
+      for (const record of await pollProcessed(consumer, { timeoutMs: 100 })) seen.push(record.valueText!);
     };
     while (one.assignment().length !== 4) await takeTurn(one);
     await fill(topic, 4, 'a');
@@ -114,7 +115,7 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>, isApache: boo
       const consumer = member('regex');
       consumer.subscribe({ pattern: 'regex-.*' });
       const values: string[] = [];
-      while (values.length < 40) for (const record of await consumer.poll()) values.push(`${record.topic} ${record.valueText}`);
+      while (values.length < 40) for (const record of await pollProcessed(consumer)) values.push(`${record.topic} ${record.valueText}`);
       await consumer.close();
       return values;
     };
@@ -131,7 +132,7 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>, isApache: boo
     const join = async (): Promise<Consumer> => {
       const consumer = member('new-static', { groupInstanceId: 'i1' });
       consumer.subscribe('new-static');
-      while (consumer.assignment().length !== 2) await consumer.poll({ timeoutMs: 100 });
+      while (consumer.assignment().length !== 2) await pollProcessed(consumer, { timeoutMs: 100 });
       return consumer;
     };
     const first = await join();
@@ -161,7 +162,7 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>, isApache: boo
     const successor = member('upgrade');
     for (const consumer of [classic, successor]) consumer.subscribe('upgrade');
     const takeTurn = async (consumer: Consumer): Promise<void> => {
-      for (const record of await consumer.poll({ timeoutMs: 100 })) seen.push(record.valueText!);
+      for (const record of await pollProcessed(consumer, { timeoutMs: 100 })) seen.push(record.valueText!);
     };
     while (seen.length < 40) await takeTurn(classic);
     while (successor.assignment().length !== 1 || classic.assignment().length !== 1)
@@ -179,11 +180,11 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>, isApache: boo
     const members = [await shareMember('queue', { maxPollRecords: 5 }), await shareMember('queue', { maxPollRecords: 5 })];
     for (const member of members) member.subscribe('queue');
     while (members.some((member) => member.assignment().length === 0))
-      await Promise.all(members.map((member) => member.poll({ timeoutMs: 100 })));
+      await Promise.all(members.map((member) => pollProcessed(member, { timeoutMs: 100 })));
     const seen: string[][] = [[], []];
     for (let round = 0; round < 5; round++) await fill('queue', 1, `${round}-`);
     while (seen.flat().length < 200) {
-      const polled = await Promise.all(members.map((member) => member.poll({ timeoutMs: 200 })));
+      const polled = await Promise.all(members.map((member) => pollProcessed(member, { timeoutMs: 200 })));
       for (const [index, records] of polled.entries()) for (const record of records) seen[index]!.push(record.valueText!);
     }
     expect(new Set(seen.flat()).size).toBe(200);
@@ -332,7 +333,7 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>, isApache: boo
     const writer = new Producer({ bootstrapServers, transactionalId: 'share-committed' });
     const seen: string[] = [];
     const readUntil = async (count: number): Promise<string[]> => {
-      while (seen.length < count) for (const { valueText } of await member.poll()) seen.push(valueText!);
+      while (seen.length < count) for (const { valueText } of await pollProcessed(member)) seen.push(valueText!);
       return seen;
     };
     try {

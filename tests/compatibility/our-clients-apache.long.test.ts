@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { describe, expect, test } from 'vitest';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { startApacheKafka, type ApacheKafka } from './apache-kafka.js';
 import { javaClients, titled } from './foreign-programs.js';
 import { testNewGroups } from './new-groups-suite.js';
@@ -79,7 +80,7 @@ describe.skipIf(missing !== null)(titled('an Apache Kafka broker that restarts',
       const values: number[] = [];
       const reading = (async () => {
         reader.subscribe('restart');
-        while (values.length < 3_000) for (const record of await reader.poll()) values.push(Number(record.valueText));
+        while (values.length < 3_000) for (const record of await pollProcessed(reader)) values.push(Number(record.valueText));
       })();
       send(0);
       await sent[500];

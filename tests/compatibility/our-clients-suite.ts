@@ -5,6 +5,7 @@ import { Consumer, type ConsumerOptions, type ConsumerRecord } from '@millrace/c
 import { ErrorCode } from '@millrace/protocol';
 import { Producer, type ProducerOptions } from '@millrace/producer';
 import { afterAll, afterEach, beforeAll, expect, test } from 'vitest';
+import { pollProcessed } from '../settings/poll-processed.js';
 
 export interface BrokerOfSuite {
   readonly bootstrapServers: string;
@@ -53,7 +54,7 @@ export function testOurClients(start: () => Promise<BrokerOfSuite>): void {
 
   async function read(reader: Consumer, count: number): Promise<ConsumerRecord[]> {
     const records: ConsumerRecord[] = [];
-    while (records.length < count) records.push(...(await reader.poll()));
+    while (records.length < count) records.push(...(await pollProcessed(reader)));
     return records;
   }
 
@@ -124,7 +125,7 @@ export function testOurClients(start: () => Promise<BrokerOfSuite>): void {
       const two = consumer(options);
       for (const member of [one, two]) member.subscribe(topic);
       const takeTurn = async (member: Consumer): Promise<void> => {
-        for (const record of await member.poll({ timeoutMs: 100 })) seen.push(record.valueText!);
+        for (const record of await pollProcessed(member, { timeoutMs: 100 })) seen.push(record.valueText!);
       };
       while (one.assignment().length !== 4) await takeTurn(one);
       while (one.assignment().length !== 2 || two.assignment().length !== 2) await Promise.all([takeTurn(one), takeTurn(two)]);
@@ -178,7 +179,7 @@ export function testOurClients(start: () => Promise<BrokerOfSuite>): void {
     const generation = async (): Promise<number> => {
       const member = consumer(options);
       member.subscribe('static');
-      while (member.assignment().length === 0) await member.poll({ timeoutMs: 100 });
+      while (member.assignment().length === 0) await pollProcessed(member, { timeoutMs: 100 });
       const { generation: joined } = member.groupMetadata();
       await member.close();
       return joined;
@@ -208,7 +209,7 @@ export function testOurClients(start: () => Promise<BrokerOfSuite>): void {
     expect((await read(reader, 2)).map((record) => record.valueText)).toEqual(['8', '9']);
     reader.seekToBeginning();
     reader.pause([at]);
-    expect((await reader.poll({ timeoutMs: 300 })).count).toBe(0);
+    expect((await pollProcessed(reader, { timeoutMs: 300 })).count).toBe(0);
     reader.resume([at]);
     expect((await read(reader, 10))[0]?.offset).toBe(0);
     reader.seekToEnd();
@@ -282,7 +283,7 @@ export function testOurClients(start: () => Promise<BrokerOfSuite>): void {
     await createTopic('members', 2);
     const member = consumer({ groupId: 'members', clientId: 'someone', heartbeatIntervalMs: 100, enableAutoCommit: false });
     member.subscribe('members');
-    while (member.assignment().length === 0) await member.poll({ timeoutMs: 100 });
+    while (member.assignment().length === 0) await pollProcessed(member, { timeoutMs: 100 });
     const [group] = await admin.describeConsumerGroups(['members']);
     expect(group).toMatchObject({ state: 'Stable', protocolType: 'consumer', assignor: 'range', members: [{ clientId: 'someone' }] });
     expect(group?.members[0]?.assignment).toEqual([
@@ -291,7 +292,7 @@ export function testOurClients(start: () => Promise<BrokerOfSuite>): void {
     ]);
     expect(await admin.removeMembersFromConsumerGroup('members', 'all')).toMatchObject([{ error: null }]);
     const before = member.groupMetadata().memberId;
-    while (member.groupMetadata().memberId === before || member.assignment().length === 0) await member.poll({ timeoutMs: 100 });
+    while (member.groupMetadata().memberId === before || member.assignment().length === 0) await pollProcessed(member, { timeoutMs: 100 });
     expect(member.assignment()).toHaveLength(2);
   });
 

@@ -8,6 +8,7 @@ import { Consumer, ShareConsumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { partitionForGroup } from '@millrace/protocol/internal';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { fresh, startBrokerUnderTest, type BrokerUnderTest } from './broker-under-test.js';
 import { type Message, Peer } from './differential/peer.js';
 import { jsonLines, type Run } from './foreign-process.js';
@@ -48,7 +49,7 @@ describe.skipIf(missing !== null)(titled("our tools beside Kafka's", missing), (
   async function readAndCommit(topic: string, groupId: string, count: number): Promise<void> {
     const consumer = new Consumer({ bootstrapServers: broker.bootstrap, groupId, autoOffsetReset: 'earliest' });
     consumer.subscribe(topic);
-    for (let polled = 0; polled < count;) polled += (await consumer.poll()).count;
+    for (let polled = 0; polled < count;) polled += (await pollProcessed(consumer)).count;
     await consumer.close();
   }
 
@@ -443,7 +444,7 @@ describe.skipIf(missing !== null)(titled("our tools beside Kafka's", missing), (
     try {
       member.subscribe(topic);
       let polled = 0;
-      while (polled < 9) polled += (await member.poll()).count;
+      while (polled < 9) polled += (await pollProcessed(member)).count;
       await member.commit();
       const describing = ['', ' --verbose', ' --offsets', ' --members', ' --members --verbose', ' --state', ' --state --verbose'];
       const changing = [

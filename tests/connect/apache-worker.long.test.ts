@@ -9,6 +9,7 @@ import { Consumer } from '@millrace/consumer';
 import { expect, test } from 'vitest';
 import { javaConnect, quickJvm } from '../compatibility/foreign-programs.js';
 import { freePort } from '../processes/free-port.js';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { withMovedClasses } from './apache-connect.js';
 import { workerProperties } from './worker-properties.js';
 
@@ -25,7 +26,7 @@ test.skipIf(missing !== null)(`a connector moves to Apache's worker and back${mi
   consumer.subscribe('lines');
   const read = async (count: number): Promise<(string | null)[]> => {
     const found: (string | null)[] = [];
-    while (found.length < count) for (const { valueText } of await consumer.poll()) found.push(valueText);
+    while (found.length < count) for (const { valueText } of await pollProcessed(consumer)) found.push(valueText);
     return found;
   };
   /** The worker that runs the task. */

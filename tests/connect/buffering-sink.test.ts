@@ -5,6 +5,7 @@ import { defineSink, startWorker } from '@millrace/connect';
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { expect, onTestFinished, test } from 'vitest';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { workerProperties } from './worker-properties.js';
 
 test('commits only what the sink has stored, by the topic before transformations', async () => {
@@ -43,7 +44,7 @@ test('commits only what the sink has stored, by the topic before transformations
     // Another member causes a rebalance. The task gets its partition back, and needs the two records that it has dropped.
     await using other = new Consumer({ bootstrapServers, groupId: 'connect-files' });
     other.subscribe('connect-configs');
-    while (other.assignment().length === 0) await other.poll({ timeoutMs: 50 });
+    while (other.assignment().length === 0) await pollProcessed(other, { timeoutMs: 50 });
     const sinceDiscard = (): string[] => calls.slice(calls.lastIndexOf('discard in-0')).filter((call) => call !== 'empty');
     await expect.poll(sinceDiscard).toEqual(['discard in-0', 'in as out', 'in as out']);
     stored = 2;

@@ -5,6 +5,7 @@ import { defineSource, startWorker, type RunningWorker, type SourceRecord } from
 import { Consumer } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { workerProperties } from './worker-properties.js';
 import { allowLoggedErrors } from '../settings/logged-errors.js';
 
@@ -91,7 +92,7 @@ async function readUntil(topic: string, last: string): Promise<string[]> {
   });
   consumer.subscribe(topic);
   const values: string[] = [];
-  while (!values.includes(last)) values.push(...Array.from(await consumer.poll(), ({ valueText }) => valueText ?? ''));
+  while (!values.includes(last)) values.push(...Array.from(await pollProcessed(consumer), ({ valueText }) => valueText ?? ''));
   return values;
 }
 

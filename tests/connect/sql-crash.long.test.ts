@@ -12,6 +12,7 @@ import { Consumer } from '@millrace/consumer';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
 import { bundleProgram } from '../processes/program.js';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { missingMariadb } from './mariadb-server.js';
 import { missingPostgres } from './postgres-server.js';
 import { sql, startMariadb, startPostgres, startSqlite, type Database } from './sql-database.js';
@@ -124,6 +125,8 @@ test.skipIf(missing !== null)(titled('copies tables between PostgreSQL, MariaDB 
   await using consumer = new Consumer({ bootstrapServers: broker.bootstrapServers, groupId: 'refused', autoOffsetReset: 'earliest' });
   consumer.subscribe('refused');
   const refused: (string | null)[] = [];
-  await expect.poll(async () => refused.push(...Array.from(await consumer.poll(), ({ keyText }) => keyText))).toBeGreaterThanOrEqual(3);
+  await expect
+    .poll(async () => refused.push(...Array.from(await pollProcessed(consumer), ({ keyText }) => keyText)))
+    .toBeGreaterThanOrEqual(3);
   for (const key of refused) expect(key).toContain('{"id":-1}');
 });

@@ -11,6 +11,7 @@ import { Consumer, type ConsumerRecord } from '@millrace/consumer';
 import { Producer } from '@millrace/producer';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { allowLoggedErrors } from '../settings/logged-errors.js';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { ticks, webhook } from './readme-connectors.js';
 import { workerProperties } from './worker-properties.js';
 
@@ -61,7 +62,7 @@ async function read(topic: string, count: number): Promise<ConsumerRecord[]> {
   });
   consumer.subscribe(topic);
   const found: ConsumerRecord[] = [];
-  while (found.length < count) found.push(...(await consumer.poll()));
+  while (found.length < count) found.push(...(await pollProcessed(consumer)));
   await consumer.close();
   return found;
 }

@@ -2,6 +2,7 @@
 import { startBroker, type RunningBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
+import { pollProcessed } from '../settings/poll-processed.js';
 
 let broker: RunningBroker;
 let kafka: Kafka;
@@ -25,7 +26,7 @@ describe.each(['classic', 'consumer'] as const)('groupProtocol %s', (groupProtoc
     const groupId = `${groupProtocol}-${groupMembershipOperation}-${groupInstanceId}`;
     const consumer = kafka.consumer({ groupId, groupProtocol, groupInstanceId });
     consumer.subscribe('t');
-    while (consumer.groupMetadata().generation < 1) await consumer.poll({ timeoutMs: 20 });
+    while (consumer.groupMetadata().generation < 1) await pollProcessed(consumer, { timeoutMs: 20 });
     await consumer.close({ groupMembershipOperation });
     await using admin = kafka.admin();
     expect((await admin.describeConsumerGroups([groupId]))[0].members).toHaveLength(members);

@@ -6,6 +6,7 @@ import { startBroker, type RunningBroker } from '@millrace/broker';
 import { Kafka, type Consumer, type ConsumerRecord } from '@millrace/client';
 import { consumerStream, producerStream } from '@millrace/client/node-streams';
 import { afterAll, beforeAll, expect, test } from 'vitest';
+import { pollProcessed } from '../settings/poll-processed.js';
 
 const COUNT = 100;
 let broker: RunningBroker;
@@ -192,7 +193,7 @@ const ways: Record<string, Way> = {
     for await (const record of consumer.records({ signal })) handle(record);
   },
   poll: async (consumer, handle, signal) => {
-    for (;;) for (const record of await consumer.poll({ maxRecords: 1, signal })) handle(record);
+    for (;;) for (const record of await pollProcessed(consumer, { maxRecords: 1, signal })) handle(record);
   },
 };
 const stream: Way = (consumer, handle, signal) =>
@@ -223,7 +224,11 @@ test.each(['for await', 'poll'])('a share consumer gives back the record at whic
     await using consumer = kafka.shareConsumer({ groupId });
     consumer.subscribe('in');
     if (way === 'for await') for await (const record of consumer) handle(record);
-    for (;;) for (const record of await consumer.poll()) handle(record);
+    for (;;)
+      for (const record of await consumer.poll()) {
+        handle(record);
+        consumer.processed([record]);
+      }
   };
   await expect(read(failAt3)).rejects.toThrow('down');
   await expect(

@@ -11,6 +11,7 @@ import { StoreSettings } from '@millrace/remote-storage';
 import { createRemoteStore } from '@millrace/remote-storage-s3';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type S3Server, startS3 } from '../connect/s3-server.js';
+import { pollProcessed } from '../settings/poll-processed.js';
 
 const directory = mkdtempSync(join(tmpdir(), 'millrace-remote-'));
 let s3: S3Server;
@@ -86,7 +87,7 @@ test.each(['file-system', 's3'] as const)(
       ]);
       worker.subscribe('orders');
       const shared = new Set<string | null>();
-      while (shared.size < values.length) for (const record of await worker.poll()) shared.add(record.valueText);
+      while (shared.size < values.length) for (const record of await pollProcessed(worker)) shared.add(record.valueText);
       expect(shared).toEqual(new Set(values));
 
       await admin.deleteTopics(['orders']);

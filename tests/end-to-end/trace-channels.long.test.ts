@@ -7,6 +7,7 @@ import { startBroker, type RunningBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
 import { consumerStream } from '@millrace/client/node-streams';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { pollProcessed } from '../settings/poll-processed.js';
 
 const SUCCEEDED = 'start end asyncStart asyncEnd';
 const FAILED = 'start end error asyncStart asyncEnd';
@@ -43,7 +44,7 @@ function member(groupId: string, options = {}, topic = 'orders') {
   return consumer;
 }
 
-const poll = async (consumer) => (await consumer.poll({ timeoutMs: 60_000 })).records;
+const poll = async (consumer) => (await pollProcessed(consumer, { timeoutMs: 60_000 })).records;
 
 test('send has the outcome, replaces the trace headers of a consumed record, and leaves unawaited failures to onError', async () => {
   const sends = watch('send', ({ addedHeaders }) => addedHeaders.push(['trace', '7']));
@@ -79,7 +80,7 @@ const ways = {
   eachBatch: (consumer, handle) =>
     consumer.run({ eachBatch: ({ messages }) => Promise.all(messages.map(handle)).then(() => void consumer.stop()) }),
   async poll(consumer, handle) {
-    for (const record of await consumer.poll({ timeoutMs: 60_000 })) await handle(record);
+    for (const record of await pollProcessed(consumer, { timeoutMs: 60_000 })) await handle(record);
     await consumer.poll({ timeoutMs: 0 });
   },
   async 'for await'(consumer, handle) {

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { startBroker } from '@millrace/broker';
 import { type Admin, Kafka } from '@millrace/client';
 import { nodePlatform, type Platform } from '@millrace/platform';
+import { pollProcessed } from '../settings/poll-processed.js';
 
 const ROUNDS = 10;
 /** Between the rounds while somebody looks, so that the scrapes get their turn. */
@@ -55,8 +56,8 @@ export async function observeWork<T>(look: (observed: Observed) => Promise<T>): 
     const transaction = await transactional.beginTransaction();
     await transaction.send({ topic: 'audit.log', value: `round ${round}` });
     await (round % 5 === 4 ? transaction.abort() : transaction.commit());
-    await Promise.all([producer.flush(), classic.poll({ timeoutMs: 50 }), modern.poll({ timeoutMs: 50 })]);
-    shared += [...(await sharing.poll({ timeoutMs: 50 }))].length;
+    await Promise.all([producer.flush(), pollProcessed(classic, { timeoutMs: 50 }), pollProcessed(modern, { timeoutMs: 50 })]);
+    shared += [...(await pollProcessed(sharing, { timeoutMs: 50 }))].length;
   };
   let round = 0;
   while (round < ROUNDS || shared === 0) await work(round++);

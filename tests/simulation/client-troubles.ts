@@ -155,8 +155,11 @@ class Story {
     if (this.#way === 'run') return consumer.run({ eachMessage: ({ message }) => handle(message) });
     if (this.#way === 'for await') for await (const record of consumer) await handle(record);
     else
-      while (!this.#isClosing && (consumer.assignment().length > 0 || this.#processed.length === 0))
-        for (const record of await consumer.poll()) await handle(record);
+      while (!this.#isClosing && (consumer.assignment().length > 0 || this.#processed.length === 0)) {
+        const records = await consumer.poll();
+        for (const record of records) await handle(record);
+        consumer.processed(records);
+      }
   }
 
   async #send(count: number, bytes = 0): Promise<void> {

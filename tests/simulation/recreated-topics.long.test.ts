@@ -2,6 +2,7 @@
 import { Kafka } from '@millrace/client';
 import { expect, test } from 'vitest';
 import { seeds } from '../settings/seeds.js';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { bootstrapServers, withBroker } from './recipes/deployment.js';
 import { numbers } from './run-scene.js';
 
@@ -37,7 +38,7 @@ test.each(seeds({ short: 24, full: 400 }))('sendOffsets fails, and no record of 
     const reader = retries ? consumer : other.consumer({ groupId: 'g', groupProtocol });
     if (!retries) reader.subscribe('t');
     const read = [];
-    while (read.at(-1)?.value !== 'new 9') for (const { valueText } of await reader.poll()) read.push({ value: valueText });
+    while (read.at(-1)?.value !== 'new 9') for (const { valueText } of await pollProcessed(reader)) read.push({ value: valueText });
     expect(read).toEqual(records('new', 10));
     await reader.close();
   }),

@@ -2,6 +2,7 @@
 import { Kafka } from '@millrace/client';
 import { describe, expect, test } from 'vitest';
 import { seeds } from '../settings/seeds.js';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { bootstrapServers, protocols, withBroker } from './recipes/deployment.js';
 
 const SESSION_MS = 45_000;
@@ -21,7 +22,7 @@ describe.each(Object.entries(protocols))('with the %s protocol', (name, protocol
       const liveBriefly = async () => {
         for (let life = 0; life < 6; life++) {
           const consumer = start();
-          const polled = consumer.poll({ timeoutMs: 10_000 }).catch(() => {});
+          const polled = pollProcessed(consumer, { timeoutMs: 10_000 }).catch(() => {});
           await wait(random.below(2 ** (1 + random.below(10))));
           await consumer.close();
           await polled;
@@ -29,11 +30,11 @@ describe.each(Object.entries(protocols))('with the %s protocol', (name, protocol
       };
       await kafka.admin().createTopics([{ topic: 't', partitions: 3 }]);
       const first = start();
-      while (first.assignment().length === 0) await first.poll({ timeoutMs: 100 });
+      while (first.assignment().length === 0) await pollProcessed(first, { timeoutMs: 100 });
       await Promise.all([liveBriefly(), liveBriefly(), wait(random.below(500)).then(() => first.close())]);
       const closedMs = simulation.timeMs;
       const successor = start();
-      while (successor.assignment().length < 3) await successor.poll({ timeoutMs: 100 });
+      while (successor.assignment().length < 3) await pollProcessed(successor, { timeoutMs: 100 });
       expect(simulation.timeMs - closedMs, name).toBeLessThan(SESSION_MS / 4);
       await successor.close();
     }),

@@ -4,6 +4,7 @@ import { Consumer, type ConsumerRecord } from '@millrace/consumer';
 import type { Simulation } from '@millrace/platform/simulated';
 import { Producer } from '@millrace/producer';
 import { Scheduler, type SchedulerOptions } from '@millrace/streams';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { bootstrapServers, simulatedBroker } from './connect-broker.js';
 
 export const TARGET = 'mails';
@@ -58,7 +59,7 @@ export class ScheduleScene {
   async read(): Promise<void> {
     const consumer = new Consumer({ ...this.client, groupId: 'reader', isolationLevel: 'read_committed', metadataMaxAgeMs: 1_000 });
     consumer.subscribe(TARGET);
-    for (;;) for (const record of await consumer.poll({ timeoutMs: 1_000 })) this.received.push({ record, atMs: this.nowMs });
+    for (;;) for (const record of await pollProcessed(consumer, { timeoutMs: 1_000 })) this.received.push({ record, atMs: this.nowMs });
   }
 
   metrics(name = 'scheduler'): Record<string, number | string> {

@@ -133,7 +133,12 @@ export class JobQueue {
     };
     void (async () => {
       if (loop === 'for await') for await (const record of consumer) await handle(record);
-      else for (;;) for (const record of await consumer.poll()) await handle(record);
+      else
+        for (;;) {
+          const records = await consumer.poll();
+          for (const record of records) await handle(record);
+          if (!isExplicit) consumer.processed(records);
+        }
     })();
   }
 

@@ -5,6 +5,7 @@ import type { Admin, NewTopic } from '@millrace/admin';
 import { resultsOf } from '@millrace/admin/internal';
 import { Consumer, type ConsumerOptions } from '@millrace/consumer';
 import { Producer, type ProducerOptions } from '@millrace/producer';
+import { pollProcessed } from '../settings/poll-processed.js';
 import { call, PATIENCE_MS, patiently, type Journal } from './journal.js';
 import { tableDifferences } from './ledger.js';
 import { CLIENTS, type Stack } from './stack.js';
@@ -107,7 +108,7 @@ export class Chores {
     else consumer.subscribe(topic);
     const found = new Map<string, string | null>();
     while (found.get('last') !== lastValue) {
-      const records = await this.#journal.retry(`reading ${topic}`, () => consumer.poll({ timeoutMs: 1_000 }));
+      const records = await this.#journal.retry(`reading ${topic}`, () => pollProcessed(consumer, { timeoutMs: 1_000 }));
       for (const { keyText, valueText } of records) found.set(keyText!, valueText);
     }
     await consumer.close().catch((error) => this.#journal.errors.add(`closing the reader of ${topic}: ${String(error)}`));

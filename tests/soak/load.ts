@@ -267,8 +267,9 @@ export class Load {
     };
     let member = open();
     void this.#journal.repeat(name, 0, this.#reading.signal, async () => {
-      for (const record of await this.#journal.retry(name, () => member.consumer.poll({ timeoutMs: 1_000 })))
-        ledger.note({ lane: record.partition, offset: record.offset, ...(await member.decode(record)) });
+      const records = await this.#journal.retry(name, () => member.consumer.poll({ timeoutMs: 1_000 }));
+      for (const record of records) ledger.note({ lane: record.partition, offset: record.offset, ...(await member.decode(record)) });
+      member.consumer.processed(records);
       if (performance.now() < member.end) return;
       await member.consumer.close().catch((error) => this.#journal.errors.add(`${name}: ${String(error)}`));
       member = open();

@@ -128,8 +128,10 @@ test('the reset of a share group starts from the records that are done, although
   await admin.alterConfigs([{ type: 'group', name: 'workers', changes: [{ name: 'share.auto.offset.reset', value: 'earliest' }] }]);
   const worker = kafka.shareConsumer({ groupId: 'workers' });
   worker.subscribe('jobs');
-  for (let done = 0; done < 31;) done += (await worker.poll({ timeoutMs: 500 })).count;
-  await worker.commit();
+  for (let done = 0; done < 31;) {
+    done += (await worker.poll({ timeoutMs: 500 })).count;
+    await worker.commit();
+  }
   await worker.close();
   await expect.poll(() => call('GET', 'groups/workers')).toMatchObject({ lag: 0 });
   expect((await admin.listShareGroupOffsets('workers')).find(({ partition }) => partition === 0)?.startOffset).toBeLessThan(30);

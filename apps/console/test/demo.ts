@@ -151,7 +151,7 @@ export async function startDemo(): Promise<Demo> {
   consumer.subscribe(['orders', 'payments']);
   let isRunning = true;
   const reading = (async () => {
-    while (isRunning) await consumer.poll({ timeoutMs: 500 }).catch(() => {});
+    while (isRunning) consumer.processed(await consumer.poll({ timeoutMs: 500 }).catch(() => []));
   })();
   const transactions = kafka.producer({ transactionalId: 'invoices-1', transactionTimeoutMs: 900_000 });
   const open = await transactions.beginTransaction();

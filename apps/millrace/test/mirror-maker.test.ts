@@ -33,6 +33,7 @@ async function read(topic: string, count: number): Promise<string[]> {
   const consumer = new Consumer({
     bootstrapServers: target.bootstrapServers,
     groupId: `read-${topic}-${count}`,
+    enableAutoCommit: false,
     autoOffsetReset: 'earliest',
   });
   consumer.subscribe(topic);

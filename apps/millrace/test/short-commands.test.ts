@@ -423,7 +423,7 @@ test('groups fails to delete a consumer group until its members have left', asyn
   expect(await millrace('groups list --consumer')).toEqual(await millrace('groups --list --consumer'));
   const consumer = new Consumer({ ...client, groupId: 'readers', groupProtocol: 'consumer', fetchMaxWaitMs: 10 });
   consumer.subscribe('read');
-  while (consumer.assignment().length === 0) await consumer.poll({ timeoutMs: 20 });
+  while (consumer.assignment().length === 0) consumer.processed(await consumer.poll({ timeoutMs: 20 }));
   expect(await millrace('groups delete readers')).toMatchObject({ code: 1, err: expect.stringContaining('could not be deleted') });
   expect(await millrace('groups reset readers --to-latest --execute')).toMatchObject({
     code: 1,

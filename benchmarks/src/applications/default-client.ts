@@ -27,7 +27,11 @@ async function produce(lines: string): Promise<void> {
 async function consume(): Promise<void> {
   const consumer = new Consumer({ ...common, groupId: `reader-${process.pid}`, ...fromBeginning });
   consumer.subscribe(job.topic);
-  for (let read = 0; read < job.records;) for (const { value } of await consumer.poll({ timeoutMs: 1000 })) if (value !== null) read++;
+  for (let read = 0; read < job.records;) {
+    const records = await consumer.poll({ timeoutMs: 1000 });
+    for (const { value } of records) if (value !== null) read++;
+    consumer.processed(records);
+  }
   await consumer.close();
 }
 

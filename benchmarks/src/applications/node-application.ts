@@ -143,6 +143,7 @@ class Run {
         if (dueMs >= openedMs) addStamp(this.#arrived, stamped);
         this.#read++;
       }
+      consumer.processed(records);
     }
   }
 

@@ -92,6 +92,7 @@ const millrace: Client = {
       const found = await consumer.poll({ maxRecords: 100_000 });
       if (found.count > 0) started ??= start();
       for (const { value } of found) bytes += value!.length;
+      consumer.processed(found);
       read += found.count;
     }
     return ratesSince(started!, bytes === 0 ? 0 : read);

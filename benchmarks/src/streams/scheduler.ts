@@ -64,7 +64,7 @@ async function schedule(): Promise<void> {
 }
 
 async function check(): Promise<void> {
-  const consumer = new Consumer({ bootstrapServers, groupId: 'check' });
+  const consumer = new Consumer({ bootstrapServers, groupId: 'check', enableAutoCommit: false });
   consumer.subscribe(TOPIC);
   const times = new Uint8Array(count);
   for (let records; (records = await consumer.poll({ timeoutMs: 5_000 })).count > 0;)

@@ -50,7 +50,12 @@ test.skipIf(missingPostgres !== null)(
       ],
     });
     onTestFinished(() => worker.stop());
-    await using consumer = new Consumer({ bootstrapServers: broker.bootstrapServers, groupId: 'load', autoOffsetReset: 'earliest' });
+    await using consumer = new Consumer({
+      bootstrapServers: broker.bootstrapServers,
+      groupId: 'load',
+      enableAutoCommit: false,
+      autoOffsetReset: 'earliest',
+    });
     consumer.subscribe('load.public.items');
 
     /** The changes of each transaction, in the order of the commits. */

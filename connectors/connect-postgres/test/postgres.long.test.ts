@@ -50,7 +50,12 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
 
   /** Reads the records of a topic: key and value without their schemas. */
   async function read(topic: string, count: number): Promise<[unknown, Envelope | null][]> {
-    const consumer = new Consumer({ bootstrapServers: broker.bootstrapServers, groupId: `${topic}-${count}`, autoOffsetReset: 'earliest' });
+    const consumer = new Consumer({
+      bootstrapServers: broker.bootstrapServers,
+      groupId: `${topic}-${count}`,
+      enableAutoCommit: false,
+      autoOffsetReset: 'earliest',
+    });
     consumer.subscribe(topic);
     const found: [unknown, Envelope | null][] = [];
     const payload = (text: string | null): unknown => (text === null ? null : (JSON.parse(text) as { readonly payload: unknown }).payload);

@@ -4,6 +4,7 @@ import { abortable, type HealthProblem } from '@millrace/network-client';
 import type { ConsumerCore } from './consumer-core.js';
 import { startsAtEnd, type ConsumerSettings } from './consumer-options.js';
 import { hasPendingPartitions } from './group/pending-partitions.js';
+import type { ReadGuard } from './loop-errors.js';
 import { RUN_HAS_ENDED } from './run/departure.js';
 
 const OPEN_TRANSACTION_MS = 60_000;
@@ -12,13 +13,15 @@ export class ConsumerHealth {
   readonly #core: ConsumerCore;
   readonly #client: NetworkClient;
   readonly #settings: ConsumerSettings;
+  readonly #guard: ReadGuard;
   /** The subscription for which the consumer has had all its positions. Later rebalances must not take a service out of its load balancer. */
   #startedWith: string | null = null;
 
-  constructor(core: ConsumerCore, client: NetworkClient, settings: ConsumerSettings) {
+  constructor(core: ConsumerCore, client: NetworkClient, settings: ConsumerSettings, guard: ReadGuard) {
     this.#core = core;
     this.#client = client;
     this.#settings = settings;
+    this.#guard = guard;
   }
 
   /** @param late is aborted when the time for the check is over */
@@ -30,7 +33,7 @@ export class ConsumerHealth {
     const unknown = startsAtEnd(this.#settings) ? await this.#unknownStart(late) : null;
     const starts: HealthProblem[] =
       unknown === null ? [] : [{ code: 'NO_POSITION', text: `${unknown}, so it could skip a record that is sent now` }];
-    return [...starts, ...runs.problems, ...this.#openTransactions()];
+    return [...starts, ...this.#guard.problems, ...runs.problems, ...this.#openTransactions()];
   }
 
   /** Null if a record that is sent now will be read. */

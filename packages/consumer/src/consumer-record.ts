@@ -138,12 +138,12 @@ export class PolledRecords implements Iterable<ConsumerRecord> {
   }
 
   [Symbol.iterator](): Iterator<ConsumerRecord> {
-    return this.iterator({ finished: 0 });
+    return this.iterator({ requested: 0, hasEnded: false });
   }
 
-  /** Notes the progress itself: a `ProgressIterator` around it would cost an object for each record. */
-  iterator(progress: PollProgress): Iterator<ConsumerRecord> {
-    return new RecordIterator(this.#runs, progress);
+  /** Notes the position itself: a `ListIterator` around it would cost an object for each record. */
+  iterator(loop: LoopPosition): Iterator<ConsumerRecord> {
+    return new RecordIterator(this.#runs, loop);
   }
 
   byPartition(): PolledRecords[] {
@@ -173,16 +173,16 @@ class RecordIterator implements Iterator<ConsumerRecord> {
   #left = 0;
   /** The position of the next record. */
   #at = 0;
-  readonly #progress: PollProgress;
+  readonly #loop: LoopPosition;
   #calls = 0;
 
-  constructor(runs: readonly FetchedRun[], progress: PollProgress) {
+  constructor(runs: readonly FetchedRun[], loop: LoopPosition) {
     this.#runs = runs;
-    this.#progress = progress;
+    this.#loop = loop;
   }
 
   next(): IteratorResult<ConsumerRecord> {
-    this.#progress.finished = this.#calls++;
+    this.#loop.requested = ++this.#calls;
     if (this.#left === 0) {
       this.#current = this.#runs[this.#next++];
       if (this.#current === undefined) return { done: true, value: undefined };
@@ -197,51 +197,42 @@ class RecordIterator implements Iterator<ConsumerRecord> {
   }
 
   return(): IteratorResult<ConsumerRecord> {
-    return endLoop(this.#progress);
+    return endLoop(this.#loop);
   }
 }
 
-/** How far the application has got with the records of one `poll`. */
-export interface PollProgress {
-  /** The number of records that the last loop has left behind. */
-  finished: number;
-  isIterated?: boolean;
-  /** The last loop has ended early, by `break`, `return` or an error. */
-  hasEnded?: boolean;
-  /** The application has taken the list of the records, and has begun no loop since. */
-  isListed?: boolean;
-  /** A loop before the last one has finished all records. */
-  wasFinished?: boolean;
+export const NO_LOOP = -1;
+
+/** Where the last loop over the records of one `poll` is. */
+export interface LoopPosition {
+  /** How often it has asked for a record, or `NO_LOOP`. A complete loop asks once more than there are records. */
+  requested: number;
+  /** It has ended early, by `break`, `return` or an error. */
+  hasEnded: boolean;
 }
 
-/** Whether the application has received only the records up to the one that its last loop has. */
-export function hasOnlyPart({ finished, isIterated, isListed, wasFinished }: PollProgress, count: number): boolean {
-  return isIterated === true && finished < count && isListed !== true && wasFinished !== true;
-}
-
-function endLoop(progress: PollProgress): IteratorResult<ConsumerRecord> {
-  progress.hasEnded = true;
+function endLoop(loop: LoopPosition): IteratorResult<ConsumerRecord> {
+  loop.hasEnded = true;
   return { done: true, value: undefined };
 }
 
-/** A loop asks for the next record when it has finished the last one. */
-class ProgressIterator implements IterableIterator<ConsumerRecord> {
+class ListIterator implements IterableIterator<ConsumerRecord> {
   readonly #records: Iterator<ConsumerRecord>;
-  readonly #progress: PollProgress;
+  readonly #loop: LoopPosition;
   #calls = 0;
 
-  constructor(records: Iterator<ConsumerRecord>, progress: PollProgress) {
+  constructor(records: Iterator<ConsumerRecord>, loop: LoopPosition) {
     this.#records = records;
-    this.#progress = progress;
+    this.#loop = loop;
   }
 
   next(): IteratorResult<ConsumerRecord> {
-    this.#progress.finished = this.#calls++;
+    this.#loop.requested = ++this.#calls;
     return this.#records.next();
   }
 
   return(): IteratorResult<ConsumerRecord> {
-    return endLoop(this.#progress);
+    return endLoop(this.#loop);
   }
 
   [Symbol.iterator](): this {
@@ -249,26 +240,24 @@ class ProgressIterator implements IterableIterator<ConsumerRecord> {
   }
 }
 
+export type RecordList = Iterable<ConsumerRecord> & { readonly length: number };
+
 /** The records of one `poll`. Those of one partition are in order of their offsets. */
 export class ConsumerRecords implements Iterable<ConsumerRecord> {
   readonly count: number;
   readonly #source: Iterable<ConsumerRecord>;
-  readonly #progress: PollProgress;
+  readonly #loop: LoopPosition;
   #records: readonly ConsumerRecord[] | null = null;
 
   /** Takes a list, or another iterable that knows its length. */
-  constructor(records: Iterable<ConsumerRecord> & { readonly length: number }, progress: PollProgress = { finished: 0 }) {
-    this.#progress = progress;
+  constructor(records: RecordList, loop: LoopPosition = { requested: NO_LOOP, hasEnded: false }) {
+    this.#loop = loop;
     this.count = records.length;
     this.#source = records;
   }
 
-  /**
-   * All records in a list. They count as processed at the next `poll` or `commit`, and not at `close`. To read them once, iterate instead:
-   * that needs less memory, and shows the consumer how far you have got.
-   */
+  /** All records in a list. To read them once, iterate instead: that needs less memory. */
   get records(): readonly ConsumerRecord[] {
-    this.#progress.isListed = true;
     this.#records ??= [...this.#source];
     return this.#records;
   }
@@ -283,10 +272,9 @@ export class ConsumerRecords implements Iterable<ConsumerRecord> {
   }
 
   [Symbol.iterator](): Iterator<ConsumerRecord> {
-    if (this.#progress.finished >= this.count) this.#progress.wasFinished = true;
-    this.#progress.isIterated = true;
-    this.#progress.hasEnded = this.#progress.isListed = false;
-    if (this.#records === null && this.#source instanceof PolledRecords) return this.#source.iterator(this.#progress);
-    return new ProgressIterator((this.#records ?? this.#source)[Symbol.iterator](), this.#progress);
+    this.#loop.requested = 0;
+    this.#loop.hasEnded = false;
+    if (this.#records === null && this.#source instanceof PolledRecords) return this.#source.iterator(this.#loop);
+    return new ListIterator((this.#records ?? this.#source)[Symbol.iterator](), this.#loop);
   }
 }

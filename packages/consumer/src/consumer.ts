@@ -26,11 +26,12 @@ import { closeSettings, pollSettings, type ConsumerCloseOptions, type GroupMembe
 import { ConsumerCore } from './consumer-core.js';
 import { ConsumerHealth } from './consumer-health.js';
 import { consumerSettings, type ConsumerOptions, type ConsumerSettings } from './consumer-options.js';
-import { ConsumerRecords, type ConsumerRecord, type PollProgress } from './consumer-record.js';
+import { ConsumerRecords, type ConsumerRecord } from './consumer-record.js';
 import { checkListener } from './group/assigned-partitions.js';
 import { ClassicMembership } from './group/classic-membership.js';
 import { Lookups } from './lookups.js';
-import { doubtError, refuse, warnOfRepeat } from './loop-errors.js';
+import { ReadGuard, refuse, warnOfRepeat } from './loop-errors.js';
+import { checkedRecords } from './open-poll.js';
 import { PartitionState } from './partition-state.js';
 import { LONGEST_SLEEP_MS } from './poller.js';
 import { feeds, recordLoop, type RecordFeed } from './record-feed.js';
@@ -52,6 +53,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   readonly #settings: ConsumerSettings;
   readonly #core: ConsumerCore;
   readonly #lookups: Lookups;
+  readonly #guard: ReadGuard;
   readonly #health: ConsumerHealth;
   /** Aborted when `close` must stop waiting. */
   readonly #hurry = new AbortController();
@@ -65,7 +67,12 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#client = new NetworkClient(clientSettings(options, 'millrace-consumer'));
     this.#client.metadata.allowAutoTopicCreation = this.#settings.allowAutoCreateTopics;
     this.#core = new ConsumerCore(this.#client, this.#settings, { isClosing: () => this.#closing !== null, announcesPositions: true });
-    this.#health = new ConsumerHealth(this.#core, this.#client, this.#settings);
+    // Without a group there is nothing to commit.
+    this.#guard = new ReadGuard(
+      () => (this.#settings.groupId === null ? undefined : this.#core.handed.unsettled()),
+      '. To collect several polls before you commit them, set enableAutoCommit: false',
+    );
+    this.#health = new ConsumerHealth(this.#core, this.#client, this.#settings, this.#guard);
     this.#lookups = new Lookups(this.#client, this.#settings, (caller) => this.#ensureOpen(caller));
     feeds.set(this, this.#newFeed());
   }
@@ -205,7 +212,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /**
    * Returns the next records as soon as there are any, and none after `timeoutMs` or `wakeup`. Rebalances happen inside.
    * @throws KafkaError if a retry would not help: no authorization, damaged records, no offset to begin at
-   * @throws TypeError if a loop has ended early, until `commit` or `rewind` has settled its last record
+   * @throws TypeError until `processed`, `commit` or `rewind` has settled the last poll. With manual commits, only after a loop has ended early
    */
   async poll(options: PollOptions = {}): Promise<ConsumerRecords> {
     this.#ensureFree('poll');
@@ -215,15 +222,25 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     } catch (error) {
       await refuse(this.#client.platform.timers, error);
     }
-    let progress: PollProgress | undefined;
-    const records = await this.#core.poller.poll(settings, (polled) => {
-      progress = this.#core.handed.polled(polled);
+    const { handed, poller, spans } = this.#core;
+    let result: ConsumerRecords | undefined;
+    await poller.poll(settings, (polled) => {
+      // Each iteration would make other objects, and tracers find a span by its records.
+      result = handed.polled(spans.isOn ? polled.toArray() : polled, this.#commitsByItself);
     });
-    if (!this.#core.spans.isOn) return new ConsumerRecords(records, progress);
-    // Each iteration would make other objects, and tracers find a span by its records.
-    const list = [...records];
-    this.#core.spans.polled(list);
-    return new ConsumerRecords(list, progress);
+    result ??= new ConsumerRecords([]);
+    if (spans.isOn) spans.polled(result.records);
+    return result;
+  }
+
+  /**
+   * Marks records of the last poll as processed, so that the next automatic commit includes them. It sends no request. Pass the result of
+   * `poll`, which stands for the records that your loop has reached, or a list. Rewound records, and those after them, are left out.
+   */
+  processed(records: Iterable<ConsumerRecord>): void {
+    if (this.#core.runs.runner !== null) throw new TypeError('processed: run marks each record itself when its handler returns');
+    if (this.#core.handed.isStreaming) throw new TypeError('processed: this consumer feeds a stream; call processed of that stream');
+    this.#core.handed.finish(checkedRecords(records));
   }
 
   /**
@@ -260,7 +277,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     if (settings.stopAtEnd) this.#ensureKnownEnd();
     this.#ensureFree('run');
     settings.signal?.throwIfAborted();
-    this.#ensureNoDoubt('run');
+    this.#guard.ensureSettled('run');
     this.#core.subscription.setRetryTopics(settings);
     this.#readOn('run');
     const parts = { settings, consumerSettings: this.#settings, consumer: this, platform: this.#client.platform };
@@ -435,6 +452,10 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     await this.close();
   }
 
+  get #commitsByItself(): boolean {
+    return this.#settings.enableAutoCommit && this.#settings.groupId !== null;
+  }
+
   get #partitions(): ReadonlyMap<string, PartitionState> {
     const { assigned, departure } = this.#core;
     return assigned.size > 0 ? assigned : departure.former;
@@ -484,24 +505,17 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   }
 
   #readOn(caller: string): void {
-    this.#ensureNoDoubt(caller);
+    this.#guard.ensureSettled(caller);
     this.#core.departure.onRead();
     this.#core.commits.transactions = null;
     this.#core.spans.endAll();
-    this.#core.handed.readOn(this.#settings.enableAutoCommit);
-  }
-
-  /** Without a group there is nothing to commit. With manual commits, a loop may poll in its body to stay in the group. */
-  #ensureNoDoubt(caller: string): void {
-    const doubt = this.#settings.groupId === null ? undefined : this.#core.handed.inDoubt(this.#settings.enableAutoCommit);
-    if (doubt !== undefined) throw doubtError(caller, doubt);
+    this.#core.handed.readOn(caller === 'poll');
   }
 
   #warnOfRepeat(): void {
-    if (!this.#settings.enableAutoCommit || this.#settings.groupId === null) return;
+    if (!this.#commitsByItself) return;
     const { handed } = this.#core;
-    const doubt = handed.current ?? handed.inDoubt(true);
-    warnOfRepeat(this.#client.platform.logger, doubt, handed.firstListed());
+    warnOfRepeat(this.#client.platform.logger, handed.current === null ? handed.unsettled() : { record: handed.current, of: 'loop' });
   }
 
   async #close(timeoutMs: number, operation: GroupMembershipOperation): Promise<void> {
@@ -525,9 +539,12 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     await this.#core.leave(operation);
   }
 
-  /** An application that commits has finished the records that it has received. A listener in `close` cannot know that. */
+  /** An application that commits has finished the records that it has received. A listener in `close` or `unsubscribe` cannot know that. */
   #acceptedOffsets(): OffsetToCommit[] {
-    if (this.#closing === null) this.#core.handed.accept();
+    const { handed, subscription } = this.#core;
+    const isLeaving = this.#closing !== null || (subscription.kind === 'none' && this.#commitsByItself);
+    if (isLeaving) handed.acceptPassed();
+    else handed.accept();
     return this.#core.consumed();
   }
 

@@ -1,18 +1,18 @@
 /**
  * Records that have moved the positions and are not known to be processed. Commits must not go beyond them.
  *
- * | way of reading      | a record is processed when           |
- * | ------------------- | ------------------------------------ |
- * | `for await`         | the loop asks for the next one       |
- * | a loop over a poll  | the loop asks for the next one       |
- * | the array of a poll | the next poll or commit begins       |
- * | a Node stream       | the end of the pipeline says so      |
+ * | way of reading | a record is processed when                    |
+ * | -------------- | --------------------------------------------- |
+ * | `for await`    | the loop asks for the next one                |
+ * | `poll`         | the application calls `processed` or `commit` |
+ * | a Node stream  | the end of the pipeline says so               |
  *
  * JavaScript ends an iterator in the same way after `break` and after an error, so the record at which a loop ended is in doubt. Automatic
- * commits leave it out, and the application must commit it or move its partition before it reads on. The records after it are returned again.
+ * commits leave it out, and the application must settle it before it reads on. The records after it are returned again.
  */
 import { partitionKey, type OffsetToCommit } from '@millrace/network-client';
-import { hasOnlyPart, type ConsumerRecord, type PolledRecords, type PollProgress } from './consumer-record.js';
+import { ConsumerRecords, type ConsumerRecord, type PolledRecords, type RecordList } from './consumer-record.js';
+import { OpenPoll, type Unsettled } from './open-poll.js';
 import type { PartitionState } from './partition-state.js';
 
 /** Where a record is in its partition. */
@@ -36,7 +36,7 @@ export class HandedOut {
   #ahead: ConsumerRecord[] = [];
   /** The partitions of those records. One that is assigned again has another object. */
   #aheadStates: PartitionState[] = [];
-  #polled: { readonly records: PolledRecords; readonly progress: PollProgress; list: ConsumerRecord[] | null } | null = null;
+  #polled: OpenPoll | null = null;
   /** By partition key, the offset before which the application has committed the records of that poll. Infinity after a seek. */
   readonly #settled = new Map<string, number>();
   /** By partition key, the offset from which the application has rewound the records of that poll. */
@@ -56,12 +56,12 @@ export class HandedOut {
     return this.#ahead.length > 0;
   }
 
-  /** Takes the records that `poll` returns. */
-  polled(records: PolledRecords): PollProgress {
-    this.#polled = { records, list: null, progress: { finished: 0, isIterated: false, hasEnded: false, isListed: false } };
+  /** Takes the records that `poll` returns. With `isStrict`, the application must settle them all before it reads on. */
+  polled(records: RecordList, isStrict: boolean): ConsumerRecords {
+    this.#polled = new OpenPoll(records, { isStrict, held: (open) => open.filter((record) => this.#isHeld(record)) });
     if (this.#settled.size > 0) this.#settled.clear();
     if (this.#rewound.size > 0) this.#rewound.clear();
-    return this.#polled.progress;
+    return this.#polled.result;
   }
 
   /** Takes records that a loop or a stream will get one by one. */
@@ -104,47 +104,51 @@ export class HandedOut {
     else known.first = { offset: offset + 1, leaderEpoch };
   }
 
-  /**
-   * The application reads on. What a loop has not reached, or an ended stream has left unprocessed, is read again.
-   * @param followsOpenLoop whether that includes a loop over the last poll that has not ended. Otherwise its records count as a list
-   */
-  readOn(followsOpenLoop: boolean): void {
+  /** The application reads on. What a loop has not reached, or an ended stream has left unprocessed, is read again. */
+  readOn(isPoll: boolean): void {
     this.settleStream?.();
     this.settleStream = null;
-    if (this.#isFollowed(followsOpenLoop)) for (const record of this.#unfinishedPolled(1)) moveBack(this.#stateOf(record)!, record);
-    this.current = this.#polled = null;
+    this.current = null;
+    this.#endPoll(isPoll);
     if (!this.isStreaming && this.#streamed.size > 0) {
       for (const [state, { first }] of this.#streamed) moveBack(state, first);
       this.#streamed.clear();
     }
   }
 
-  /** The record that a loop has got and not left behind. The parameter is that of `readOn`. */
-  inDoubt(followsOpenLoop: boolean): ConsumerRecord | undefined {
-    if (this.current !== null) return this.isInLoopBody ? undefined : this.current;
-    const record = this.#isFollowed(followsOpenLoop) ? this.#inPollLoop() : undefined;
-    return record !== undefined && this.#isOpen(record) ? record : undefined;
-  }
-
-  /** The first record of the last poll that is not committed, if the application has taken them as a list. */
-  firstListed(): ConsumerRecord | undefined {
-    const progress = this.#polled?.progress;
-    return progress?.isIterated === false && progress.isListed === true ? this.#unfinishedPolled()[0] : undefined;
+  /** The record that the application must settle before it reads on. */
+  unsettled(): Unsettled | undefined {
+    if (this.current === null) return this.#polled?.unsettled();
+    return this.isInLoopBody ? undefined : { record: this.current, of: 'loop' };
   }
 
   /** The offset of the next record that a poll returns for this partition. */
   nextOffset(state: PartitionState): number {
-    const unreached = this.#isFollowed(false) ? this.#unfinishedPolled(1).find((record) => isOf(state, record)) : undefined;
+    const unreached = this.#polled?.hasEndedEarly === true ? this.#polled.unreached().find((record) => isOf(state, record)) : undefined;
     return Math.min(state.position, unreached?.offset ?? Infinity);
+  }
+
+  /** The application has processed these records of a poll or of `for await`. */
+  finish(records: ConsumerRecords | readonly ConsumerRecord[]): void {
+    this.#polled?.finish(records);
+    const { current } = this;
+    if (current === null || records instanceof ConsumerRecords) return;
+    const { topic, partition, offset } = current;
+    if (records.some((record) => record.offset === offset && record.partition === partition && record.topic === topic)) this.current = null;
   }
 
   /** The application commits all records that it has received. Those that a loop has not reached are not among them. */
   accept(): void {
     this.current = null;
-    const isPart = this.#polled !== null && hasOnlyPart(this.#polled.progress, this.#polled.records.length);
-    const record = isPart ? this.#inPollLoop() : undefined;
-    if (record === undefined) this.#polled = null;
-    else this.acceptUpTo([{ topic: record.topic, partition: record.partition, offset: record.offset + 1 }]);
+    this.#polled?.finishReached();
+  }
+
+  /**
+   * A listener commits while the consumer leaves, which may be because a record has failed. With manual commits the application has no other
+   * way to commit its last poll there, so the records that its loop has left behind count.
+   */
+  acceptPassed(): void {
+    if (this.#polled?.isStrict === false) this.#polled.finishPassed();
   }
 
   /** The application commits these offsets. An automatic commit must not go back behind them. */
@@ -161,7 +165,7 @@ export class HandedOut {
   unprocessed(): Map<PartitionState, Place> {
     this.settleStream?.();
     const places = new Map<PartitionState, Place>();
-    for (const record of [...this.#ahead, ...this.#unfinishedPolled().reverse(), ...(this.current === null ? [] : [this.current])]) {
+    for (const record of [...this.#ahead, ...(this.#polled?.open().reverse() ?? []), ...(this.current === null ? [] : [this.current])]) {
       const state = this.#stateOf(record);
       if (state !== undefined) places.set(state, record);
     }
@@ -213,31 +217,16 @@ export class HandedOut {
     this.current = null;
   }
 
-  /** Whether a loop over the last poll has stopped before its end. */
-  #isFollowed(followsOpenLoop: boolean): boolean {
-    if (this.#polled === null) return false;
-    const { records, progress } = this.#polled;
-    return progress.finished < records.length && (followsOpenLoop ? progress.isIterated : progress.hasEnded) === true;
+  #endPoll(isPoll: boolean): void {
+    const polled = this.#polled;
+    if (polled === null) return;
+    if (polled.isStrict || polled.hasEndedEarly) for (const record of polled.unreached()) moveBack(this.#stateOf(record)!, record);
+    // With manual commits, a loop may poll in its body to stay in the group, and then goes on.
+    else if (isPoll && polled.isInLoop) return;
+    this.#polled = null;
   }
 
-  #inPollLoop(): ConsumerRecord | undefined {
-    return this.#polledList()[this.#polled!.progress.finished];
-  }
-
-  /** @param skipped 1 to leave out the record that the loop has */
-  #unfinishedPolled(skipped = 0): ConsumerRecord[] {
-    if (this.#polled === null || this.#polled.progress.finished >= this.#polled.records.length) return [];
-    return this.#polledList()
-      .slice(this.#polled.progress.finished + skipped)
-      .filter((record) => this.#isOpen(record));
-  }
-
-  /** It is kept, because a loop may commit after each of its records. */
-  #polledList(): ConsumerRecord[] {
-    return (this.#polled!.list ??= this.#polled!.records.toArray());
-  }
-
-  #isOpen({ topic, partition, offset }: ConsumerRecord): boolean {
+  #isHeld({ topic, partition, offset }: ConsumerRecord): boolean {
     const key = partitionKey(topic, partition);
     return this.#assigned.has(key) && offset >= (this.#settled.get(key) ?? 0) && offset < (this.#rewound.get(key) ?? Infinity);
   }

@@ -4,6 +4,7 @@ import { leaveGroupApi as leaveGroup } from '@millrace/protocol/messages/leave-g
 import { syncGroupApi as syncGroup } from '@millrace/protocol/messages/sync-group';
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { expect, test } from 'vitest';
 import { decodeMember, encodeAssignment, encodeSubscription } from '../src/group/consumer-protocol.js';
 import { Consumer, assignors } from '../src/index.js';
@@ -14,13 +15,13 @@ test('ignores an assignment of a generation that the member has lost', async () 
   const consumer = world.consumer({ heartbeatIntervalMs: 20 });
   consumer.subscribe('t');
   await world.run(async () => {
-    await consumer.poll({ timeoutMs: 1 });
+    await pollProcessed(consumer, { timeoutMs: 1 });
     await world.wait(200);
     expect(world.generation).toBe(1);
     world.broker.handle(heartbeat, () => ({ throttleTimeMs: 0, errorCode: 25 }));
     world.beforeJoinResponse = () => world.wait(5_000);
     await world.wait(200);
-    for (let count = 0; count < 20; count++) expect((await consumer.poll({ timeoutMs: 100 })).count).toBe(0);
+    for (let count = 0; count < 20; count++) expect((await pollProcessed(consumer, { timeoutMs: 100 })).count).toBe(0);
     expect(consumer.assignment()).toEqual([]);
     await consumer.close();
   });
@@ -32,7 +33,7 @@ test('a refused session timeout is an error that names the settings of the broke
   const consumer = world.consumer({ sessionTimeoutMs: 3_500 });
   consumer.subscribe('t');
   await world.run(async () => {
-    await expect(consumer.poll({ timeoutMs: 5_000 })).rejects.toThrow(
+    await expect(pollProcessed(consumer, { timeoutMs: 5_000 })).rejects.toThrow(
       /sessionTimeoutMs=3500 .*group\.min\.session\.timeout\.ms \(default 6000\).*group\.max\.session\.timeout\.ms \(default 1800000\)/,
     );
     await consumer.close();
@@ -44,13 +45,13 @@ test('ignores an assignment from before unsubscribe after subscribing again', as
   const consumer = world.consumer();
   consumer.subscribe('t');
   await world.run(async () => {
-    await consumer.poll({ timeoutMs: 1 });
+    await pollProcessed(consumer, { timeoutMs: 1 });
     await world.wait(200);
     await consumer.unsubscribe();
     expect(world.members.size).toBe(0);
     world.beforeJoinResponse = () => world.wait(5_000);
     consumer.subscribe('t');
-    for (let count = 0; count < 20; count++) await consumer.poll({ timeoutMs: 100 });
+    for (let count = 0; count < 20; count++) await pollProcessed(consumer, { timeoutMs: 100 });
     expect(consumer.assignment()).toEqual([]);
     await consumer.close();
   });
@@ -72,10 +73,10 @@ test('loses its partitions after maxPollIntervalMs without a poll, even if the L
       return { throttleTimeMs: 0, errorCode: 0, members: [] };
     });
     await world.wait(1_500);
-    await consumer.poll({ timeoutMs: 1 });
+    await pollProcessed(consumer, { timeoutMs: 1 });
     expect(calls).toEqual(['lost']);
     await pollUntil(consumer, () => consumer.assignment().length === 2);
-    for (let count = 0; count < 10; count++) await consumer.poll({ timeoutMs: 100 });
+    for (let count = 0; count < 10; count++) await pollProcessed(consumer, { timeoutMs: 100 });
     expect(consumer.assignment()).toHaveLength(2);
     await consumer.close();
   });
@@ -118,11 +119,11 @@ test.each(['unsubscribe', 'close'] as const)('%s while a rebalance begins leaves
   consumer.subscribe('t');
   await world.run(async () => {
     await pollUntil(consumer, () => consumer.assignment().length === 2);
-    await consumer.poll();
+    await pollProcessed(consumer);
     slowCommits(world, 1_000);
     world.isRebalancing = true;
     await world.wait(50);
-    const polled = consumer.poll({ timeoutMs: 100 }).catch(() => {});
+    const polled = pollProcessed(consumer, { timeoutMs: 100 }).catch(() => {});
     await world.wait(500);
     const startedMs = world.simulation.timeMs;
     await consumer[how]();
@@ -177,7 +178,7 @@ test.each(['unsubscribe', 'close'] as const)('%s does not wait for a JoinGroup t
     await pollUntil(consumer, () => consumer.assignment().length === 2);
     world.beforeJoinResponse = () => world.wait(20_000);
     world.isRebalancing = true;
-    for (let count = 0; count < 10; count++) await consumer.poll({ timeoutMs: 100 });
+    for (let count = 0; count < 10; count++) await pollProcessed(consumer, { timeoutMs: 100 });
     const startedMs = world.simulation.timeMs;
     await consumer[how]();
     expect(world.simulation.timeMs - startedMs).toBeLessThan(2_000);
@@ -194,11 +195,11 @@ test.each(['unsubscribe', 'close'] as const)(
     consumer.subscribe('t');
     await world.run(async () => {
       await pollUntil(consumer, () => consumer.assignment().length === 1);
-      await consumer.poll({ maxRecords: 10 });
+      await pollProcessed(consumer, { maxRecords: 10 });
       world.beforeJoinResponse = () => world.wait(20_000);
       world.isRebalancing = true;
       await world.wait(100);
-      for (let given = 0; given < 30;) given += [...(await consumer.poll({ maxRecords: 10 }))].length;
+      for (let given = 0; given < 30;) given += [...(await pollProcessed(consumer, { maxRecords: 10 }))].length;
       const position = await consumer.position({ topic: 't', partition: 0 });
       expect(world.commits.at(-1)?.offset ?? 0).toBeLessThan(position);
       await consumer[how]();
@@ -216,12 +217,12 @@ test('a member whose pattern no longer matches a topic still joins rebalances', 
     await pollUntil(consumer, () => consumer.assignment().length === 2);
     world.broker.topics.clear();
     world.assignment = [];
-    for (let count = 0; count < 20; count++) await consumer.poll({ timeoutMs: 100 });
+    for (let count = 0; count < 20; count++) await pollProcessed(consumer, { timeoutMs: 100 });
     expect(consumer.assignment()).toEqual([]);
     const { generation } = world;
     expect(generation).toBeGreaterThan(1);
     world.isRebalancing = true;
-    for (let count = 0; count < 20; count++) await consumer.poll({ timeoutMs: 100 });
+    for (let count = 0; count < 20; count++) await pollProcessed(consumer, { timeoutMs: 100 });
     expect(world.generation).toBe(generation + 1);
     await consumer.close();
   });
@@ -233,7 +234,7 @@ test('a consumer that unsubscribes while joining leaves when the response comes'
   world.beforeJoinResponse = () => world.wait(1_000);
   consumer.subscribe('t');
   await world.run(async () => {
-    await consumer.poll({ timeoutMs: 500 });
+    await pollProcessed(consumer, { timeoutMs: 500 });
     await consumer.unsubscribe();
     consumer.assign([{ topic: 't', partition: 0 }]);
     await world.wait(20_000);
@@ -259,7 +260,7 @@ test('takes its new partitions even if onRevoked throws', async () => {
     world.assignment = [1, 2].map((partition) => ({ topic: 't', partition }));
     world.isRebalancing = true;
     await expect(pollUntil(consumer, () => false)).rejects.toThrow('out of order');
-    for (let count = 0; count < 100; count++) await consumer.poll({ timeoutMs: 100 });
+    for (let count = 0; count < 100; count++) await pollProcessed(consumer, { timeoutMs: 100 });
     expect(partitionsOf(consumer)).toEqual([1, 2]);
     await consumer.close();
   });
@@ -303,10 +304,10 @@ test('a static leader that returns and skips the assignment still joins again wh
   consumer.subscribe('t');
   const story = async (): Promise<void> => {
     await broker.listen();
-    for (let count = 0; count < 10; count++) await consumer.poll({ timeoutMs: 500 });
+    for (let count = 0; count < 10; count++) await pollProcessed(consumer, { timeoutMs: 500 });
     expect(broker.seen.get('JoinGroup')).toBe(1);
     topic.leaderEpochs.push(0);
-    for (let count = 0; count < 10; count++) await consumer.poll({ timeoutMs: 500 });
+    for (let count = 0; count < 10; count++) await pollProcessed(consumer, { timeoutMs: 500 });
     expect(broker.seen.get('JoinGroup')).toBe(2);
   };
   await simulation.complete(story());

@@ -2,6 +2,7 @@ import { joinGroupApi as joinGroup } from '@millrace/protocol/messages/join-grou
 import { FakeBroker } from '@millrace/network-client/fake-broker';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { expect, test } from 'vitest';
 import { Consumer } from '../src/index.js';
 import { findCoordinator, GroupWorld, offsetCommit, partitionsOf, pollUntil, slowCommits } from './group-world.js';
@@ -13,7 +14,7 @@ test('slow automatic commits do not queue up before an explicit one', async () =
   await world.run(async () => {
     await pollUntil(consumer, () => consumer.assignment().length === 1);
     slowCommits(world, 5_000);
-    for (let count = 0; count < 200; count++) await consumer.poll({ timeoutMs: 100 });
+    for (let count = 0; count < 200; count++) await pollProcessed(consumer, { timeoutMs: 100 });
     const startedMs = world.simulation.timeMs;
     await consumer.commit();
     expect(world.simulation.timeMs - startedMs).toBeLessThan(11_000);
@@ -41,7 +42,7 @@ test('a deleted partition does not delay a rebalance', async () => {
   consumer.subscribe('t');
   await world.run(async () => {
     await pollUntil(consumer, () => consumer.assignment().length === 2);
-    await consumer.poll();
+    await pollProcessed(consumer);
     const committed: number[] = [];
     world.broker.handle(offsetCommit, ({ topics }) => ({
       throttleTimeMs: 0,
@@ -83,7 +84,7 @@ test('a failed commit is not retried in the next generation', async () => {
     await pollUntil(consumer, () => partitionsOf(consumer).length === 1);
     const generation = world.generation;
     const before = world.commits.length;
-    for (let count = 0; count < 100; count++) await consumer.poll({ timeoutMs: 100 });
+    for (let count = 0; count < 100; count++) await pollProcessed(consumer, { timeoutMs: 100 });
     expect(world.commits.slice(before).filter((commit) => commit.generation >= generation && commit.partition === 1)).toEqual([]);
     await consumer.close();
   });
@@ -95,7 +96,7 @@ test('a retried commit does not undo a later one', async () => {
   consumer.subscribe('t');
   await world.run(async () => {
     await pollUntil(consumer, () => consumer.assignment().length === 1);
-    await consumer.poll();
+    await pollProcessed(consumer);
     let failures = 0;
     world.fate = () => (failures++ === 0 ? ErrorCode.COORDINATOR_LOAD_IN_PROGRESS : 0);
     world.commits.length = 0;
@@ -213,7 +214,15 @@ test.each([
     if (commits) await consumer.commit();
     await consumer.close();
   });
-  expect(warnings).toEqual(commits ? [] : [expect.stringMatching(/t-0: a loop ended at offset 0.*commit\(\)/)]);
+  expect(warnings).toEqual(
+    commits
+      ? []
+      : [
+          expect.stringMatching(
+            way === 'poll' ? /t-0: the last poll .* offset 0.*processed\(/ : /t-0: a loop ended at offset 0.*commit\(\)/,
+          ),
+        ],
+  );
 });
 
 test('the timeouts of commits that wait for a silent coordinator do not add up', async () => {

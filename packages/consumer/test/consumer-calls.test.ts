@@ -2,6 +2,7 @@ import { metadataApi } from '@millrace/network-client';
 import { NetworkError, TLS_FAILED } from '@millrace/platform';
 import { Simulation } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { expect, test } from 'vitest';
 import { Consumer } from '../src/index.js';
 import { GroupWorld, pollUntil } from './group-world.js';
@@ -30,7 +31,7 @@ test.each([
   const network = { ...platform.network, connect: () => Promise.reject(new NetworkError(code, 'the connection failed')) };
   const consumer = new Consumer({ bootstrapServers: 'broker:9092', groupId: 'g', platform: { ...platform, network } });
   consumer.subscribe('t');
-  const outcome = consumer.poll({ timeoutMs: 5_000 }).then(
+  const outcome = pollProcessed(consumer, { timeoutMs: 5_000 }).then(
     () => 'no error',
     (error: Error) => error.message,
   );
@@ -63,7 +64,7 @@ test.each<[string, (consumer: Consumer) => unknown, string]>([
   ],
   [
     'poll with a time-out of NaN',
-    (consumer) => consumer.poll({ timeoutMs: Number.NaN }),
+    (consumer) => pollProcessed(consumer, { timeoutMs: Number.NaN }),
     'poll: timeoutMs=NaN: expected a number of at least 0',
   ],
   ['poll for 0 records', (consumer) => consumer.poll({ maxRecords: 0 }), 'poll: maxRecords=0: expected a whole number of at least 1'],
@@ -117,8 +118,8 @@ test.each<[string, (consumer: Consumer, wrong: never) => unknown, unknown, strin
     'metadata: expected a string',
   ],
   ['commit', (consumer, wrong) => consumer.commit(wrong), [{ topic: 't', partition: 0, offset: 1, leaderEpoch: 'a' }], "leaderEpoch='a'"],
-  ['poll', (consumer, wrong) => consumer.poll(wrong), 100, 'expected an object of options such as { timeoutMs: 1000 }, got 100'],
-  ['poll', (consumer, wrong) => consumer.poll(wrong), { timeout: 100 }, "unknown option 'timeout'. Did you mean 'timeoutMs'?"],
+  ['poll', (consumer, wrong) => pollProcessed(consumer, wrong), 100, 'expected an object of options such as { timeoutMs: 1000 }, got 100'],
+  ['poll', (consumer, wrong) => pollProcessed(consumer, wrong), { timeout: 100 }, "unknown option 'timeout'. Did you mean 'timeoutMs'?"],
   ['close', (consumer, wrong) => consumer.close(wrong), null, 'expected an object of options such as { timeoutMs: 5000 }, got null'],
 ])('%s names a wrong argument', async (method, call, wrong, message) => {
   const consumer = new GroupWorld(33, 1).consumer();
@@ -152,7 +153,7 @@ test('returns the records of other partitions if one has damaged records', async
   const seen = await world.run(async () => {
     let count = 0;
     for (let polls = 0; polls < 50; polls++) {
-      count += await consumer.poll({ timeoutMs: 100 }).then(
+      count += await pollProcessed(consumer, { timeoutMs: 100 }).then(
         (records) => records.count,
         () => 0,
       );
@@ -173,7 +174,7 @@ test('seekToBeginning wins over a lookup of the end that is in flight', async ()
       consumer.seekToBeginning();
       world.beforeListResponse = () => {};
     };
-    const [record] = (await consumer.poll({ timeoutMs: 5_000 })).records;
+    const [record] = (await pollProcessed(consumer, { timeoutMs: 5_000 })).records;
     await consumer.close();
     return record?.offset;
   });
@@ -269,7 +270,7 @@ test('warns once of a subscribed topic that does not exist', async () => {
   const consumer = world.consumer({ logger });
   consumer.subscribe('ordres');
   await world.run(async () => {
-    while (world.simulation.timeMs < 6_000) await consumer.poll({ timeoutMs: 500 });
+    while (world.simulation.timeMs < 6_000) await pollProcessed(consumer, { timeoutMs: 500 });
     await consumer.close({ timeoutMs: 100 });
   });
   expect(warnings).toEqual(["topic 'ordres' does not exist, waiting until it is created"]);
@@ -285,7 +286,7 @@ test.each([true, false])(
     consumer.subscribe('new');
     world.simulation.after(1_000, () => world.broker.topics.set('new', { topicId: 'CCCCCCCCCCCCCCCCCCCCCA', leaderEpochs: [0] }));
     await world.run(async () => {
-      while (world.simulation.timeMs < 6_000) await consumer.poll({ timeoutMs: 500 });
+      while (world.simulation.timeMs < 6_000) await pollProcessed(consumer, { timeoutMs: 500 });
       await consumer.close({ timeoutMs: 100 });
     });
     expect(warnings).toHaveLength(allowAutoCreateTopics ? 0 : 1);
@@ -302,7 +303,7 @@ test('warns once of an assigned partition that does not exist', async () => {
     { topic: 't', partition: 9 },
   ]);
   await world.run(async () => {
-    for (let count = 0; count < 10; count++) await consumer.poll({ timeoutMs: 500 });
+    for (let count = 0; count < 10; count++) await pollProcessed(consumer, { timeoutMs: 500 });
     await consumer.close({ timeoutMs: 100 });
   });
   expect(warnings).toEqual(["topic 't' has no partition 9, waiting until it is created"]);
@@ -322,7 +323,7 @@ test.each([ErrorCode.INVALID_TOPIC_EXCEPTION, ErrorCode.TOPIC_AUTHORIZATION_FAIL
     consumer.subscribe('t');
     await world.run(async () => {
       const polls = async (): Promise<void> => {
-        for (let count = 0; count < 10; count++) await consumer.poll({ timeoutMs: 500 });
+        for (let count = 0; count < 10; count++) await pollProcessed(consumer, { timeoutMs: 500 });
       };
       const refusal = { code: errorCode, message: expect.stringContaining("topic 't': ") as string };
       await expect(polls()).rejects.toMatchObject(refusal);
@@ -349,7 +350,7 @@ test('unsubscribe also gives up a partition that a poll takes while the listener
     world.assignment = both;
     world.beforeJoinResponse = () => world.wait(1_000);
     world.isRebalancing = true;
-    const polled = consumer.poll({ timeoutMs: 5_000 }).catch(() => {});
+    const polled = pollProcessed(consumer, { timeoutMs: 5_000 }).catch(() => {});
     await world.wait(500);
     await consumer.unsubscribe();
     expect(consumer.assignment()).toEqual([]);

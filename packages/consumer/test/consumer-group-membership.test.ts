@@ -1,5 +1,6 @@
 import type { Decoded } from '@millrace/protocol';
 import { consumerGroupHeartbeatApi, type ConsumerGroupHeartbeatRequest } from '@millrace/protocol/messages/consumer-group-heartbeat';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { expect, test } from 'vitest';
 import type { Consumer, ConsumerOptions } from '../src/index.js';
 import { GroupWorld, partitionsOf, pollUntil, TOPIC_ID } from './group-world.js';
@@ -89,7 +90,7 @@ test('commits and gives up partitions before it confirms that, and then takes th
   consumer.subscribe('t');
   await world.run(async () => {
     await pollUntil(consumer, () => partitionsOf(consumer).length === 2);
-    while ((await consumer.poll()).isEmpty);
+    while ((await pollProcessed(consumer)).isEmpty);
     world.commits.length = 0;
     world.target = [1, 3];
     const before = world.requests.length;
@@ -220,7 +221,7 @@ test('a static member leaves with epoch -2, and a replaced one stays away', asyn
     world.error = 82;
     await expect(pollUntil(second, () => false)).rejects.toMatchObject({ name: 'FENCED_INSTANCE_ID' });
     const sent = world.requests.length;
-    await expect(second.poll()).rejects.toMatchObject({ name: 'FENCED_INSTANCE_ID' });
+    await expect(pollProcessed(second)).rejects.toMatchObject({ name: 'FENCED_INSTANCE_ID' });
     await world.wait(5_000);
     expect(world.requests).toHaveLength(sent);
     expect(partitionsOf(second)).toEqual([]);
@@ -239,7 +240,7 @@ test('looks up the names of topics that the broker chose by a pattern', async ()
     expect(consumer.assignment()).toEqual([]);
     world.broker.topics.set('t', { topicId: TOPIC_ID, leaderEpochs: [0] });
     await pollUntil(consumer, () => consumer.assignment().length === 1);
-    while ((await consumer.poll()).isEmpty);
+    while ((await pollProcessed(consumer)).isEmpty);
     consumer.subscribe('t');
     await world.wait(100);
     expect(world.requests.at(-1)).toMatchObject({ subscribedTopicRegex: '', subscribedTopicNames: ['t'] });
@@ -296,11 +297,11 @@ test.each([1, 2, 3, 4, 5, 6])('seed %i: owns the assigned partitions after lost 
     for (let round = 0; round < 40; round++) {
       world.target = [0, 1, 2, 3, 4, 5].filter(() => random.float() < 0.5);
       if (random.float() < 0.2) world.error = random.float() < 0.5 ? 25 : 110;
-      await consumer.poll({ timeoutMs: random.below(3_000) });
+      await pollProcessed(consumer, { timeoutMs: random.below(3_000) });
     }
     network.faults.resetRate = 0;
     world.error = 0;
-    for (let round = 0; round < 20; round++) await consumer.poll({ timeoutMs: 500 });
+    for (let round = 0; round < 20; round++) await pollProcessed(consumer, { timeoutMs: 500 });
     expect(partitionsOf(consumer)).toEqual(world.target);
     expect(ownedIn(world.requests.findLast((request) => request.topicPartitions !== null))).toEqual(world.target);
     await consumer.close();
@@ -311,7 +312,7 @@ test('does not join until its RegExp matches a topic', async () => {
   const world = new CoordinatorWorld(1, 1);
   const consumer = world.member();
   consumer.subscribe({ pattern: /none/ });
-  await world.run(() => consumer.poll({ timeoutMs: 2_000 }).then(() => consumer.close()));
+  await world.run(() => pollProcessed(consumer, { timeoutMs: 2_000 }).then(() => consumer.close()));
   expect(world.requests).toEqual([]);
 });
 
@@ -320,5 +321,5 @@ test('advises a RegExp, and not the classic protocol, if the broker is too old f
   world.broker.maxVersions.set(consumerGroupHeartbeatApi.key, 0);
   const consumer = world.member();
   consumer.subscribe({ pattern: 't.*' });
-  await world.run(() => expect(consumer.poll()).rejects.toThrow(/too old for the pattern 't\.\*'.* looks for the topics itself$/));
+  await world.run(() => expect(pollProcessed(consumer)).rejects.toThrow(/too old for the pattern 't\.\*'.* looks for the topics itself$/));
 });

@@ -1,5 +1,6 @@
 /** The metrics and diagnostics channels that dashboards read. */
 import { tracingChannel } from 'node:diagnostics_channel';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { expect, onTestFinished, test } from 'vitest';
 import { GroupWorld } from './group-world.js';
 import { ScriptedShareGroup } from './scripted-share-group.js';
@@ -23,11 +24,11 @@ test('reports the lag and lead of each assigned partition, and the worst of all'
   consumer.seek(first, 20);
   consumer.seek(second, 50);
   await world.run(async () => {
-    await consumer.poll();
+    await pollProcessed(consumer);
     expect(metricsOf(world)).toMatchObject({ 'records-lag-max': 70, 'records-lead-min': 30, 'records-consumed-total': 20 });
     expect(metricsOf(world, 'partition=0')).toMatchObject({ 'records-lag': 70, 'records-lead': 30 });
     consumer.assign([second]);
-    await consumer.poll();
+    await pollProcessed(consumer);
     expect(metricsOf(world, 'partition=0')).toEqual({});
     expect(metricsOf(world, 'partition=1')).toMatchObject({ 'records-lag': 30, 'records-lag-max': 40, 'records-lead-min': 60 });
     expect(metricsOf(world, 'topic=t')).toMatchObject({ 'records-consumed-total': 30 });
@@ -45,9 +46,9 @@ test('counts and traces each rebalance, and measures the time between polls', as
   const consumer = world.consumer();
   consumer.subscribe('t');
   await world.run(async () => {
-    await consumer.poll({ timeoutMs: 300 });
+    await pollProcessed(consumer, { timeoutMs: 300 });
     consumer.enforceRebalance();
-    await consumer.poll({ timeoutMs: 300 });
+    await pollProcessed(consumer, { timeoutMs: 300 });
     expect(metricsOf(world)).toMatchObject({
       'rebalance-total': 2,
       'failed-rebalance-total': 0,
@@ -57,7 +58,7 @@ test('counts and traces each rebalance, and measures the time between polls', as
     expect(metricsOf(world)['poll-idle-ratio-avg']).toBeLessThan(0.7);
     world.beforeJoinResponse = () => world.wait(1_000);
     consumer.enforceRebalance();
-    await consumer.poll({ timeoutMs: 100 });
+    await pollProcessed(consumer, { timeoutMs: 100 });
     await consumer.close();
   });
   expect(traces).toMatchObject([
@@ -70,7 +71,7 @@ test('counts and traces each rebalance, and measures the time between polls', as
 test('a share consumer counts its records, acknowledgements and assignments', async () => {
   const group = new ScriptedShareGroup().offer([1, 1, 1]);
   await group.tell(async (worker) => {
-    await worker.poll();
+    await pollProcessed(worker);
     await worker.commit();
     expect(metricsOf(group)).toMatchObject({
       'records-consumed-total': 3,

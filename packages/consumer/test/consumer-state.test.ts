@@ -1,4 +1,5 @@
 /** What a consumer reports of its own state, and the calls that change it. */
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { expect, test } from 'vitest';
 import { GroupWorld, partitionsOf, pollUntil } from './group-world.js';
 
@@ -10,7 +11,7 @@ test('the lag is unknown before the first fetch, and then the distance to the en
   consumer.assign([partition]);
   await world.run(async () => {
     expect(consumer.lag(partition)).toBeNull();
-    await consumer.poll({ timeoutMs: 5_000, maxRecords: 3 });
+    await pollProcessed(consumer, { timeoutMs: 5_000, maxRecords: 3 });
     expect(consumer.lag(partition)).toBe(97);
     consumer.seek(partition, 200);
     expect(consumer.lag(partition) ?? 0).toBe(0);
@@ -24,8 +25,8 @@ test('assign commits and forgets the partitions that it leaves out, and keeps th
   const consumer = world.consumer({ autoCommitIntervalMs: 600_000 });
   consumer.assign([partition, other]);
   await world.run(async () => {
-    for (let count = 0; count < 8;) count += (await consumer.poll({ timeoutMs: 100 })).records.length;
-    await consumer.poll({ timeoutMs: 100 });
+    for (let count = 0; count < 8;) count += (await pollProcessed(consumer, { timeoutMs: 100 })).records.length;
+    await pollProcessed(consumer, { timeoutMs: 100 });
     consumer.assign([other]);
     await world.wait(1_000);
     expect(partitionsOf(consumer)).toEqual([1]);

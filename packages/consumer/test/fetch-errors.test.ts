@@ -4,6 +4,7 @@ import { ErrorCode, RecordBatchBuilder } from '@millrace/protocol';
 import { fetchApi } from '@millrace/protocol/messages/fetch';
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { offsetFetchApi } from '@millrace/protocol/messages/offset-fetch';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { expect, test } from 'vitest';
 import type { ConsumerOptions } from '../src/index.js';
 import { matchingTopics } from '../src/subscription.js';
@@ -267,7 +268,7 @@ test('close retries its automatic commit while the coordinator loads', async () 
   const { world, consumer } = reading({ enableAutoCommit: true });
   const errors = [ErrorCode.COORDINATOR_LOAD_IN_PROGRESS];
   await world.run(async () => {
-    expect([...(await consumer.poll({ maxRecords: 1 }))]).toHaveLength(1);
+    expect([...(await pollProcessed(consumer, { maxRecords: 1 }))]).toHaveLength(1);
     world.fate = () => errors.shift() ?? 0;
     await consumer.close();
   });

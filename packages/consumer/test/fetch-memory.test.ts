@@ -1,5 +1,6 @@
 import { RecordBatchBuilder } from '@millrace/protocol';
 import { fetchApi } from '@millrace/protocol/messages/fetch';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { expect, test } from 'vitest';
 import { GroupWorld, TOPIC_ID } from './group-world.js';
 
@@ -40,7 +41,7 @@ test.each(['run', 'poll'])('%s has at most fetchMaxBytes ahead, and every partit
   };
   await world.run(async () => {
     if (way === 'run') await consumer.run({ eachMessage: handle });
-    while (seen.length < 3 * PARTITIONS) for (const record of await consumer.poll({ maxRecords: 1 })) await handle(record);
+    while (seen.length < 3 * PARTITIONS) for (const record of await pollProcessed(consumer, { maxRecords: 1 })) await handle(record);
   });
   expect(mostAhead * VALUE_BYTES).toBeLessThanOrEqual(limits.fetchMaxBytes);
   expect(mostAhead * VALUE_BYTES).toBeGreaterThan(limits.fetchMaxBytes / 2);
@@ -50,9 +51,9 @@ test.each(['run', 'poll'])('%s has at most fetchMaxBytes ahead, and every partit
 test('paused partitions do not keep the memory from the others, and lose no record', async () => {
   const { world, consumer } = backlog();
   await world.run(async () => {
-    while (consumer.paused().length < PARTITIONS) consumer.pause((await consumer.poll({ maxRecords: 1 })).records);
+    while (consumer.paused().length < PARTITIONS) consumer.pause((await pollProcessed(consumer, { maxRecords: 1 })).records);
     consumer.resume([{ topic: 't', partition: 0 }]);
-    expect((await consumer.poll()).records[0]).toMatchObject({ partition: 0, offset: 1 });
+    expect((await pollProcessed(consumer)).records[0]).toMatchObject({ partition: 0, offset: 1 });
   });
 });
 
@@ -81,9 +82,9 @@ test.each([
   const seen: number[] = [];
   await world.run(async () => {
     while (seen.length < 4 * PARTITIONS) {
-      for (const { partition } of await consumer.poll({ maxRecords })) seen.push(partition);
+      for (const { partition } of await pollProcessed(consumer, { maxRecords })) seen.push(partition);
       consumer.pause(consumer.assignment());
-      await consumer.poll({ timeoutMs: 200 });
+      await pollProcessed(consumer, { timeoutMs: 200 });
       consumer.resume(consumer.assignment());
     }
   });

@@ -6,6 +6,7 @@ import { fetchApi, fetchRequest } from '@millrace/protocol/messages/fetch';
 import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
 import { metadataRequest } from '@millrace/protocol/messages/metadata';
 import { offsetFetchApi } from '@millrace/protocol/messages/offset-fetch';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { expect, test } from 'vitest';
 import { Consumer, type ConsumerOptions } from '../src/index.js';
 import { GroupWorld } from './group-world.js';
@@ -86,7 +87,7 @@ test('returns record 0 after a seek to 50 while connecting and a seek back to 0 
       consumer.assign([at]);
       consumer.seek(at, 0);
       await consumer.partitionsFor('t');
-      const polled = consumer.poll({ timeoutMs: 5_000 });
+      const polled = pollProcessed(consumer, { timeoutMs: 5_000 });
       await new Promise<void>((resolve) => simulation.after(0.01, resolve));
       consumer.seek(at, 50);
       onFetch = () => {
@@ -104,7 +105,7 @@ test('a partition that is revoked or unassigned while the connection opens is no
   const world = new RackWorld();
   await world.run(async (consumer) => {
     await consumer.partitionsFor('t');
-    const polled = consumer.poll({ timeoutMs: 500 });
+    const polled = pollProcessed(consumer, { timeoutMs: 500 });
     await new Promise<void>((resolve) => world.simulation.after(0.01, resolve));
     consumer.assign([]);
     expect((await polled).count).toBe(0);
@@ -127,12 +128,12 @@ test('a partition that gets another leader while the connection opens is not fet
       consumer.seek(at, 40);
       consumer.pause([at]);
       // Opens the connections for metadata, so that only the one for the fetch is slow.
-      await consumer.poll({ timeoutMs: 2_000 });
+      await pollProcessed(consumer, { timeoutMs: 2_000 });
       const handshakes = former.seen.get('ApiVersions')!;
       handshakeMs = 1_000;
       for (const broker of [former, current]) broker.topics.set('t', { topicId: TOPIC_ID, leaderEpochs: [1], leaderIds: [2] });
       consumer.resume([at]);
-      expect((await consumer.poll({ timeoutMs: 5_000 })).records[0]?.offset).toBe(40);
+      expect((await pollProcessed(consumer, { timeoutMs: 5_000 })).records[0]?.offset).toBe(40);
       expect(former.seen.get('ApiVersions')).toBe(handshakes + 1);
       expect(world.fetches(former)).toBe(0);
     },
@@ -165,7 +166,7 @@ test('a committed offset of a later leader epoch is not fetched from a leader th
   consumer.assign([at]);
   const story = async (): Promise<number | undefined> => {
     await Promise.all([deposed.listen(), current.listen()]);
-    return (await consumer.poll({ timeoutMs: 5_000 })).records[0]?.offset;
+    return (await pollProcessed(consumer, { timeoutMs: 5_000 })).records[0]?.offset;
   };
   expect(await simulation.complete(story())).toBe(40);
   expect(deposed.seen.get('Fetch')).toBeUndefined();
@@ -175,12 +176,12 @@ test('fetches from the replica that the leader names, and asks the leader again 
   const world = new RackWorld();
   await world.run(
     async (consumer) => {
-      for (let count = 0; count < END;) count += (await consumer.poll({ timeoutMs: 3_000 })).count;
+      for (let count = 0; count < END;) count += (await pollProcessed(consumer, { timeoutMs: 3_000 })).count;
       expect(world.fetches(world.leader)).toBe(1);
       expect(world.fetches(world.follower)).toBeGreaterThanOrEqual(10);
       await new Promise<void>((resolve) => world.simulation.after(60_000, resolve));
       consumer.seek(at, 0);
-      await consumer.poll({ timeoutMs: 3_000 });
+      await pollProcessed(consumer, { timeoutMs: 3_000 });
       expect(world.fetches(world.leader)).toBe(2);
     },
     { metadataMaxAgeMs: 60_000 },
@@ -199,19 +200,19 @@ test('an offset that the follower does not have is fetched from the leader, and 
   });
   await world.run(async (consumer) => {
     consumer.seek(at, 40);
-    expect((await consumer.poll({ timeoutMs: 3_000 })).records[0]?.offset).toBe(40);
+    expect((await pollProcessed(consumer, { timeoutMs: 3_000 })).records[0]?.offset).toBe(40);
   });
 });
 
 test('returns to the leader when the replica is lost', async () => {
   const world = new RackWorld();
   await world.run(async (consumer) => {
-    expect((await consumer.poll({ timeoutMs: 3_000, maxRecords: 10 })).count).toBe(10);
+    expect((await pollProcessed(consumer, { timeoutMs: 3_000, maxRecords: 10 })).count).toBe(10);
     world.simulation.node('follower').crash({ powerLost: false });
     world.leader.neighbours.length = 0;
     world.leader.handle(fetchApi, ({ topics }) => response(topics[0]!.partitions[0]!.fetchOffset));
     let offset = -1;
-    while (offset < 90) offset = (await consumer.poll({ timeoutMs: 3_000 })).records.at(-1)?.offset ?? offset;
+    while (offset < 90) offset = (await pollProcessed(consumer, { timeoutMs: 3_000 })).records.at(-1)?.offset ?? offset;
     expect(world.fetches(world.leader)).toBeGreaterThan(1);
   });
 });
@@ -220,7 +221,7 @@ test('does not ask the leader in a tight loop for a replica that the metadata do
   const world = new RackWorld();
   world.leader.handle(fetchApi, () => response(0, { preferredReadReplica: 7 }));
   await world.run(async (consumer) => {
-    expect((await consumer.poll({ timeoutMs: 3_000 })).count).toBe(0);
+    expect((await pollProcessed(consumer, { timeoutMs: 3_000 })).count).toBe(0);
     expect(world.fetches(world.leader)).toBeLessThan(40);
   });
 });
@@ -235,7 +236,7 @@ test('does not let the broker hold a fetch for an idle partition while another o
     consumer.seek(idle, world.end);
     const offsets: number[] = [];
     for (let polls = 0; polls < 30; polls++)
-      for (const { offset } of await consumer.poll({ timeoutMs: 100, maxRecords: 5 })) offsets.push(offset);
+      for (const { offset } of await pollProcessed(consumer, { timeoutMs: 100, maxRecords: 5 })) offsets.push(offset);
     expect(offsets).toHaveLength(world.end);
     await consumer.close();
   });

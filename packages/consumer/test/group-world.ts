@@ -12,6 +12,7 @@ import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator
 import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { offsetCommitApi } from '@millrace/protocol/messages/offset-commit';
 import { offsetFetchApi } from '@millrace/protocol/messages/offset-fetch';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { encodeAssignment } from '../src/group/consumer-protocol.js';
 import { Consumer, type ConsumerOptions } from '../src/index.js';
 
@@ -195,7 +196,7 @@ export class GroupWorld {
 
 /** Polls until `isSo` returns true, and drops the records. */
 export async function pollUntil(consumer: Consumer, isSo: () => boolean): Promise<void> {
-  while (!isSo()) await consumer.poll({ timeoutMs: 100 });
+  while (!isSo()) await pollProcessed(consumer, { timeoutMs: 100 });
 }
 
 /** Delays the response to each commit. */

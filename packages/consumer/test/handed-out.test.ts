@@ -1,7 +1,8 @@
 /** Only processed records are committed, in every way of reading. */
 import { memoryLogger } from '@millrace/platform/memory';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { describe, expect, test } from 'vitest';
-import type { Consumer, ConsumerRecord } from '../src/index.js';
+import type { Consumer, ConsumerRecord, ConsumerRecords } from '../src/index.js';
 import { GroupWorld } from './group-world.js';
 
 const at = { topic: 't', partition: 0 };
@@ -81,28 +82,77 @@ test.each<[string, number, (consumer: Consumer, world: GroupWorld) => Promise<un
   ],
   [
     'a loop over polled records that throws',
-    3,
+    0,
     async (consumer) => {
       for (const record of await poll(consumer)) failAt3(record);
     },
   ],
-  ['a loop over polled records that ends', 10, async (consumer) => [...(await poll(consumer))]],
+  ['a loop that collects polled records', 0, async (consumer) => [...(await poll(consumer))]],
+  ['a poll and processed', 10, async (consumer) => consumer.processed(await poll(consumer))],
+  ['a list and processed', 10, async (consumer) => consumer.processed((await poll(consumer)).records)],
+  [
+    'processed for all records but one',
+    3,
+    async (consumer) => consumer.processed((await poll(consumer)).records.filter(({ offset }) => offset !== 3).toReversed()),
+  ],
+  [
+    'a break and processed',
+    4,
+    async (consumer) => {
+      const polled = await poll(consumer);
+      for (const { offset } of polled) if (offset === 3) break;
+      consumer.processed(polled);
+    },
+  ],
+  [
+    'rewind and processed',
+    3,
+    async (consumer) => {
+      const polled = await poll(consumer);
+      consumer.rewind([polled.records[3]]);
+      consumer.processed(polled);
+    },
+  ],
+  [
+    'processed for an earlier poll of the same records',
+    0,
+    async (consumer) => {
+      const first = await poll(consumer);
+      consumer.rewind(first);
+      await poll(consumer);
+      consumer.processed(first);
+    },
+  ],
+  [
+    'a break in for await, and processed',
+    4,
+    async (consumer) => {
+      for await (const record of consumer) if (record.offset === 3) return consumer.processed([record]);
+    },
+  ],
   ['a poll whose list was taken', 0, async (consumer) => (await poll(consumer)).records],
   ['a poll whose list of one partition was taken', 0, async (consumer) => (await poll(consumer)).of('t', 0)],
-  ['a list and another poll', 10, async (consumer) => [(await poll(consumer)).records, (await poll(consumer)).records]],
   ['a list and commit', 10, async (consumer) => [(await poll(consumer)).records, await consumer.commit()]],
   ['a list and a commit of a part', 6, async (consumer) => [(await poll(consumer)).records, await consumer.commit([{ ...at, offset: 6 }])]],
-  ['a loop that ends and a list', 10, (consumer) => poll(consumer).then((polled) => [[...polled], polled.records])],
-  ['a list and a loop that ends', 10, (consumer) => poll(consumer).then((polled) => [polled.records, [...polled]])],
   [
-    'a loop that ends, a look at the first record, and commit',
-    10,
+    'a second loop that ends early, a list, and commit',
+    1,
     async (consumer) => {
       const polled = await poll(consumer);
       expect([...polled]).toHaveLength(10);
       const [first] = polled;
-      expect(first.offset).toBe(0);
+      expect([first.offset, polled.records.length]).toEqual([0, 10]);
       await consumer.commit();
+    },
+  ],
+  [
+    'a look at the first record, and processed for the list',
+    10,
+    async (consumer) => {
+      const polled = await poll(consumer);
+      const [first] = polled;
+      expect(first.offset).toBe(0);
+      consumer.processed(polled.records);
     },
   ],
   [
@@ -127,7 +177,6 @@ test.each<[string, number, (consumer: Consumer, world: GroupWorld) => Promise<un
       }
     },
   ],
-  ['a poll that nobody looked at', 10, async (consumer) => [await poll(consumer), await poll(consumer)]],
   ['a seek after a poll that nobody looked at', 50, async (consumer) => [await poll(consumer), consumer.seek(at, 50)]],
   [
     'a failed reader that buffers, while it waits for more',
@@ -186,16 +235,65 @@ describe.each([
     await world.run(async () => {
       const record = await loopsUntil[way](consumer, offset);
       await consumer.commit([{ ...at, offset }]);
-      const refusal = new RegExp(`not finished offset ${offset} of t-0.*commit\\(\\).*rewind\\(`);
+      const refusal = new RegExp(`(not finished|not settled, beginning at) offset ${offset} of t-0.*commit.*rewind\\(`, 's');
       for (const read of [() => poll(consumer), () => consumer.records().next(), () => consumer.run({ eachMessage() {} })])
         await expect(read()).rejects.toSatisfy((error: Error) => error instanceof TypeError && refusal.test(error.message));
       await settle(consumer, record);
       expect(await consumer.position(at)).toBe(next);
       const first = new Map<number, number>();
-      while (first.size < 2) for (const one of await poll(consumer)) if (!first.has(one.partition)) first.set(one.partition, one.offset);
+      while (first.size < 2)
+        for (const one of await pollProcessed(consumer)) if (!first.has(one.partition)) first.set(one.partition, one.offset);
       expect([first.get(0), first.get(1)]).toEqual([next, 0]);
     });
   });
+});
+
+test.each<[string, number, (consumer: Consumer, polled: ConsumerRecords) => unknown]>([
+  ['processed', 10, (consumer, polled) => consumer.processed(polled)],
+  ['commit', 10, (consumer) => consumer.commit()],
+  ['rewind', 0, (consumer, polled) => consumer.rewind(polled)],
+])('a poll is refused, and the consumer is not healthy, until %s has settled the last one', async (_, next, settle) => {
+  const world = new GroupWorld(2, 1);
+  const consumer = world.consumer();
+  consumer.subscribe('t');
+  const problems = async () => (await consumer.health()).problemCodes;
+  await world.run(async () => {
+    const polled = await poll(consumer);
+    expect([...polled]).toHaveLength(10);
+    expect(await problems()).toEqual([]);
+    await expect(poll(consumer)).rejects.toThrow(/offset 0 of t-0.*consumer\.processed\(records\).*rewind.*enableAutoCommit: false/s);
+    expect(await problems()).toEqual(['RECORD_STUCK']);
+    await settle(consumer, polled);
+    expect(await problems()).toEqual([]);
+    expect((await poll(consumer)).records[0].offset).toBe(next);
+  });
+});
+
+test('with manual commits, a program collects several polls', async () => {
+  const read = async (consumer: Consumer) => [[...(await poll(consumer))], [...(await poll(consumer))], await consumer.commit()];
+  expect(await committedAfter(read, { enableAutoCommit: false })).toBe(20);
+});
+
+test('consumedOffsets leaves out what a loop has not reached, also after a poll in its body', async () => {
+  const read = async (consumer: Consumer): Promise<void> => {
+    const polled = await poll(consumer);
+    consumer.pause([at]);
+    for (const { offset } of polled) {
+      await consumer.poll({ timeoutMs: 0 });
+      expect(consumer.consumedOffsets()).toMatchObject([{ offset: offset + 1 }]);
+    }
+  };
+  expect(await committedAfter(read, { enableAutoCommit: false })).toBe(0);
+});
+
+test('a listener that commits during unsubscribe leaves out a poll that is not settled', async () => {
+  let own: Consumer;
+  const read = async (consumer: Consumer) => [[...(await poll((own = consumer)))], await consumer.unsubscribe()];
+  expect(await committedAfter(read, { rebalanceListener: { onRevoked: () => own.commit() } })).toBe(0);
+});
+
+test.each([undefined, 7, { offset: 3 }, ['text']])('processed rejects %j', (records) => {
+  expect(() => new GroupWorld(1, 1).consumer().processed(records as never)).toThrow('processed: expected the result of poll');
 });
 
 test('a loop that catches the refusal lets time pass', async () => {
@@ -230,16 +328,16 @@ test('a loop may poll in its body only with manual commits', async () => {
     await consumer.commit();
   };
   expect(await committedAfter(read, { enableAutoCommit: false })).toBe(10);
-  expect(await committedAfter((consumer) => expect(read(consumer)).rejects.toThrow('not finished offset 0'))).toBe(0);
+  expect(await committedAfter((consumer) => expect(read(consumer)).rejects.toThrow('not settled'))).toBe(0);
 });
 
-test('close warns of an array that is not committed', async () => {
+test('close warns of a poll that is not settled', async () => {
   const world = new GroupWorld(2, 1);
   const logger = memoryLogger(world.simulation.node('client').platform.clock);
   const consumer = world.consumer({ logger });
   consumer.subscribe('t');
   await world.run(async () => [(await poll(consumer)).records, await consumer.close()]);
-  expect(logger.lines).toContainEqual(expect.stringContaining('t-0: the array of the last poll is not committed'));
+  expect(logger.lines).toContainEqual(expect.stringContaining('t-0: the last poll is not settled'));
 });
 
 test('origin is a plain object with four members', async () => {
@@ -306,7 +404,7 @@ test('assign commits the partitions that it gives up', async () => {
   const consumer = world.consumer();
   consumer.assign([at]);
   await world.run(async () => {
-    expect([...(await poll(consumer))]).toHaveLength(10);
+    expect([...(await pollProcessed(consumer, { timeoutMs: 10_000 }))]).toHaveLength(10);
     consumer.assign([{ topic: 't', partition: 1 }]);
     await consumer.close();
   });

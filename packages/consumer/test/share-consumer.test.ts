@@ -9,6 +9,7 @@ import { shareAcknowledgeApi, type ShareAcknowledgeRequest } from '@millrace/pro
 import { shareFetchApi, type ShareFetchRequest } from '@millrace/protocol/messages/share-fetch';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatRequest } from '@millrace/protocol/messages/share-group-heartbeat';
 import { seeds } from '@millrace/tests/settings/seeds.js';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { describe, expect, onTestFinished, test } from 'vitest';
 import { Consumer, ShareConsumer, type AcknowledgementResult, type ConsumerRecord, type ShareConsumerOptions } from '../src/index.js';
 import { findCoordinator, TOPIC_ID } from './group-world.js';
@@ -220,7 +221,7 @@ test('opens a session with all partitions, and the next fetch takes along the ac
   const consumer = world.consumer({ maxPollRecords: 5 });
   await world.run(async () => {
     let polled = 0;
-    while (polled < 20) polled += (await consumer.poll({ maxRecords: 100 })).count;
+    while (polled < 20) polled += (await pollProcessed(consumer, { maxRecords: 100 })).count;
     expect(world.count('acquired')).toBe(10);
     await consumer.commit();
     expect(world.count('accepted')).toBe(20);
@@ -299,6 +300,7 @@ test('rejects the records of a damaged batch, and returns those around it', asyn
   const consumer = world.consumer();
   await world.run(async () => {
     expect((await read(consumer, 5)).map(({ offset }) => offset)).toEqual([0, 1, 2, 3, 4]);
+    await consumer.commit();
     await expect(consumer.poll()).rejects.toThrow(/records of t-0 from offset 5: .*They are rejected/);
     expect((await read(consumer, 5)).map(({ offset }) => offset)).toEqual([10, 11, 12, 13, 14]);
     await consumer.commit();
@@ -468,6 +470,7 @@ test.each([1, 2, 3, 4, 5, 6, 7, 8])('seed %i: every record is accepted through l
       for (const record of await consumer.poll({ timeoutMs: 200 })) {
         delivered.add(record.valueText!);
         if (isExplicit) consumer.acknowledge(record, random.float() < 0.9 ? 'accept' : random.float() < 0.5 ? 'release' : 'renew');
+        else consumer.processed([record]);
       }
       if (random.float() < 0.1) await consumer.commit();
     }
@@ -604,7 +607,7 @@ test('accepts no record that a stream has only read ahead', async () => {
   expect(world.count('accepted')).toBe(0);
 });
 
-test.each([true, false])('close warns of the array of the last poll unless it is committed: %s', async (commits) => {
+test.each([true, false])('close warns of the last poll unless it is committed: %s', async (commits) => {
   const world = new ShareWorld(1, 1, 5);
   const consumer = world.consumer();
   await world.run(async () => {
@@ -612,6 +615,6 @@ test.each([true, false])('close warns of the array of the last poll unless it is
     if (commits) await consumer.commit();
     await consumer.close();
   });
-  const hasWarned = world.simulation.node('client').logger.lines.join('\n').includes('the array of the last poll is not committed');
+  const hasWarned = world.simulation.node('client').logger.lines.join('\n').includes('the last poll is not settled');
   expect([world.count('accepted'), hasWarned]).toEqual(commits ? [5, false] : [0, true]);
 });

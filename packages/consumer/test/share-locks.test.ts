@@ -1,5 +1,6 @@
 /** How `poll` and `for await` keep the locks of records that wait, and what a share consumer logs when it loses them. */
 import { ErrorCode } from '@millrace/protocol';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { expect, test } from 'vitest';
 import { ScriptedShareGroup } from './scripted-share-group.js';
 
@@ -13,7 +14,7 @@ const readers = {
   async poll(group, durationsMs) {
     const seen = [];
     for (const durationMs of durationsMs) {
-      expect((await group.worker.poll({ timeoutMs: 5_000 })).records).toHaveLength(1);
+      expect((await pollProcessed(group.worker, { timeoutMs: 5_000 })).records).toHaveLength(1);
       seen.push(group.renewals);
       await group.wait(durationMs);
     }
@@ -78,7 +79,7 @@ test('renews the waiting records while polls return only a record that the appli
 test('poll waits for a renewal only until its timeout', async () => {
   const group = offering(2);
   await group.tell(async (worker) => {
-    await worker.poll({ timeoutMs: 5_000 });
+    await pollProcessed(worker, { timeoutMs: 5_000 });
     await group.wait(10_000);
     group.acknowledgeDelayMs = 5_000;
     const beganMs = group.simulation.timeMs;

@@ -1,6 +1,7 @@
 /** What each way of reading a share group sends to the broker. */
 import { ErrorCode } from '@millrace/protocol';
 import { findCoordinatorApi } from '@millrace/protocol/messages/find-coordinator';
+import { pollProcessed } from '@millrace/tests/settings/poll-processed.js';
 import { expect, test } from 'vitest';
 import type { ShareConsumer, ShareConsumerOptions } from '../src/index.js';
 import { ScriptedShareGroup } from './scripted-share-group.js';
@@ -30,10 +31,33 @@ test.each<[string, Partial<ShareConsumerOptions>, (worker: ShareConsumer) => Pro
   ],
   ['close releases an array', {}, async (worker) => (await worker.poll()).records, ['release 0', 'release 1']],
   [
-    'the next poll accepts an array',
+    'the next poll accepts what is processed',
     {},
-    async (worker) => [(await worker.poll()).records, await worker.poll({ timeoutMs: 0 })],
+    async (worker) => [worker.processed(await worker.poll()), await worker.poll({ timeoutMs: 0 })],
     ['accept 0', 'accept 1'],
+  ],
+  ['close releases collected records', {}, async (worker) => [...(await worker.poll())], ['release 0', 'release 1']],
+  [
+    'close accepts only the records that are processed',
+    {},
+    async (worker) => worker.processed((await worker.poll()).records.slice(1)),
+    ['release 0', 'accept 1'],
+  ],
+  [
+    'processed leaves out a rewound record',
+    {},
+    async (worker) => {
+      const polled = await worker.poll();
+      worker.rewind(polled.records.slice(1));
+      worker.processed(polled);
+    },
+    ['accept 0', 'release 1'],
+  ],
+  [
+    'processed is refused in the explicit mode',
+    explicit,
+    async (worker) => expect(() => worker.processed([])).toThrow('call acknowledge'),
+    [],
   ],
   [
     'commit in a loop leaves out the records that it has not reached',
@@ -81,10 +105,13 @@ test.each([
   await group.tell(async (worker) => {
     let last;
     for await (last of way === 'poll' ? await worker.poll() : worker) if (last.offset === 1) break;
+    const refusal = way === 'poll' ? /not settled, beginning at offset 0 of t-0/ : /not finished offset 1 of t-0.*commit\(\).*rewind\(/;
     for (const read of [() => worker.poll(), () => worker.records().next(), () => worker.run({ eachMessage() {} })])
-      await expect(read()).rejects.toThrow(/not finished offset 1 of t-0.*commit\(\).*rewind\(/);
-    await (remedy === 'commit' ? worker.commit() : worker.rewind([last]));
-    expect(Array.from(await worker.poll({ maxRecords: 2 }), ({ offset }) => offset)).toEqual([2, 3]);
+      await expect(read()).rejects.toThrow(refusal);
+    expect((await worker.health()).problemCodes).toEqual(['RECORD_STUCK']);
+    if (remedy === 'rewind') worker.rewind([last]);
+    await worker.commit();
+    expect(Array.from(await pollProcessed(worker, { maxRecords: 2 }), ({ offset }) => offset)).toEqual([2, 3]);
   });
   // The end of the session releases a record that no read has returned.
   expect(group.acknowledged).toEqual(['accept 0', outcome, 'accept 2', 'accept 3', ...(way === 'poll' ? ['release 4'] : [])]);

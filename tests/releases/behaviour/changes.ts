@@ -27,11 +27,16 @@ export interface OptionStep {
  */
 export const optionSteps: OptionStep[] = [];
 
-export const clients: Changes<ClientProgram, ClientResult> = { steps: [], corrections: [] };
+const settlePolls = {
+  entry: 'A program settles each poll.',
+  upgrade: <Program>(program: Program): Program => ({ ...program, settlesPolls: true }),
+};
+
+export const clients: Changes<ClientProgram, ClientResult> = { steps: [settlePolls], corrections: [] };
 
 export const handlers: Changes<HandlerProgram, HandlerResult> = { steps: [], corrections: [] };
 
-export const runEnds: Changes<RunEndProgram, RunEndResult> = { steps: [], corrections: [] };
+export const runEnds: Changes<RunEndProgram, RunEndResult> = { steps: [settlePolls], corrections: [] };
 
 export const serializers: Changes<SerializerProgram, SerializerResult> = { steps: [], corrections: [] };
 

@@ -28,6 +28,8 @@ export interface ClientProgram {
   readonly reading: keyof typeof readings;
   /** The reading leaves its loop, fails or seeks back at the record with this index. */
   readonly at: number;
+  /** Whether the reading passes polled records to `processed`, which release 0.10 does not have. */
+  readonly settlesPolls?: boolean;
 }
 
 export interface ClientResult {
@@ -47,6 +49,7 @@ interface Reading {
   readonly deadLetter: { topic: string; producer: InstanceType<Client['Producer']> };
   /** Notes a record, and returns whether it is the one at which the program does something. That is true only once. */
   see(record: ConsumerRecord): boolean;
+  settle(records: readonly ConsumerRecord[]): void;
 }
 
 const LAST = 'last';
@@ -86,19 +89,21 @@ const readings = {
       }
     }
   },
-  async 'poll arrays'({ consumer, see }: Reading) {
+  async 'poll arrays'({ consumer, see, settle }: Reading) {
     for (let isOver = false; !isOver;) {
       const { records } = await consumer.poll({ timeoutMs: 100 });
       for (const record of records) see(record);
+      settle(records);
       isOver = records.some(isLast);
     }
     await consumer.commit();
   },
-  async 'poll, and seek back once'({ consumer, see }: Reading) {
+  async 'poll, and seek back once'({ consumer, see, settle }: Reading) {
     for (;;) {
       for (const record of await consumer.poll({ timeoutMs: 100 })) {
         const seeks = see(record);
         if (isLast(record)) return;
+        settle([record]);
         if (!seeks) continue;
         consumer.seek({ topic: record.topic, partition: 0 }, 0);
         break;
@@ -112,7 +117,7 @@ const readings = {
     await handle(reading, { retries: 0 }).catch(() => handle(reading, {}));
   },
   async 'run, commit, seek back and poll'(reading: Reading) {
-    const { consumer, see } = reading;
+    const { consumer, see, settle } = reading;
     await handle(reading, { retries: 1 });
     await consumer.commit();
     consumer.seekToBeginning(consumer.assignment());
@@ -120,6 +125,7 @@ const readings = {
       for (const record of await consumer.poll({ timeoutMs: 100 })) {
         see(record);
         if (isLast(record)) return;
+        settle([record]);
       }
     }
   },
@@ -211,6 +217,9 @@ export async function runClients({ client }: Libraries, bootstrapServers: string
   await readings[program.reading]({
     consumer,
     see,
+    settle: (records) => {
+      if (program.settlesPolls === true) consumer.processed(records);
+    },
     deadLetter: { topic: `${topic}-dead`, producer },
   });
   await consumer.close();

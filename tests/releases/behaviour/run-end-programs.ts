@@ -17,6 +17,8 @@ export interface RunEndProgram {
   /** An offset that the application commits between the pause and the sequel. */
   readonly commitsFirst: number | null;
   readonly commitsFirstBy: 'consumer' | 'transaction';
+  /** Whether the sequel passes its polls to `processed`, which release 0.10 does not have. */
+  readonly settlesPolls?: boolean;
 }
 
 export interface RunEndResult {
@@ -32,12 +34,17 @@ interface Sequel {
   readonly producer: Producer;
   readonly topic: string;
   readonly seen: number[];
+  readonly settlesPolls: boolean;
 }
 
 const LAST_OFFSET = 4;
 
-async function pollToEnd({ consumer, seen }: Sequel): Promise<void> {
-  while (seen.at(-1) !== LAST_OFFSET) for (const { offset } of await consumer.poll({ timeoutMs: 100 })) seen.push(offset);
+async function pollToEnd({ consumer, seen, settlesPolls }: Sequel): Promise<void> {
+  while (seen.at(-1) !== LAST_OFFSET) {
+    const records = await consumer.poll({ timeoutMs: 100 });
+    for (const { offset } of records) seen.push(offset);
+    if (settlesPolls) consumer.processed(records);
+  }
 }
 
 const sequels = {
@@ -125,7 +132,7 @@ export async function runToEnd({ client }: Libraries, bootstrapServers: string, 
       if (program.commitsFirstBy === 'consumer') await consumer.commit(offsets);
       else await producer.transaction((transaction) => transaction.sendOffsets({ groupId: topic }, offsets));
     }
-    await sequels[program.sequel]({ consumer, producer, topic, seen });
+    await sequels[program.sequel]({ consumer, producer, topic, seen, settlesPolls: program.settlesPolls === true });
   } catch {
     isSequelRejected = true;
   }

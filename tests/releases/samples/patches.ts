@@ -8,4 +8,10 @@ export interface Patch {
   readonly edits: Readonly<Record<string, string>>;
 }
 
-export const patches: readonly Patch[] = [];
+export const patches: readonly Patch[] = [
+  {
+    step: 'A program settles each poll',
+    file: 'examples/metrics-gathering/index.ts',
+    edits: { 'total -= records.count;': 'reader.processed(records);\n  total -= records.count;' },
+  },
+];

@@ -136,6 +136,7 @@ describe.skipIf(missingPostgres !== null)(titled('positions of change data captu
     await using consumer = new Consumer({
       bootstrapServers: broker.bootstrapServers,
       groupId: 'once',
+      enableAutoCommit: false,
       autoOffsetReset: 'earliest',
       isolationLevel: 'read_committed',
     });

@@ -1,15 +1,12 @@
-/**
- * The records that a share consumer has returned last, and what the implicit acknowledgement mode does with them. The rules for when a record
- * is processed are those of `handed-out.ts`.
- */
-import { hasOnlyPart, type ConsumerRecord, type PollProgress } from '../consumer-record.js';
-import { doubtError } from '../loop-errors.js';
+/** The records that a share consumer has returned last, and what the implicit acknowledgement mode does with them, by the rule of `open-poll.ts`. */
+import type { ConsumerRecord } from '../consumer-record.js';
+import { OpenPoll } from '../open-poll.js';
 import type { AcknowledgeType } from './acquired-records.js';
 import type { ShareFetcher } from './share-fetcher.js';
 
 export class LastPoll {
   records: readonly ConsumerRecord[] = [];
-  progress: PollProgress = { finished: 0 };
+  poll: OpenPoll = new OpenPoll([], { isStrict: false, held: () => [] });
   readonly #fetcher: ShareFetcher;
   /** The records that a loop has not reached. A release would use up a delivery, so a failing record could have those behind it discarded. */
   #unreached: ConsumerRecord[] = [];
@@ -31,40 +28,39 @@ export class LastPoll {
     return this.#fetcher.collect(maxRecords);
   }
 
-  handOut(records: readonly ConsumerRecord[]): void {
+  /** With `isStrict`, the application must settle all records before it reads on. */
+  handOut(records: readonly ConsumerRecord[], isStrict: boolean): void {
     this.records = records;
-    this.progress = { finished: 0 };
+    this.poll = new OpenPoll(records, { isStrict, held: (open) => this.#fetcher.open(open).map(({ record }) => record) });
   }
 
-  /** The application reads on. @throws TypeError if a record is in doubt */
-  readOn(caller: string): void {
-    const { finished, isIterated } = this.progress;
-    if (isIterated === true && finished < this.records.length) {
-      const unreached = this.#fetcher.open(this.records.slice(finished));
-      if (unreached[0]?.record === this.records[finished]) throw doubtError(caller, this.records[finished]!);
-      for (const { record, acquired } of unreached) acquired.putBack(record.offset);
-      this.#unreached = [...unreached.map(({ record }) => record), ...this.#unreached];
-    }
-    this.records = [];
+  /** The application reads on, and has settled the records that it has received. */
+  readOn(): void {
+    const unreached = this.poll.unreached();
+    for (const { record, acquired } of this.#fetcher.open(unreached)) acquired.putBack(record.offset);
+    if (unreached.length > 0) this.#unreached = [...unreached, ...this.#unreached];
+    this.#clear();
     this.#fetcher.acceptAll();
   }
 
   /** Accepts all records that the application has received. Those that a loop has not reached are not among them. */
   accept(): void {
-    if (hasOnlyPart(this.progress, this.records.length)) this.#acknowledge(this.records.slice(0, this.progress.finished + 1), 'accept');
-    else this.#fetcher.acceptAll();
-  }
-
-  /** The first record that is not acknowledged, if the application has taken the records as a list. */
-  firstListed(): ConsumerRecord | undefined {
-    const { isIterated, isListed } = this.progress;
-    return isIterated !== true && isListed === true ? this.#fetcher.open(this.records)[0]?.record : undefined;
+    this.poll.finishReached();
+    const unreached = new Set(this.poll.unreached());
+    if (unreached.size === 0) return this.#fetcher.acceptAll();
+    const received = this.records.filter((record) => !unreached.has(record));
+    this.#acknowledge(received, 'accept');
   }
 
   /** Gives back the records that are not known to be processed. */
   releaseUnfinished(): void {
-    this.#acknowledge([...this.records.slice(this.progress.finished), ...this.#fetcher.takeRenewed(this.#unreached.splice(0))], 'release');
-    this.records = [];
+    this.#acknowledge([...this.poll.open(), ...this.#fetcher.takeRenewed(this.#unreached.splice(0))], 'release');
+    this.#clear();
+  }
+
+  /** A record that is delivered again must not count as one of an earlier poll. */
+  #clear(): void {
+    if (this.records.length > 0) this.handOut([], false);
   }
 
   #acknowledge(records: readonly ConsumerRecord[], type: AcknowledgeType): void {

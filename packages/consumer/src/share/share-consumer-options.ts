@@ -58,7 +58,7 @@ export const shareConsumerOptionTable: OptionTable<ShareConsumerOptions> = {
   shareAcknowledgementMode: {
     type: "'implicit' | 'explicit'",
     default: 'implicit',
-    about: "'implicit': the next `poll` accepts the records that you have received. 'explicit': you acknowledge each record.",
+    about: "'implicit': `processed` or `commit` accepts the records of a poll. 'explicit': you acknowledge each record.",
   },
   shareAcquireMode: {
     type: "'batch_optimized' | 'record_limit'",

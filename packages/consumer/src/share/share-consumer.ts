@@ -24,7 +24,8 @@ import { PollMetrics, ShareMetrics } from '../consumer-metrics.js';
 import { ConsumerRecords, type ConsumerRecord } from '../consumer-record.js';
 import { HeartbeatMember, type PartitionAssignment, type TopicIdPartitions } from '../group/heartbeat-member.js';
 import { TopicNames } from '../group/topic-names.js';
-import { ensureNoReadAhead, refuse, warnOfRepeat } from '../loop-errors.js';
+import { ensureNoReadAhead, ReadGuard, refuse, warnOfRepeat } from '../loop-errors.js';
+import { checkedRecords } from '../open-poll.js';
 import { ProcessSpans } from '../process-spans.js';
 import { warnOfMissingTopic } from '../run/dead-letter.js';
 import { IDLE_AFTER_RUN_MS, LEAVE_DELAY_MS, RUN_HAS_ENDED } from '../run/departure.js';
@@ -64,6 +65,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   readonly #spans: ProcessSpans;
   readonly #fetcher: ShareFetcher;
   readonly #last: LastPoll;
+  readonly #guard = new ReadGuard(() => this.#last.poll.unsettled());
   readonly #rules: GroupRules;
   /** `for await` must not replace the release of these records when its body goes on. */
   readonly #rewound = new WeakSet<ConsumerRecord>();
@@ -181,9 +183,9 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /**
-   * Returns the next records as soon as there are any, and none after `timeoutMs` or `wakeup`. Accepts the records of the last poll, unless
-   * the acknowledgement mode is explicit: then they must be acknowledged before. Renews the locks of fetched records that it has not returned yet.
-   * @throws TypeError if one is not, and if a loop has ended early, until `commit` or `rewind` has settled its last record
+   * Returns the next records as soon as there are any, and none after `timeoutMs` or `wakeup`. Renews the locks of fetched records that it has
+   * not returned yet.
+   * @throws TypeError until `processed`, `commit` or `rewind` has settled the records of the last poll, or in the explicit mode `acknowledge`
    * @throws KafkaError if a retry would not help
    */
   async poll(options: PollOptions = {}): Promise<ConsumerRecords> {
@@ -198,13 +200,23 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       const renewed = await this.#takeRenewed(signal);
       const collect = (): ConsumerRecord[] => this.#last.take(maxRecords);
       if (renewed.length > 0) {
-        this.#last.handOut(renewed);
+        this.#last.handOut(renewed, true);
         this.#renewUnread();
       }
-      const records = renewed.length > 0 ? renewed : await this.#next(timeoutMs, signal, collect);
+      const records = renewed.length > 0 ? renewed : await this.#next(timeoutMs, signal, true, collect);
       this.#spans.polled(records);
-      return new ConsumerRecords(records, this.#last.progress);
+      return records.length > 0 ? this.#last.poll.result : new ConsumerRecords([]);
     });
+  }
+
+  /**
+   * Marks records of the last poll as processed. The next read, `commit` or `close` accepts them. Pass the result of `poll`, which stands
+   * for the records that your loop has reached, or a list. Rewound records are left out.
+   */
+  processed(records: Iterable<ConsumerRecord>): void {
+    if (this.#settings.isExplicit) throw new TypeError("processed: with shareAcknowledgementMode 'explicit', call acknowledge instead");
+    if (this.#runner !== null) throw new TypeError('processed: run acknowledges the records itself');
+    this.#last.poll.finish(checkedRecords(records));
   }
 
   /**
@@ -279,18 +291,17 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       } catch (error) {
         await refuse(this.#client.platform.timers, error);
       }
-      const [record] = await this.#exclusively(() => this.#next(LONGEST_SLEEP_MS, signal, () => this.#last.take(1)));
+      const [record] = await this.#exclusively(() => this.#next(LONGEST_SLEEP_MS, signal, false, () => this.#last.take(1)));
       if (record === undefined) continue;
-      const { progress } = this.#last;
+      const { poll } = this.#last;
       this.#spans.yielded(record);
       try {
-        yield record;
+        // If the body ends the loop, that ends this iterator too, and the record is in doubt.
+        for (const only of poll.result) yield only;
       } finally {
         this.#spans.endAll();
-        // From here on the record is in doubt, unless the loop goes on.
-        progress.isIterated = true;
       }
-      progress.finished = 1;
+      poll.finishReached();
       if (!isExplicit && this.#closing === null && !this.#rewound.has(record))
         this.#fetcher.acknowledge(record.topic, record.partition, record.offset, 'accept');
       this.#sendSometimes();
@@ -368,7 +379,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       if (this.#departure !== null) return [{ code: 'RUN_ENDED', text: RUN_HAS_ENDED }];
       const isOutside = this.#topics.length > 0 && this.#member.epoch < 0;
       if (isOutside) return [{ code: 'NOT_IN_GROUP', text: `the consumer is not a member of group '${this.#settings.groupId}'` }];
-      return this.#runner?.problems ?? [];
+      return this.#runner?.problems ?? this.#guard.problems;
     });
   }
 
@@ -410,7 +421,10 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   /** Before the next records: those of the last poll must be acknowledged. */
   #endPolled(caller: string): void {
     this.#spans.endAll();
-    if (!this.#settings.isExplicit) return this.#last.readOn(caller);
+    if (!this.#settings.isExplicit) {
+      this.#guard.ensureSettled(caller);
+      return this.#last.readOn();
+    }
     const { unacknowledged } = this.#fetcher;
     if (unacknowledged > 0)
       throw new TypeError(`${unacknowledged} records of the last poll are not acknowledged; call acknowledge for each of them first`);
@@ -430,7 +444,12 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /** Fetches until `take` returns records. Returns none after `timeoutMs` or `wakeup`. */
-  async #next(timeoutMs: number, signal: AbortSignal | undefined, take: () => ConsumerRecord[]): Promise<ConsumerRecord[]> {
+  async #next(
+    timeoutMs: number,
+    signal: AbortSignal | undefined,
+    isPoll: boolean,
+    take: () => ConsumerRecord[],
+  ): Promise<ConsumerRecord[]> {
     const { clock } = this.#client.platform;
     const deadlineMs = clock.monotonic() + timeoutMs;
     if (this.#slice.isOver) await this.#slice.next();
@@ -445,7 +464,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       this.#step();
       const taken = take();
       if (taken.length > 0) {
-        this.#last.handOut(taken);
+        this.#last.handOut(taken, isPoll);
         // Otherwise the acknowledgements go along with the next fetch.
         this.#sendSometimes();
         return taken;
@@ -597,7 +616,8 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
 
   async #farewell(): Promise<void> {
     await this.#running;
-    if (!this.#settings.isExplicit) warnOfRepeat(this.#client.platform.logger, undefined, this.#last.firstListed());
+    const { poll } = this.#last;
+    if (!this.#settings.isExplicit && poll.isStrict) warnOfRepeat(this.#client.platform.logger, poll.unsettled());
     this.#releaseUnfinished();
     if (!this.#settings.isExplicit) this.#fetcher.acceptAll();
     await Promise.all([this.#fetcher.close(), this.#member.leave()]);

@@ -45,6 +45,7 @@ export function connectConsumer(properties: Readonly<Record<string, string>>, pl
   const stopping = new AbortController();
   let bounded: BoundedReader | null = null;
   let isAtEnd = false;
+  let polled: readonly ConsumerRecord[] = [];
   // Older records can follow the first offset of a time, for example if that is a transaction marker with the broker's time.
   let fromMs = -Infinity;
   return {
@@ -67,14 +68,15 @@ export function connectConsumer(properties: Readonly<Record<string, string>>, pl
     subscribe: (topics) => consumer.subscribe(topics instanceof RegExp ? { pattern: topics } : topics),
     assign: (topic, partition, from) => assign(consumer, topic, partition, from),
     poll: async (timeoutMs) => {
-      // Iterating lets `close` commit the records. Those that are not printed are put back.
-      const records = bounded === null ? [...(await consumer.poll({ timeoutMs }))] : await bounded.poll(timeoutMs);
+      const records = bounded === null ? (await consumer.poll({ timeoutMs })).records : await bounded.poll(timeoutMs);
       isAtEnd = records === null;
-      return records?.filter(({ timestamp }) => timestamp >= fromMs).map(consumedRecord) ?? [];
+      consumer.processed(records?.filter(({ timestamp }) => timestamp < fromMs) ?? []);
+      polled = records?.filter(({ timestamp }) => timestamp >= fromMs) ?? [];
+      return polled.map(consumedRecord);
     },
     putBack: (records) => {
-      // In reverse order, so that the position of a partition ends at its first record.
-      for (const { topic, partition, offset } of records.toReversed()) consumer.seek({ topic, partition }, offset);
+      consumer.rewind(polled.slice(polled.length - records.length));
+      consumer.processed(polled);
     },
     wakeup: () => {
       stopping.abort();

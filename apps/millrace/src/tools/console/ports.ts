@@ -38,7 +38,7 @@ export interface ConsumerPort {
   assign(topic: string, partition: number | null, from: StartOffset): Promise<void>;
   /** Waits for records; returns none if none arrive in time. */
   poll(timeoutMs: number): Promise<readonly ConsumedRecord[]>;
-  /** Moves the position back before records that were polled but not printed, so that they are not committed. */
+  /** Ends each poll: its last records, which are passed here, were not printed and are not committed. The others are processed. */
   putBack(records: readonly ConsumedRecord[]): void;
   /** Ends a waiting poll. */
   wakeup(): void;

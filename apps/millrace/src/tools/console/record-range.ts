@@ -22,12 +22,12 @@ export class BoundedReader {
     this.#ends = new Map(ends.map((end) => [keyOf(end), end]));
   }
 
-  /** Null at the end. */
+  /** Null at the end. The caller settles the records with the consumer. */
   async poll(timeoutMs: number = POLL_MS): Promise<ConsumerRecord[] | null> {
     if (await this.#isAtEnd()) return null;
-    const records = [...(await this.#consumer.poll({ timeoutMs: Math.min(timeoutMs, POLL_MS) }))];
+    const { records } = await this.#consumer.poll({ timeoutMs: Math.min(timeoutMs, POLL_MS) });
     // Otherwise a group would commit the offsets of later records that nobody has seen.
-    for (const record of records.toReversed()) if (record.offset >= this.#endOf(record)) this.#consumer.seek(record, record.offset);
+    this.#consumer.rewind(records.filter((record) => record.offset >= this.#endOf(record)));
     return records.filter((record) => record.offset < this.#endOf(record));
   }
 
@@ -95,6 +95,7 @@ async function tailStarts(consumer: Consumer, ends: readonly Position[], count: 
         const offsets = seen.get(keyOf(record))!;
         if (offsets.push(record.offset) >= 2 * count) offsets.splice(0, count);
       }
+      consumer.processed(records);
     }
     for (const start of open) {
       const offsets = seen.get(keyOf(start))!;

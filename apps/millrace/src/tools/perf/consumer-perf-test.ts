@@ -42,6 +42,7 @@ export function consumerPerfTest(flags: ConsumerPerfFlags & { numRecords: number
     while (now.records < numRecords && now.timeMs - receivedMs <= timeout && !load.signal.aborted) {
       const records = await consumer.poll({ timeoutMs: POLL_TIMEOUT_MS });
       for (const { key, value } of records) now.bytes += (key?.length ?? 0) + (value?.length ?? 0);
+      consumer.processed(records);
       now.records += records.count;
       now.timeMs = clock.now();
       if (!showDetailedStats && isDue()) io.progress(`Read ${shareText(Math.min(now.records, numRecords), numRecords, 'records')}`);

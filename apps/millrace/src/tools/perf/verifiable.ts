@@ -79,8 +79,7 @@ function consumerOverrides(flags: VerifiableConsumerFlags): Properties {
 
 async function consumeAndCommit(load: Load, consumer: Consumer, flags: VerifiableConsumerFlags): Promise<void> {
   for (let left = flags.maxMessages < 0 ? Infinity : flags.maxMessages; left > 0 && !load.signal.aborted;) {
-    // Iterating lets `close` commit the records.
-    const polled = [...(await consumer.poll())];
+    const { records: polled } = await consumer.poll();
     if (polled.length === 0) continue;
     const records = polled.slice(0, left);
     // Otherwise the automatic commit would include the records after the limit.
@@ -91,6 +90,7 @@ async function consumeAndCommit(load: Load, consumer: Consumer, flags: Verifiabl
         printEvent(load, 'record_data', { key, value, topic, partition, offset });
     const partitions = summariesOf(records);
     printEvent(load, 'records_consumed', { count: polled.length, partitions });
+    consumer.processed(records);
     const offsets = partitions.map(({ topic, partition, maxOffset }) => ({ topic, partition, offset: maxOffset + 1 }));
     if (!flags.enableAutocommit) await commit(load, consumer, offsets);
   }
