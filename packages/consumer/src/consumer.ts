@@ -40,7 +40,7 @@ import { outsideHandler } from './run/handler-calls.js';
 import { recordStrategy } from './run/record-strategy.js';
 import { runSettings, type RunOptions } from './run/run-options.js';
 import type { RunTransaction } from './run/run-transactions.js';
-import type { TopicPattern } from './subscription.js';
+import { SubscribeCalls, type TopicPattern } from './subscription.js';
 import { currentOffsets } from './topic-ids.js';
 
 /** How long `close` waits for the body of a `for await` loop. It cannot wait until the end, because the body may await `close`. */
@@ -54,6 +54,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   readonly #core: ConsumerCore;
   readonly #lookups: Lookups;
   readonly #guard: ReadGuard;
+  readonly #subscribeCalls = new SubscribeCalls();
   readonly #health: ConsumerHealth;
   /** Aborted when `close` must stop waiting. */
   readonly #hurry = new AbortController();
@@ -82,9 +83,13 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     return this.#client.events.on(name, listener);
   }
 
-  /** Joins the group for these topics, or for all that match a pattern. Replaces the previous subscription. `poll` assigns the partitions. */
-  subscribe(topics: string | readonly string[] | TopicPattern): void {
-    this.#core.subscription.subscribe(topics, this.#core.runs.runner !== null);
+  /**
+   * Joins the group for these topics, or for all that match a pattern. Replaces the previous subscription. `poll` assigns the partitions.
+   * @throws TypeError if that drops a topic before the first read
+   */
+  subscribe(topics: string | readonly string[] | TopicPattern): void;
+  subscribe(topics: string | readonly string[] | TopicPattern, second?: unknown): void {
+    this.#subscribeCalls.apply(topics, second, () => this.#core.subscription.subscribe(topics, this.#core.runs.runner !== null));
   }
 
   /** Reads exactly these partitions, without rebalances. Partitions that were assigned before keep their positions. */
@@ -119,6 +124,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   async #unsubscribe(): Promise<void> {
     const { kind } = this.#core.subscription;
     this.#core.subscription.replaceBy('none');
+    this.#subscribeCalls.onUnsubscribe();
+    this.#core.departure.wasAssigned = false;
     this.#core.poller.lastMember = null;
     const departing = this.#core.departure.cancel();
     if (departing !== null) await departing;
@@ -359,8 +366,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#core.changed.raise();
   }
 
-  /** Moves these partitions, or all assigned ones, to their first offset. */
-  seekToBeginning(partitions: readonly TopicPartition[] = this.assignment()): void {
+  /** Moves these partitions, or all assigned ones, to their first offset. @throws TypeError before the first assignment */
+  seekToBeginning(partitions: readonly TopicPartition[] = this.#allForSeek('seekToBeginning', 'earliest')): void {
     checkPartitions('seekToBeginning', partitions);
     for (const partition of partitions) this.#sought(partition, 'seekToBeginning').resetTo('earliest');
     this.#core.changed.raise();
@@ -371,8 +378,8 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     return this.#core.fetcher.missedOffsets;
   }
 
-  /** Moves these partitions, or all assigned ones, behind their last record. */
-  seekToEnd(partitions: readonly TopicPartition[] = this.assignment()): void {
+  /** Moves these partitions, or all assigned ones, behind their last record. @throws TypeError before the first assignment */
+  seekToEnd(partitions: readonly TopicPartition[] = this.#allForSeek('seekToEnd', 'latest')): void {
     checkPartitions('seekToEnd', partitions);
     for (const partition of partitions) this.#sought(partition, 'seekToEnd').resetTo('latest');
     this.#core.changed.raise();
@@ -506,6 +513,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
 
   #readOn(caller: string): void {
     this.#guard.ensureSettled(caller);
+    if (this.#core.subscription.kind !== 'none') this.#subscribeCalls.onRead();
     this.#core.departure.onRead();
     this.#core.commits.transactions = null;
     this.#core.spans.endAll();
@@ -553,6 +561,15 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const state = among.get(partitionKey(partition.topic, partition.partition));
     if (state === undefined) throw new TypeError(`${what}: ${partitionText(partition)} is not assigned to this consumer`);
     return state;
+  }
+
+  /** A member may have no partitions, but before its first assignment the call would silently do nothing. */
+  #allForSeek(what: string, reset: string): TopicPartition[] {
+    const partitions = this.assignment();
+    if (partitions.length > 0 || this.#core.subscription.kind === 'partitions' || this.#core.departure.wasAssigned) return partitions;
+    throw new TypeError(
+      `${what}: no partitions are assigned yet. Call it with the partitions that onAssigned of the option rebalanceListener gets, or set autoOffsetReset: '${reset}' for a group without committed offsets`,
+    );
   }
 
   /** For a seek: drops the polled records of the partition that `for await` or `run` has not reached. */

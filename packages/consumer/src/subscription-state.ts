@@ -6,7 +6,7 @@ import type { ConsumerSettings } from './consumer-options.js';
 import type { GroupMembership } from './group/group-membership.js';
 import type { PartitionState } from './partition-state.js';
 import type { RunSettings } from './run/run-options.js';
-import { ensureTopics, matchingTopics, subscribedTopics, type Subscription, type TopicPattern } from './subscription.js';
+import { matchingTopics, partialMatchError, subscribedTopics, type Subscription, type TopicPattern } from './subscription.js';
 import { isMissing, isRecreated, topicIdIn } from './topic-ids.js';
 import { TopicRefresher } from './topic-refresher.js';
 
@@ -25,6 +25,9 @@ export class SubscriptionState {
   /** Each topic as this consumer first saw it. One that did not exist has no partitions. */
   readonly #firstSeen = new Map<string, { readonly topicId: string | null; readonly partitions: number }>();
   #current: Subscription = { kind: 'none' };
+  /** The next metadata are the first for the pattern. Topics that others create later must not end a running consumer. */
+  #isPatternNew = false;
+  #patternError: TypeError | null = null;
 
   constructor(
     client: NetworkClient,
@@ -42,6 +45,7 @@ export class SubscriptionState {
     this.refresher = new TopicRefresher(client, changed, {
       topics: () => this.topics,
       partitions: chosen,
+      refusal: () => (this.kind === 'pattern' ? this.#patternError : null),
       onCreated: (topic) => this.#onCreated(topic),
     });
     client.metadata.onUpdate(() => this.#onMetadata());
@@ -65,7 +69,6 @@ export class SubscriptionState {
     const membership = this.#membership();
     if (membership === null) throw new TypeError('subscribe: the option groupId is required; without a group, call assign');
     if (this.#current.kind === 'partitions') throw new TypeError('subscribe: partitions are chosen with assign; call unsubscribe first');
-    ensureTopics('subscribe', topics);
     if (!keepsRetryTopics) this.retryTopics.clear();
     if (typeof topics === 'object' && 'pattern' in topics) {
       if (this.retryTopics.size > 0) throw new TypeError('subscribe: run with retryTopics needs topics by name, not a pattern');
@@ -146,6 +149,9 @@ export class SubscriptionState {
     }
     this.#client.metadata.watchOnly(null);
     this.#current = { kind: 'pattern', pattern, topics: [] };
+    // While the consumer reads other topics, the next metadata can still be limited to those.
+    this.#isPatternNew = this.#assigned.size === 0;
+    this.#patternError = null;
     this.refresher.refresh();
   }
 
@@ -153,6 +159,10 @@ export class SubscriptionState {
     const { view } = this.#client.metadata;
     if (this.#current.kind === 'pattern') {
       const topics = matchingTopics(this.#current.pattern, view.topics.values(), this.#settings.excludeInternalTopics);
+      if (topics.length > 0) this.#patternError = null;
+      else if (this.#isPatternNew)
+        this.#patternError = partialMatchError(this.#current.pattern, view.topics.values(), this.#settings.excludeInternalTopics);
+      this.#isPatternNew = false;
       const isChanged = topics.join('\n') !== this.#current.topics.join('\n');
       this.#current = { ...this.#current, topics };
       if (isChanged) this.#membership()?.onSubscriptionChange('the topics that match have changed');

@@ -17,17 +17,75 @@ export type Subscription =
   | { readonly kind: 'remote pattern'; readonly pattern: string }
   | { readonly kind: 'partitions' };
 
+type TopicChoice = string | readonly string[] | TopicPattern;
+type ClusterTopics = Iterable<{ readonly name: string; readonly isInternal: boolean }>;
+
+/** A program that replaces a subscription before it has read from it has meant to add to it, and would silently miss topics. */
+export class SubscribeCalls {
+  #unread: TopicChoice | null = null;
+  #hasRead = false;
+
+  /** Calls `subscribe` if the arguments are valid. @throws TypeError */
+  apply(topics: TopicChoice, second: unknown, subscribe: () => void): void {
+    ensureTopics('subscribe', topics);
+    if (second !== undefined)
+      throw new TypeError(
+        'subscribe: expected one argument. Pass several topics in a list, and a listener as the option rebalanceListener of a consumer',
+      );
+    const dropped = this.#unread === null ? undefined : firstDropped(this.#unread, topics);
+    if (dropped !== undefined)
+      throw new TypeError(
+        `subscribe: this call replaces the subscription to ${dropped}, which was never read. Pass all topics in one list, or await unsubscribe() first`,
+      );
+    subscribe();
+    if (!this.#hasRead) this.#unread = Array.isArray(topics) ? [...topics] : topics;
+  }
+
+  onRead(): void {
+    this.#hasRead = true;
+    this.#unread = null;
+  }
+
+  onUnsubscribe(): void {
+    this.#hasRead = false;
+    this.#unread = null;
+  }
+}
+
 /** The topics whose whole name matches the pattern. */
-export function matchingTopics(
-  pattern: RegExp,
-  topics: Iterable<{ readonly name: string; readonly isInternal: boolean }>,
-  excludesInternal: boolean = true,
-): string[] {
+export function matchingTopics(pattern: RegExp, topics: ClusterTopics, excludesInternal: boolean = true): string[] {
   const whole = new RegExp(`^(?:${pattern.source})$`, pattern.flags.replace(/[gy]/g, ''));
   return [...topics]
     .filter((topic) => !(topic.isInternal && excludesInternal) && whole.test(topic.name))
     .map((topic) => topic.name)
     .toSorted();
+}
+
+/** For a pattern that matches no whole name. JavaScript matches any part of a string, so its author may expect those topics. */
+export function partialMatchError(pattern: RegExp, topics: ClusterTopics, excludesInternal: boolean): TypeError | null {
+  const anywhere = new RegExp(`.*(?:${pattern.source}).*`, pattern.flags);
+  const [name] = matchingTopics(anywhere, topics, excludesInternal);
+  if (name === undefined) return null;
+  return new TypeError(
+    `subscribe: pattern ${String(pattern)} must match a whole topic name, but matches only a part of '${name}'. Add .* to read such topics, or put the pattern between ^ and $ to wait for others`,
+  );
+}
+
+function firstDropped(earlier: TopicChoice, later: TopicChoice): string | undefined {
+  if (isPattern(earlier)) {
+    const text = String(earlier.pattern);
+    return isPattern(later) && String(later.pattern) === text ? undefined : `the pattern ${text}`;
+  }
+  const names = [earlier].flat();
+  const candidates = names.map((name) => ({ name, isInternal: false }));
+  // Only the broker can tell what a string pattern matches.
+  const kept = !isPattern(later) ? [later].flat() : isRegExp(later.pattern) ? matchingTopics(later.pattern, candidates) : [];
+  const dropped = names.find((name) => !kept.includes(name));
+  return dropped === undefined ? undefined : `'${dropped}'`;
+}
+
+function isPattern(topics: TopicChoice): topics is TopicPattern {
+  return typeof topics === 'object' && 'pattern' in topics;
 }
 
 /** @throws TypeError unless `topics` is a topic, a list of topics, or a pattern */

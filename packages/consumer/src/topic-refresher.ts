@@ -14,6 +14,8 @@ export interface TopicReader {
   topics(): readonly string[];
   /** The partitions that the caller of the consumer has chosen, instead of topics. */
   partitions?(): Iterable<TopicPartition>;
+  /** Why the subscription cannot be read, if the metadata show that. */
+  refusal?(): Error | null;
   /** A topic that was missing exists. */
   onCreated(topic: string): void;
 }
@@ -57,6 +59,8 @@ export class TopicRefresher {
     // Until a pattern has matched a topic, no other request would show a wrong password.
     if (refusal instanceof KafkaError && metadata.view.brokers.size === 0 && this.#reader.topics().length === 0) throw refusal;
     for (const topic of this.#reader.topics()) throwIfRefused(this.#client, topic);
+    const own = this.#reader.refusal?.() ?? null;
+    if (own !== null) throw own;
   }
 
   /** A subscribed topic has no partitions yet. Only new metadata shows when it is created. */

@@ -46,6 +46,7 @@ test('stopAtEnd is refused where the end cannot be known', async () => {
   consumer.subscribe('t');
   await expect(consumer.run({ ...options, stopAtEnd: 'yes' })).rejects.toThrow('expected true or false');
   await expect(consumer.run({ ...options, ...retries })).rejects.toThrow('run: stopAtEnd cannot be used with retryTopics');
+  await consumer.unsubscribe();
   consumer.subscribe({ pattern: 't.*' });
   await expect(consumer.run(options)).rejects.toThrow('run: stopAtEnd needs topics by name or a RegExp');
 });

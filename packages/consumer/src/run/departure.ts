@@ -38,6 +38,8 @@ export interface DepartureParts {
 
 export class Departure {
   state: 'reading' | 'staying' | 'left' = 'reading';
+  /** The group has given the subscription an assignment, which may be empty. */
+  wasAssigned = false;
   readonly #parts: DepartureParts;
   /** The partitions that the member had when it left, by their keys. */
   readonly #former = new Map<string, PartitionState>();
@@ -144,6 +146,7 @@ export class Departure {
 
   /** Hands on what the application has done to the former partitions. With KIP-848, the first assignment of a member can be empty. */
   onAssigned(states: readonly PartitionState[]): void {
+    this.wasAssigned = true;
     this.#hasRejoined = true;
     this.#hasJoined ||= states.length > 0 || this.#parts.settings.groupProtocol === 'classic';
     for (const state of states) {

@@ -30,7 +30,7 @@ import { ProcessSpans } from '../process-spans.js';
 import { warnOfMissingTopic } from '../run/dead-letter.js';
 import { IDLE_AFTER_RUN_MS, LEAVE_DELAY_MS, RUN_HAS_ENDED } from '../run/departure.js';
 import { HandlerCalls } from '../run/handler-calls.js';
-import { ensureTopics } from '../subscription.js';
+import { SubscribeCalls } from '../subscription.js';
 import { TopicRefresher } from '../topic-refresher.js';
 import { acknowledgeTypes, type AcknowledgeType } from './acquired-records.js';
 import { DEFAULT_LIMIT, GroupRules } from './group-rules.js';
@@ -67,6 +67,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   readonly #last: LastPoll;
   readonly #guard = new ReadGuard(() => this.#last.poll.unsettled());
   readonly #rules: GroupRules;
+  readonly #subscribeCalls = new SubscribeCalls();
   /** `for await` must not replace the release of these records when its body goes on. */
   readonly #rewound = new WeakSet<ConsumerRecord>();
   #topics: readonly string[] = [];
@@ -145,13 +146,15 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     return this.#client.events.on(name, listener);
   }
 
-  /** Joins the group for these topics. Replaces the previous subscription. */
-  subscribe(topics: string | readonly string[]): void {
+  /** Joins the group for these topics. Replaces the previous subscription. @throws TypeError if that drops a topic before the first read */
+  subscribe(topics: string | readonly string[]): void;
+  subscribe(topics: string | readonly string[], second?: unknown): void {
     this.#ensureOpen('subscribe');
     if (typeof topics === 'object' && topics !== null && 'pattern' in topics)
       throw new TypeError('subscribe: share groups have no patterns; pass the names of topics');
-    ensureTopics('subscribe', topics);
-    this.#topics = [...new Set(typeof topics === 'string' ? [topics] : topics)].toSorted();
+    this.#subscribeCalls.apply(topics, second, () => {
+      this.#topics = [...new Set(typeof topics === 'string' ? [topics] : topics)].toSorted();
+    });
     this.#client.metadata.watchOnly(this.#topics);
     void this.#member.beat();
   }
@@ -170,6 +173,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   async unsubscribe(options?: SignalOptions): Promise<void> {
     const signal = signalOf('unsubscribe', options);
     this.#topics = [];
+    this.#subscribeCalls.onUnsubscribe();
     // The handlers of `run` can still fail, so it acknowledges their records itself.
     if (this.#runner === null) {
       this.#releaseUnfinished();
@@ -627,6 +631,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#ensureOpen(what);
     if (this.#runner !== null) throw new TypeError(`${what}: this consumer processes records with run; stop it first`);
     if (this.#topics.length === 0) throw new TypeError(`${what}: subscribe to topics first`);
+    this.#subscribeCalls.onRead();
   }
 
   #ensureOpen(what: string): void {
