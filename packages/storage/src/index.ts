@@ -40,4 +40,3 @@ export type { ReplicaRead, RepairSource } from './repair/other-replica.js';
 export type { OffsetRange } from './repair/patch-log.js';
 export { REMOTE_STORAGE_ID, repairLog, type RepairResult } from './repair/repair-log.js';
 export { withoutLastAfterGap } from './segment/checked-batches.js';
-export { directorySyncedMs } from './log/log-flusher.js';

@@ -105,7 +105,7 @@ async function step(manager: LogManager, log: Log, model: Model, random: Random)
   if (choice < 60) append(log, model, random);
   else if (choice < 72) await log.whenWritten(log.logEndOffset);
   else if (choice < 82) await log.flush();
-  else if (choice < 86) await log.whenFlushed(log.logEndOffset);
+  else if (choice < 86) await log.durability.whenFlushed(log.logEndOffset);
   else if (choice < 88) log.roll();
   else if (choice < 92) await manager.checkpointRecoveryPoints();
   else if (choice < 94) await manager.checkpointLogStartOffsets();

@@ -192,7 +192,7 @@ class Story {
 
   #use(log: Log): void {
     log.updateConfig(this.#configOf(log.topic));
-    log.syncEveryWrite(true);
+    log.durability.syncEveryWrite(true);
     this.#logs.set(log.topic, log);
   }
 
@@ -210,12 +210,12 @@ class Story {
     const choice = random.below(1_000);
     if (choice < 600) this.#append(log, model);
     else if (choice < 750) await this.#pause(random.float() * 3);
-    else if (choice < 900) await log.whenDurable(log.logEndOffset);
+    else if (choice < 900) await log.durability.whenDurable(log.logEndOffset);
     else if (choice < 930) await this.#truncate(log, model);
     else if (choice < 938) log.roll();
     else if (choice < 948) this.#trim(log, model);
     else if (choice < 958) await manager.directories[0].checkpointAll();
-    else if (choice < 966) log.syncEveryWrite(random.below(3) > 0);
+    else if (choice < 966) log.durability.syncEveryWrite(random.below(3) > 0);
     else if (choice < 970) await this.#pause(31_000);
     else if (choice < 980) log.updateHighWatermark(log.durableOffset);
     else if (choice < 985) await this.#recreate(manager, log, model);

@@ -18,7 +18,7 @@ const words = (from: number, to: number, value = 'v'): string =>
 async function write(log: Log, batches: string, epoch = 0): Promise<void> {
   for (const word of wordsOf(batches)) {
     log.appendAsFollower(parseBatch(word, epoch), epoch);
-    await log.whenDurable(log.logEndOffset);
+    await log.durability.whenDurable(log.logEndOffset);
   }
 }
 

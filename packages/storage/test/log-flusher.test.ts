@@ -25,7 +25,7 @@ test.each([0, 1, 2, 3, 4, 5, 6, 7])('flushes everything if a call comes %i micro
     log.append(batchOf(['a']), asClient);
     await log.flush();
     log.append(batchOf(['b']), asClient);
-    const first = log.whenFlushed(2);
+    const first = log.durability.whenFlushed(2);
     await log.whenWritten(2);
     const second = log.flush();
     await first;
@@ -33,7 +33,7 @@ test.each([0, 1, 2, 3, 4, 5, 6, 7])('flushes everything if a call comes %i micro
     log.writer.drain();
     for (let tick = 0; tick < ticks; tick++) await Promise.resolve();
     void log.flush();
-    await Promise.race([second, log.whenFlushed(3)]);
+    await Promise.race([second, log.durability.whenFlushed(3)]);
     flushedOffset = log.flushedOffset;
     node.crash();
   };
@@ -55,7 +55,7 @@ test('rejects once if both the file and the index of a sealed segment fail', asy
     for (let count = 0; count < 2; count++) node.disk.failNext('sync', 'EIO', '.log');
     node.disk.failNext('open', 'EACCES', '.timeindex');
     log.roll();
-    await expect(log.whenFlushed(1)).rejects.toThrow('/data/');
+    await expect(log.durability.whenFlushed(1)).rejects.toThrow('/data/');
     // The simulation fails on unhandled rejections.
     await new Promise<void>((resolve) => node.platform.timers.schedule(100, resolve));
   };

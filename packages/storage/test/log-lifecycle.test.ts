@@ -46,7 +46,7 @@ test('flushed records stay flushed after a failure, and the failed log closes wi
   const log = await writtenLog();
   await log.flush();
   log.fail(broken);
-  await log.whenFlushed(1);
+  await log.durability.whenFlushed(1);
   await log.close();
   expect(log.isClosed).toBe(true);
 });

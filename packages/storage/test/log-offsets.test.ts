@@ -41,7 +41,7 @@ describe('a log', () => {
   test('does not count records as synced before they are written', async () => {
     await using log = await newLog();
     log.append(batchOf(['a']), asClient);
-    expect(() => log.onFlushed(1)).toThrow('orders-0: the flushed offset cannot be 1');
+    expect(() => log.durability.onFlushed(1)).toThrow('orders-0: the flushed offset cannot be 1');
     expect([log.flushedOffset, log.recoveryPoint]).toEqual([0, 0]);
   });
 });

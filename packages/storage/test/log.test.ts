@@ -41,7 +41,7 @@ describe('append and read', () => {
     expect(reported).toEqual([]);
     await log.whenWritten(2);
     expect(log.flushedOffset).toBe(0);
-    await log.whenFlushed(2);
+    await log.durability.whenFlushed(2);
     expect(reported).toEqual([
       [2, 0],
       [2, 2],

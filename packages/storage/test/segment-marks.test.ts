@@ -36,7 +36,7 @@ test('writes the next segment during the sync, and removes the mark after it', a
   const { files, log, finishSyncs } = await rolledLog();
   expect([log.flushedOffset, files.exists(`${FIRST}.unsynced.deleted`)]).toEqual([1, true]);
   finishSyncs();
-  await log.whenFlushed(3);
+  await log.durability.whenFlushed(3);
   expect(files.exists(`${FIRST}.unsynced.deleted`)).toBe(false);
 });
 

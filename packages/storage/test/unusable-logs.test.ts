@@ -14,7 +14,7 @@ const everything = { upTo: 'logEnd', minOneBatch: true } as const;
 test.each<[string, (log: Log, logs: Logs) => unknown]>([
   ['a flush', (log) => log.flush()],
   ['a wait for a write', (log) => log.whenWritten(3)],
-  ['a wait for a sync', (log) => log.whenFlushed(3)],
+  ['a wait for a sync', (log) => log.durability.whenFlushed(3)],
   ['a truncation', (log) => log.truncateTo(1)],
   ['a new start', (log) => log.truncateFullyAndStartAt(9)],
   ['a job', (log) => log.removals.claim().check()],
@@ -71,7 +71,7 @@ test.each<[string, (log: Log) => unknown]>([
   withLogs(async ({ create }) => {
     const log = await create('0:a');
     log.append(parseBatch('0:b'), asClient);
-    const waiting = Promise.allSettled([log.whenWritten(2), log.whenFlushed(2)]);
+    const waiting = Promise.allSettled([log.whenWritten(2), log.durability.whenFlushed(2)]);
     end(log);
     expect(await waiting).toMatchObject([{ reason: { message } }, { reason: { message } }]);
   }),

@@ -27,7 +27,6 @@ import {
   type VoterSet,
 } from '@millrace/raft';
 import { isDiskFull, type Log } from '@millrace/storage';
-import { directorySyncedMs } from '@millrace/storage';
 import { logEvents } from '../events/log-event.js';
 import { QuorumMetrics } from '../metrics/quorum-metrics.js';
 import { HistoryCheck } from './history-check.js';
@@ -214,7 +213,7 @@ export class MetadataQuorum {
 
   /** When the disk last finished a step of an election or of a roll. Several such steps can lie between two fetches. */
   get diskProgressMs(): number {
-    return Math.max(this.#storedMs, directorySyncedMs(this.#log));
+    return Math.max(this.#storedMs, this.#log.durability.directorySyncedMs);
   }
 
   /** How long the current or the last write has waited for a disk that has room. */

@@ -113,7 +113,7 @@ export class Partition {
     log.updateConfig(this.#log.config);
     log.updateHighWatermark(this.#log.highWatermark);
     this.#log = log;
-    log.syncEveryWrite(this.#sync.isRequired);
+    log.durability.syncEveryWrite(this.#sync.isRequired);
     this.#watchLog();
     this.#written();
     this.notifyData();
@@ -441,7 +441,7 @@ export class Partition {
     const { log } = this;
     const end = log.logEndOffset;
     if (this.storedOffset < end)
-      await (this.#sync.isRequired || log.config.flushMessages === 1 ? log.whenDurable(end) : log.whenWritten(end));
+      await (this.#sync.isRequired || log.config.flushMessages === 1 ? log.durability.whenDurable(end) : log.whenWritten(end));
   }
 
   /** Truncates this log to its common part with the leader's, whose records of `epoch` end at `endOffset` (KIP-101, KIP-279). */

@@ -492,7 +492,7 @@ class ReplicaFetcher {
     const oldStart = log.logStartOffset;
     const errorCode = partition.appendAsFollower(records, highWatermark, logStartOffset, onStored);
     // The next request can complete a DeleteRecords. A replica that syncs its records must keep their deletion as safely.
-    if (log.logStartOffset > oldStart && log.syncsWrites && log.removals.checkpointStart !== null)
+    if (log.logStartOffset > oldStart && log.durability.syncsWrites && log.removals.checkpointStart !== null)
       this.#storing.push(log.removals.checkpointStart());
     if (errorCode !== ErrorCode.NONE) {
       const level = followed.failures === 0 ? 'error' : 'debug';

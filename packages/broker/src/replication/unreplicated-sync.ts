@@ -35,7 +35,7 @@ export class UnreplicatedSync {
     const isRequired = this.#needsSync(isr) || (requestedIsr !== null && this.#needsSync(requestedIsr));
     if (isRequired === this.isRequired) return;
     this.isRequired = isRequired;
-    log.syncEveryWrite(isRequired);
+    log.durability.syncEveryWrite(isRequired);
   }
 
   /**
@@ -44,6 +44,6 @@ export class UnreplicatedSync {
    */
   beforeChange(log: Log, isr: readonly number[]): Promise<void> | null {
     const leavesOneMachine = this.isRequired && !this.#needsSync(isr);
-    return leavesOneMachine && log.durableOffset < log.writtenOffset ? log.whenDurable(log.writtenOffset) : null;
+    return leavesOneMachine && log.durableOffset < log.writtenOffset ? log.durability.whenDurable(log.writtenOffset) : null;
   }
 }

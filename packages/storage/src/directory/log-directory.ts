@@ -382,8 +382,7 @@ export class LogDirectory {
   }
 
   #syncCreationLater(log: Log): void {
-    log.hasNewNames = true;
-    log.syncCreation = () => this.#syncCreation(log);
+    log.durability.noteCreation(() => this.#syncCreation(log));
   }
 
   async #syncCreation(log: Log): Promise<void> {
@@ -430,7 +429,7 @@ export class LogDirectory {
   }
 
   #useJournal(log: Log): void {
-    if (this.#environment.files.isInMemory !== true) log.journal.journal = this.journal;
+    if (this.#environment.files.isInMemory !== true) log.durability.useJournal(this.journal);
   }
 
   /** Whether the log, current or future, is in this directory. */

@@ -480,7 +480,7 @@ export class LogManager {
     for (const { journal } of this.directories) journal.renew();
     for (const log of [...this.#logs.values()]) {
       if (!this.#isStopped && !log.isClosed && log.failure === null) {
-        log.journal.renew();
+        log.durability.renewTag();
         this.#guarded(log, () => log.summary.renew(), undefined);
       }
       yield;
@@ -496,10 +496,7 @@ export class LogManager {
 
   /** Flushes the logs whose last flush was `flushMs` ago. */
   flushDue(now: number): void {
-    for (const log of this.#logs.values()) {
-      if (log.failure === null && log.flushedOffset < log.logEndOffset && now - log.lastFlushMs >= log.config.flushMs)
-        log.flush().catch(() => {});
-    }
+    for (const log of this.#logs.values()) log.durability.flushIfDue(now);
   }
 
   async checkpointRecoveryPoints(): Promise<void> {

@@ -75,7 +75,7 @@ export class LogJournal implements JournalUser {
     const log = this.#log;
     try {
       segment.tag(Buffer.from(log.environment.random.bytes(6)).readUIntBE(0, 6));
-      log.hasNewNames = true;
+      log.durability.noteNewNames();
     } catch (error) {
       // The log works without a tag. If its disk has failed, the flush of this write finds that out.
       log.environment.logger.debug('cannot tag a segment for the journal', { error: asStorageError(error, log.directory) });
@@ -84,7 +84,7 @@ export class LogJournal implements JournalUser {
 
   onCommitted(write: Write, isSynced: boolean): void {
     write.isCommitted = true;
-    if (isSynced) return this.#log.onDurable();
+    if (isSynced) return this.#log.durability.onDurable();
     write.flushedOffset = write.endOffset;
     this.#log.flush().catch(() => {});
   }
@@ -102,6 +102,15 @@ export class LogJournal implements JournalUser {
     const log = this.#log;
     // A log that fails takes its directory and the journal with it. A closed one is synced or deleted.
     if (!log.isClosed && log.flushedOffset < log.writtenOffset) await log.flush().catch(() => {});
+  }
+
+  /** Removes the tags of the full segments that are synced, and so need no replay. */
+  untagSynced(segments: readonly LogSegment[]): void {
+    for (const segment of segments) {
+      if (segment.journalTag === null || !segment.isSealed || !segment.isSynced || segment.isClosed) continue;
+      segment.untag();
+      this.#log.durability.noteNewNames();
+    }
   }
 
   /** Call it before a segment is shortened. The barrier defers that until no replay can bring the removed batches back. */

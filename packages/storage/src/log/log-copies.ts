@@ -78,7 +78,7 @@ export class LogCopies {
     if (this.#stored >= 0 && files.exists(pathOf(this.#stored))) files.rename(pathOf(this.#stored), pathOf(this.#purgedOffset));
     else files.open(pathOf(this.#purgedOffset), 'create').close();
     this.#stored = this.#purgedOffset;
-    this.#log.hasNewNames = true;
+    this.#log.durability.noteNewNames();
   }
 
   /** This log has copied compacted batches up to here, and cannot know what they lack. */

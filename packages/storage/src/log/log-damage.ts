@@ -266,7 +266,7 @@ export class LogDamage {
     this.#marks.add(baseOffset);
     // Readers must stop before the damage, and then get what the repair has made of it.
     this.#log.tail.clear();
-    this.#log.hasNewNames = true;
+    this.#log.durability.noteNewNames();
     // With a fixed length the offset is replaced in place, so no crash leaves the mark empty.
     const content = new TextEncoder().encode(this.#unstableOffset === Infinity ? '' : offsetFileName(this.#unstableOffset, '\n'));
     try {

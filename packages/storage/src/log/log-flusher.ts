@@ -1,5 +1,6 @@
 /** Makes written records durable. Many callers share one round of syncs (group commit). */
 import type { File } from '@millrace/platform';
+import type { LogJournal } from '../journal/log-journal.js';
 import type { LogSegment } from '../segment/log-segment.js';
 import { isDiskFull, StorageError } from '../storage-error.js';
 import { summarize, summarizeEpochsAtStart } from './log-summaries.js';
@@ -12,19 +13,35 @@ const MIN_MARKED_BYTES = 4_194_304;
 const MAX_MARKED_BYTES = 33_554_432;
 
 export class LogFlusher {
+  directorySyncedMs: number = -Infinity;
   readonly #log: Log;
+  readonly #journal: LogJournal;
+  /** Files other than segments were created, renamed or removed, and the directory was not synced since. */
+  #hasNewNames = false;
+  /** Null after the first flush. */
+  #syncCreation: (() => Promise<void>) | null = null;
   #running: Promise<void> | null = null;
   #next: Promise<void> | null = null;
   /** Whether the next round must include the active segment. */
   #wantsActive = false;
   #isMarking = false;
 
-  constructor(log: Log) {
+  constructor(log: Log, journal: LogJournal) {
     this.#log = log;
+    this.#journal = journal;
   }
 
   get isRunning(): boolean {
     return this.#running !== null;
+  }
+
+  noteNewNames(): void {
+    this.#hasNewNames = true;
+  }
+
+  noteCreation(sync: () => Promise<void>): void {
+    this.#hasNewNames = true;
+    this.#syncCreation = sync;
   }
 
   /** Resolves when everything that was appended before the call is durable. */
@@ -102,7 +119,7 @@ export class LogFlusher {
       await this.#written(target);
       await this.#sync(log.segments.all);
       const isDone = log.truncations === truncations;
-      if (isDone) log.onFlushed(target);
+      if (isDone) log.durability.onFlushed(target);
       log.writer.drain();
       // After a truncation these offsets may have other batches.
       if (isDone) return;
@@ -115,10 +132,10 @@ export class LogFlusher {
     const { truncations } = log;
     const { active, all } = log.segments;
     const firstUnsynced = all.find((segment) => !segment.isDurable) ?? active;
-    if (active.hasNewName) log.hasNewNames = true;
+    if (active.hasNewName) this.#hasNewNames = true;
     await this.#sync([]);
     active.hasNewName = false;
-    if (log.truncations === truncations) log.onFlushed(Math.min(log.writtenOffset, firstUnsynced.baseOffset));
+    if (log.truncations === truncations) log.durability.onFlushed(Math.min(log.writtenOffset, firstUnsynced.baseOffset));
   }
 
   /** A truncation also ends the wait. */
@@ -148,7 +165,7 @@ export class LogFlusher {
       // A repair may have rebuilt its indexes meanwhile. No later round can sync them, because this one waits for the next segment.
       while (log.truncations === truncations && this.#holdsUpNext(segment)) await this.#sync([segment]);
       if (log.truncations === truncations)
-        log.onFlushed(Math.min(log.writtenOffset, log.segments.endOffsetAfter(segment, log.logEndOffset)));
+        log.durability.onFlushed(Math.min(log.writtenOffset, log.segments.endOffsetAfter(segment, log.logEndOffset)));
       log.writer.drain();
     }
   }
@@ -169,7 +186,7 @@ export class LogFlusher {
         // Nobody knows which bytes a failed sync has lost, and the next sync may succeed without them. So the log must stop here.
         if (!log.waitForRoom(error)) throw log.fail(error);
       }
-      log.hasNewNames = true;
+      this.#hasNewNames = true;
       await new Promise<void>((resolve) => log.space!.retryLater(resolve));
       if (log.failure !== null) throw log.failure;
       if (log.isClosed) throw new StorageError('io', log.directory, 'the log is closed');
@@ -188,12 +205,12 @@ export class LogFlusher {
     while (log.barrier.isUp) await this.#passBarrier();
     log.producerState.snapshots.finishWrites();
     const hasNewEpochs = log.leaderEpochs.isDirty;
-    if (hasNewEpochs) log.hasNewNames = true;
+    if (hasNewEpochs) this.#hasNewNames = true;
     const syncs = new Syncs();
     syncs.add(log.leaderEpochs.flush());
-    if (log.syncCreation !== null) syncs.add(log.syncCreation());
+    if (this.#syncCreation !== null) syncs.add(this.#syncCreation());
     for (const file of log.producerState.snapshots.takeUnsynced()) {
-      log.hasNewNames = true;
+      this.#hasNewNames = true;
       syncs.add(syncAndClose(file));
     }
     await log.writer.withoutTruncatedWrite();
@@ -210,7 +227,7 @@ export class LogFlusher {
     await syncs.all();
     if (ready.length > 0) metrics?.timer(FLUSH_METRIC, 'calls').record(clock.monotonic() - begunMs);
     if (log.failure !== null) throw log.failure;
-    log.syncCreation = null;
+    this.#syncCreation = null;
     if (!log.isClosed) log.summary.update();
     if (hasNewEpochs && !log.isClosed) summarizeEpochsAtStart(log);
     for (const segment of ready) if (segment.isSealed && segment.isSynced && !segment.isClosed) summarize(log, segment);
@@ -220,23 +237,17 @@ export class LogFlusher {
     for (const segment of marked) segment.mark();
     const finished = segments.filter(hasSpentMark);
     for (const segment of finished) segment.unmark();
-    const untagged = segments.filter((segment) => segment.journalTag !== null && segment.isSealed && segment.isSynced && !segment.isClosed);
-    for (const segment of untagged) segment.untag();
-    if (marked.length + finished.length + untagged.length > 0) log.hasNewNames = true;
-    if (!log.hasNewNames && !ready.some((segment) => segment.hasNewName || segment.isSealed)) return;
+    if (marked.length + finished.length > 0) this.#hasNewNames = true;
+    this.#journal.untagSynced(segments);
+    if (!this.#hasNewNames && !ready.some((segment) => segment.hasNewName || segment.isSealed)) return;
     // Names that change from now on need another sync.
-    log.hasNewNames = false;
+    this.#hasNewNames = false;
     await log.files.syncDirectoryAsync(log.directory);
     if (log.failure !== null) throw log.failure;
-    log.directorySyncedMs = clock.monotonic();
+    this.directorySyncedMs = clock.monotonic();
     for (const segment of ready) segment.hasNewName = false;
     for (const segment of marked) segment.markedTruncations = truncations[ready.indexOf(segment)]!;
   }
-}
-
-/** The monotonic time at which a flush last synced the directory. It shows that a flush with several steps, as after a roll, makes progress. */
-export function directorySyncedMs(log: Log): number {
-  return log.directorySyncedMs;
 }
 
 /** Calls that run at the same time. A full disk is reported only after all have ended, because it must not hide a failed sync. */

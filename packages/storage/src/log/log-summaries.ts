@@ -10,7 +10,7 @@ export function summarize(log: Log, segment: LogSegment): void {
   const { baseOffset, size, indexChecksum } = segment;
   const endOffset = log.segments.endOffsetAfter(segment, log.logEndOffset);
   const epochChecksum = log.leaderEpochs.checksum(baseOffset, endOffset);
-  if (segment.setSummary({ baseOffset, endOffset, size, indexChecksum, epochChecksum })) log.hasNewNames = true;
+  if (segment.setSummary({ baseOffset, endOffset, size, indexChecksum, epochChecksum })) log.durability.noteNewNames();
 }
 
 /** For a damaged log. If its checkpoint were lost too, nothing else would tell the damage in its active segment from a torn write. */
@@ -23,7 +23,8 @@ export async function flushAndSummarize(log: Log): Promise<void> {
   if (!isUnchanged || active.damage.length === 0 || log.topic === METADATA_TOPIC) return;
   const epochChecksum = log.leaderEpochs.checksum(baseOffset, endOffset);
   try {
-    if (active.setSummary({ baseOffset, endOffset, size, indexChecksum: active.indexChecksum, epochChecksum })) log.hasNewNames = true;
+    if (active.setSummary({ baseOffset, endOffset, size, indexChecksum: active.indexChecksum, epochChecksum }))
+      log.durability.noteNewNames();
   } catch (error) {
     throw log.fail(error);
   }

@@ -106,7 +106,7 @@ function attempt(log: Log, step: () => void): void {
 /** Ends a segment at `position`, removes the later ones, and makes it the active one. */
 function cutSegments(log: Log, segment: LogSegment, position: number, endOffset: number): void {
   const hadFiles = removeAfter(log, segment);
-  log.journal.beforeCut(segment);
+  log.durability.beforeCut(segment);
   // If a loss of power kept the cut and brought the summary back, the removed batches would count as lost.
   const hadSummary = segment.setSummary(null);
   if (hadFiles || hadSummary) log.barrier.add(() => log.files.syncDirectoryAsync(log.directory));
@@ -149,7 +149,7 @@ function shortenFile(segment: LogSegment): void {
 }
 
 function settleAt(log: Log, offset: number): void {
-  log.hasNewNames = true;
+  log.durability.noteNewNames();
   // The end may lie in a gap after the last batch. It is reached when that batch is written.
   const unwritten = log.segments.all.findLast((segment) => segment.pending.length > 0)?.pending.at(-1);
   if (unwritten !== undefined) unwritten.endOffset = offset;
@@ -198,7 +198,7 @@ export function restartAt(log: Log, offset: number, logStartOffset: number = off
     });
   } else void active.held.file;
   log.barrier.add(() => active.makeNameDurableAsync());
-  log.hasNewNames = true;
+  log.durability.noteNewNames();
   log.leaderEpochs.clear();
   snapshots.removeWhere((other) => other !== offset || !needsSnapshot);
   log.producerState.clear(offset);

@@ -11,10 +11,10 @@ export interface LogWriterEvents {
   mustWait?(): boolean;
   /** The memory that unwritten batches hold has changed by this many bytes. */
   onBacklog?(bytes: number): void;
-  /** The first `count` pending batches are in the file. Their bytes may change after this call, and `onWritten` follows. */
-  onBatchesWritten?(segment: LogSegment, count: number): void;
+  /** The first `count` pending batches are in the file. Their bytes may change after this call, and `onWritten` gets its result. */
+  onBatchesWritten(segment: LogSegment, count: number): boolean;
   /** Everything before this offset is in the files. */
-  onWritten(endOffset: number): void;
+  onWritten(endOffset: number, needsFlush: boolean): void;
   /** The batches stay in the queue. The next `drain` tries them again. */
   onWriteFailed(error: unknown): void;
 }
@@ -114,10 +114,10 @@ export class LogWriter {
   }
 
   #noteWritten(segment: LogSegment, batches: number): void {
-    this.#events.onBatchesWritten?.(segment, batches);
+    const needsFlush = this.#events.onBatchesWritten(segment, batches);
     const endOffset = segment.takeWritten(batches);
     this.#countBacklog();
-    this.#events.onWritten(endOffset);
+    this.#events.onWritten(endOffset, needsFlush);
   }
 
   /** @param pooledBytes from this size on, a write uses the thread pool */

@@ -1,11 +1,14 @@
 /**
- * The log of one partition. An append assigns offsets at once, and the bytes are written and synced later. So the log has four ends:
- * `logEndOffset` (appended) ≥ `writtenOffset` (in the file) ≥ `durableOffset` (synced, perhaps only in the journal) ≥ `flushedOffset`.
+ * The log of one partition. An append assigns offsets at once, `LogWriter` writes the bytes later, and `LogDurability` has them synced.
+ * The invariants:
+ *
+ * - `logEndOffset` (appended) ≥ `writtenOffset` (in the file) ≥ `durableOffset` (synced, perhaps only in the journal) ≥ `flushedOffset`.
+ * - Only a truncation or a failure removes records from the end, and it fails those who wait for their offsets.
+ * - A failed file call fails the log for good: it drops its unwritten records, and takes no more. A full disk only makes it wait.
  */
 import { ensureCodec, ErrorCode, ZSTD } from '@millrace/protocol/internal';
 import type { Files, Steps } from '@millrace/platform';
 import type { DiskSpace } from '../directory/disk-space.js';
-import { LogJournal } from '../journal/log-journal.js';
 import { activeProducersOf, type ActiveProducer } from '../producer-state/active-producers.js';
 import type { ProducerState } from '../producer-state/producer-state.js';
 import { LogSegment, type RollLimits } from '../segment/log-segment.js';
@@ -17,7 +20,7 @@ import type { LeaderEpochs } from './leader-epochs.js';
 import { appendAsFollower, appendAsLeader } from './log-appender.js';
 import type { LogConfig, LogEnvironment } from './log-config.js';
 import { LogDamage } from './log-damage.js';
-import { LogFlusher } from './log-flusher.js';
+import { LogDurability } from './log-durability.js';
 import { LogOffsets, ownOffsets, type LoadedOffsets } from './log-offsets.js';
 import { collectAborted, failedRead, readLog, type LogRead, type ReadOptions } from './log-reader.js';
 import { LogRemovals } from './log-removals.js';
@@ -31,7 +34,7 @@ import { findMaxTimestamp, findTimestamp, type TimestampOffset } from './timesta
 import { cutNow, restartAt, removeUnwritten, truncateLog } from './log-truncation.js';
 import { ReadPace } from './read-pace.js';
 import { LogWriter } from './log-writer.js';
-import { OffsetWaiters } from './offset-waiters.js';
+import { OffsetWaiters, whenReached } from './offset-waiters.js';
 import { WriteBarrier } from './write-barrier.js';
 
 /** What loading found in the directory of the log. */
@@ -71,13 +74,11 @@ export class Log {
   onDiskFull: (() => void) | null = null;
   /** The disk of the log. Without it, a full disk fails the log like any other error. */
   space: DiskSpace | null = null;
-  lastFlushMs: number;
+  readonly durability: LogDurability;
   readonly damage: LogDamage;
   readonly removals: LogRemovals;
 
   // The rest is public only for the other files of this package.
-  /** @internal See `directorySyncedMs`. */
-  directorySyncedMs: number = -Infinity;
   /** @internal */
   readonly [ownOffsets]: LogOffsets;
   readonly environment: LogEnvironment;
@@ -88,15 +89,9 @@ export class Log {
   readonly recentBatches: RecentBatches = new RecentBatches();
   /** @internal */
   readonly tail: LogTail = new LogTail(this);
-  /** @internal */
-  readonly journal: LogJournal = new LogJournal(this);
   readonly writer: LogWriter;
   readonly barrier: WriteBarrier = new WriteBarrier(this);
   readonly readPace: ReadPace;
-  /** Files other than segments were created, renamed or removed, and the directory was not synced since. */
-  hasNewNames = false;
-  /** Syncs what identifies a new log. The first flush calls it, because without that its records would be lost with it. Null afterwards. */
-  syncCreation: (() => Promise<void>) | null = null;
   /**
    * How well the last large batch was compressed. It tells how large the next one is before it is decompressed.
    * It begins as a fraction, because the first one in a field makes V8 discard all compiled code that uses a log.
@@ -105,16 +100,10 @@ export class Log {
   /** When the next append starts a new segment. */
   rollLimits!: RollLimits;
   #directory: string;
-  readonly #flusher: LogFlusher;
   readonly #writtenWaiters = new OffsetWaiters<Error | null>(null);
-  readonly #flushedWaiters = new OffsetWaiters<Error | null>(null);
-  readonly #durableWaiters = new OffsetWaiters<Error | null>(null);
   #isClosed = false;
   #failure: StorageError | null = null;
   #isWaitingForRoom = false;
-  #syncsEveryWrite = false;
-  /** Whether the write that is being reported must be durable, and the journal has not taken it. */
-  #needsFlush = false;
   #truncations = 0;
   /** A failed log can still be read, but which transactions are open may be lost with its files. */
   #stableBeforeFailure = Infinity;
@@ -131,16 +120,15 @@ export class Log {
     this.producerState = loaded.producerState;
     this[ownOffsets] = new LogOffsets(`${loaded.topic}-${loaded.partition}`, loaded);
     this.producerState.transactions.onHighWatermark(loaded.highWatermark);
-    this.lastFlushMs = loaded.environment.clock.now();
+    this.durability = new LogDurability(this);
     this.summary = new LogSummary(this, loaded.names ?? []);
     this.removals = new LogRemovals(this, loaded.names ?? []);
     this.damage = new LogDamage(this, loaded.names ?? []);
-    this.#flusher = new LogFlusher(this);
     this.readPace = ReadPace.of(loaded.environment);
     this.writer = new LogWriter(loaded.environment, {
       mustWait: () => this.barrier.isUp,
-      onBatchesWritten: (segment, count) => this.#syncBatches(segment, count),
-      onWritten: (endOffset) => this.#noteWritten(endOffset),
+      onBatchesWritten: (segment, count) => this.durability.takeBatches(segment, count),
+      onWritten: (endOffset, needsFlush) => this.#noteWritten(endOffset, needsFlush),
       onBacklog: (bytes) => {
         if (this.space !== null) this.space.backlogBytes += bytes;
       },
@@ -310,64 +298,24 @@ export class Log {
   /** Resolves when everything before `offset` is in the file. Rejects with a `StorageError` if the log fails or the disk is full. */
   whenWritten(offset: number): Promise<void> {
     if (this.writtenOffset >= offset) return Promise.resolve();
-    return this.failure === null ? reached(this.#writtenWaiters, offset) : Promise.reject(this.failure);
+    return this.failure === null ? whenReached(this.#writtenWaiters, offset) : Promise.reject(this.failure);
   }
 
-  /** Resolves when everything before `offset` is synced. Starts a flush if necessary. */
-  whenFlushed(offset: number): Promise<void> {
-    if (this.flushedOffset >= offset) return Promise.resolve();
-    if (this.failure !== null) return Promise.reject(this.failure);
-    const flushed = reached(this.#flushedWaiters, offset);
-    this.#flushInBackground();
-    return flushed;
+  /** See `LogDurability.flush`. */
+  flush(): Promise<void> {
+    return this.durability.flush();
   }
 
-  /** Resolves when everything before `offset` survives a power failure. Starts a sync if necessary. */
-  whenDurable(offset: number): Promise<void> {
-    if (this.durableOffset >= offset) return Promise.resolve();
-    if (this.failure !== null) return Promise.reject(this.failure);
-    const durable = reached(this.#durableWaiters, offset);
-    this.#syncWritten();
-    return durable;
-  }
-
-  /** While this is on, each write starts a sync, as with flush.messages=1. Turning it on also syncs the records that the log has. */
-  syncEveryWrite(isOn: boolean): void {
-    this.#syncsEveryWrite = isOn;
-    if (isOn && this.failure === null) this.#syncWritten();
-  }
-
-  get syncsWrites(): boolean {
-    return this.#syncsEveryWrite || this.config.flushMessages === 1;
-  }
-
-  #syncWritten(): void {
-    if (Math.max(this.durableOffset, this.journal.requestedOffset) < this.writtenOffset) this.#flushInBackground();
-  }
-
-  #syncBatches(segment: LogSegment, count: number): void {
-    if (!this.syncsWrites && this.#durableWaiters.isEmpty) return;
-    this.#needsFlush = !this.journal.add(segment, count);
-  }
-
-  /** Syncs everything that was appended so far. Waits while the disk is full. */
-  async flush(): Promise<void> {
-    if (this.failure !== null) throw this.failure;
-    await this.#flusher.flush();
-  }
-
-  #flushInBackground(): void {
-    // Nothing is lost here: after an error, `fail` rejects the promises of all waiters.
-    this.#flusher.flush().catch(() => {});
-  }
-
-  #noteWritten(endOffset: number): void {
+  #noteWritten(endOffset: number, needsFlush: boolean): void {
     this[ownOffsets].noteWritten(endOffset);
     this.#writtenWaiters.reached(endOffset);
-    const isDue = this.#needsFlush || endOffset - Math.max(this.flushedOffset, this.journal.requestedOffset) >= this.config.flushMessages;
-    this.#needsFlush = false;
-    if (isDue || !this.#flusher.tryToMark(this.segments.active)) this.#flushInBackground();
+    this.durability.onWritten(needsFlush);
     this.onWritten?.(this);
+  }
+
+  #failWaiters(error: Error): void {
+    this.#writtenWaiters.fail(this.writtenOffset, error);
+    this.durability.failWaiters(error);
   }
 
   #noteWriteFailed(error: unknown): void {
@@ -393,34 +341,17 @@ export class Log {
     space.noteFull(error.message);
     if (!this.isWaitingForRoom) space.retryLater(() => this.#writeAgain(space));
     this.#isWaitingForRoom = true;
-    this.#writtenWaiters.fail(this.writtenOffset, error);
-    this.#flushedWaiters.fail(this.flushedOffset, error);
-    this.#durableWaiters.fail(this.durableOffset, error);
+    this.#failWaiters(error);
     this.onDiskFull?.();
     return true;
   }
 
   #writeAgain(space: DiskSpace): void {
     this.#isWaitingForRoom =
-      this.failure === null && !this.#isClosed && (!this.writer.isIdle || this.barrier.isUp || this.#flusher.isRunning);
+      this.failure === null && !this.#isClosed && (!this.writer.isIdle || this.barrier.isUp || this.durability.isFlushing);
     if (!this.isWaitingForRoom) return;
     space.retryLater(() => this.#writeAgain(space));
     this.writer.drain();
-  }
-
-  /** Called by the flusher: everything before this offset is synced. */
-  onFlushed(offset: number): void {
-    this[ownOffsets].noteFlushed(offset);
-    this.lastFlushMs = this.environment.clock.now();
-    this.#flushedWaiters.reached(offset);
-    this.onDurable();
-  }
-
-  /** @internal Called after a sync of the log or of the journal. */
-  onDurable(): void {
-    if (this.failure === null && !this.#isClosed) this[ownOffsets].noteDurable(this.journal.takeDurable());
-    this.#durableWaiters.reached(this.durableOffset);
-    this.onWritten?.(this);
   }
 
   /** For truncation. Call it before the files change. */
@@ -443,10 +374,8 @@ export class Log {
     }
     const error = new StorageError('io', this.#directory, `truncated to offset ${this.logEndOffset}`);
     this.#writtenWaiters.fail(keptOffset, error);
-    this.#flushedWaiters.fail(keptOffset, error);
-    this.#durableWaiters.fail(keptOffset, error);
     this.#writtenWaiters.reached(this.writtenOffset);
-    if (this.journal.onTruncated() && this.failure === null) this.#flushInBackground();
+    this.durability.onTruncated(keptOffset, error);
   }
 
   /** Removes records that are not written yet, and refuses appends from now on. Returns the error to throw. */
@@ -460,9 +389,7 @@ export class Log {
     this[ownOffsets].endChecks();
     this.tail.clear();
     this.environment.logger.error('log failed', { topic: this.topic, partition: this.partition, error });
-    this.#writtenWaiters.fail(this.writtenOffset, error);
-    this.#flushedWaiters.fail(this.flushedOffset, error);
-    this.#durableWaiters.fail(this.durableOffset, error);
+    this.#failWaiters(error);
     removeUnwritten(this, this.writtenOffset);
     this.onTakenBack?.();
     this.onFailed?.(this, error);
@@ -560,8 +487,7 @@ export class Log {
       baseOffset,
       segmentBytes: config.segmentBytes,
     });
-    // After an error the log has failed, and has told those who wait.
-    this.#flusher.flushAfterRoll().catch(() => {});
+    this.durability.onRolled();
   }
 
   /** Adds an empty segment, which becomes the active one. */
@@ -673,18 +599,10 @@ export class Log {
     this.producerState.limitBy();
     for (const segment of this.segments.all) segment.close();
     const closed = new StorageError('io', this.#directory, 'the log is closed');
-    this.#writtenWaiters.fail(this.writtenOffset, closed);
-    this.#flushedWaiters.fail(this.flushedOffset, closed);
-    this.#durableWaiters.fail(this.durableOffset, closed);
+    this.#failWaiters(closed);
   }
 
   #mustBeOpen(): void {
     if (this.#isClosed) throw new StorageError('io', this.#directory, 'the log is closed');
   }
-}
-
-function reached(waiters: OffsetWaiters<Error | null>, offset: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    waiters.add(offset, (failure) => (failure === null ? resolve() : reject(failure)));
-  });
 }

@@ -48,3 +48,9 @@ export class OffsetWaiters<Outcome> {
     for (const waiter of this.#waiters.splice(keep)) waiter.run(failure);
   }
 }
+
+export function whenReached(waiters: OffsetWaiters<Error | null>, offset: number): Promise<void> {
+  return new Promise((resolve, reject) => {
+    waiters.add(offset, (failure) => (failure === null ? resolve() : reject(failure)));
+  });
+}
