@@ -138,8 +138,7 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
 
   test.each(['close', 'stop'] as const)('%s commits after a handler that outlasts maxPollIntervalMs', (method) =>
     inScene({ ...protocol, maxPollIntervalMs: 3_000 }, async (scene) => {
-      const other = scene.consumer();
-      other.subscribe('out');
+      const other = scene.consumer({}, 'out');
       void other.run({ eachMessage: () => {} });
       const consumer = scene.consumer();
       await consumer.run({
@@ -210,8 +209,7 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
         eachMessage: async ({ message: { offset } }) => {
           // A member for another topic changes the generation, and takes no partition.
           if (offset % 5 === 1) {
-            const other = scene.consumer();
-            other.subscribe('out');
+            const other = scene.consumer({}, 'out');
             void other.run({ eachMessage: () => {} });
           }
           await scene.wait(700);
@@ -243,8 +241,7 @@ test.each([1, 10])('commit() in a handler leaves out its record, which it may on
       'out',
       twenty.map((value) => ({ key: 'one', value })),
     );
-    const consumer = scene.consumer({ enableAutoCommit: false });
-    consumer.subscribe('out');
+    const consumer = scene.consumer({ enableAutoCommit: false }, 'out');
     const saved: number[] = [];
     const buffer: number[] = [];
     void consumer.run({

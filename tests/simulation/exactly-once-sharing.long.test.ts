@@ -17,11 +17,10 @@ async function start(scene: Scene, options: (producer: object) => object, consum
     'wide',
     numbers(0, 12).map((number) => ({ partition: number % 4, value: String(number) })),
   );
-  const consumer = scene.consumer(consumerOptions);
+  const consumer = scene.consumer(consumerOptions, 'wide');
   const producer = scene.kafka.producer({ transactionalId: 'p' });
   const counts = { transactions: 0 };
   producer.on('request', ({ api }) => api === 'EndTxn' && counts.transactions++);
-  consumer.subscribe('wide');
   return { consumer, counts, running: consumer.run({ transaction: producer, callsPerTransaction: 100, ...options(producer) }) };
 }
 
@@ -125,8 +124,7 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
       };
       await start(scene, () => ({ eachBatch, stopTimeoutMs: 2_000 }));
       await scene.until(() => calls === 4);
-      const other = scene.consumer();
-      other.subscribe('wide');
+      const other = scene.consumer({}, 'wide');
       void other.run({ transaction: scene.kafka.producer({ transactionalId: 'q' }), eachBatch });
       await scene.wait(45_000);
       expect([overlaps, sorted(await scene.values('out')), await offsets(scene)]).toEqual([[], numbers(0, 12), 12]);

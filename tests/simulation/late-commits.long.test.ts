@@ -30,8 +30,7 @@ test('a consumer commits in a group with other members long after its run has en
 test.each([0, 10_000])('a consumer commits past a failed record in a group with other members, after %i ms', (delayMs) =>
   inScene({}, async (scene) => {
     const consumer = scene.consumer();
-    const other = scene.consumer();
-    other.subscribe('out');
+    const other = scene.consumer({}, 'out');
     void other.run({ eachMessage: () => {} });
     await scene.wait(5_000);
     await consumer.run({ retries: 0, eachMessage: () => Promise.reject(new Error('bad record')) }).catch(() => {});
@@ -97,8 +96,7 @@ describe.each(['classic', 'consumer'] as const)('a late transaction, with the pr
   /** The other member makes a consumer with automatic commits stay too. */
   const duringStay = (enableAutoCommit, story) =>
     inScene({ groupProtocol, enableAutoCommit }, async (scene) => {
-      const other = scene.consumer();
-      other.subscribe('out');
+      const other = scene.consumer({}, 'out');
       void other.run({ eachMessage() {} });
       const consumer = scene.consumer();
       await failAtThree(consumer);

@@ -25,9 +25,9 @@ export class Scene {
     return this.simulation.node('client').logger.lines;
   }
 
-  consumer(options: Partial<ConsumerOptions> = {}): Consumer {
+  consumer(options: Partial<ConsumerOptions> = {}, topics: Parameters<Consumer['subscribe']>[0] = 't'): Consumer {
     const consumer = this.kafka.consumer({ groupId: 'g', autoOffsetReset: 'earliest', ...this.#options, ...options });
-    consumer.subscribe('t');
+    consumer.subscribe(topics);
     return consumer;
   }
 

@@ -36,8 +36,7 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
 
   test('reads the topics of a subscription that has changed since the last run', () =>
     inScene(protocol, async (scene) => {
-      const consumer = scene.consumer();
-      consumer.subscribe('out');
+      const consumer = scene.consumer({}, 'out');
       expect(await toEnd(scene, consumer)).toEqual([]);
       consumer.subscribe({ pattern: /t|out/ });
       expect(await toEnd(scene, consumer)).toEqual(numbers(0, 20));
@@ -48,8 +47,7 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
       await scene.kafka.admin().createPartitions([{ topic: 'out', totalCount: 2 }]);
       const producer = scene.kafka.producer();
       await producer.sendBatch('out', recordsOf(60, 2));
-      const members = [scene.consumer({ maxPollRecords: 5 }), scene.consumer()];
-      for (const member of members) member.subscribe('out');
+      const members = [scene.consumer({ maxPollRecords: 5 }, 'out'), scene.consumer({}, 'out')];
       const early = toEnd(scene, members[0]!, { partitionsConcurrentlyProcessed: 2 }, 3_000);
       await scene.wait(4_000);
       await producer.sendBatch('out', recordsOf(20, 2));
@@ -69,8 +67,7 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
 
   test('ends if its pattern matches no topic, and rejects if a named topic does not exist', () =>
     inScene({ ...protocol, allowAutoCreateTopics: false }, async (scene) => {
-      const consumer = scene.consumer();
-      consumer.subscribe({ pattern: /none/ });
+      const consumer = scene.consumer({}, { pattern: /none/ });
       expect(await toEnd(scene, consumer)).toEqual([]);
       consumer.subscribe('ordres');
       await expect(toEnd(scene, consumer)).rejects.toThrow("topic 'ordres' does not exist");
