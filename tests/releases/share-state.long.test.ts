@@ -17,6 +17,10 @@ const topics = {
   'offsets.topic.num.partitions': '1',
   'transaction.state.log.num.partitions': '1',
   'share.coordinator.state.topic.num.partitions': '1',
+  'transaction.state.log.replication.factor': '1',
+  'transaction.state.log.min.isr': '1',
+  'share.coordinator.state.topic.replication.factor': '1',
+  'share.coordinator.state.topic.min.isr': '1',
 };
 const properties = {
   listeners: `PLAINTEXT://127.0.0.1:${PORT},CONTROLLER://127.0.0.1:${PORT + 1}`,
@@ -50,20 +54,16 @@ function connect(): Kafka {
   return new Kafka({ bootstrapServers: `127.0.0.1:${PORT}`, logLevel: 'silent' });
 }
 
-async function lagOf(kafka: Kafka): Promise<number | null | undefined> {
-  const offsets = await kafka.admin().listShareGroupOffsets('g');
-  return offsets[0]?.lag;
-}
-
 /** Between the slow jobs, the state has accepted, rejected and aborted ones, and transaction markers. */
 async function leaveSlowJobs(): Promise<string> {
   const directory = testDirectory();
   mkdirSync(join(directory, 'data'));
   const broker = await BrokerProcess.start(currentProgram('millrace-broker'), { directory: join(directory, 'data'), properties });
   onTestFinished(() => broker.kill());
-  await using kafka = connect();
-  await kafka.admin().alterConfigs([{ type: 'group', name: 'g', changes }]);
-  const producer = kafka.producer({ transactionalId: 'p' });
+  const kafka = connect();
+  await using admin = kafka.admin();
+  await admin.alterConfigs([{ type: 'group', name: 'g', changes }]);
+  await using producer = kafka.producer({ transactionalId: 'p' });
   for (let first = 0; first < JOBS; first += 2_000) {
     const aborted = await producer.beginTransaction();
     await aborted.send({ topic: 'jobs', value: 'aborted' });
@@ -80,17 +80,18 @@ async function leaveSlowJobs(): Promise<string> {
     eachMessage: ({ message: { valueText } }) =>
       SLOW.includes(valueText) ? new Promise(() => {}) : Number(valueText) % 50 === 7 ? 'reject' : undefined,
   });
-  await expect.poll(() => lagOf(kafka), PATIENCE).toBe(SLOW.length);
+  const lag = async (): Promise<unknown> => (await admin.listShareGroupOffsets('g'))[0]?.lag;
+  await expect.poll(lag, PATIENCE).toBe(SLOW.length);
   await worker.close();
   await running;
-  await kafka.close();
   await broker.stop();
   return directory;
 }
 
 async function expectSlowJobs(): Promise<void> {
-  await using kafka = connect();
-  await kafka.producer().send({ topic: 'jobs', value: 'new' });
+  const kafka = connect();
+  await using producer = kafka.producer();
+  await producer.send({ topic: 'jobs', value: 'new' });
   const worker = kafka.shareConsumer({ groupId: 'g' });
   worker.subscribe('jobs');
   const done: unknown[] = [];
