@@ -1,11 +1,12 @@
 /**
  * Members of a share group process the records of a cluster whose nodes crash, lose their power and hand over their partitions. At the end
  * every record was accepted, and none was delivered and accepted again: an acknowledgement that was confirmed is never forgotten.
+ * Members also acknowledge after their locks have expired, leave with open records, and reject some, which must reach the dead-letter topic.
  */
 import { Admin } from '@millrace/admin';
 import { resultsOf } from '@millrace/admin/internal';
 import type { RunningNode } from '@millrace/broker';
-import { type ConsumerRecord, ShareConsumer, type AcknowledgementResult } from '@millrace/consumer';
+import { Consumer, type ConsumerRecord, ShareConsumer, type AcknowledgementResult } from '@millrace/consumer';
 import type { Platform } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { seededRandom, Simulation, type SimulatedNode } from '@millrace/platform/simulated';
@@ -27,6 +28,10 @@ const TOPIC = 'jobs';
 const PARTITION_COUNT = 3;
 const MEMBER_COUNT = 5;
 const GROUP_ID = 'workers';
+const DEAD_LETTER_TOPIC = `dlq.${GROUP_ID}`;
+/** Every member rejects the offsets that are multiples of this. */
+const REJECT_EVERY = 17;
+const LOCK_MS = 3_000;
 const CHAOS_MS = 15_000;
 const MAX_CALM_MS = 240_000;
 const MAX_EVENTS = 1_500_000;
@@ -100,7 +105,8 @@ export async function runSharing(seed: number, options: StoryOptions = {}): Prom
       const offset = sharing.missing(ledger);
       if (offset !== null) return `${ledger.name}: no member has accepted offset ${offset}`;
     }
-    return null;
+    const [place] = sharing.missingDeadLetters;
+    return place === undefined ? null : `${place} was rejected, and has no dead letter`;
   };
   try {
     for (const host of hosts) host.start();
@@ -181,6 +187,9 @@ class Sharing {
   isOver = false;
   /** For each commit, the records whose acknowledgement was neither confirmed nor refused. The cluster may have stored it. */
   readonly #doubtful = new Set<ReadonlySet<string>>();
+  /** The rejections that the cluster has confirmed, until their dead letters are read. */
+  readonly missingDeadLetters = new Set<string>();
+  readonly #deadLetters = new Set<string>();
   readonly #world: World;
 
   constructor(world: World) {
@@ -203,6 +212,7 @@ class Sharing {
       await this.#prepare(admin);
       onReady();
       for (const name of members) this.#join(clientNode(this.#world, name));
+      await this.#readDeadLetters(admin);
     });
   }
 
@@ -216,15 +226,36 @@ class Sharing {
     const changes = Object.entries({
       'share.auto.offset.reset': 'earliest',
       'share.delivery.count.limit': '25',
-      'share.record.lock.duration.ms': '3000',
+      'share.record.lock.duration.ms': String(LOCK_MS),
+      'share.partition.max.record.locks': '100',
     }).map(([name, value]) => ({ name, value }));
+    const topics = [
+      { topic: TOPIC, partitions: PARTITION_COUNT, replicationFactor: 3 },
+      { topic: DEAD_LETTER_TOPIC, partitions: 1, replicationFactor: 3, configs: { 'errors.deadletterqueue.group.enable': 'true' } },
+    ];
     for (let isDone = false; !isDone;) {
-      await responseOrNull(() => resultsOf(admin.createTopics([{ topic: TOPIC, partitions: PARTITION_COUNT, replicationFactor: 3 }])));
+      await responseOrNull(() => resultsOf(admin.createTopics(topics)));
       const [altered] = (await responseOrNull(() => resultsOf(admin.alterConfigs([{ type: 'group', name: GROUP_ID, changes }])))) ?? [];
-      const [described] = (await responseOrNull(() => admin.describeTopics([TOPIC]))) ?? [];
-      isDone = altered?.error === null && described?.error === null;
+      const described = await responseOrNull(() => admin.describeTopics([TOPIC, DEAD_LETTER_TOPIC]));
+      isDone = altered?.error === null && described?.every(({ error }) => error === null) === true;
     }
     await admin.close();
+  }
+
+  async #readDeadLetters({ platform }: SimulatedNode): Promise<void> {
+    while (!this.#world.isCalmedDown) await pause(platform, 500);
+    const consumer = new Consumer({ bootstrapServers: this.#world.bootstrapServers, platform, requestTimeoutMs: 3_000 });
+    consumer.assign([{ topic: DEAD_LETTER_TOPIC, partition: 0 }]);
+    while (!this.isOver) {
+      for (const { headers } of (await consumer.poll({ timeoutMs: 400 })).records) {
+        const text = (name: string): string => Buffer.from(headers.find(({ key }) => key === `__dlq.errors.${name}`)!.value!).toString();
+        const place = `${text('topic')}-${text('partition')}@${text('offset')}`;
+        if (Number(text('offset')) % REJECT_EVERY !== 0) throw new Error(`${place} has a dead letter, but was not rejected`);
+        this.#deadLetters.add(place);
+        this.missingDeadLetters.delete(place);
+      }
+    }
+    await consumer.close({ timeoutMs: 3_000 });
   }
 
   #join(node: SimulatedNode): void {
@@ -256,14 +287,15 @@ class Sharing {
       for (let turns = 10 + random.below(200); turns > 0 && !this.isOver; turns--) {
         const processed = new Set<string>();
         const { records, sinceMs } = await poll();
+        if (records.length > 0 && random.below(50) === 0) break;
         for (const record of records) {
           const isFirst = record.deliveryCount === 1;
           if (!isFirst) this.repeated++;
           const isReleased = isFirst && random.below(10) === 0;
-          consumer.acknowledge(record, isReleased ? 'release' : 'accept');
+          consumer.acknowledge(record, isReleased ? 'release' : record.offset % REJECT_EVERY === 0 ? 'reject' : 'accept');
           if (!isReleased) processed.add(`${record.topic}-${record.partition}@${record.offset}`);
         }
-        if (random.below(5) === 0) await pause(platform, random.below(1_000));
+        if (random.below(5) === 0) await pause(platform, random.below(random.below(6) === 0 ? 2 * LOCK_MS : 1_000));
         this.#doubtful.add(processed);
         for (const result of await consumer.commit()) this.#confirmed(result, processed, sinceMs, clock.monotonic());
         if (processed.size === 0) this.#doubtful.delete(processed);
@@ -289,6 +321,7 @@ class Sharing {
         const acceptedMs = this.accepted.get(place) ?? Infinity;
         if (sinceMs > acceptedMs) throw new Error(`${place} was accepted twice`);
         this.accepted.set(place, Math.min(acceptedMs, nowMs));
+        if (offset % REJECT_EVERY === 0 && !this.#deadLetters.has(place)) this.missingDeadLetters.add(place);
         this.#world.group.saw(`${name}-${partition}`, offset);
       }
     }
