@@ -97,7 +97,7 @@ export class ShareGroups {
       return other === undefined || isExplicit ? null : `broker ${other.id} gives share groups no dead-letter topic by default`;
     };
     const skipsByDefault = other !== undefined && !settings.isGiven('share.auto.offset.reset');
-    return { deliveryLimit: limits.deliveryCount, lossReason: lossReason(), skipsByDefault };
+    return { deliveryLimit: limits.deliveryCount, lossReason: lossReason(), skipsByDefault, hasOtherBrokers: other !== undefined };
   }
 
   get #supportsDeadLetters(): boolean {

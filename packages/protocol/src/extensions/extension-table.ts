@@ -74,8 +74,9 @@ export const tagExtensions: Readonly<Record<TagName, TagExtension>> = {
   shareRules: {
     tag: 19_810,
     place: 'ShareGroupHeartbeat request and response',
-    bytes: 'Request: empty. Response: JSON, `{ deliveryLimit, lossReason, skipsByDefault }`',
-    meaning: "The group's delivery limit, why a broker would lose a failed record, and whether one would start at the end.",
+    bytes: 'Request: empty. Response: JSON, `{ deliveryLimit, lossReason, skipsByDefault, hasOtherBrokers }`',
+    meaning:
+      "The group's delivery limit, why a broker would lose a failed record, whether one would start at the end, and whether any has Kafka's defaults.",
   },
   shareWorker: {
     tag: 19_811,

@@ -12,6 +12,8 @@ export interface ShareGroupRules {
   readonly lossReason: string | null;
   /** A broker would start the group at the end of a partition, although nobody has set `share.auto.offset.reset`. */
   readonly skipsByDefault: boolean;
+  /** Some brokers have Kafka's defaults, so the worker must check the group's settings itself. Brokers of 0.10 leave it out. */
+  readonly hasOtherBrokers?: boolean | undefined;
 }
 
 export const shareRulesRequest: UnknownTag = /* @__PURE__ */ tagOfBytes('shareRules');
@@ -29,9 +31,9 @@ export function shareRulesOf(response: Tagged): ShareGroupRules | null {
   const text = textOfTag(response, 'shareRules');
   if (text === null) return null;
   try {
-    const { deliveryLimit, lossReason, skipsByDefault } = JSON.parse(text) as ShareGroupRules;
+    const { deliveryLimit, lossReason, skipsByDefault, hasOtherBrokers } = JSON.parse(text) as ShareGroupRules;
     const isValid = Number.isInteger(deliveryLimit) && deliveryLimit >= 2 && (lossReason === null || typeof lossReason === 'string');
-    return isValid ? { deliveryLimit, lossReason, skipsByDefault } : null;
+    return isValid ? { deliveryLimit, lossReason, skipsByDefault, hasOtherBrokers } : null;
   } catch {
     return null;
   }
