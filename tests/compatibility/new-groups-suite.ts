@@ -51,12 +51,14 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>, isApache: boo
   async function shareMember(groupId: string, options: Partial<ShareConsumerOptions> = {}): Promise<ShareConsumer> {
     const changes = [
       { name: 'share.auto.offset.reset', value: 'earliest' },
+      { name: 'share.isolation.level', value: 'read_committed' },
       { name: 'share.record.lock.duration.ms', value: '15000' },
     ];
     expect((await admin.alterConfigs([{ type: 'group', name: groupId, changes }]))[0]?.error).toBeNull();
     // Otherwise the group could begin at the end, because its coordinator does not have the settings yet.
     await peer.untilPublished();
-    const made = new ShareConsumer({ bootstrapServers, groupId, ...options });
+    const assumedConfigs = { 'errors.deadletterqueue.topic.name': '' };
+    const made = new ShareConsumer({ bootstrapServers, groupId, assumedConfigs, ...options });
     opened.push(made);
     return made;
   }
@@ -295,12 +297,15 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>, isApache: boo
       return worker.run({ ...options, eachMessage }).then(() => first);
     };
     if (!isApache) return expect(await firstJob({})).toBe('v0');
-    await expect(firstJob({})).rejects.toThrow('has not set errors.deadletterqueue.topic.name');
-    const deadLetter = { topic: 'share-plain.dead', producer };
-    await expect(firstJob({ deadLetter })).rejects.toThrow('--group share-plain --add-config share.auto.offset.reset=earliest');
-    await admin.alterConfigs([{ type: 'group', name: 'share-plain', changes: [{ name: 'share.auto.offset.reset', value: 'earliest' }] }]);
+    await expect(firstJob({})).rejects.toThrow('--group share-plain --add-config share.auto.offset.reset=earliest,share.isolation.level=');
+    const changes = [
+      { name: 'share.auto.offset.reset', value: 'earliest' },
+      { name: 'share.isolation.level', value: 'read_committed' },
+    ];
+    await admin.alterConfigs([{ type: 'group', name: 'share-plain', changes }]);
     await peer.untilPublished();
-    expect(await firstJob({ deadLetter })).toBe('v0');
+    await expect(firstJob({})).rejects.toThrow('has not set errors.deadletterqueue.topic.name');
+    expect(await firstJob({ deadLetter: { topic: 'share-plain.dead', producer } })).toBe('v0');
   });
 
   test('leaving a for await loop accepts the finished records, and the last one only after commit', async () => {
@@ -326,8 +331,6 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>, isApache: boo
 
   test('a share group with read_committed gets only the records of committed transactions', async () => {
     await createTopic('share-committed', 1);
-    const changes = [{ name: 'share.isolation.level', value: 'read_committed' }];
-    expect((await admin.alterConfigs([{ type: 'group', name: 'share-committed', changes }]))[0]?.error).toBeNull();
     const member = await shareMember('share-committed');
     member.subscribe('share-committed');
     const writer = new Producer({ bootstrapServers, transactionalId: 'share-committed' });

@@ -440,7 +440,8 @@ describe.skipIf(missing !== null)(titled("our tools beside Kafka's", missing), (
     const fromEarliest = (groupId: string) =>
       admin.alterConfigs([{ type: 'group', name: groupId, changes: [{ name: 'share.auto.offset.reset', value: 'earliest' }] }]);
     await fromEarliest(group);
-    const member = new ShareConsumer({ bootstrapServers: broker.bootstrap, groupId: group, clientId: 'someone' });
+    const assumedConfigs = { 'share.isolation.level': 'read_uncommitted', 'errors.deadletterqueue.topic.name': '' };
+    const member = new ShareConsumer({ bootstrapServers: broker.bootstrap, groupId: group, clientId: 'someone', assumedConfigs });
     try {
       member.subscribe(topic);
       let polled = 0;

@@ -172,7 +172,6 @@ test.each(Object.keys(tables))('a printed default of %s gives the same settings 
 test.each([
   ['producerOptionTable', 'lingerMs', 'alone'],
   ['shareConsumerOptionTable', 'shareAcquireMode', 'alone'],
-  ['shareRunOptionTable', 'retries', 'with deadLetter'],
   ['runOptionTable', 'retries', 'with deadLetter, retryTopics'],
 ])('finds that %s must not print the default of %s', async (table, name, circumstances) => {
   const row = { ...tables[table].rows[name], isAutomatic: false };

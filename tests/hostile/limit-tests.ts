@@ -134,6 +134,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ["Clients: `run` by key: read beyond a partition's first unprocessed record (`readAheadBytes`)", 'packages/consumer/test/key-runner.test.ts > stops reading behind a slow record at %s, and goes on afterwards'],
   ['Clients: `run` by key: offsets read ahead, with 400 or more unprocessed records', 'packages/consumer/test/key-runner.test.ts > reads 20,000 offsets beyond a blocked key, and a stop there repeats no record'],
   ['Clients: `run` by key: unprocessed records with their responses (`fetchMaxBytes`)', 'packages/consumer/test/key-runner.test.ts > stops reading behind a slow record at %s, and goes on afterwards'],
+  ['Clients: share jobs that wait for a retry (`maxWaitingRecords`, `maxWaitingBytes`)', 'packages/consumer/test/waiting-jobs.test.ts > begins no new job at the limit %j of waiting ones, and reports that'],
   ['Streams: restored entries in memory, for all stores on disk', 'packages/streams/test/stores/task-state.long.test.ts > a restoration stays within its memory, and a kill leaves no half-merged store'],
   ['Streams: writes and results that a task holds for rollback, before it takes a record', 'packages/streams/test/rollback.test.ts > stop the input at 8 MiB'],
   ['Streams: writes and results that a task holds for rollback, within a record', 'packages/streams/test/rollback.test.ts > take effect above 32 MiB, and then a failure of their record stops the task'],

@@ -50,6 +50,7 @@ describe.each(Object.entries(protocols))('with the %s protocol', (_name, protoco
       });
       await scene.wait(60_000);
       const reader = scene.consumer({ groupId: 'reader' });
+      await reader.unsubscribe();
       reader.subscribe('out');
       const values = [];
       void reader.run({ eachMessage: ({ message }) => values.push(message.valueText) });
@@ -127,8 +128,8 @@ describe('a share worker with deadLetter', () => {
       void worker.run({ retries: 2, deadLetter: deadLetterOf(scene), eachMessage: ({ message }) => ['release', 'reject'][message.offset] });
       await scene.wait(60_000);
       expect(await letters(scene)).toMatchObject([
-        { value: '0', attempts: '3', message: "the handler returned 'release'" },
         { value: '1', attempts: '1', message: "the handler returned 'reject'" },
+        { value: '0', attempts: '3', message: "the handler returned 'release'" },
       ]);
       expect([await scene.values('dlq.g'), linesWith(scene, 'WARN')]).toEqual([[], []]);
     }));
@@ -142,12 +143,12 @@ describe('a share worker with deadLetter', () => {
       void worker.run({ retries: 1_000, retryBackoffMaxMs: 2_000, deadLetter: deadLetterOf(scene), eachMessage });
       await scene.wait(700_000);
       expect(await worker.health()).toMatchObject({
-        problems: [expect.stringContaining('t-0 is stuck at offset 0')],
+        problems: [expect.stringContaining('t-0 is stuck at offset')],
         problemCodes: ['RECORD_STUCK'],
       });
       isDown = false;
       await scene.wait(3_000);
-      expect([done, (await worker.health()).isHealthy]).toEqual([numbers(0, 20), true]);
+      expect([sorted(done), (await worker.health()).isHealthy]).toEqual([numbers(0, 20), true]);
     }));
 
   test('writes dead letters for the last deliveries that arrive during the stop', () =>
@@ -172,7 +173,7 @@ describe('a share worker with deadLetter', () => {
       expect([deliveries, await scene.values('dead')]).toEqual([Array(20).fill(1), []]);
     }));
 
-  test('processes its redelivered records after unsubscribe', () =>
+  test('gives its redelivered records back at unsubscribe, without using up a delivery', () =>
     inScene({}, async (scene) => {
       await spendFirstDeliveries(scene, { 'share.delivery.count.limit': '5' });
       const worker = newWorker(scene, { shareAcquireMode: 'batch_optimized' });
@@ -180,8 +181,8 @@ describe('a share worker with deadLetter', () => {
       void worker.run({ deadLetter: deadLetterOf(scene), eachMessage: ({ message }) => done.push(message.offset) && scene.wait(1_000) });
       await scene.until(() => done.length > 0);
       await worker.unsubscribe();
-      await scene.wait(25_000);
-      expect(done).toEqual(numbers(0, 20));
+      const polled = await newWorker(scene).poll({ timeoutMs: 25_000 });
+      expect([done, polled.records.map(({ deliveryCount }) => deliveryCount)]).toEqual([[0], Array(19).fill(2)]);
     }));
 
   test('loses no record if the group allows no renewals', () =>

@@ -31,11 +31,11 @@ export class Scene {
     return consumer;
   }
 
-  async worker(configs: Record<string, string> = {}): Promise<ShareConsumer> {
+  async worker(configs: Record<string, string> = {}, topic: string = 't'): Promise<ShareConsumer> {
     const changes = Object.entries(configs).map(([name, value]) => ({ name, value }));
     if (changes.length > 0) await this.kafka.admin().alterConfigs([{ type: 'group', name: 'g', changes }]);
     const worker = this.kafka.shareConsumer({ groupId: 'g' });
-    worker.subscribe('t');
+    worker.subscribe(topic);
     return worker;
   }
 

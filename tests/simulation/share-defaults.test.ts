@@ -15,7 +15,7 @@ function workerOf(scene: Scene, topic: string, options: object = {}) {
 /** Each worker gets the jobs, and leaves without finishing them. */
 async function abandon(scene: Scene, topic: string, times: number): Promise<void> {
   for (let delivery = 0; delivery < times; delivery++) {
-    const worker = workerOf(scene, topic, { shareAcknowledgementMode: 'explicit' });
+    const worker = workerOf(scene, topic, { shareAcknowledgementMode: 'explicit', shareAcquireMode: 'batch_optimized' });
     while ((await worker.poll()).count === 0);
     await worker.close();
   }

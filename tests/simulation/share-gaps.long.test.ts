@@ -39,8 +39,7 @@ test.each([
   inScene({}, async (scene) => {
     await abort(scene, transactions, jobs(records, 'x'.repeat(bytes)));
     await scene.kafka.producer().sendBatch('out', jobs(1));
-    const worker = await scene.worker(readCommitted);
-    worker.subscribe('out');
+    const worker = await scene.worker(readCommitted, 'out');
     expect(await fetchesFor(scene, worker, 1)).toBeLessThanOrEqual(mostFetches);
   }),
 );
@@ -58,15 +57,13 @@ test('a worker passes the gaps that compaction has left in a batch with few fetc
     await producer.send({ topic: 'table', key: 'last', value: 'job' });
     await scene.wait(40_000);
     expect(await scene.values('table')).toHaveLength(5);
-    const worker = await scene.worker();
-    worker.subscribe('table');
+    const worker = await scene.worker({}, 'table');
     expect(await fetchesFor(scene, worker, 5)).toBeLessThan(60);
   }));
 
 test.each(['markers', 'an idle time after gaps', 'failed fetches'])('a worker with one slot locks only one slow job after %s', (before) =>
   inScene({}, async (scene) => {
-    const worker = await scene.worker(readCommitted);
-    worker.subscribe('out');
+    const worker = await scene.worker(readCommitted, 'out');
     const deliveryCounts: unknown[] = [];
     const producer = scene.kafka.producer({ transactionalId: 'other' });
     if (before === 'an idle time after gaps') await abort(scene, 30, jobs(1));
@@ -81,15 +78,17 @@ test.each(['markers', 'an idle time after gaps', 'failed fetches'])('a worker wi
     for (let round = 0; round < 2; round++) await producer.transaction((transaction) => transaction.sendBatch('out', jobs(3)));
     await scene.until(() => deliveryCounts.length === 6);
     // A job that waits in the worker is released after five seconds.
-    expect(deliveryCounts).toEqual([1, 1, 1, 1, 1, 1]);
+    const samples = scene.simulation.node('broker').platform.metrics.snapshot();
+    const acknowledged = (type: string) => samples.find(({ name, attribute }) => name.includes(`ackType=${type}`) && attribute === 'Count');
+    expect(acknowledged('Accept')?.value).toBeGreaterThan(0);
+    expect([deliveryCounts, acknowledged('Release')?.value ?? 0]).toEqual([[1, 1, 1, 1, 1, 1], 0]);
   }),
 );
 
 knownBug('a share worker downloads a batch of slow jobs about once', 'bytes of the fetch responses', () =>
   inScene({}, async (scene) => {
     await scene.kafka.producer({ batchSize: 1_000_000 }).sendBatch('out', jobs(30, 'x'.repeat(1_000)));
-    const worker = await scene.worker();
-    worker.subscribe('out');
+    const worker = await scene.worker({}, 'out');
     let bytes = 0;
     worker.on('request', ({ api, responseBytes }) => void (api === 'ShareFetch' && (bytes += responseBytes)));
     await fetchesFor(scene, worker, 30, 1_000);

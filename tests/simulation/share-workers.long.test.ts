@@ -2,6 +2,7 @@ import { Simulation } from '@millrace/platform/simulated';
 import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
+import { runShortLoops } from './share-workers-loops.js';
 import {
   runCrashingWorkers,
   runReadingWorkers,
@@ -35,6 +36,8 @@ test.each(seeds({ ci: 4, short: 16, full: 1_000 }))(
   runReadingWorkers,
 );
 
+test.each(seeds({ ci: 4, short: 16, full: 1_000 }))('seed %i: short loops use up no delivery of a good job', runShortLoops);
+
 test.each([1, 3])('quick jobs are fetched in large parts from %i brokers', async (brokers) => {
   const drainMs = (consumerOptions: object): Promise<number> =>
     inQueue({ brokers, partitions: 3 }, async (queue) => {
@@ -66,31 +69,33 @@ test('a backlog of slow jobs on three brokers uses one delivery for each job', (
     await queue.add(18, (index) => ({ partition: index % 3, durationMs: 10_000 }));
     queue.start();
     await queue.finish();
-    // An idle worker waits at all brokers, so each partition's first job can be fetched too early.
-    expect(queue.jobs.slice(3).map(({ attempts }) => attempts[0]!.deliveryCount)).toEqual(Array(15).fill(1));
+    expect(queue.jobs.map(({ attempts }) => attempts[0]!.deliveryCount)).toEqual(Array(18).fill(1));
   }));
 
-test('a bad job occupies one slot until it becomes a dead letter, and the jobs behind it go on', () =>
+test('a bad job takes no slot between its attempts, and becomes a dead letter with its error', () =>
   inQueue({}, async (queue) => {
-    queue.runOptions = { recordsConcurrentlyProcessed: 2 };
     const [bad] = await queue.add(1, () => ({ isBad: true }));
     const good = await queue.add(100);
     queue.readGroupLetters();
     queue.start();
     await queue.finish();
-    expect(spanMs(good)).toBeLessThan(15_000);
+    expect(spanMs(good)).toBeLessThan(1_000);
+    expect(bad!.letters).toMatchObject([{ message: 'a bad job', exception: 'Error', attempts: '19' }]);
     expect([bad!.attempts.map(({ deliveryCount }) => deliveryCount), bad!.letters.length]).toEqual([Array(19).fill(1), 1]);
   }));
 
-test('a new worker gets past 15 bad jobs in a full window once their retries are used up', () =>
-  inQueue({}, async (queue) => {
+test('a new worker gets past bad jobs that hold all locks once their retries are used up', () =>
+  inQueue({ groupConfigs: { 'share.partition.max.record.locks': '100' } }, async (queue) => {
     queue.runOptions = { recordsConcurrentlyProcessed: 20, retries: 4 };
-    const jobs = await queue.add(2_100, (index) => ({ isBad: index < 15 }));
+    const jobs = await queue.add(2_100, (index) => ({ isBad: index < 100 }));
     queue.start();
-    while (jobs[1_999]!.successes === 0) await queue.wait(10);
+    while (jobs[99]!.attempts.length === 0) await queue.wait(10);
+    await queue.wait(2_000);
+    expect((await queue.workers[0]!.consumer.health()).problems).toEqual([expect.stringMatching(/^jobs-0 delivers no more records/)]);
     await queue.restartOldest();
     await queue.wait(30_000);
-    expect(jobs.filter(({ successes }) => successes === 1)).toHaveLength(2_085);
+    expect(jobs.filter(({ successes }) => successes === 1)).toHaveLength(2_000);
+    expect((await queue.workers[0]!.consumer.health()).problems).toEqual([]);
   }));
 
 test('an outage in the middle of a large backlog loses no job', () =>
@@ -102,6 +107,45 @@ test('an outage in the middle of a large backlog loses no job', () =>
     await queue.wait(300_000);
     await queue.finish();
     expect(jobs.filter(({ successes }) => successes === 1)).toHaveLength(6_000);
+  }));
+
+test.each([1, 3])('new jobs and retries that take ten seconds alternate in one slot, with %i brokers', (brokers) =>
+  inQueue({ brokers, partitions: 3 }, async (queue) => {
+    await queue.add(10, () => ({ isBad: true, failureMs: 10_000 }));
+    queue.start();
+    await queue.wait(250_000);
+    const good = await queue.add(10, (index) => ({ partition: index % 2 }));
+    await queue.wait(10 * 10_000 + 5_000);
+    const timesMs = good.flatMap(({ attempts }) => attempts.map(({ atMs }) => atMs)).toSorted((one, other) => one - other);
+    expect(timesMs.slice(1).map((atMs, index) => Math.round((atMs - timesMs[index]!) / 1_000))).toEqual(Array(9).fill(10));
+  }),
+);
+
+test('a worker keeps 10,000 jobs waiting in an outage, reports that, and logs little', () =>
+  inQueue({}, async (queue) => {
+    const jobs = await queue.add(10_500);
+    queue.outageEndsMs = queue.simulation.timeMs + 35_000;
+    queue.start();
+    await queue.wait(30_000);
+    expect(jobs.filter(({ attempts }) => attempts.length > 0).length).toBeOneOf([10_000, 10_001]);
+    expect((await queue.workers[0]!.consumer.health()).problems).toEqual([
+      expect.stringContaining('wait for a retry (maxWaitingRecords=10000)'),
+      expect.stringContaining('jobs-0 is stuck at offset'),
+    ]);
+    await queue.wait(20_000);
+    await queue.finish();
+    expect(jobs.filter(({ attempts }) => attempts.at(-1)!.deliveryCount > 1)).toEqual([]);
+    expect(queue.simulation.node('workers').logger.lines.length).toBeLessThan(100);
+  }));
+
+test('a job that succeeds after its connection was lost is not run again', () =>
+  inQueue({}, async (queue) => {
+    const [job] = await queue.add(1, () => ({ durationMs: 20_000 }));
+    queue.start();
+    while (job!.attempts.length === 0) await queue.wait(100);
+    queue.simulation.network.reset('workers', 'n1');
+    await queue.wait(60_000);
+    expect([job!.attempts.length, job!.successes]).toEqual([1, 1]);
   }));
 
 test('releases a failed job before its lock expires if the group allows no renewals', () =>

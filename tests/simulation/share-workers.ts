@@ -1,7 +1,7 @@
 /**
  * Workers of a share group that call `run` with default options, in virtual time. The seed chooses the brokers, the workers, their jobs,
  * an outage of the service behind their handlers, restarts and crashes. Each job must be done or be in the group's dead-letter topic.
- * Other seeds choose `retries`, `deadLetter` and `handlerTimeoutMs`.
+ * A job that is not begun may wait only for a free slot, and a deployment may use up no delivery. Other seeds choose `retries`, `deadLetter` and `handlerTimeoutMs`.
  * A third kind reads with `poll` or `for await`. It may repeat a job only if a poll takes longer than a lock, and must then warn.
  */
 import { format, startNode } from '@millrace/broker';
@@ -20,9 +20,9 @@ import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { expect } from 'vitest';
 import { warmUp } from './warm-up.js';
 
-const TOPIC = 'jobs';
-const GROUP = 'workers';
-const BOOTSTRAP_SERVERS = 'n1:9092';
+export const TOPIC = 'jobs';
+export const GROUP = 'workers';
+export const BOOTSTRAP_SERVERS = 'n1:9092';
 const LONGEST_OUTAGE_MS = 300_000;
 /** Longer than a job, a backoff or the session of a crashed worker. */
 const LONGEST_SILENCE_MS = 120_000;
@@ -34,6 +34,8 @@ export interface Job {
   readonly durationMs: number;
   /** Each attempt fails. */
   readonly isBad: boolean;
+  /** How long an attempt takes that fails. */
+  readonly failureMs: number;
   /** Each attempt crashes its worker. */
   readonly crashes: boolean;
   /** This many of its first attempts never return. */
@@ -47,12 +49,12 @@ export interface Job {
 interface Worker {
   readonly consumer: ShareConsumer;
   readonly host: string;
-  /** The jobs that it has begun and neither finished nor given up, which keep their slots. */
-  readonly retried: Set<Job>;
   hasCrashed?: true;
   calls: number;
-  /** Since when it has had no call although a job of its partitions was not begun. */
+  /** Since when it has had a free slot although a job of its partitions was not begun. */
   idleSinceMs: number;
+  /** When it began each retry since it last began a new job, or had none to begin. */
+  retriesMs: number[];
 }
 
 export class JobQueue {
@@ -76,7 +78,7 @@ export class JobQueue {
   }
 
   async add(count: number, describe: (index: number) => Partial<Job> = () => ({})): Promise<Job[]> {
-    const plain = { partition: 0, durationMs: 0, isBad: false, crashes: false, hangs: 0, successes: 0 };
+    const plain = { partition: 0, durationMs: 0, isBad: false, failureMs: 0, crashes: false, hangs: 0, successes: 0 };
     const jobs: Job[] = Array.from({ length: count }, (_, index) => ({ ...plain, attempts: [], letters: [], ...describe(index) }));
     const records = jobs.map(({ partition }, index) => ({ partition, value: String(this.jobs.length + index) }));
     this.jobs.push(...jobs);
@@ -88,7 +90,7 @@ export class JobQueue {
     const host = this.hasOwnHosts ? `worker-${this.workers.length + this.crashCount}` : 'workers';
     const kafka = new Kafka({ bootstrapServers: BOOTSTRAP_SERVERS, platform: this.simulation.node(host).platform });
     const consumer = kafka.shareConsumer({ groupId: GROUP, ...this.consumerOptions });
-    const worker = { consumer, host, retried: new Set<Job>(), calls: 0, idleSinceMs: this.simulation.timeMs };
+    const worker = { consumer, host, retriesMs: [], calls: 0, idleSinceMs: this.simulation.timeMs };
     this.workers.push(worker);
     consumer.subscribe(TOPIC);
     void consumer.run({ ...this.runOptions, eachMessage: (processing) => this.#handle(worker, processing) });
@@ -124,11 +126,11 @@ export class JobQueue {
     const kafka = new Kafka({ bootstrapServers: BOOTSTRAP_SERVERS, platform, logger });
     const shareAcknowledgementMode = isExplicit ? 'explicit' : 'implicit';
     const consumer = kafka.shareConsumer({ groupId: GROUP, shareAcknowledgementMode, ...this.consumerOptions });
-    const worker = { consumer, host: 'workers', retried: new Set<Job>(), calls: 0, idleSinceMs: this.simulation.timeMs };
+    const worker = { consumer, host: 'workers', retriesMs: [], calls: 0, idleSinceMs: this.simulation.timeMs };
     this.workers.push(worker);
     consumer.subscribe(TOPIC);
     const handle = async (message: ConsumerRecord): Promise<void> => {
-      await this.#handle(worker, { message, signal: new AbortController().signal });
+      await this.#handle(worker, { message, attempt: 1, signal: new AbortController().signal });
       if (isExplicit) consumer.acknowledge(message);
     };
     void (async () => {
@@ -152,7 +154,6 @@ export class JobQueue {
     const texts = headers.map((header) => [header.key.replace(/^__\w+\.errors\./, ''), String(Buffer.from(header.value!))]);
     const job = this.jobs[Number(String(Buffer.from(value!)))]!;
     job.letters.push(Object.fromEntries(texts));
-    for (const { retried } of this.workers) retried.delete(job);
   }
 
   /** Waits until each job has succeeded or is a dead letter. */
@@ -191,29 +192,31 @@ export class JobQueue {
     const waiting = new Set(this.jobs.filter(({ attempts }) => attempts.length === 0).map(({ partition }) => partition));
     for (const worker of this.workers) {
       const couldBegin = worker.consumer.assignment().some(({ partition }) => waiting.has(partition));
-      if (worker.calls > 0 || worker.retried.size >= slots || !couldBegin) worker.idleSinceMs = nowMs;
-      if (nowMs - worker.idleSinceMs > LONGEST_IDLE_MS) throw new Error('jobs wait while a worker is idle');
+      if (worker.calls >= slots || !couldBegin) worker.idleSinceMs = nowMs;
+      if (!couldBegin) worker.retriesMs = [];
+      if (nowMs - worker.idleSinceMs > LONGEST_IDLE_MS) throw new Error('jobs wait while a worker has a free slot');
+      const { retriesMs } = worker;
+      if (retriesMs.length > 2 * slots && retriesMs.at(-1)! - retriesMs[0]! > LONGEST_IDLE_MS) throw new Error('jobs wait behind retries');
     }
   }
 
-  async #handle(worker: Worker, { message, signal }: ShareProcessing): Promise<void> {
+  async #handle(worker: Worker, { message, signal, attempt }: ShareProcessing): Promise<void> {
     const job = this.jobs[Number(message.valueText)]!;
     this.#lastCallMs = this.simulation.timeMs;
-    worker.idleSinceMs = this.#lastCallMs;
+    if (attempt > 1) worker.retriesMs.push(this.#lastCallMs);
+    else Object.assign(worker, { idleSinceMs: this.#lastCallMs, retriesMs: [] });
     job.attempts.push({ atMs: this.#lastCallMs, deliveryCount: message.deliveryCount!, signal });
-    worker.retried.add(job);
     if (job.crashes) this.simulation.after(job.durationMs, () => this.crash(worker));
     if (job.crashes || job.attempts.length <= job.hangs) await new Promise(() => {});
-    if (job.isBad) {
-      allowLoggedErrors('a bad job');
-      throw new Error('a bad job');
-    }
-    if (this.simulation.timeMs < this.outageEndsMs) throw new Error('connect ECONNREFUSED');
+    const fails = job.isBad || this.simulation.timeMs < this.outageEndsMs;
+    const durationMs = fails ? job.failureMs : job.durationMs;
     worker.calls++;
-    if (job.durationMs > 0) await this.wait(job.durationMs);
+    if (durationMs > 0) await this.wait(durationMs);
     if (worker.hasCrashed) await new Promise(() => {});
     worker.calls--;
-    worker.retried.delete(job);
+    signal.throwIfAborted();
+    if (job.isBad) allowLoggedErrors('a bad job');
+    if (fails) throw new Error(job.isBad ? 'a bad job' : 'connect ECONNREFUSED');
     job.successes++;
   }
 }
@@ -270,22 +273,24 @@ export function runShareWorkers(seed: number): Promise<void> {
   const workers = oneOf(1, 2, 4);
   const runOptions = oneOf({}, {}, { recordsConcurrentlyProcessed: 3 }, { recordsConcurrentlyProcessed: 10 });
   const usualMs = oneOf(0, 20, 500, 4_000);
-  const trouble = oneOf('outage', 'restarts', 'long jobs');
-  const hasBadJobs = random.below(5) === 0;
+  const trouble = oneOf('outage', 'restarts', 'long jobs', 'deployments');
+  const badJobsIn40 = oneOf(0, 0, 1, 8);
+  const failureMs = oneOf(0, 10_000);
   const describe = (): Partial<Job> => ({
     partition: random.below(partitions),
-    durationMs: trouble === 'long jobs' && random.below(25) === 0 ? 60_000 : random.below(2 * usualMs + 1),
-    isBad: hasBadJobs && random.below(40) === 0,
+    durationMs: (trouble === 'long jobs' || trouble === 'deployments') && random.below(25) === 0 ? 60_000 : random.below(2 * usualMs + 1),
+    isBad: random.below(40) < badJobsIn40,
+    failureMs,
   });
   return withQueue(simulation, { brokers, partitions }, async (queue) => {
     queue.runOptions = runOptions;
-    if (hasBadJobs) queue.readGroupLetters();
+    if (badJobsIn40 > 0) queue.readGroupLetters();
     await queue.add(oneOf(1, 60), describe);
     for (let count = 0; count < workers; count++) queue.start();
     await queue.wait(random.below(15_000));
     await queue.add(oneOf(5, 50), describe);
-    if (trouble === 'restarts') {
-      for (let count = 0; count < 7; count++) {
+    if (trouble === 'restarts' || trouble === 'deployments') {
+      for (let count = 0; count < 10; count++) {
         await queue.wait(random.below(3_000));
         await queue.restartOldest();
       }
@@ -302,10 +307,12 @@ export function runShareWorkers(seed: number): Promise<void> {
       }
     }
     await queue.finish();
-    const late = queue.jobs.filter(({ attempts }) => attempts[0]!.deliveryCount > 3);
-    expect(late.length, 'jobs that used up most deliveries before their first attempt').toBe(0);
+    const redelivered = queue.jobs.filter(({ attempts }) => attempts.some(({ deliveryCount }) => deliveryCount > 1));
+    expect(redelivered.length, 'jobs that used up a delivery without a crash').toBe(0);
+    expect(queue.jobs.filter(({ isBad, letters }) => !isBad && letters.length > 0).length, 'dead letters of good jobs').toBe(0);
+    for (const { message } of queue.jobs.flatMap(({ letters }) => letters)) expect(message, 'the error of a dead letter').toBe('a bad job');
   }).catch((error: Error) => {
-    error.message += ` ${JSON.stringify({ brokers, partitions, workers, runOptions, usualMs, trouble, hasBadJobs })}`;
+    error.message += ` ${JSON.stringify({ brokers, partitions, workers, runOptions, usualMs, trouble, badJobsIn40, failureMs })}`;
     throw error;
   });
 }
@@ -440,7 +447,8 @@ export function runReadingWorkers(seed: number): Promise<void> {
     const codes = [...new Set(queue.warnings.map(({ code }) => code))];
     if (trouble === 'none') expect([repeated, codes], 'repeated jobs and warnings').toEqual([0, []]);
     else if (repeated > 0) expect(codes, 'warnings').toEqual(['MLR_LOCK_EXPIRED']);
-    if (trouble === 'a job longer than a lock') expect(repeated, 'repeated jobs').toBeGreaterThan(0);
+    // The late success is accepted, so the job runs again only if another worker has taken it meanwhile.
+    if (trouble === 'a job longer than a lock') expect(codes, 'warnings').toEqual(['MLR_LOCK_EXPIRED']);
   }).catch((error: Error) => {
     error.message += ` ${JSON.stringify({ brokers, partitions, workers, loop, isExplicit, consumerOptions, trouble, longestReadMs })}`;
     throw error;

@@ -100,6 +100,7 @@ export {
   type AcknowledgeType,
   type Assignor,
   type AssignorName,
+  type AssumedConfigs,
   assignors,
   type AutoOffsetReset,
   type BatchProcessing,

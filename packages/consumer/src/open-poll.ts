@@ -54,7 +54,7 @@ export class OpenPoll {
 
   /** Finishes the records that the application has received. */
   finishReached(): void {
-    this.#finished = Math.max(this.#finished, this.#reached);
+    this.#finished = Math.max(this.#finished, this.reached);
   }
 
   /** Finishes the records before the one that the loop has. */
@@ -77,16 +77,17 @@ export class OpenPoll {
 
   /** The open records that a loop has not reached. */
   unreached(): ConsumerRecord[] {
-    return this.#openBetween(this.#reached, this.#source.length);
+    return this.#openBetween(this.reached, this.#source.length);
   }
 
   unsettled(): Unsettled | undefined {
     if (!this.isStrict && !this.hasEndedEarly) return undefined;
-    const [record] = this.#openBetween(this.isStrict ? 0 : this.#reached - 1, this.#reached);
+    const [record] = this.#openBetween(this.isStrict ? 0 : this.reached - 1, this.reached);
     return record === undefined ? undefined : { record, of: this.isStrict ? 'poll' : 'loop' };
   }
 
-  get #reached(): number {
+  /** The number of records that the application has received. */
+  get reached(): number {
     const { requested } = this.#loop;
     return requested === NO_LOOP ? this.#source.length : Math.min(requested, this.#source.length);
   }

@@ -13,7 +13,7 @@ function acquired(...ranges: [first: number, last: number, count?: number][]): A
 test('acknowledges offsets without a record as gaps, and delivers nothing outside of its ranges', () => {
   const records = acquired([10, 13], [20, 21, 3]);
   expect([9, 10, 13, 15, 21, 30].map((offset) => records.deliver(offset))).toEqual([0, 1, 1, 0, 3, 0]);
-  records.acceptAll();
+  records.acknowledgeAll('accept');
   expect(records.take()).toEqual([
     { firstOffset: 10, lastOffset: 13, acknowledgeTypes: [1, 0, 0, 1] },
     { firstOffset: 20, lastOffset: 21, acknowledgeTypes: [0, 1] },
@@ -46,7 +46,7 @@ test('rejects offsets that are skipped, also in the middle of a range', () => {
   records.deliver(0);
   records.skipTo(5, acknowledgeTypes.reject);
   records.deliver(6);
-  records.acceptAll();
+  records.acknowledgeAll('accept');
   expect(records.take()).toEqual([{ firstOffset: 0, lastOffset: 6, acknowledgeTypes: [1, 3, 3, 3, 3, 0, 1] }]);
 });
 
@@ -64,7 +64,7 @@ test('a renewed record must be acknowledged again, unless that happened meanwhil
     { firstOffset: 0, lastOffset: 0, acknowledgeTypes: [4] },
     { firstOffset: 2, lastOffset: 2, acknowledgeTypes: [4] },
   ]);
-  records.acceptAll();
+  records.acknowledgeAll('accept');
   records.take();
   expect(records.isDone).toBe(true);
 });

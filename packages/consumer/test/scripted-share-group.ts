@@ -1,6 +1,6 @@
 /** A share group whose broker delivers what the test offers, once, and notes the acknowledgements. */
 import { RecordBatchBuilder, type Decoded } from '@millrace/protocol';
-import { shareRulesTag, type ShareGroupRules } from '@millrace/protocol/internal';
+import { acknowledgementDetailsOf, shareRulesTag, type HandlerFailure, type ShareGroupRules } from '@millrace/protocol/internal';
 import { shareAcknowledgeApi, type ShareAcknowledgeRequest } from '@millrace/protocol/messages/share-acknowledge';
 import { shareFetchApi, type ShareFetchRequest } from '@millrace/protocol/messages/share-fetch';
 import { shareGroupHeartbeatApi, type ShareGroupHeartbeatRequest } from '@millrace/protocol/messages/share-group-heartbeat';
@@ -15,6 +15,9 @@ export class ScriptedShareGroup extends GroupWorld {
   readonly worker: ShareConsumer;
   /** Such as `accept 0`, without the renewals. */
   readonly acknowledged: string[] = [];
+  /** The offsets whose releases were not to count as deliveries. */
+  readonly uncounted: number[] = [];
+  readonly failures: HandlerFailure[] = [];
   readonly heartbeats: Decoded<ShareGroupHeartbeatRequest>[] = [];
   readonly fetches: Decoded<ShareFetchRequest>[] = [];
   readonly logged: string[] = [];
@@ -79,6 +82,10 @@ export class ScriptedShareGroup extends GroupWorld {
   }
 
   #note({ topics }: Pick<Decoded<ShareAcknowledgeRequest>, 'topics'>): void {
+    const { uncounted, failures } = acknowledgementDetailsOf(topics[0]?.partitions[0] ?? {});
+    this.failures.push(...failures);
+    for (const { firstOffset, lastOffset } of uncounted)
+      for (let offset = firstOffset; offset <= lastOffset; offset++) this.uncounted.push(offset);
     for (const { firstOffset, lastOffset, acknowledgeTypes } of topics[0]?.partitions[0]?.acknowledgementBatches ?? []) {
       for (let offset = firstOffset; offset <= lastOffset; offset++) {
         const type = typeNames[acknowledgeTypes[offset - firstOffset] ?? acknowledgeTypes[0]!];

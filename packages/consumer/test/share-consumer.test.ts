@@ -226,7 +226,7 @@ test('opens a session with all partitions, and the next fetch takes along the ac
     await consumer.commit();
     expect(world.count('accepted')).toBe(20);
     const [first, second] = world.requests as Decoded<ShareFetchRequest>[];
-    expect(first).toMatchObject({ shareSessionEpoch: 0, maxRecords: 5, batchSize: 5, shareAcquireMode: 0 });
+    expect(first).toMatchObject({ shareSessionEpoch: 0, maxRecords: 5, batchSize: 5, shareAcquireMode: 1 });
     expect(first?.topics[0]?.partitions).toHaveLength(2);
     const accepted = { firstOffset: 0, lastOffset: 4, acknowledgeTypes: [1] };
     expect(second).toMatchObject({

@@ -75,8 +75,11 @@ test.each([
   expect([events.join(' '), group.logged]).toEqual([expected, []]);
 });
 
-test('a repeated record waits for the running calls, and lets others go on during its backoff', async () => {
-  const group = new ScriptedShareGroup().offer([1]).offer([3], 1).offer([1], 2);
+test.each([
+  [3, '+0 -0 +1 -1 +2 +1 -2 -1'],
+  [4, '+0 -0 +1 -1 +2 -2 +1 -1'],
+])('a record at delivery %i waits for the running calls, and lets others go on during its backoff: %s', async (delivery, expected) => {
+  const group = new ScriptedShareGroup().offer([1]).offer([delivery], 1).offer([1], 2);
   const events: string[] = [];
   const eachMessage: ShareRunOptions['eachMessage'] = async ({ message: { offset } }) => {
     events.push(`+${offset}`);
@@ -85,7 +88,7 @@ test('a repeated record waits for the running calls, and lets others go on durin
     return events.length === 4 ? 'release' : 'accept';
   };
   await acknowledgedAfter(group, 15_000, { eachMessage, recordsConcurrentlyProcessed: 10 });
-  expect(events.join(' ')).toBe('+0 -0 +1 -1 +2 -2 +1 -1');
+  expect(events.join(' ')).toBe(expected);
 });
 
 test.each([
@@ -135,6 +138,12 @@ test.each<[number[], string[], string[]]>([
   await acknowledgedAfter(group, 1_000, { ...failFirst, deadLetter, retryBackoffMs: 10_000 });
   expect(group.acknowledged.toSorted()).toEqual(acknowledged);
   expect(letters).toEqual(expected);
+});
+
+test('processes its redelivered records after unsubscribe if a release would use up a delivery', async () => {
+  const group = new ScriptedShareGroup().offer([2, 2]);
+  const eachMessage = (): Promise<void> => group.worker.unsubscribe();
+  expect(await acknowledgedAfter(group, 5_000, { eachMessage })).toEqual(['accept 0', 'accept 1']);
 });
 
 test.each<[string, (group: ScriptedShareGroup) => unknown]>([

@@ -37,7 +37,7 @@ test.each(Object.keys(readers))('%s renews the waiting records before it returns
   const group = offering(4);
   expect(await group.tell(() => readers[name](group, [25_000, 25_000, 25_000, 25_000]))).toEqual([0, 3, 5, 6]);
   expect([group.acknowledged, group.logged]).toEqual([['accept 0', 'accept 1', 'accept 2', 'accept 3'], []]);
-  expect(group.fetches.map(({ shareAcquireMode }) => shareAcquireMode)).toEqual([0]);
+  expect(group.fetches.map(({ shareAcquireMode }) => shareAcquireMode)).toEqual([1]);
 });
 
 test.each(Object.keys(readers))('%s renews nothing for quick jobs, or while the application does not read', async (name) => {
@@ -102,6 +102,16 @@ test.each([
   group.acknowledgeError = ErrorCode[code];
   await group.tell((worker) => worker.run({ eachMessage: () => void worker.stop() }));
   expect(group.logged).toEqual([warning]);
+});
+
+test('does not advise run to use run, and names the partition whose locks it cannot extend', async () => {
+  const lines = [];
+  const log = (message, fields) => void lines.push({ message, ...fields });
+  const group = offering(1, { logger: { debug() {}, info() {}, warn: log, error: log } });
+  group.renewalError = group.acknowledgeError = ErrorCode.INVALID_RECORD_STATE;
+  await group.tell((worker) => worker.run({ eachMessage: () => group.wait(9_000).then(() => void worker.stop()) }));
+  expect(lines[0]).toMatchObject({ message: 'the locks of records could not be extended', topic: 't', partition: 0 });
+  expect(lines.at(-1).message).toContain('move that work to a worker thread');
 });
 
 test('leaves expired locks and refusals to acknowledgementCommitCallback', async () => {

@@ -10,7 +10,12 @@ const explicit = { shareAcknowledgementMode: 'explicit' } as const;
 
 test.each<[string, Partial<ShareConsumerOptions>, (worker: ShareConsumer) => Promise<unknown>, string[]]>([
   ['commit accepts the last poll', {}, (worker) => worker.poll().then(() => worker.commit()), ['accept 0', 'accept 1']],
-  ['commit accepts nothing in the explicit mode', explicit, (worker) => worker.poll().then(() => worker.commit()), []],
+  [
+    'commit accepts nothing in the explicit mode',
+    explicit,
+    (worker) => worker.poll().then(() => worker.commit()),
+    ['release 0', 'release 1'],
+  ],
   [
     'unsubscribe releases what is unfinished or unread',
     {},
@@ -68,7 +73,7 @@ test.each<[string, Partial<ShareConsumerOptions>, (worker: ShareConsumer) => Pro
     ['accept 0', 'release 1'],
   ],
   [
-    'a loop keeps the release of rewind',
+    'a loop does not accept a rewound record',
     {},
     async (worker) => {
       for await (const record of worker) {
@@ -76,7 +81,7 @@ test.each<[string, Partial<ShareConsumerOptions>, (worker: ShareConsumer) => Pro
         worker.rewind([record]);
       }
     },
-    ['release 0', 'accept 1'],
+    ['accept 1', 'release 0'],
   ],
   [
     'a loop keeps explicit acknowledgements',
@@ -114,7 +119,8 @@ test.each([
     expect(Array.from(await pollProcessed(worker, { maxRecords: 2 }), ({ offset }) => offset)).toEqual([2, 3]);
   });
   // The end of the session releases a record that no read has returned.
-  expect(group.acknowledged).toEqual(['accept 0', outcome, 'accept 2', 'accept 3', ...(way === 'poll' ? ['release 4'] : [])]);
+  const expected = ['accept 0', outcome, 'accept 2', 'accept 3', ...(way === 'poll' ? ['release 4'] : [])];
+  expect(group.acknowledged.toSorted()).toEqual(expected.toSorted());
 });
 
 test.each<[Partial<ShareConsumerOptions>, number[], number]>([

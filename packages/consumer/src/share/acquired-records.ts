@@ -3,6 +3,7 @@
  * acknowledgement as the protocol writes it, or one of the negative states below.
  */
 import { partitionKey } from '@millrace/network-client';
+import type { AcknowledgementDetails, HandlerFailure, OffsetRange } from '@millrace/protocol/internal';
 import type { Deliveries } from '../fetched-records.js';
 
 export const acknowledgeTypes = { accept: 1, release: 2, reject: 3, renew: 4 } as const;
@@ -16,7 +17,7 @@ const UNREAD = -1;
 const DELIVERED = -2;
 /** The lock is being extended. */
 const RENEWING = -3;
-/** The lock was extended, or a loop has not reached the record: `poll` returns the record again. */
+/** The lock was extended, or the record is kept for a later read: `poll` returns the record again. */
 const RENEWED = -4;
 /** The acknowledgement is sent. */
 const DONE = -5;
@@ -59,13 +60,19 @@ export class AcquiredRecords implements Deliveries {
   hasRenewals = false;
   /** Every acknowledgement is sent. */
   isDone = false;
+  readonly #onNews: (acquired: AcquiredRecords) => void;
+  readonly #uncounted: OffsetRange[] = [];
+  readonly #failures: HandlerFailure[] = [];
 
+  /** @param onNews is called when the first acknowledgement after `take` waits to be sent */
   constructor(
     topic: string,
     topicId: string,
     partition: number,
     acquired: readonly { firstOffset: number; lastOffset: number; deliveryCount: number }[],
+    onNews: (acquired: AcquiredRecords) => void = () => {},
   ) {
+    this.#onNews = onNews;
     this.topic = topic;
     this.topicId = topicId;
     this.partition = partition;
@@ -88,6 +95,15 @@ export class AcquiredRecords implements Deliveries {
     return this.#ranges.reduce((sum, { states }) => sum + states.length, 0);
   }
 
+  /** The first offset that is not acknowledged, or Infinity. */
+  get firstHeldOffset(): number {
+    for (const { firstOffset, states } of this.#ranges) {
+      const index = states.findIndex(isHeld);
+      if (index >= 0) return firstOffset + index;
+    }
+    return Infinity;
+  }
+
   /** The highest delivery count of the records that were not returned yet. */
   get unreadDeliveryCount(): number {
     return this.#ranges.reduce((most, range) => (range.lastOffset < this.#next ? most : Math.max(most, range.deliveryCount)), 0);
@@ -104,14 +120,15 @@ export class AcquiredRecords implements Deliveries {
     return range.deliveryCount;
   }
 
-  /** Acknowledges the unread offsets before this one. Infinity: all that are left. */
+  /** Acknowledges the unread offsets before this one. Infinity: all that are left. A release is that of `giveBack`. */
   skipTo(offset: number, type: number): void {
     for (let range = this.#ranges[this.#at]; range !== undefined; range = this.#ranges[this.#at]) {
       const from = Math.max(this.#next, range.firstOffset);
       const to = Math.min(offset, range.lastOffset + 1);
       if (to > from) {
         range.states.fill(type, from - range.firstOffset, to - range.firstOffset);
-        this.hasNews = true;
+        if (type === acknowledgeTypes.release) this.#uncounted.push({ firstOffset: from, lastOffset: to - 1 });
+        this.#noteNews();
       }
       if (offset <= range.lastOffset) break;
       this.#at++;
@@ -126,9 +143,19 @@ export class AcquiredRecords implements Deliveries {
     if (state === UNREAD || state === DONE || state === GAP) return false;
     if (state === DELIVERED) this.unacknowledged--;
     range!.states[offset - range!.firstOffset] = acknowledgeTypes[type];
-    this.hasNews = true;
+    this.#noteNews();
     this.hasRenewals ||= type === 'renew';
     return true;
+  }
+
+  /** Releases a record that is not to blame. On a Millrace broker, that uses up no delivery. */
+  giveBack(offset: number): void {
+    if (this.acknowledge(offset, 'release')) this.#uncounted.push({ firstOffset: offset, lastOffset: offset });
+  }
+
+  /** Has the error sent with the next acknowledgements. A Millrace broker adds it to the dead letter. */
+  explain(failure: HandlerFailure): void {
+    this.#failures.push(failure);
   }
 
   /** Whether `poll` has returned the record, and it is not acknowledged. */
@@ -137,28 +164,60 @@ export class AcquiredRecords implements Deliveries {
     return range?.states[offset - range.firstOffset] === DELIVERED;
   }
 
-  /** Keeps an open record for `takeRenewed`. */
-  putBack(offset: number): void {
+  /** Keeps a returned record for `takeRenewed`. Returns false if its acknowledgement is sent already. */
+  putBack(offset: number): boolean {
     const range = this.#rangeOf(offset)!;
+    const state = range.states[offset - range.firstOffset]!;
+    if (state !== DELIVERED && state <= GAP) return false;
+    if (state === DELIVERED) this.unacknowledged--;
     range.states[offset - range.firstOffset] = RENEWED;
-    this.unacknowledged--;
+    return true;
   }
 
-  /** Accepts all records that `poll` has returned and that are not acknowledged. */
-  acceptAll(): void {
+  /** Turns an acceptance that is not sent yet into a release. */
+  revokeAccept(offset: number): void {
+    const range = this.#rangeOf(offset);
+    if (range?.states[offset - range.firstOffset] === acknowledgeTypes.accept) this.acknowledge(offset, 'release');
+  }
+
+  /** Acknowledges all records that `poll` has returned and that are not acknowledged. */
+  acknowledgeAll(type: AcknowledgeType): void {
     if (this.unacknowledged === 0) return;
     for (const { states } of this.#ranges)
-      for (let index = 0; index < states.length; index++) if (states[index] === DELIVERED) states[index] = acknowledgeTypes.accept;
+      for (let index = 0; index < states.length; index++) if (states[index] === DELIVERED) states[index] = acknowledgeTypes[type];
     this.unacknowledged = 0;
-    this.hasNews = true;
+    this.#noteNews();
   }
 
   /** Releases all records that `poll` has returned, unless their acceptance is sent already. */
   releaseUnsent(): void {
-    this.acceptAll();
+    this.acknowledgeAll('release');
     for (const { states } of this.#ranges)
       for (let index = 0; index < states.length; index++)
         if (states[index] === acknowledgeTypes.accept) states[index] = acknowledgeTypes.release;
+  }
+
+  /** Whether a success waits to be sent. */
+  get hasAccepts(): boolean {
+    return this.#ranges.some(({ states }) => states.includes(acknowledgeTypes.accept));
+  }
+
+  /** As `take`, but only the successes. */
+  takeAccepts(): AcknowledgementBatch[] {
+    const batches: AcknowledgementBatch[] = [];
+    for (const { firstOffset, states } of this.#ranges) {
+      for (const [index, state] of states.entries()) {
+        if (state !== acknowledgeTypes.accept) continue;
+        states[index] = DONE;
+        batches.push({ firstOffset: firstOffset + index, lastOffset: firstOffset + index, acknowledgeTypes: [state] });
+      }
+    }
+    return batches;
+  }
+
+  /** What belongs to the acknowledgements of `take`. */
+  takeDetails(): AcknowledgementDetails {
+    return { uncounted: this.#uncounted.splice(0), failures: this.#failures.splice(0) };
   }
 
   /** The acknowledgements to send now. Call `onRenewed` after the response if `hasRenewals` is true before. */
@@ -198,7 +257,7 @@ export class AcquiredRecords implements Deliveries {
     for (const { firstOffset, states } of this.#ranges) {
       for (let index = 0; index < states.length; index++) {
         const start = index;
-        while (index < states.length && states[index]! <= UNREAD && states[index] !== DONE) index++;
+        while (index < states.length && isHeld(states[index]!)) index++;
         if (index > start)
           batches.push({
             firstOffset: firstOffset + start,
@@ -225,7 +284,17 @@ export class AcquiredRecords implements Deliveries {
     return true;
   }
 
+  #noteNews(): void {
+    if (this.hasNews) return;
+    this.hasNews = true;
+    this.#onNews(this);
+  }
+
   #rangeOf(offset: number): Range | undefined {
     return this.#ranges.find(({ firstOffset, lastOffset }) => offset >= firstOffset && offset <= lastOffset);
   }
+}
+
+function isHeld(state: number): boolean {
+  return state <= UNREAD && state !== DONE;
 }

@@ -2,10 +2,12 @@
 import type { Platform } from '@millrace/platform';
 import { warn, WarningLimit } from '@millrace/platform/warnings';
 import { ErrorCode } from '@millrace/protocol/internal';
-import type { AcknowledgementResult } from './share-source.js';
+import type { AcknowledgementResult } from './acknowledgement-results.js';
 
-const LOCK_EXPIRED =
-  "the locks of records expired before they were acknowledged, so the records may be processed again. Lower maxPollRecords and set shareAcquireMode: 'record_limit', use run, or raise share.record.lock.duration.ms of the group";
+const LOCK_EXPIRED = 'the locks of records expired before they were acknowledged, so the records may be processed again';
+const LOOP_ADVICE = 'Lower maxPollRecords, use run, or raise share.record.lock.duration.ms of the group';
+const RUN_ADVICE =
+  'The worker could not renew them. If a handler blocks the event loop, move that work to a worker thread, or raise share.record.lock.duration.ms of the group';
 const ACKNOWLEDGE_FAILED =
   'acknowledgements failed, so their records may be processed again. If no broker has restarted, check the error and the network. To handle such failures yourself, set acknowledgementCommitCallback';
 
@@ -24,7 +26,7 @@ export class RedeliveryWarnings {
    * @param isLate the acknowledgements were sent after their locks had expired. A broker reports no error for them if another consumer has
    * finished the records in the meantime.
    */
-  onResult({ topic, partition, offsets, error }: AcknowledgementResult, isLate: boolean): void {
+  onResult({ topic, partition, offsets, error }: AcknowledgementResult, isLate: boolean, isOfRun: boolean): void {
     const hasExpired = isLate || error?.code === ErrorCode.INVALID_RECORD_STATE;
     if (!hasExpired && error === null) return;
     const code = hasExpired ? 'MLR_LOCK_EXPIRED' : 'MLR_ACKNOWLEDGE_FAILED';
@@ -36,6 +38,7 @@ export class RedeliveryWarnings {
       offset: offsets[0]!.firstOffset,
       ...(error !== null && { error: error.message }),
     };
-    warn(this.#logger, code, hasExpired ? LOCK_EXPIRED : ACKNOWLEDGE_FAILED, { fields });
+    const advice = isOfRun ? RUN_ADVICE : LOOP_ADVICE;
+    warn(this.#logger, code, hasExpired ? `${LOCK_EXPIRED}. ${advice}` : ACKNOWLEDGE_FAILED, { fields });
   }
 }

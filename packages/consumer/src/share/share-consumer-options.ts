@@ -2,7 +2,8 @@
 import { booleanOption, numberOption, valueText, type OptionTable } from '@millrace/config/options';
 import { clientOptionTable, type ClientOptions } from '@millrace/network-client';
 import { checkSharedOptions } from '@millrace/network-client';
-import type { AcknowledgementResult } from './share-source.js';
+import type { AcknowledgementResult } from './acknowledgement-results.js';
+import { checkAssumedConfigs, type AssumedConfigs, type ConfigValues } from './group-settings.js';
 
 export type ShareAcknowledgementMode = 'implicit' | 'explicit';
 export type ShareAcquireMode = 'batch_optimized' | 'record_limit';
@@ -13,8 +14,10 @@ export interface ShareConsumerOptions extends ClientOptions {
   groupId: string;
   /** Default 'implicit'. */
   shareAcknowledgementMode?: ShareAcknowledgementMode | undefined;
-  /** Default 'batch_optimized'. Without it, `run` locks only the records that it can begin soon. */
+  /** Without it, the consumer locks only the records that it can begin soon. */
   shareAcquireMode?: ShareAcquireMode | undefined;
+  /** On other brokers than Millrace: the values of the group's settings that the consumer may not read, or whose defaults you accept. */
+  assumedConfigs?: AssumedConfigs | undefined;
   /** Called with the outcome of acknowledgements. */
   acknowledgementCommitCallback?: (results: readonly AcknowledgementResult[]) => void;
   /** Default 500. */
@@ -39,6 +42,7 @@ export interface ShareConsumerSettings {
   isExplicit: boolean;
   /** Null if the option is not set. */
   shareAcquireMode: ShareAcquireMode | null;
+  assumedConfigs: ConfigValues;
   acknowledgementCommitCallback: (results: readonly AcknowledgementResult[]) => void;
   /** The application has set that callback. */
   hasCommitCallback: boolean;
@@ -65,7 +69,13 @@ export const shareConsumerOptionTable: OptionTable<ShareConsumerOptions> = {
     default: 'batch_optimized',
     isAutomatic: true,
     about:
-      "'record_limit': the broker locks at most `maxPollRecords` for this consumer, and not whole batches. If you leave the option out, `poll` uses 'batch_optimized', and `run` locks only the records that it can begin soon.",
+      "'record_limit': the broker locks at most `maxPollRecords` for this consumer, and not whole batches. If you leave the option out, the consumer locks only the records that it can begin soon.",
+  },
+  assumedConfigs: {
+    type: '{ [setting]: value }',
+    kafka: '–',
+    about:
+      "On other brokers than Millrace: the values of the group's settings that the consumer may not read, or whose defaults you accept. It changes no setting.",
   },
   acknowledgementCommitCallback: {
     type: '(results) => void',
@@ -125,6 +135,7 @@ export function shareConsumerSettings(options: ShareConsumerOptions): ShareConsu
     isExplicit: oneOf('shareAcknowledgementMode', options.shareAcknowledgementMode ?? 'implicit', ['implicit', 'explicit']) === 'explicit',
     shareAcquireMode:
       shareAcquireMode === null ? null : oneOf<ShareAcquireMode>('shareAcquireMode', shareAcquireMode, ['batch_optimized', 'record_limit']),
+    assumedConfigs: checkAssumedConfigs(options.assumedConfigs ?? {}),
     acknowledgementCommitCallback,
     hasCommitCallback: options.acknowledgementCommitCallback !== undefined,
     maxPollRecords: number('maxPollRecords'),

@@ -32,25 +32,21 @@ import { IDLE_AFTER_RUN_MS, LEAVE_DELAY_MS, RUN_HAS_ENDED } from '../run/departu
 import { HandlerCalls } from '../run/handler-calls.js';
 import { SubscribeCalls } from '../subscription.js';
 import { TopicRefresher } from '../topic-refresher.js';
+import type { AcknowledgementResult } from './acknowledgement-results.js';
 import { acknowledgeTypes, type AcknowledgeType } from './acquired-records.js';
-import { DEFAULT_LIMIT, GroupRules } from './group-rules.js';
+import { GroupRules } from './group-rules.js';
+import { DEFAULT_LIMIT } from './group-settings.js';
+import type { JobIntake } from './job-intake.js';
 import { LastPoll } from './last-poll.js';
 import { shareConsumerSettings, type ShareConsumerOptions, type ShareConsumerSettings } from './share-consumer-options.js';
-import { ShareFetcher } from './share-fetcher.js';
+import { ShareFetcher, type Job } from './share-fetcher.js';
+import { fullPartitions, stuckJobs } from './share-health.js';
 import { shareRunSettings, type ShareRunOptions } from './share-run-options.js';
 import { ShareRunner, type ShareCall } from './share-runner.js';
-import type { AcknowledgementResult } from './share-source.js';
+import { LONGEST_SLEEP_MS, Upkeep } from './upkeep.js';
 
-/** The longest wait inside `poll`. Each round shows that the consumer still polls. */
-const LONGEST_SLEEP_MS = 1_000;
-/** While records are processed one by one, their acknowledgements are sent this often. */
-const SEND_INTERVAL_MS = 1_000;
-/** `run` gives a record back that it has fetched and could not begin for this long. */
+/** A consumer gives a record back that it has fetched and could not begin for this long. */
 const LONGEST_WAIT_FOR_SLOT_MS = 5_000;
-/** `poll` and `for await` renew the locks of waiting records after this part of a lock's duration, so a returned record has nearly all of it left. */
-const RENEW_AFTER_SHARE = 1 / 30;
-/** After this part, they also wait for the response. Work that blocks the event loop for so long would otherwise hold the renewal back. */
-const AWAIT_RENEWAL_AFTER_SHARE = 1 / 10;
 
 export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   readonly #client: NetworkClient;
@@ -68,8 +64,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   readonly #guard = new ReadGuard(() => this.#last.poll.unsettled());
   readonly #rules: GroupRules;
   readonly #subscribeCalls = new SubscribeCalls();
-  /** `for await` must not replace the release of these records when its body goes on. */
-  readonly #rewound = new WeakSet<ConsumerRecord>();
+  readonly #upkeep: Upkeep;
   #topics: readonly string[] = [];
   /** The topics that the coordinator has. */
   #sentTopics: readonly string[] | null = null;
@@ -86,8 +81,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   #departure: Timer | null = null;
   #isStopping = false;
   #hasRenewals = false;
-  #lastSendMs = 0;
-  #lastRenewalMs = 0;
+  #isPaused = false;
   #closing: Promise<void> | null = null;
 
   /** Connects on first use. @throws TypeError or RangeError naming the wrong option */
@@ -132,13 +126,14 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       refreshMetadata: () => this.#refresher.refresh(),
       onFetched: (records, bytes) => this.#shared.fetched(records, bytes),
     });
-    this.#last = new LastPoll(this.#fetcher);
-    this.#rules = new GroupRules(this.#client, groupId, this.#changed);
+    this.#last = new LastPoll(this.#client.platform, this.#changed, this.#fetcher);
+    this.#upkeep = new Upkeep(this.#client.platform.clock, this.#fetcher);
+    this.#rules = new GroupRules(this.#client, this.#settings, this.#changed);
   }
 
-  /** @internal Kafka's tools start wherever the broker does, also if that skips records. */
+  /** @internal Kafka's tools follow the broker's defaults, also if those skip records. */
   followBrokerStart(): void {
-    this.#rules.checksStart = false;
+    this.#rules.checksLoops = false;
   }
 
   /** Calls `listener` at each event of this name; returns a function that removes it. */
@@ -176,10 +171,11 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#subscribeCalls.onUnsubscribe();
     // The handlers of `run` can still fail, so it acknowledges their records itself.
     if (this.#runner === null) {
-      this.#releaseUnfinished();
-      this.#endPolled('unsubscribe');
+      if (this.#settings.isExplicit) this.#endPolled('unsubscribe');
+      this.#spans.endAll();
+      this.#last.end(this.#settings.isExplicit);
     }
-    // A later delivery may be the last one, which a run must not release. The run takes the record instead.
+    // Other brokers may discard a record that is released at a later delivery, so a run takes it instead.
     this.#fetcher.releaseUnread(this.#runner === null ? Infinity : 1);
     this.#fetcher.assigned = [];
     this.#followed = null;
@@ -202,14 +198,10 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     }
     return this.#exclusively(async () => {
       const renewed = await this.#takeRenewed(signal);
-      const collect = (): ConsumerRecord[] => this.#last.take(maxRecords);
-      if (renewed.length > 0) {
-        this.#last.handOut(renewed, true);
-        this.#renewUnread();
-      }
-      const records = renewed.length > 0 ? renewed : await this.#next(timeoutMs, signal, true, collect);
-      this.#spans.polled(records);
-      return records.length > 0 ? this.#last.poll.result : new ConsumerRecords([]);
+      const jobs = renewed.length > 0 ? renewed : await this.#next(maxRecords, timeoutMs, signal, true);
+      if (jobs.length === 0) return new ConsumerRecords([]);
+      if (this.#spans.isOn) this.#spans.polled(jobs.map(({ record }) => record));
+      return this.#last.poll.result;
     });
   }
 
@@ -240,14 +232,35 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#hasRenewals ||= type === 'renew';
   }
 
-  /** Releases these records of the last poll or loop, so that the group delivers them again. Those that this consumer does not hold are left out. */
+  /**
+   * Has these records of the last poll or loop returned again after a backoff, as `run` retries a record. They keep their locks, and other
+   * records go on meanwhile. After 18 retries a record is released to the group. Those that this consumer does not hold are left out.
+   */
   rewind(records: Iterable<ConsumerRecord>): void {
     if (this.#runner !== null) throw new TypeError('rewind: run acknowledges the records itself');
     for (const record of records) {
       checkPartition('rewind', record);
-      this.#fetcher.acknowledge(record.topic, record.partition, record.offset, 'release');
-      this.#rewound.add(record);
+      this.#last.rewind(record);
     }
+  }
+
+  /** Begins no further record or retry until `resume`. Calls in progress go on, and the consumer stays in its group. */
+  pause(): void;
+  pause(partitions?: unknown): void {
+    if (partitions !== undefined) throw new TypeError('pause: a share consumer pauses all its partitions; pass no argument');
+    this.#isPaused = true;
+  }
+
+  resume(): void;
+  resume(partitions?: unknown): void {
+    if (partitions !== undefined) throw new TypeError('resume: a share consumer resumes all its partitions; pass no argument');
+    this.#isPaused = false;
+    this.#changed.raise();
+  }
+
+  /** True between `pause` and `resume`. */
+  get isPaused(): boolean {
+    return this.#isPaused;
   }
 
   /**
@@ -295,8 +308,10 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       } catch (error) {
         await refuse(this.#client.platform.timers, error);
       }
-      const [record] = await this.#exclusively(() => this.#next(LONGEST_SLEEP_MS, signal, false, () => this.#last.take(1)));
-      if (record === undefined) continue;
+      const [job] = await this.#exclusively(() => this.#next(1, LONGEST_SLEEP_MS, signal, false));
+      if (job === undefined) continue;
+      const { record, acquired } = job;
+      const beganMs = this.#client.platform.clock.monotonic();
       const { poll } = this.#last;
       this.#spans.yielded(record);
       try {
@@ -306,9 +321,9 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
         this.#spans.endAll();
       }
       poll.finishReached();
-      if (!isExplicit && this.#closing === null && !this.#rewound.has(record))
-        this.#fetcher.acknowledge(record.topic, record.partition, record.offset, 'accept');
-      this.#sendSometimes();
+      this.#last.intake.onEnded(job, beganMs);
+      if (!isExplicit && this.#closing === null && acquired.isOpen(record.offset)) acquired.acknowledge(record.offset, 'accept');
+      this.#upkeep.sendSometimes();
     }
     await this.#closing;
   }
@@ -316,12 +331,12 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   /**
    * Calls `eachMessage` for the records until `stop` or `close`, and acknowledges them. Locks are renewed while records are processed.
    * @returns a promise that resolves after the stop. Five seconds later the consumer leaves its group, unless it reads again
-   * @throws KafkaError without `deadLetter`, if the brokers would not keep a failed record
+   * @throws KafkaError before the first fetch, if the brokers could skip or lose records, or deliver aborted ones
    */
   async run(options: ShareRunOptions): Promise<void> {
     this.#ensureReady('run');
     this.#endPolled('run');
-    this.#releaseUnfinished();
+    this.#last.end(this.#settings.isExplicit);
     const signal = checkSignal('run', options?.signal);
     signal?.throwIfAborted();
     const runner = new ShareRunner(shareRunSettings(options), {
@@ -338,13 +353,14 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     });
     this.#runner = runner;
     this.#isStopping = false;
+    this.#fetcher.isOfRun = true;
     const forgetSignal = onAbort(signal, () => void this.stop());
     const endCheck = warnOfMissingTopic(this, runner.settings.deadLetter, this.#client.platform.logger);
     const running = this.#run(runner).finally(() => {
       this.#runner = null;
       endCheck();
       forgetSignal();
-      // Each release counts as a delivery, so the fetched records are kept for a run or poll that follows at once.
+      // Other brokers count each release as a delivery, so the fetched records are kept for a run or poll that follows at once.
       if (this.#closing === null) this.#departure = this.#client.platform.timers.schedule(LEAVE_DELAY_MS, () => void this.#leaveAfterRun());
     });
     this.#running = running.catch(() => {}); // the caller of run gets the error
@@ -379,11 +395,12 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
 
   /** Whether a broker responds, no run has ended or is stuck in retries, and a consumer with a subscription is a member of its group. Resolves also if not. */
   health(options: HealthOptions = {}): Promise<Health> {
-    return checkHealth(this.#client, options, () => {
+    return checkHealth(this.#client, options, async (late) => {
       if (this.#departure !== null) return [{ code: 'RUN_ENDED', text: RUN_HAS_ENDED }];
       const isOutside = this.#topics.length > 0 && this.#member.epoch < 0;
       if (isOutside) return [{ code: 'NOT_IN_GROUP', text: `the consumer is not a member of group '${this.#settings.groupId}'` }];
-      return this.#runner?.problems ?? this.#guard.problems;
+      const stuck = this.#runner?.problems ?? [...this.#guard.problems, ...stuckJobs(this.#last.intake.waiting, [])];
+      return [...stuck, ...(await fullPartitions(this.#client, this.#fetcher, this.#rules.recordLocks, late))];
     });
   }
 
@@ -418,10 +435,6 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     return abortable(signal, this.#fetcher.send());
   }
 
-  #releaseUnfinished(): void {
-    if (!this.#settings.isExplicit) this.#last.releaseUnfinished();
-  }
-
   /** Before the next records: those of the last poll must be acknowledged. */
   #endPolled(caller: string): void {
     this.#spans.endAll();
@@ -429,7 +442,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       this.#guard.ensureSettled(caller);
       return this.#last.readOn();
     }
-    const { unacknowledged } = this.#fetcher;
+    const { unacknowledged } = this.#last;
     if (unacknowledged > 0)
       throw new TypeError(`${unacknowledged} records of the last poll are not acknowledged; call acknowledge for each of them first`);
   }
@@ -447,18 +460,14 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     }
   }
 
-  /** Fetches until `take` returns records. Returns none after `timeoutMs` or `wakeup`. */
-  async #next(
-    timeoutMs: number,
-    signal: AbortSignal | undefined,
-    isPoll: boolean,
-    take: () => ConsumerRecord[],
-  ): Promise<ConsumerRecord[]> {
+  /** Fetches until it has jobs to hand out. Returns none after `timeoutMs` or `wakeup`. */
+  async #next(maxRecords: number, timeoutMs: number, signal: AbortSignal | undefined, isPoll: boolean): Promise<Job[]> {
     const { clock } = this.#client.platform;
+    const last = this.#last;
     const deadlineMs = clock.monotonic() + timeoutMs;
+    this.#fetcher.isOfRun = false;
     if (this.#slice.isOver) await this.#slice.next();
-    if (this.#last.hasUnreached) this.#renewSometimes();
-    else if (this.#renewUnread()) {
+    if (!last.keepsJobs && this.#closing === null && this.#upkeep.renewUnread()) {
       const mayGoOn = (): boolean => !this.#fetcher.isRenewing || this.#isWoken || this.#closing !== null;
       await abortable(signal, this.#changed.until(mayGoOn, Math.min(timeoutMs, LONGEST_SLEEP_MS)));
     }
@@ -466,17 +475,19 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       if (this.#closing !== null) return [];
       signal?.throwIfAborted();
       this.#step();
-      const taken = take();
-      if (taken.length > 0) {
-        this.#last.handOut(taken, isPoll);
-        // Otherwise the acknowledgements go along with the next fetch.
-        this.#sendSometimes();
-        return taken;
+      const mayRead = this.#rules.allows('loop');
+      const jobs = this.#isPaused ? [] : last.take(maxRecords);
+      if (mayRead && jobs.length === 0) this.#fetchFor(last.intake, this.#isPaused ? 0 : maxRecords);
+      this.#upkeep.sendSometimes();
+      if (last.keepsJobs || this.#isPaused || jobs.some(({ failures }) => failures > 0))
+        this.#upkeep.renewSometimes('loop', last.intake.waiting);
+      if (jobs.length > 0) {
+        last.handOut(jobs, isPoll);
+        return jobs;
       }
-      this.#fetcher.fetch();
       const leftMs = deadlineMs - clock.monotonic();
       if (leftMs <= 0 || this.#isWoken) return [];
-      await this.#changed.wait(Math.min(leftMs, LONGEST_SLEEP_MS), signal);
+      await this.#changed.wait(Math.min(leftMs, this.#upkeep.sleepMs), signal);
     }
   }
 
@@ -487,11 +498,9 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     if (this.#member.takeLost()) this.#followed = null;
     if (this.#topics.length > 0) this.#member.join();
     this.#refresher.refreshIfNeeded();
-    this.#rules.refresh();
     const assignment = this.#member.assignment?.topicPartitions ?? null;
     if (assignment === this.#followed) return;
     const { partitions, known } = this.#names.partitionsOf(assignment ?? []);
-    if (!this.#rules.mayFetch(partitions)) return;
     this.#fetcher.assigned = partitions;
     this.#fetcher.assignedTopicIds = new Set(known.map(({ topicId }) => topicId));
     if (known !== assignment) return;
@@ -500,56 +509,42 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /** The records of the last poll that were renewed. They come before others, because their locks run again. */
-  async #takeRenewed(signal: AbortSignal | undefined): Promise<ConsumerRecord[]> {
+  async #takeRenewed(signal: AbortSignal | undefined): Promise<Job[]> {
     if (!this.#hasRenewals) return [];
     // This counts as a poll, or a member that only renews would leave after `maxPollIntervalMs`.
     this.#step();
     await abortable(signal, this.#fetcher.send());
     this.#hasRenewals = false;
-    return this.#fetcher.takeRenewed(this.#last.records);
-  }
-
-  /**
-   * Only a read renews, and no timer, so the records of an application that hangs go to other consumers.
-   * Returns true if the read should wait for the renewal.
-   */
-  #renewUnread(): boolean {
-    const nowMs = this.#client.platform.clock.monotonic();
-    const ageMs = Math.min(this.#fetcher.waitedMs, nowMs - this.#lastRenewalMs);
-    const usedShare = ageMs / (this.#fetcher.lockTimeoutMs ?? Infinity);
-    if (usedShare < RENEW_AFTER_SHARE || this.#closing !== null) return false;
-    this.#lastRenewalMs = nowMs;
-    this.#fetcher.renewUnread();
-    return usedShare >= AWAIT_RENEWAL_AFTER_SHARE;
-  }
-
-  #sendSometimes(): void {
-    const nowMs = this.#client.platform.clock.monotonic();
-    if (nowMs - this.#lastSendMs < SEND_INTERVAL_MS) return;
-    this.#lastSendMs = nowMs;
-    void this.#fetcher.send(true);
+    const renewed = this.#last.takeRenewed();
+    if (renewed.length === 0 || this.#closing !== null) return [];
+    this.#last.handOut(renewed, true);
+    if (this.#last.keepsJobs) this.#upkeep.renewSometimes('loop', this.#last.intake.waiting);
+    else this.#upkeep.renewUnread();
+    return renewed;
   }
 
   async #run(runner: ShareRunner): Promise<void> {
+    const { intake } = runner;
+    const mustYield = (): boolean => this.#isPaused || this.#slice.isOver;
     try {
       while (!runner.isEnding) {
         this.#step();
-        if (this.#mayRun(runner)) {
-          runner.startDue(() => this.#slice.isOver);
+        if (this.#rules.allows(runner.route.writer)) {
+          if (!this.#isPaused) runner.startDue(mustYield);
           if (runner.isEnding) break;
-          this.#fetchFor(runner);
+          this.#fetchFor(intake, runner.mayFetch && !this.#isPaused ? runner.freeSlots : 0);
         }
-        this.#sendSometimes();
-        this.#renewSometimes();
-        await (this.#slice.isOver ? this.#slice.next() : this.#changed.wait(Math.min(LONGEST_SLEEP_MS, this.#renewalIntervalMs)));
+        this.#upkeep.sendSometimes();
+        this.#upkeep.renewSometimes('run', intake.waiting);
+        await (this.#slice.isOver ? this.#slice.next() : this.#changed.wait(this.#upkeep.sleepMs));
       }
     } finally {
       const stopped = runner.stop();
       // The last handlers can take longer than their locks last.
       while (!runner.isIdle) {
-        this.#sendSometimes();
-        this.#renewSometimes();
-        await this.#changed.wait(Math.min(LONGEST_SLEEP_MS, this.#renewalIntervalMs));
+        this.#upkeep.sendSometimes();
+        this.#upkeep.renewSometimes('run', intake.waiting);
+        await this.#changed.wait(this.#upkeep.sleepMs);
       }
       await stopped;
       await this.#fetcher.send();
@@ -557,33 +552,12 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     if (runner.failure !== null) throw runner.failure.error;
   }
 
-  /** @throws KafkaError if a record that fails would be lost */
-  #mayRun({ settings }: ShareRunner): boolean {
-    if (settings.deadLetter === undefined) this.#rules.ensureRecordsAreKept();
-    return this.#rules.current !== null;
-  }
-
-  #fetchFor(runner: ShareRunner): void {
-    const { shareAcquireMode } = this.#settings;
-    if (runner.mayFetch) {
-      if (shareAcquireMode === null) this.#fetcher.fetchOnly(runner.freeSlots, runner.pace.calls);
-      else this.#fetcher.fetch();
-    } else if (shareAcquireMode === null && this.#fetcher.waitedMs >= LONGEST_WAIT_FOR_SLOT_MS) {
-      // A release uses up a delivery, so a record is only passed on at its first one, and only if its group has deliveries to spare.
-      if (this.#rules.deliveryLimit >= DEFAULT_LIMIT) this.#fetcher.releaseUnread(1);
-    }
-  }
-
-  /** Records that wait for their turn are renewed too. */
-  #renewSometimes(): void {
-    const nowMs = this.#client.platform.clock.monotonic();
-    if (nowMs - this.#lastRenewalMs < this.#renewalIntervalMs) return;
-    this.#lastRenewalMs = nowMs;
-    void this.#fetcher.renewHeld();
-  }
-
-  get #renewalIntervalMs(): number {
-    return (this.#fetcher.lockTimeoutMs ?? Infinity) / 4;
+  /** Fetches for the free slots, or else passes on the fetched records that cannot begin. */
+  #fetchFor(intake: JobIntake, freeSlots: number): void {
+    if (freeSlots > 0 && !intake.waiting.isFull) return intake.fetch(freeSlots);
+    if (this.#settings.shareAcquireMode !== null || this.#fetcher.waitedMs < LONGEST_WAIT_FOR_SLOT_MS) return;
+    // Where a release uses up a delivery, a record is only passed on at its first one, and only if its group has deliveries to spare.
+    this.#fetcher.releaseUnread(this.#rules.deliveryLimit >= DEFAULT_LIMIT ? 1 : 0);
   }
 
   async #sendHeartbeat(memberId: string, memberEpoch: number): Promise<Decoded<ShareGroupHeartbeatResponse>> {
@@ -622,8 +596,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     await this.#running;
     const { poll } = this.#last;
     if (!this.#settings.isExplicit && poll.isStrict) warnOfRepeat(this.#client.platform.logger, poll.unsettled());
-    this.#releaseUnfinished();
-    if (!this.#settings.isExplicit) this.#fetcher.acceptAll();
+    this.#last.end(this.#settings.isExplicit);
     await Promise.all([this.#fetcher.close(), this.#member.leave()]);
   }
 

@@ -7,17 +7,22 @@ import type { ChangeSignal } from '@millrace/network-client';
 import { batchLastOffset, batchSizeInBytes, BATCH_HEADER_BYTES, ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { FetchedRecords } from '../fetched-records.js';
+import type { AcknowledgementResult } from './acknowledgement-results.js';
 import { acknowledgeTypes, type AcknowledgeType, type AcquiredRecords } from './acquired-records.js';
 import { RedeliveryWarnings } from './redelivery-warnings.js';
 import type { ShareConsumerSettings } from './share-consumer-options.js';
 import type { SharePartition } from './share-session.js';
-import { ShareSource, type AcknowledgementResult, type SourceOwner } from './share-source.js';
+import { ShareSource, type SourceOwner } from './share-source.js';
 
 /** A broker that does not respond delays the fetches from the others by this much. */
 const LONGEST_TURN_MS = 500;
 const WHOLE_BATCHES_FROM = 2_000;
 /** A few markers in a row are usual, and no reason to lock more records than can begin. */
 const USUAL_GAP_FETCHES = 2;
+/** Without this pause, each retry would cost a request while the queue is empty. */
+const SEARCH_INTERVAL_MS = 100;
+/** A consumer that wants records fetches again within this time after an empty response. */
+const LONGEST_FETCH_GAP_MS = 2_000;
 
 /** The records of one partition that were fetched and not returned yet. */
 interface Buffered {
@@ -28,10 +33,16 @@ interface Buffered {
   records: FetchedRecords;
 }
 
-export interface Delivery {
-  readonly record: ConsumerRecord;
+/** One delivery of a record. After a lost session, an offset can come again while its first handler still runs, so it names no delivery. */
+export interface Job {
+  /** It is replaced by a copy when the job waits for its first retry. */
+  record: ConsumerRecord;
   readonly acquired: AcquiredRecords;
+  /** The attempts that have failed in this delivery. */
+  failures: number;
 }
+
+type Leader = readonly [BrokerNode, ReadonlyMap<string, SharePartition>];
 
 export class ShareFetcher {
   /** The partitions assigned to this consumer. */
@@ -40,6 +51,8 @@ export class ShareFetcher {
   assignedTopicIds: ReadonlySet<string> = new Set();
   /** How long the broker locks records for this consumer; null before the first fetch. */
   lockTimeoutMs: number | null = null;
+  /** The last reader was `run`, which needs other advice if its locks expire. */
+  isOfRun = false;
   readonly #client: NetworkClient;
   readonly #settings: ShareConsumerSettings;
   readonly #owner: SourceOwner;
@@ -54,6 +67,8 @@ export class ShareFetcher {
   readonly #tried = new Set<number>();
   /** The broker whose turn it is, until it responds. */
   #inTurn: { readonly source: ShareSource; readonly untilMs: number } | null = null;
+  /** When `search` may begin again. Null while it asks the brokers. */
+  #nextSearchMs: number | null = 0;
 
   constructor(
     client: NetworkClient,
@@ -71,58 +86,37 @@ export class ShareFetcher {
       onRecords: (acquired, bytes, source) => {
         onFetched(acquired.offsetCount, bytes.length);
         this.#tried.clear();
+        this.#nextSearchMs = 0;
         const fetchedMs = client.platform.clock.monotonic();
         this.#buffer.push({ source, acquired, fetchedMs, bytes, records: this.#open(acquired, bytes, acquired.firstOffset) });
       },
       onLockTimeout: (lockTimeoutMs) => {
         this.lockTimeoutMs = lockTimeoutMs;
       },
-      onResult: (result, isLate) => warnings?.onResult(result, isLate),
-      onFailure: (error) => {
-        this.#failure ??= error;
-      },
+      onResult: (result, isLate) => warnings?.onResult(result, isLate, this.isOfRun),
+      onFailure: (error) => this.failLater(error),
       onChange: () => changed.raise(),
     };
   }
 
-  /** The number of records that were returned and that the application has not acknowledged. */
-  get unacknowledged(): number {
-    return this.#held().reduce((sum, acquired) => sum + acquired.unacknowledged, 0);
-  }
-
-  /** Requests records from each broker that has no request in flight, unless some are here already. */
-  fetch(): void {
-    if (this.#buffer.length > 0) return;
-    const ready = [...this.#byLeader()].filter(([{ nodeId }]) => this.#source(nodeId).isReady);
-    // Several brokers together could return more records than the limit.
-    const isStrict = this.#settings.shareAcquireMode === 'record_limit';
-    if (isStrict && [...this.#sources.values()].some(({ isBusy }) => isBusy)) return;
-    const chosen = isStrict && ready.length > 0 ? [ready[this.#turn++ % ready.length]!] : ready;
-    const limits = { maxRecords: this.#settings.maxPollRecords, isStrict, maxWaitMs: this.#settings.fetchMaxWaitMs };
-    for (const [node, partitions] of chosen) void this.#source(node.nodeId).fetch(node, partitions, limits);
+  /** The brokers that have just had no records for this consumer. */
+  get starvedSources(): ShareSource[] {
+    const sinceMs = this.#client.platform.clock.monotonic() - this.#settings.fetchMaxWaitMs - LONGEST_FETCH_GAP_MS;
+    return [...this.#sources.values()].filter(({ emptyAtMs }) => emptyAtMs >= sinceMs);
   }
 
   /**
-   * As `fetch`, for `needed` records that can begin now and `ahead` that can begin soon. Several brokers together could return too many, so
-   * they take turns and do not wait. All are asked at once if none had records, or if each can get a part of `ahead`.
+   * Requests `needed` records that can begin now and `ahead` that can begin soon, unless some are here already. Several brokers together
+   * could return too many, so they take turns and do not wait. All are asked at once if none had records, or if each can get a part of `ahead`.
    */
-  fetchOnly(needed: number, ahead: number): void {
-    const nowMs = this.#client.platform.clock.monotonic();
-    if (this.#buffer.length > 0 || (this.#inTurn?.source.isBusy === true && nowMs < this.#inTurn.untilMs)) return;
-    this.#inTurn = null;
-    const { fetchMaxWaitMs, fetchMinBytes } = this.#settings;
+  fetch(needed: number, ahead: number): void {
+    if (this.#buffer.length > 0 || this.#isInTurn) return;
+    const { fetchMaxWaitMs, fetchMinBytes, shareAcquireMode } = this.#settings;
+    if (shareAcquireMode !== null) return this.#fetchInGivenMode();
     const leaders = [...this.#byLeader()];
     const ready = leaders.filter(([{ nodeId }]) => this.#source(nodeId).isReady);
-    const untried = ready.filter(([{ nodeId }]) => !this.#tried.has(nodeId));
-    const takesTurns = leaders.length > Math.max(1, ahead) && untried.length > 0 && fetchMinBytes <= 1;
-    if (takesTurns) {
-      const [node, partitions] = untried[this.#turn++ % untried.length]!;
-      const source = this.#source(node.nodeId);
-      this.#tried.add(node.nodeId);
-      this.#inTurn = { source, untilMs: nowMs + LONGEST_TURN_MS };
-      void source.fetch(node, partitions, { maxRecords: this.#offsetsFor(source, needed + ahead), isStrict: true, maxWaitMs: 0 });
-      return;
-    }
+    const takesTurns = leaders.length > Math.max(1, ahead) && fetchMinBytes <= 1;
+    if (takesTurns && this.#giveTurn(ready, needed + ahead)) return;
     const part = Math.ceil((needed + ahead) / leaders.length);
     // A broker sends a batch again for each part of it, so the quickest workers take whole batches.
     const isStrict = ahead < WHOLE_BATCHES_FROM;
@@ -130,6 +124,27 @@ export class ShareFetcher {
       const source = this.#source(node.nodeId);
       void source.fetch(node, partitions, { maxRecords: this.#offsetsFor(source, part), isStrict, maxWaitMs: fetchMaxWaitMs });
     }
+  }
+
+  /** Asks one broker after the other for records, without waiting for new ones. Call it again until it returns false: none has any. */
+  search(records: number): boolean {
+    if (this.#settings.shareAcquireMode !== null) {
+      // The records of this mode stay here until they have a slot.
+      this.#fetchInGivenMode();
+      return false;
+    }
+    if (this.#isInTurn) return true;
+    const nowMs = this.#client.platform.clock.monotonic();
+    if (this.#nextSearchMs !== null) {
+      if (nowMs < this.#nextSearchMs) return false;
+      this.#nextSearchMs = null;
+      this.#tried.clear();
+    }
+    const mayAsk = ({ isFetching, isDelayed }: ShareSource): boolean => !isFetching && !isDelayed;
+    const leaders = [...this.#byLeader()].filter(([{ nodeId }]) => mayAsk(this.#source(nodeId)));
+    if (this.#giveTurn(leaders, records)) return true;
+    this.#nextSearchMs = nowMs + SEARCH_INTERVAL_MS;
+    return false;
   }
 
   /** How long the next record has waited here. */
@@ -144,7 +159,7 @@ export class ShareFetcher {
   }
 
   /** Returns the next record that is here, if any. @throws a failure that a retry would not cure, and once for each damaged batch */
-  next(): ConsumerRecord | undefined {
+  next(): Job | undefined {
     if (this.#failure !== null) {
       const failure = this.#failure;
       this.#failure = null;
@@ -159,7 +174,7 @@ export class ShareFetcher {
       }
       if (record !== undefined) {
         first.source.gapFetches = 0;
-        return record;
+        return { record, acquired: first.acquired, failures: 0 };
       }
       first.acquired.skipTo(Infinity, 0);
       this.#buffer.shift();
@@ -167,29 +182,9 @@ export class ShareFetcher {
     return undefined;
   }
 
-  /**
-   * As `next`, with the acquisition to acknowledge the record in. After a lost session the same offset can be delivered again while its first
-   * handler still runs, so the offset alone does not say which delivery is meant.
-   */
-  nextDelivery(): Delivery | undefined {
-    const record = this.next();
-    return record === undefined ? undefined : { record, acquired: this.#buffer[0]!.acquired };
-  }
-
-  /** Returns up to `maxRecords` records that are here. @throws as `next` does; the records before a damaged batch are returned first */
-  collect(maxRecords: number): ConsumerRecord[] {
-    const records: ConsumerRecord[] = [];
-    try {
-      while (records.length < maxRecords) {
-        const record = this.next();
-        if (record === undefined) break;
-        records.push(record);
-      }
-    } catch (error) {
-      if (records.length === 0) throw error;
-      this.#failure = error as Error;
-    }
-    return records;
+  /** Has `next` throw this error. */
+  failLater(error: Error): void {
+    this.#failure ??= error;
   }
 
   /** Returns false if this consumer does not hold the record. */
@@ -202,40 +197,22 @@ export class ShareFetcher {
     return found !== undefined;
   }
 
-  /** Those of the records that were returned and are not acknowledged. */
-  open(records: readonly ConsumerRecord[]): Delivery[] {
-    const held = this.#held();
-    return records.flatMap((record) => {
-      const { topic, partition, offset } = record;
-      const acquired = held.find((one) => one.topic === topic && one.partition === partition && one.isOpen(offset));
-      return acquired === undefined ? [] : [{ record, acquired }];
-    });
+  /** Releases the record if its acceptance is not sent yet. */
+  revokeAccept({ topic, partition, offset }: TopicPartition & { readonly offset: number }): void {
+    for (const acquired of this.#held()) if (acquired.topic === topic && acquired.partition === partition) acquired.revokeAccept(offset);
   }
 
-  /** Accepts all records that were returned and not acknowledged. */
-  acceptAll(): void {
-    for (const acquired of this.#held()) acquired.acceptAll();
-  }
-
-  /** Gives back the records that were returned, unless their acceptance is sent already. */
+  /** Releases the records that were returned, unless their acceptance is sent already. */
   releaseUnsent(): void {
     for (const acquired of this.#held()) acquired.releaseUnsent();
   }
 
-  /** Gives back the records that were not returned yet, except those that were delivered more often than `maxDeliveryCount`. */
+  /** Gives back the records that were not returned yet. If that uses up a delivery, it keeps those with more than `maxDeliveryCount`. */
   releaseUnread(maxDeliveryCount: number = Infinity): void {
     for (const buffered of this.#buffer.splice(0)) {
-      if (buffered.acquired.unreadDeliveryCount > maxDeliveryCount) this.#buffer.push(buffered);
+      if (!buffered.source.hasExtensions && buffered.acquired.unreadDeliveryCount > maxDeliveryCount) this.#buffer.push(buffered);
       else buffered.acquired.skipTo(Infinity, acknowledgeTypes.release);
     }
-  }
-
-  /** Those of the records whose locks were extended. They must be acknowledged again. */
-  takeRenewed(records: readonly ConsumerRecord[]): ConsumerRecord[] {
-    const held = this.#held();
-    return records.filter(({ topic, partition, offset }) =>
-      held.some((acquired) => acquired.topic === topic && acquired.partition === partition && acquired.takeRenewed(offset)),
-    );
   }
 
   /** Sends the acknowledgements that wait. With `isIdle`, only to brokers without a request in flight. */
@@ -274,13 +251,43 @@ export class ShareFetcher {
     await Promise.all([...this.#sources.values()].map((source) => source.close()));
   }
 
+  get #isInTurn(): boolean {
+    const inTurn = this.#inTurn;
+    if (inTurn !== null && inTurn.source.isFetching && this.#client.platform.clock.monotonic() < inTurn.untilMs) return true;
+    this.#inTurn = null;
+    return false;
+  }
+
+  /** Returns false if all these brokers have had their turn. */
+  #giveTurn(leaders: readonly Leader[], records: number): boolean {
+    const untried = leaders.filter(([{ nodeId }]) => !this.#tried.has(nodeId));
+    if (untried.length === 0) return false;
+    const [node, partitions] = untried[this.#turn++ % untried.length]!;
+    const source = this.#source(node.nodeId);
+    this.#tried.add(node.nodeId);
+    this.#inTurn = { source, untilMs: this.#client.platform.clock.monotonic() + LONGEST_TURN_MS };
+    void source.fetch(node, partitions, { maxRecords: this.#offsetsFor(source, records), isStrict: true, maxWaitMs: 0 });
+    return true;
+  }
+
+  /** With `shareAcquireMode`, each fetch is for `maxPollRecords`. */
+  #fetchInGivenMode(): void {
+    const ready = [...this.#byLeader()].filter(([{ nodeId }]) => this.#source(nodeId).isReady);
+    // Several brokers together could return more records than the limit.
+    const isStrict = this.#settings.shareAcquireMode === 'record_limit';
+    if (isStrict && [...this.#sources.values()].some(({ isBusy }) => isBusy)) return;
+    const chosen = isStrict && ready.length > 0 ? [ready[this.#turn++ % ready.length]!] : ready;
+    const limits = { maxRecords: this.#settings.maxPollRecords, isStrict, maxWaitMs: this.#settings.fetchMaxWaitMs };
+    for (const [node, partitions] of chosen) void this.#source(node.nodeId).fetch(node, partitions, limits);
+  }
+
   /** A broker limits offsets and not records, so the limit doubles while it finds only those of markers, aborted or compacted records. */
   #offsetsFor({ gapFetches }: ShareSource, records: number): number {
     return Math.min(this.#settings.maxPollRecords, records * 2 ** Math.max(0, gapFetches - USUAL_GAP_FETCHES));
   }
 
   #held(): AcquiredRecords[] {
-    return [...this.#sources.values()].flatMap(({ held }) => held);
+    return [...this.#sources.values()].flatMap(({ held }) => [...held]);
   }
 
   #source(nodeId: number): ShareSource {

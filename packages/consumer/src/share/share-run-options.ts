@@ -2,11 +2,13 @@
 import { checkOptions, numberOption, valueText, type OptionTable } from '@millrace/config/options';
 import type { ConsumerRecord } from '../consumer-record.js';
 import { checkDeadLetter, type DeadLetterOptions } from '../run/dead-letter.js';
-import type { RetrySettings } from '../run/lane.js';
 import { runOptionTable } from '../run/run-options.js';
+import type { WaitingSettings } from './waiting-jobs.js';
 
 export interface ShareProcessing {
   readonly message: ConsumerRecord;
+  /** 1 in the first call for a record. It counts the retries, and starts again if the record is redelivered after a stop or crash. */
+  readonly attempt: number;
   /** Aborted after `handlerTimeoutMs`, and when `stop` no longer waits for this call: another call may process the record too. */
   readonly signal: AbortSignal;
 }
@@ -20,19 +22,30 @@ export interface ShareRunOptions {
   handlerTimeoutMs?: number | undefined;
   /** Gets a record after its last retry. Default: the broker writes the record to the group's dead-letter topic. */
   deadLetter?: DeadLetterOptions | undefined;
-  /** Default 18, which takes over five minutes, or 5 with `deadLetter`. */
+  /** Default 18, which takes over five minutes. */
   retries?: number | undefined;
   /** Default 600. */
   retryBackoffMs?: number;
   /** Default 30000. */
   retryBackoffMaxMs?: number;
+  /** The worker begins no new record while this many wait for a retry. Default 10000. */
+  maxWaitingRecords?: number | undefined;
+  /** The same for the bytes of their keys, values and headers. Default 67108864. */
+  maxWaitingBytes?: number | undefined;
   /** Default 15000. */
   stopTimeoutMs?: number;
   /** Ends the run as `stop` does. */
   signal?: AbortSignal | undefined;
 }
 
-const RETRIES_WITH_DEAD_LETTER = 5;
+/** They also apply to the records that a loop rewinds. With their jitter, these retries take at least five minutes. */
+export const defaultWaiting: WaitingSettings = {
+  retries: 18,
+  retryBackoffMs: 600,
+  retryBackoffMaxMs: 30_000,
+  maxWaitingRecords: 10_000,
+  maxWaitingBytes: 64 * 1024 * 1024,
+};
 
 export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
   eachMessage: {
@@ -48,13 +61,27 @@ export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
   },
   retries: {
     type: 'number',
-    default: 18,
-    isAutomatic: true,
-    about:
-      'The maximum number of retries of a failed handler call in one delivery. If you leave the option out, it is 18, or 5 with `deadLetter`.',
+    default: defaultWaiting.retries,
+    about: 'The maximum number of retries of a failed handler call in one delivery.',
   },
-  retryBackoffMs: { type: 'number', default: 600, about: 'The backoff before the first retry. It doubles with each failure.' },
-  retryBackoffMaxMs: runOptionTable.retryBackoffMaxMs,
+  retryBackoffMs: {
+    type: 'number',
+    default: defaultWaiting.retryBackoffMs,
+    about: 'The backoff before the first retry. It doubles with each failure. Other records are processed meanwhile.',
+  },
+  retryBackoffMaxMs: { ...runOptionTable.retryBackoffMaxMs, default: defaultWaiting.retryBackoffMaxMs },
+  maxWaitingRecords: {
+    type: 'number',
+    default: defaultWaiting.maxWaitingRecords,
+    min: 1,
+    about: 'The worker begins no new record while this many wait for a retry, and `health()` reports that.',
+  },
+  maxWaitingBytes: {
+    type: 'number',
+    default: defaultWaiting.maxWaitingBytes,
+    min: 1,
+    about: 'The same limit for the bytes of their keys, values and headers.',
+  },
   stopTimeoutMs: {
     type: 'number',
     default: 15_000,
@@ -63,7 +90,7 @@ export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
   signal: { type: 'AbortSignal', about: 'Ends the run as `stop` does.' },
 };
 
-export interface ShareRunSettings extends RetrySettings {
+export interface ShareRunSettings extends WaitingSettings {
   readonly eachMessage: ShareRunOptions['eachMessage'];
   readonly recordsConcurrentlyProcessed: number;
   readonly handlerTimeoutMs: number | null;
@@ -83,9 +110,11 @@ export function shareRunSettings(options: ShareRunOptions): ShareRunSettings {
     recordsConcurrentlyProcessed: number('recordsConcurrentlyProcessed'),
     handlerTimeoutMs: options.handlerTimeoutMs === undefined ? null : number('handlerTimeoutMs'),
     deadLetter,
-    retries: deadLetter !== undefined && options.retries === undefined ? RETRIES_WITH_DEAD_LETTER : number('retries'),
+    retries: number('retries'),
     retryBackoffMs: number('retryBackoffMs'),
     retryBackoffMaxMs: number('retryBackoffMaxMs'),
+    maxWaitingRecords: number('maxWaitingRecords'),
+    maxWaitingBytes: number('maxWaitingBytes'),
     stopTimeoutMs: number('stopTimeoutMs'),
   };
 }

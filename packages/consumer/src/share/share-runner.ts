@@ -1,39 +1,38 @@
-/** Processes the records of a share group for `ShareConsumer.run`: several at a time, and in no order. */
+/** Processes the records of a share group for `ShareConsumer.run`: several at a time, and in no order. Only a call takes a slot. */
 import type { ChangeSignal, HealthProblem } from '@millrace/network-client';
-import type { Platform } from '@millrace/platform';
-import type { FailureMetrics } from '../consumer-metrics.js';
-import type { ProcessSpans } from '../process-spans.js';
+import { verdictOn } from '../run/failure-policy.js';
 import type { HandlerCalls } from '../run/handler-calls.js';
 import { withHandlerTimeout } from '../run/handler-timeout.js';
-import { stuckProblem } from '../run/lane.js';
 import { SlowCalls, type WatchedCall } from '../run/slow-calls.js';
 import type { AcknowledgeType } from './acquired-records.js';
-import type { GroupRules } from './group-rules.js';
-import { Pace } from './pace.js';
-import { RetriesInPlace, type RetriedCall } from './retries-in-place.js';
-import type { Delivery, ShareFetcher } from './share-fetcher.js';
+import { deadLetterRoute, type DeadLetterRoute, type JobFailure, type RouteParts } from './dead-letter-routes.js';
+import { JobIntake } from './job-intake.js';
+import { RetryLog } from './retry-log.js';
+import type { Job, ShareFetcher } from './share-fetcher.js';
+import { stuckJobs } from './share-health.js';
 import type { ShareRunSettings } from './share-run-options.js';
-import { Turns } from './turns.js';
+import { Turns, type TimedCall } from './turns.js';
+import { WaitingJobs } from './waiting-jobs.js';
 
-export interface ShareCall extends RetriedCall, WatchedCall {
-  readonly beganMs: number;
+/** One attempt of a job, and the write of its dead letter. */
+export interface ShareCall extends TimedCall, WatchedCall {
+  /** It makes its signal at the first use, which costs more than the rest of a short call. */
+  readonly abort: AbortController;
   isAbandoned: boolean;
 }
 
 /** What the runner needs from its consumer. */
-export interface ShareRunParts {
-  readonly platform: Platform;
-  readonly spans: ProcessSpans;
-  readonly failureMetrics: FailureMetrics;
+export interface ShareRunParts extends RouteParts {
   readonly changed: ChangeSignal;
   readonly calls: HandlerCalls<ShareCall>;
   readonly fetcher: ShareFetcher;
-  readonly groupId: string;
   readonly maxPollIntervalMs: number;
-  readonly rules: GroupRules;
   /** `stop` or `close` has been called. */
   isStopping(): boolean;
 }
+
+/** 'retry': the job waits for its next attempt. 'give back': a release that is not the job's fault. */
+type Outcome = AcknowledgeType | 'retry' | 'give back';
 
 /** How long a stop waits for dead letters after `stopTimeoutMs`. */
 const LAST_LETTERS_WAIT_MS = 5_000;
@@ -41,41 +40,38 @@ const LAST_LETTERS_WAIT_MS = 5_000;
 export class ShareRunner {
   /** The error that has ended the run. */
   failure: { readonly error: unknown } | null = null;
-  readonly pace: Pace;
   readonly settings: ShareRunSettings;
-  readonly #inPlace: RetriesInPlace<ShareCall>;
+  readonly route: DeadLetterRoute;
+  readonly intake: JobIntake;
   readonly #turns: Turns;
   readonly #slowCalls: SlowCalls;
+  readonly #retryLog: RetryLog;
   readonly #parts: ShareRunParts;
   readonly #running = new Set<ShareCall>();
+  /** Those of the calls that write a dead letter. */
+  readonly #givingUp = new Set<ShareCall>();
   #hasStopped = false;
   #isTakingUnbegun = false;
 
   constructor(settings: ShareRunSettings, parts: ShareRunParts) {
-    const { clock, timers, logger } = parts.platform;
+    const { platform, changed, fetcher } = parts;
+    const { clock, timers, logger } = platform;
     this.settings = settings;
+    this.route = deadLetterRoute(settings.deadLetter, parts);
+    this.intake = new JobIntake(clock, fetcher, new WaitingJobs(platform, changed, settings));
     this.#parts = parts;
     this.#slowCalls = new SlowCalls({ timers, logger, limitMs: parts.maxPollIntervalMs, calls: () => this.#running });
-    this.#turns = new Turns({ ...parts, clock, slots: settings.recordsConcurrentlyProcessed });
-    this.#inPlace = new RetriesInPlace({
-      ...parts,
-      settings,
-      deadLetter: settings.deadLetter,
-      turns: this.#turns,
-      attempt: (call) => this.#attempt(call),
-      isEnding: () => this.isEnding,
-      fail: (error) => this.#fail(error),
-    });
-    this.pace = new Pace(clock);
+    this.#turns = new Turns({ ...parts, clock });
+    this.#retryLog = new RetryLog(platform);
   }
 
   get isIdle(): boolean {
     return this.#running.size === 0 && !this.#isTakingUnbegun;
   }
 
-  /** A crash would use up a delivery of each record that is fetched meanwhile. */
+  /** While a job runs alone, a crash would use up a delivery of each record that is fetched meanwhile. */
   get mayFetch(): boolean {
-    return this.freeSlots > 0 && this.#turns.isShared;
+    return this.#turns.isShared;
   }
 
   get freeSlots(): number {
@@ -87,81 +83,71 @@ export class ShareRunner {
   }
 
   get problems(): HealthProblem[] {
-    return [...this.#running].flatMap(({ record, failures }) => stuckProblem(record, failures) ?? []);
+    return stuckJobs(
+      this.intake.waiting,
+      Array.from(this.#running, ({ job }) => job),
+    );
   }
 
-  /** Begins the fetched records that have a slot, and those that were delivered repeatedly. @throws as `ShareFetcher.next` does */
+  /** Fills the free slots. A handler can pause its worker, so `mustYield` is asked before each job. @throws as `ShareFetcher.next` does */
   startDue(mustYield: () => boolean): void {
-    const { fetcher } = this.#parts;
-    this.#startRedelivered(this.#turns.aloneFrom);
+    const turns = this.#turns;
+    this.#takeRedelivered(turns.aloneFrom);
     while (this.freeSlots > 0 && !this.isEnding && !mustYield()) {
-      const delivery = fetcher.nextDelivery();
-      if (delivery === undefined) break;
-      this.#start(delivery);
-    }
-    this.#turns.grant();
-  }
-
-  /** Takes all records with this delivery count or a higher one, and those before them, whether they have a slot or not. */
-  #startRedelivered(deliveryCount: number): void {
-    const { fetcher } = this.#parts;
-    const taken: Delivery[] = [];
-    try {
-      while (fetcher.unreadDeliveryCount >= deliveryCount) {
-        const delivery = fetcher.nextDelivery();
-        if (delivery === undefined) break;
-        taken.push(delivery);
-      }
-    } finally {
-      for (const delivery of taken.toSorted((one, other) => other.record.deliveryCount! - one.record.deliveryCount!)) this.#start(delivery);
+      const { isShared } = turns;
+      const job = isShared ? this.intake.next(this.freeSlots) : turns.next(this.#running);
+      if (job === undefined) break;
+      if (isShared && turns.runsAlone(job)) turns.add([job]);
+      else if (!job.acquired.isLost) this.#start(job);
+      else job.acquired.giveBack(job.record.offset);
     }
   }
 
-  #start({ record, acquired }: Delivery): void {
-    const call: ShareCall = {
-      record,
-      acquired,
-      state: acquired,
-      abort: new AbortController(),
-      beganMs: this.#parts.platform.clock.monotonic(),
-      isAbandoned: false,
-      failures: 0,
-      watchedOffset: -1,
-      checks: 0,
-    };
-    this.#running.add(call);
-    void this.#parts.calls.run(call, () => this.#inPlace.process(call)).then((type) => this.#end(call, type));
-  }
-
-  /** Waits for the calls in progress, at most `stopTimeoutMs`, and releases the records of the others. */
+  /** Waits for the calls in progress, at most `stopTimeoutMs`, and gives all unfinished jobs back. */
   async stop(): Promise<void> {
     const { changed, platform } = this.#parts;
     this.#hasStopped = true;
-    this.#turns.dismiss();
+    this.#turns.giveBack();
+    this.intake.waiting.giveBack();
     void this.#takeUnbegun();
     changed.raise();
     await changed.until(() => this.isIdle, this.settings.stopTimeoutMs);
     for (const call of this.#running) {
       call.isAbandoned = true;
       call.abort.abort();
+      if (!this.#givingUp.has(call)) this.#end(call, 'give back');
     }
     await changed.until(() => this.isIdle, LAST_LETTERS_WAIT_MS);
-    for (const { record } of this.#running) {
-      const { topic, partition, offset, deliveryCount } = record;
+    this.#isTakingUnbegun = false;
+    for (const call of this.#running) {
+      const { topic, partition, offset, deliveryCount } = call.job.record;
       const fields = { topic, partition, offset, deliveryCount };
       platform.logger.error('the stop has ended before a dead letter was written, releasing its record', fields);
+      this.#end(call, 'give back');
     }
-    this.#isTakingUnbegun = false;
     changed.raise();
-    for (const call of this.#running) this.#end(call, 'release');
   }
 
-  /**
-   * The fetched records that are at their last delivery need dead letters, and so do those of a fetch that is still in flight. Without
-   * `deadLetter`, the broker writes them when the records are released.
-   */
+  /** Takes all records with this delivery count or a higher one, and those before them, whether they have a slot or not. */
+  #takeRedelivered(deliveryCount: number): void {
+    const { fetcher, rules } = this.#parts;
+    const taken: Job[] = [];
+    try {
+      while (fetcher.unreadDeliveryCount >= deliveryCount) {
+        const job = fetcher.next();
+        if (job === undefined) break;
+        if (rules.isLastDelivery(job.record)) this.#start(job);
+        else taken.push(job);
+      }
+    } finally {
+      if (taken.length > 0) this.#turns.add(taken);
+      if (this.#hasStopped) this.#turns.giveBack();
+    }
+  }
+
+  /** Other brokers may discard a record that is released at its last delivery. So it needs a dead letter, also if its fetch is in flight. */
   async #takeUnbegun(): Promise<void> {
-    if (this.settings.deadLetter === undefined) return;
+    if (this.route.writer === 'broker') return;
     this.#isTakingUnbegun = true;
     this.#takeLastDeliveries();
     // The renewals are sent after the responses to all earlier requests.
@@ -175,40 +161,110 @@ export class ShareRunner {
     const { fetcher, rules } = this.#parts;
     while (fetcher.unreadDeliveryCount >= rules.deliveryLimit) {
       try {
-        return this.#startRedelivered(rules.deliveryLimit);
+        return this.#takeRedelivered(rules.deliveryLimit);
       } catch (error) {
         this.#fail(error);
       }
     }
   }
 
-  async #attempt(call: ShareCall): Promise<unknown> {
-    const { record, abort } = call;
-    const { platform, spans } = this.#parts;
-    const { eachMessage, handlerTimeoutMs } = this.settings;
+  #start(job: Job): void {
+    const call: ShareCall = {
+      job,
+      state: job.acquired,
+      abort: new AbortController(),
+      beganMs: this.#parts.platform.clock.monotonic(),
+      isAbandoned: false,
+      watchedOffset: -1,
+      checks: 0,
+    };
+    this.#running.add(call);
+    this.#turns.onBegin(call);
+    void this.#parts.calls.run(call, () => this.#process(call)).then((outcome) => this.#end(call, outcome));
+  }
+
+  /** Never rejects. */
+  async #process(call: ShareCall): Promise<Outcome> {
+    const { job } = call;
+    const { record } = job;
+    // The record may be the reason why the workers of its earlier deliveries have crashed.
+    if (job.failures === 0 && this.#parts.rules.isLastDelivery(record)) {
+      const error = new Error(`no worker finished the record in ${record.deliveryCount! - 1} deliveries`);
+      return this.#giveUp(call, { error, isThrown: false });
+    }
+    let result: unknown;
+    let failure: JobFailure | null = null;
     this.#slowCalls.begin(call, record.offset);
     try {
-      return await spans.around([record], () => {
-        if (handlerTimeoutMs === null) return eachMessage({ message: record, signal: abort.signal });
-        const invoke = (signal: AbortSignal): unknown => eachMessage({ message: record, signal });
-        return withHandlerTimeout(platform.timers, handlerTimeoutMs, { record, abandoned: abort.signal, invoke });
-      });
+      result = await this.#parts.spans.around([record], () => this.#invoke(call));
+      if (result === 'release' || result === 'reject') failure = { error: new Error(`the handler returned '${result}'`), isThrown: false };
+    } catch (error) {
+      failure = { error, isThrown: true };
+    }
+    this.#slowCalls.end(call);
+    if (call.isAbandoned) return 'give back';
+    this.intake.onEnded(job, call.beganMs);
+    if (failure === null) return 'accept';
+    job.failures++;
+    this.#parts.failureMetrics.failedCalls++;
+    return result === 'reject' ? this.#giveUp(call, failure) : this.#onFailure(call, failure);
+  }
+
+  #invoke({ job: { record: message, failures }, abort }: ShareCall): unknown {
+    const { eachMessage, handlerTimeoutMs } = this.settings;
+    const attempt = failures + 1;
+    if (handlerTimeoutMs !== null) {
+      const invoke = (signal: AbortSignal): unknown => eachMessage({ message, attempt, signal });
+      return withHandlerTimeout(this.#parts.platform.timers, handlerTimeoutMs, { record: message, abandoned: abort.signal, invoke });
+    }
+    return eachMessage({
+      message,
+      attempt,
+      get signal() {
+        return abort.signal;
+      },
+    });
+  }
+
+  #onFailure(call: ShareCall, failure: JobFailure): Outcome | Promise<Outcome> {
+    const { job } = call;
+    // The error may come from the shutdown itself.
+    if (this.isEnding) return 'give back';
+    const verdict = verdictOn(failure.error, job.failures, 'share');
+    if (verdict === 'fatal') return this.#fail(failure.error);
+    if (verdict === 'bad record' || job.failures > this.settings.retries) return this.#giveUp(call, failure);
+    this.#parts.failureMetrics.retries++;
+    // A handler that returns 'release' knows of the failure.
+    if (failure.isThrown) this.#retryLog.add(job, failure.error);
+    return 'retry';
+  }
+
+  async #giveUp(call: ShareCall, failure: JobFailure): Promise<Outcome> {
+    this.#givingUp.add(call);
+    try {
+      return await this.route.giveUp(call.job, failure);
+    } catch (error) {
+      return this.#fail(error);
     } finally {
-      this.#slowCalls.end(call);
+      this.#givingUp.delete(call);
     }
   }
 
-  #fail(error: unknown): void {
-    this.failure ??= { error };
+  /** Ends the run. The job that has caused this uses up a delivery, or it could end every run for ever. */
+  #fail(error: unknown): Outcome {
+    if (this.failure !== null) return 'give back';
+    this.failure = { error };
     this.#parts.changed.raise();
+    return 'release';
   }
 
-  #end(call: ShareCall, type: AcknowledgeType): void {
+  #end(call: ShareCall, outcome: Outcome): void {
     if (!this.#running.delete(call)) return;
-    // Redelivered records are not passed on if they have to wait, so they are no reason to fetch ahead.
-    if (call.record.deliveryCount === 1 && type !== 'release') this.pace.onEnded(call.beganMs);
-    call.acquired.acknowledge(call.record.offset, type);
-    this.#turns.end(call);
+    const { acquired, record } = call.job;
+    if (outcome === 'retry' && !this.#hasStopped) this.intake.waiting.add(call.job);
+    else if (outcome === 'retry' || outcome === 'give back') acquired.giveBack(record.offset);
+    else acquired.acknowledge(record.offset, outcome);
+    this.#turns.onEnd(call);
     this.#parts.changed.raise();
   }
 }

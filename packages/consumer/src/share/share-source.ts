@@ -4,7 +4,17 @@
  */
 import { partitionKey, type BrokerNode, type NetworkClient, type TopicPartition } from '@millrace/network-client';
 import { logFailure } from '@millrace/platform/log-failure';
-import { ErrorCode, errorMessage, isRetriable, KafkaError, type Decoded } from '@millrace/protocol/internal';
+import {
+  ErrorCode,
+  errorMessage,
+  hasTag,
+  isRetriable,
+  KafkaError,
+  recordLocksOf,
+  refusedRecordsOf,
+  shareWorkerTags,
+  type Decoded,
+} from '@millrace/protocol/internal';
 import {
   shareAcknowledgeApi,
   type ShareAcknowledgeRequest,
@@ -12,17 +22,11 @@ import {
 } from '@millrace/protocol/messages/share-acknowledge';
 import { shareFetchApi, type ShareFetchRequest, type ShareFetchResponse } from '@millrace/protocol/messages/share-fetch';
 import { FetchTimeouts } from '../fetch-timeouts.js';
-import { AcquiredRecords, type AcknowledgementBatch } from './acquired-records.js';
+import { refusalOf, refusalsIn, resultsOf, textOf, type AcknowledgementResult, type Refusal } from './acknowledgement-results.js';
+import { topicsOf, type Acknowledgements } from './acknowledgement-topics.js';
+import { AcquiredRecords } from './acquired-records.js';
 import type { ShareConsumerSettings } from './share-consumer-options.js';
 import { ShareSession, type SharePartition } from './share-session.js';
-
-/** What became of the acknowledgements of one partition. */
-export interface AcknowledgementResult extends TopicPartition {
-  /** The acknowledged offsets. */
-  readonly offsets: readonly { readonly firstOffset: number; readonly lastOffset: number }[];
-  /** Null if the broker has stored the acknowledgements. Otherwise the records may be delivered again. */
-  readonly error: KafkaError | null;
-}
 
 export interface SourceOwner {
   readonly memberId: string;
@@ -45,17 +49,11 @@ export interface FetchLimits {
 }
 
 /** The acknowledgements of a request. */
-interface Sent {
+interface Sent extends Acknowledgements {
   readonly acquired: AcquiredRecords;
-  readonly batches: readonly AcknowledgementBatch[];
   readonly hasRenewals: boolean;
   /** The locks had expired when the request was sent. */
   readonly isLate: boolean;
-}
-
-interface Refusal {
-  readonly code: number;
-  readonly message: string | null;
 }
 
 /** The broker may hold a fetch for `fetchMaxWaitMs`, so these requests have a connection of their own. */
@@ -66,7 +64,15 @@ const FIRST_VERSION_WITH_RENEWALS = 2;
 export class ShareSource {
   readonly nodeId: number;
   /** Records whose acknowledgements are not all sent. */
-  held: AcquiredRecords[] = [];
+  readonly held: Set<AcquiredRecords> = new Set();
+  /** The broker gives deliveries back, accepts late successes and reports its limit of locks, as Millrace does. */
+  hasExtensions = false;
+  /** When the last fetch returned no record. -Infinity if it had records. */
+  emptyAtMs: number = -Infinity;
+  /** Those that were at the group's limit of locks at the last fetch. */
+  fullPartitions: TopicPartition[] = [];
+  /** A fetch waits or is in flight. */
+  isFetching = false;
   /** The fetches in a row that have found only offsets without records. Each response counts, until the reader finds a record in it. */
   gapFetches = 0;
   /** A renewal of `renewQuietly` waits or is in flight. */
@@ -76,6 +82,8 @@ export class ShareSource {
   readonly #owner: SourceOwner;
   readonly #session: ShareSession = new ShareSession();
   readonly #timeouts = new FetchTimeouts();
+  /** Those of `held` with acknowledgements to send. Thousands of others can wait for a retry, and must not slow down each request. */
+  readonly #withNews = new Set<AcquiredRecords>();
   #requests = 0;
   #last: Promise<void> = Promise.resolve();
   #notBeforeMs = 0;
@@ -93,18 +101,38 @@ export class ShareSource {
     return this.#requests > 0;
   }
 
+  /** A request has failed a moment ago. */
+  get isDelayed(): boolean {
+    return this.#notBeforeMs > this.#client.platform.clock.monotonic();
+  }
+
   get isReady(): boolean {
-    return !this.isBusy && this.#notBeforeMs <= this.#client.platform.clock.monotonic();
+    return !this.isBusy && !this.isDelayed;
   }
 
   /** Some acknowledgements wait to be sent. */
   get hasNews(): boolean {
-    return this.held.some((acquired) => acquired.hasNews);
+    return this.#withNews.size > 0;
+  }
+
+  /** The first unfinished record that this consumer holds in each partition. */
+  get oldestHeld(): (TopicPartition & { readonly offset: number })[] {
+    const oldest = new Map<string, TopicPartition & { readonly offset: number }>();
+    for (const { key, topic, partition, firstHeldOffset: offset, isLost } of this.held)
+      if (!isLost && offset < (oldest.get(key)?.offset ?? Infinity)) oldest.set(key, { topic, partition, offset });
+    return [...oldest.values()];
   }
 
   /** Fetches records of exactly these partitions, by `partitionKey` of their topic IDs. Never rejects. */
   fetch(node: BrokerNode, wanted: ReadonlyMap<string, SharePartition>, limits: FetchLimits): Promise<void> {
-    return this.#enqueue(() => this.#fetch(node, wanted, limits));
+    this.isFetching = true;
+    return this.#enqueue(async () => {
+      try {
+        await this.#fetch(node, wanted, limits);
+      } finally {
+        this.isFetching = false;
+      }
+    });
   }
 
   /** Sends the acknowledgements that wait. Never rejects: the results have the errors. */
@@ -119,11 +147,8 @@ export class ShareSource {
   /** Extends the locks of all records that are held. Never rejects. */
   renewHeld(): Promise<void> {
     return this.#enqueue(async () => {
-      for (const [partition, { code, message }] of await this.#renewHeld())
-        this.#client.platform.logger.warn('the locks of records could not be extended', {
-          partition,
-          error: message ?? errorMessage(code),
-        });
+      for (const [{ topic, partition }, refusal] of await this.#renewHeld())
+        this.#client.platform.logger.warn('the locks of records could not be extended', { topic, partition, error: textOf(refusal) });
     });
   }
 
@@ -140,7 +165,7 @@ export class ShareSource {
     });
   }
 
-  /** Sends the last acknowledgements and ends the session. The broker then releases all other records. Never rejects. */
+  /** Sends the last acknowledgements and ends the session. The broker then takes back all other records, as by `giveBack`. Never rejects. */
   close(): Promise<void> {
     return this.#enqueue(async () => void (await this.#acknowledge(true)));
   }
@@ -162,7 +187,7 @@ export class ShareSource {
     // A fetch takes along neither renewals nor acknowledgements of partitions that it does not fetch.
     const isForFetch = ({ isLost, hasRenewals, key }: AcquiredRecords): boolean =>
       this.#session.isOpen && !isLost && !hasRenewals && wanted.has(key);
-    if (this.held.some((acquired) => acquired.hasNews && !isForFetch(acquired))) await this.#acknowledge(false);
+    if (![...this.#withNews].every(isForFetch)) await this.#acknowledge(false);
     const connection = await this.#client.connection(node, CHANNEL);
     const { maxRecords, isStrict, maxWaitMs } = limits;
     const sent = this.#takeAcknowledgements(isForFetch);
@@ -183,6 +208,7 @@ export class ShareSource {
         topicId,
         partitions: partitions.map(({ partitionIndex }) => partitionIndex),
       })),
+      unknownTags: shareWorkerTags(),
     };
     const { clock } = this.#client.platform;
     const sentMs = clock.monotonic();
@@ -193,43 +219,53 @@ export class ShareSource {
       this.#report(sent, () => ({ code: response.errorCode, message: response.errorMessage }));
       return;
     }
+    this.hasExtensions = recordLocksOf(response) !== null;
     this.#lockTimeoutMs = response.acquisitionLockTimeoutMs;
     this.#owner.onLockTimeout(response.acquisitionLockTimeoutMs);
     const hasAcquired = response.responses.some(({ partitions }) => partitions.some(({ acquiredRecords }) => acquiredRecords.length > 0));
     // Apache Kafka does not wait if it has skipped aborted records, although it has acquired nothing.
     const hasSkipped = clock.monotonic() - sentMs < maxWaitMs / 2;
     this.gapFetches = hasAcquired || hasSkipped ? this.gapFetches + 1 : 0;
+    this.emptyAtMs = hasAcquired ? -Infinity : clock.monotonic();
     this.#takeRecords(response, sent);
   }
 
   #takeRecords(response: Decoded<ShareFetchResponse>, sent: readonly Sent[]): void {
     const refused = new Map<string, Refusal>();
     const { metadata } = this.#client;
+    this.fullPartitions = [];
     for (const { topicId, partitions } of response.responses) {
       const topic = metadata.view.topicById(topicId)?.name;
       for (const each of partitions) {
         const { partitionIndex: partition, acquiredRecords, currentLeader } = each;
-        if (each.acknowledgeErrorCode !== ErrorCode.NONE)
-          refused.set(partitionKey(topicId, partition), { code: each.acknowledgeErrorCode, message: each.acknowledgeErrorMessage });
+        const { acknowledgeErrorCode: code, acknowledgeErrorMessage: message } = each;
+        if (code !== ErrorCode.NONE) refused.set(partitionKey(topicId, partition), { code, message, records: refusedRecordsOf(each) });
         if (topic === undefined) continue; // deleted meanwhile
+        if (hasTag(each, 'windowFull')) this.fullPartitions.push({ topic, partition });
         if (currentLeader.leaderId >= 0)
           metadata.learnLeader(topic, partition, currentLeader.leaderId, currentLeader.leaderEpoch, response.nodeEndpoints);
         if (each.errorCode !== ErrorCode.NONE) this.#onPartitionError({ topic, partition }, each.errorCode, each.errorMessage);
         if (acquiredRecords.length === 0) continue;
-        const acquired = new AcquiredRecords(topic, topicId, partition, acquiredRecords);
+        const acquired = new AcquiredRecords(topic, topicId, partition, acquiredRecords, this.#onNews);
         this.#startLocks(acquired);
-        this.held.push(acquired);
+        this.held.add(acquired);
         this.#owner.onRecords(acquired, each.records ?? new Uint8Array(0), this);
       }
     }
     this.#report(sent, (key) => refused.get(key));
   }
 
+  readonly #onNews = (acquired: AcquiredRecords): void => {
+    if (this.held.has(acquired)) this.#withNews.add(acquired);
+  };
+
   async #acknowledge(isLast: boolean): Promise<AcknowledgementResult[]> {
+    if (!this.#session.isOpen && this.#lateSuccesses.length > 0) await this.#openEmptySession();
     const { isOpen, epoch } = this.#session;
+    const late = (isOpen ? this.#lateSuccesses : []).map((acquired) => this.#sent(acquired, acquired.takeAccepts()));
     const lost = this.#takeAcknowledgements(({ isLost }) => isLost || !isOpen);
     const results = this.#report(lost, () => ({ code: ErrorCode.SHARE_SESSION_NOT_FOUND, message: null }));
-    const sent = this.#takeAcknowledgements(() => true);
+    const sent = [...late, ...this.#takeAcknowledgements(() => true)];
     if (!isOpen || (sent.length === 0 && !isLast)) return results;
     const isRenewAck = sent.some(({ hasRenewals }) => hasRenewals);
     const response = await this.#sendAcknowledge(isLast ? CLOSING_EPOCH : epoch, sent, isRenewAck).catch((error: Error) => {
@@ -240,28 +276,52 @@ export class ShareSource {
     if (isLast) this.#endSession();
     else this.#continues(response);
     const { errorCode: code, errorMessage: message } = response;
-    const refused = refusedIn(response);
+    const refused = refusalsIn(response);
     return [...results, ...this.#report(sent, (key) => (code === ErrorCode.NONE ? refused.get(key) : { code, message }))];
   }
 
-  /** Returns the refusals by `partitionKey`. */
-  async #renewHeld(): Promise<ReadonlyMap<string, Refusal>> {
-    const sent = this.held
+  /** The jobs that have succeeded after their session was lost. A Millrace broker accepts them in the next session. */
+  get #lateSuccesses(): AcquiredRecords[] {
+    return this.hasExtensions ? [...this.#withNews].filter((acquired) => acquired.isLost && acquired.hasAccepts) : [];
+  }
+
+  /** A fetch for records could get the finished jobs again, and the request that opens a session must not have acknowledgements. */
+  async #openEmptySession(): Promise<void> {
+    const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 0, maxRecords: 0, batchSize: 0 };
+    const member = { groupId: this.#settings.groupId, memberId: this.#owner.memberId, shareSessionEpoch: this.#session.epoch };
+    const request: ShareFetchRequest = { ...member, ...limits, topics: [], forgottenTopicsData: [], unknownTags: shareWorkerTags() };
+    this.#session.change(new Map());
+    await this.#client.send(this.nodeId, shareFetchApi, request, { channel: CHANNEL }).then(
+      (response) => this.#continues(response),
+      (error: Error) => this.#loseAll([], error),
+    );
+  }
+
+  /** Returns one refusal for each partition that has any. */
+  async #renewHeld(): Promise<(readonly [TopicPartition, Refusal])[]> {
+    const sent = [...this.held]
       .filter(({ isLost }) => !isLost)
-      .map((acquired) => ({ acquired, batches: acquired.renewals(), hasRenewals: false, isLate: this.#hasExpired(acquired) }))
+      .map((acquired) => this.#sent(acquired, acquired.renewals()))
       .filter(({ batches }) => batches.length > 0);
-    if (sent.length === 0 || !this.#session.isOpen) return new Map();
+    if (sent.length === 0 || !this.#session.isOpen) return [];
     const response = await this.#sendAcknowledge(this.#session.epoch, sent, true).catch((error: Error) => {
       if (!(error instanceof KafkaError && error.code === ErrorCode.UNSUPPORTED_VERSION)) this.#loseAll([], error);
       return null;
     });
-    const refused = response !== null && this.#continues(response) ? refusedIn(response) : null;
-    for (const { acquired, isLate } of sent) {
-      acquired.isRenewable = refused !== null && !refused.has(acquired.key);
+    const refusals = response !== null && this.#continues(response) ? refusalsIn(response) : null;
+    const refused = new Map<string, readonly [TopicPartition, Refusal]>();
+    for (const { acquired, batches, isLate } of sent) {
+      const refusal = refusalOf(batches, refusals?.get(acquired.key));
+      if (refusal !== undefined) refused.set(acquired.key, [acquired, refusal]);
+      acquired.isRenewable = refusals !== null && refusal === undefined;
       // A broker also reports success for records that another consumer has finished since their locks expired.
       if (acquired.isRenewable && !isLate) this.#startLocks(acquired);
     }
-    return refused ?? new Map();
+    return [...refused.values()];
+  }
+
+  #sent(acquired: AcquiredRecords, batches: Sent['batches']): Sent {
+    return { acquired, batches, hasRenewals: false, isLate: this.#hasExpired(acquired) };
   }
 
   #startLocks(acquired: AcquiredRecords): void {
@@ -273,7 +333,8 @@ export class ShareSource {
   }
 
   #sendAcknowledge(shareSessionEpoch: number, sent: readonly Sent[], isRenewAck: boolean): Promise<Decoded<ShareAcknowledgeResponse>> {
-    const request = { groupId: this.#settings.groupId, memberId: this.#owner.memberId, shareSessionEpoch, topics: topicsOf([], sent) };
+    const member = { groupId: this.#settings.groupId, memberId: this.#owner.memberId, shareSessionEpoch };
+    const request = { ...member, topics: topicsOf([], sent), unknownTags: shareWorkerTags(shareSessionEpoch === CLOSING_EPOCH) };
     const message = (version: number): ShareAcknowledgeRequest => {
       if (!isRenewAck) return request;
       if (version >= FIRST_VERSION_WITH_RENEWALS) return { ...request, isRenewAck };
@@ -285,12 +346,13 @@ export class ShareSource {
   /** Takes the acknowledgements to send, and forgets records that need no others. */
   #takeAcknowledgements(isWanted: (acquired: AcquiredRecords) => boolean): Sent[] {
     const sent: Sent[] = [];
-    for (const acquired of this.held) {
-      if (!acquired.hasNews || !isWanted(acquired)) continue;
+    for (const acquired of this.#withNews) {
+      if (!isWanted(acquired)) continue;
       const { hasRenewals } = acquired;
-      sent.push({ acquired, batches: acquired.take(), hasRenewals, isLate: this.#hasExpired(acquired) });
+      sent.push({ acquired, batches: acquired.take(), ...acquired.takeDetails(), hasRenewals, isLate: this.#hasExpired(acquired) });
+      this.#withNews.delete(acquired);
+      if (acquired.isDone || (acquired.isLost && acquired.unacknowledged === 0)) this.held.delete(acquired);
     }
-    this.held = this.held.filter(({ isDone }) => !isDone);
     return sent;
   }
 
@@ -319,8 +381,10 @@ export class ShareSource {
 
   #endSession(): void {
     this.#session.end();
-    for (const acquired of this.held) acquired.isLost = true;
-    this.held = this.held.filter((acquired) => acquired.unacknowledged > 0 || acquired.hasNews);
+    for (const acquired of this.held) {
+      acquired.isLost = true;
+      if (acquired.unacknowledged === 0 && !acquired.hasNews) this.held.delete(acquired);
+    }
   }
 
   #onPartitionError({ topic, partition }: TopicPartition, errorCode: number, message: string | null): void {
@@ -345,66 +409,19 @@ export class ShareSource {
     platform.timers.schedule(settings.retryBackoffMs, () => this.#owner.onChange(), { keepAlive: false });
   }
 
-  /** Makes the result of each partition and calls the callback. `refusalOf` gets the `partitionKey` with the topic ID. */
-  #report(sent: readonly Sent[], refusalOf: (key: string) => Refusal | undefined): AcknowledgementResult[] {
+  /** Makes the result of each partition and calls the callback. `refusalIn` gets the `partitionKey` with the topic ID. */
+  #report(sent: readonly Sent[], refusalIn: (key: string) => Refusal | undefined): AcknowledgementResult[] {
     const results: AcknowledgementResult[] = [];
     for (const { acquired, batches, hasRenewals, isLate } of sent) {
-      const { topic, partition } = acquired;
-      const refusal = refusalOf(acquired.key);
+      const refusal = refusalOf(batches, refusalIn(acquired.key));
       if (hasRenewals) acquired.onRenewed(refusal === undefined);
       if (hasRenewals && refusal === undefined && !isLate) this.#startLocks(acquired);
-      const offsets = batches.filter(({ acknowledgeTypes }) => acknowledgeTypes.some((type) => type !== 0));
-      if (offsets.length === 0) continue;
-      results.push({
-        topic,
-        partition,
-        offsets: offsets.map(({ firstOffset, lastOffset }) => ({ firstOffset, lastOffset })),
-        error:
-          refusal === undefined
-            ? null
-            : new KafkaError(
-                refusal.code,
-                `acknowledging records of ${topic}-${partition}: ${refusal.message ?? errorMessage(refusal.code)}`,
-              ),
-      });
-      this.#owner.onResult(results.at(-1)!, isLate);
+      for (const result of resultsOf(acquired, batches, refusal)) {
+        results.push(result);
+        this.#owner.onResult(result, isLate);
+      }
     }
     if (results.length > 0) this.#settings.acknowledgementCommitCallback(results);
     return results;
   }
-}
-
-interface RequestTopic {
-  topicId: string;
-  partitions: { partitionIndex: number; acknowledgementBatches: AcknowledgementBatch[] }[];
-}
-
-/** These partitions, and those with acknowledgements. Brokers expect the batches in the order of their offsets. */
-function topicsOf(partitions: readonly SharePartition[], sent: readonly Sent[]): RequestTopic[] {
-  const topics = new Map<string, Map<number, AcknowledgementBatch[]>>();
-  const batchesOf = ({ topicId, partition }: SharePartition): AcknowledgementBatch[] => {
-    const topic = topics.get(topicId) ?? new Map<number, AcknowledgementBatch[]>();
-    const batches = topic.get(partition) ?? [];
-    topics.set(topicId, topic.set(partition, batches));
-    return batches;
-  };
-  for (const partition of partitions) batchesOf(partition);
-  for (const { acquired, batches } of sent) batchesOf(acquired).push(...batches);
-  return [...topics].map(([topicId, list]) => ({
-    topicId,
-    partitions: [...list].map(([partitionIndex, batches]) => ({
-      partitionIndex,
-      acknowledgementBatches: batches.toSorted((left, right) => left.firstOffset - right.firstOffset),
-    })),
-  }));
-}
-
-function refusedIn({ responses }: Decoded<ShareAcknowledgeResponse>): Map<string, Refusal> {
-  return new Map(
-    responses.flatMap(({ topicId, partitions }) =>
-      partitions
-        .filter(({ errorCode }) => errorCode !== ErrorCode.NONE)
-        .map(({ partitionIndex, errorCode: code, errorMessage: message }) => [partitionKey(topicId, partitionIndex), { code, message }]),
-    ),
-  );
 }
