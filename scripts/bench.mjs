@@ -7,7 +7,7 @@ import { installPackages, installToRun, root } from './prepare.mjs';
 import { buildProgram } from './programs.mjs';
 
 /** These measure the built libraries, as users run them. The others run libraries from their sources. */
-const onBuiltLibraries = ['clients', 'restore', 'scale', 'scheduler', 'serde', 'streams'];
+const onBuiltLibraries = ['clients', 'queues', 'restore', 'scale', 'scheduler', 'serde', 'streams'];
 /** These need none of the libraries that the others compare Millrace with. */
 const withFewPackages = ['broker', 'processes', 'report', 'sizing'];
 
