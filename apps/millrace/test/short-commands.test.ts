@@ -548,4 +548,5 @@ test("consume skips aborted records and starts a new group at the beginning, unl
   for (const flag of ['--isolation-level read_uncommitted', '--command-property isolation.level=read_uncommitted'])
     expect(await printed(`consume payouts --exit-at-end ${flag}`)).toBe('9000\n90\n');
   expect(await printed('console-consumer --topic payouts --exit-at-end')).toBe('9000\n90\n');
+  expect(await printed('consume payouts --group late --exit-at-end --command-property auto.offset.reset=latest')).toBe('');
 });
