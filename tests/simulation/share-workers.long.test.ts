@@ -138,6 +138,27 @@ test('a worker keeps 10,000 jobs waiting in an outage, reports that, and logs li
     expect(queue.simulation.node('workers').logger.lines.length).toBeLessThan(100);
   }));
 
+test.each([
+  [10, 20],
+  [1, 100],
+])('at 50 jobs per second, %i slots acknowledge 100 jobs in about %i requests, and begin each at once', (slots, requests) =>
+  inQueue({}, async (queue) => {
+    let acknowledged = 0;
+    queue.runOptions = { recordsConcurrentlyProcessed: slots };
+    queue.consumerOptions = { acknowledgementCommitCallback: () => acknowledged++ };
+    queue.start();
+    await queue.wait(10_000);
+    for (let count = 0; count < 100; count++) {
+      const [job] = await queue.add(1);
+      const storedMs = queue.simulation.timeMs;
+      await queue.wait(15);
+      expect(job!.attempts[0]!.atMs - storedMs).toBeLessThan(5);
+    }
+    await queue.wait(1_000);
+    expect(acknowledged / requests).toBeCloseTo(1, 0);
+  }),
+);
+
 test('a job that succeeds after its connection was lost is not run again', () =>
   inQueue({}, async (queue) => {
     const [job] = await queue.add(1, () => ({ durationMs: 20_000 }));

@@ -120,9 +120,11 @@ export class ShareFetcher {
     const part = Math.ceil((needed + ahead) / leaders.length);
     // A broker sends a batch again for each part of it, so the quickest workers take whole batches.
     const isStrict = ahead < WHOLE_BATCHES_FROM;
+    // A run with one slot acknowledges each job before it fetches the next. With more, a crash repeats the last finished ones anyway.
+    const limits = { isStrict, maxWaitMs: fetchMaxWaitMs, mayCollect: this.isOfRun && needed > 1 };
     for (const [node, partitions] of ready) {
       const source = this.#source(node.nodeId);
-      void source.fetch(node, partitions, { maxRecords: this.#offsetsFor(source, part), isStrict, maxWaitMs: fetchMaxWaitMs });
+      void source.fetch(node, partitions, { ...limits, maxRecords: this.#offsetsFor(source, part) });
     }
   }
 

@@ -46,6 +46,8 @@ export interface FetchLimits {
   /** The broker must not exceed `maxRecords` to complete a batch. */
   readonly isStrict: boolean;
   readonly maxWaitMs: number;
+  /** A few acknowledgements may stay behind for a later fetch. */
+  readonly mayCollect?: boolean;
 }
 
 /** The acknowledgements of a request. */
@@ -59,6 +61,9 @@ interface Sent extends Acknowledgements {
 /** The broker may hold a fetch for `fetchMaxWaitMs`, so these requests have a connection of their own. */
 const CHANNEL = 'fetch';
 const CLOSING_EPOCH = -1;
+/** Each request with acknowledgements costs the broker a write. So those of up to this many offsets are collected for this long. */
+const MOST_COLLECTED_OFFSETS = 50;
+const COLLECT_MS = 100;
 const FIRST_VERSION_WITH_RENEWALS = 2;
 
 export class ShareSource {
@@ -87,6 +92,7 @@ export class ShareSource {
   #requests = 0;
   #last: Promise<void> = Promise.resolve();
   #notBeforeMs = 0;
+  #collectsUntilMs = 0;
   #lockTimeoutMs = Infinity;
 
   constructor(nodeId: number, client: NetworkClient, settings: ShareConsumerSettings, owner: SourceOwner) {
@@ -189,8 +195,13 @@ export class ShareSource {
       this.#session.isOpen && !isLost && !hasRenewals && wanted.has(key);
     if (![...this.#withNews].every(isForFetch)) await this.#acknowledge(false);
     const connection = await this.#client.connection(node, CHANNEL);
-    const { maxRecords, isStrict, maxWaitMs } = limits;
-    const sent = this.#takeAcknowledgements(isForFetch);
+    const { maxRecords, isStrict } = limits;
+    const { clock } = this.#client.platform;
+    const sentMs = clock.monotonic();
+    const collects = limits.mayCollect === true && sentMs < this.#collectsUntilMs && this.#hasFewNews;
+    const maxWaitMs = collects ? Math.min(limits.maxWaitMs, COLLECT_MS) : limits.maxWaitMs;
+    const sent = collects ? [] : this.#takeAcknowledgements(isForFetch);
+    if (sent.length > 0) this.#collectsUntilMs = sentMs + COLLECT_MS;
     const shareSessionEpoch = this.#session.epoch;
     const { added, forgotten } = this.#session.change(wanted);
     const request: ShareFetchRequest = {
@@ -210,8 +221,6 @@ export class ShareSource {
       })),
       unknownTags: shareWorkerTags(),
     };
-    const { clock } = this.#client.platform;
-    const sentMs = clock.monotonic();
     const response = await this.#timeouts
       .count(this.#client, connection.where, connection.send(shareFetchApi, request, { maxWaitMs }))
       .catch((error: Error) => this.#onNoResponse(sent, error));
@@ -228,6 +237,12 @@ export class ShareSource {
     this.gapFetches = hasAcquired || hasSkipped ? this.gapFetches + 1 : 0;
     this.emptyAtMs = hasAcquired ? -Infinity : clock.monotonic();
     this.#takeRecords(response, sent);
+  }
+
+  get #hasFewNews(): boolean {
+    let offsets = 0;
+    for (const { offsetCount } of this.#withNews) offsets += offsetCount;
+    return offsets > 0 && offsets <= MOST_COLLECTED_OFFSETS;
   }
 
   #takeRecords(response: Decoded<ShareFetchResponse>, sent: readonly Sent[]): void {
