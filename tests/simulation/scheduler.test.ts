@@ -36,7 +36,7 @@ test('delivers records in the order of their times, within a second, with the ti
   const { producer, nowMs } = scene;
   const scheduled = await scene.done(
     Promise.all([
-      producer.schedule({ topic, value: 'past' }, { at: 0 }),
+      producer.schedule({ topic, value: 'past' }, { at: Date.UTC(2000, 0) }),
       producer.schedule({ topic, value: 'third' }, { delayMs: 4_999.5 }),
       producer.schedule({ topic, value: 'first' }, { at: new Date(nowMs + 3_000) }),
       producer.schedule({ topic, value: 'second' }, { at: nowMs + 3_000 }),
@@ -383,6 +383,8 @@ test('rejects wrong arguments', async () => {
     [record, { delayMs: '5s' }, 'expected a number of milliseconds'],
     [record, { delayMs: Infinity }, 'delayMs=Infinity'],
     [record, { at: new Date(Number.NaN) }, 'expected a valid Date'],
+    [record, { at: 1_800_000_000 }, 'at=1800000000 is 1970-01-21T20:00:00.000Z: expected a time from the year 2000 on'],
+    [record, { at: new Date(Date.UTC(2000, 0) - 1) }, 'Multiply seconds by 1000, or use delayMs'],
     [record, { at: null }, 'expected a valid Date'],
     [record, { delayMs: 1, id: 7 }, 'id=7: expected a string'],
     [record, { delayMs: 1, id: 'x'.repeat(1_001) }, '1 to 1000 characters'],
@@ -396,4 +398,18 @@ test('rejects wrong arguments', async () => {
   await expect(new Producer({ ...client, partitioner: () => 0 }).schedule(record, { delayMs: 1 })).rejects.toThrow('Set the partition');
   expect(() => new Scheduler(client as never)).toThrow('topic=undefined');
   expect(() => new Scheduler({ ...client, topics: [topic] } as never)).toThrow("'topics'");
+});
+
+test('commits the offset after the markers of transactions, which the alert for unread requests needs', async () => {
+  const scene = await reading();
+  await scene.started();
+  const producer = new Producer({ ...scene.client, transactionalId: 'shop' });
+  for (const end of ['commit', 'abort'] as const) {
+    const transaction = await scene.done(producer.beginTransaction());
+    await scene.done(transaction.schedule({ topic, value: end }, { delayMs: DAY_MS }));
+    await scene.done(transaction[end]());
+    await scene.wait(60_000);
+    const [{ offset }] = await scene.done(scene.admin.listOffsets([{ topic: SCHEDULE, partition: 0, at: 'latest' }]));
+    expect(await scene.done(scene.admin.listConsumerGroupOffsets(SCHEDULE))).toMatchObject([{ offset }]);
+  }
 });

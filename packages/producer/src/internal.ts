@@ -6,4 +6,4 @@ export { encoderWith, keyBytes, valueBytes } from './text-bytes.js';
 export { producerOptionTable } from './producer-options.js';
 export { checkedId, checkRequestSize, requestOf, SCHEDULE_HEADER, type ScheduleCommand } from './schedule-requests.js';
 export { ensureScheduleTopic } from './ensure-schedule-topic.js';
-export { scheduleTopicOf } from './schedule-topic.js';
+export { scheduleTopicOf } from '@millrace/config/schedule-topics';

@@ -28,7 +28,7 @@ import { PendingRecord, PromiseOnDemand, WaitingRecord, type Appended } from './
 import { captured, RecordSerializer } from './record-serializer.js';
 import { RequestSerializer } from './request-serializer.js';
 import { checkedId, requestOf, scheduledOf, type ScheduledRecord, type ScheduleOptions } from './schedule-requests.js';
-import { isScheduleTopic } from './schedule-topic.js';
+import { isScheduleTopic } from '@millrace/config/schedule-topics';
 import { isTraced, traceSend, withTraceHeaders } from './send-trace.js';
 import type { Sender } from './sender.js';
 import { SentRecords, type Taken } from './sent-records.js';

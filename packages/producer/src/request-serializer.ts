@@ -5,7 +5,7 @@ import type { ProducerCore } from './producer-core.js';
 import type { ProducerRecord } from './producer-record.js';
 import { captured, type RecordSerializer } from './record-serializer.js';
 import { checkRequestSize } from './schedule-requests.js';
-import { targetOf } from './schedule-topic.js';
+import { targetOf } from '@millrace/config/schedule-topics';
 import { headersOf, keyBytes, valueBytes } from './text-bytes.js';
 
 export class RequestSerializer {

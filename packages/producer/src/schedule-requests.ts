@@ -8,12 +8,12 @@ import type { Random } from '@millrace/platform';
 import { isDate } from '@millrace/platform/value-kinds';
 import { encodeRecordSize, ErrorCode, KafkaError, type RecordHeader } from '@millrace/protocol/internal';
 import { ensureRecord, headerEntries, type ProducerRecord } from './producer-record.js';
-import { scheduleTopicOf } from './schedule-topic.js';
+import { scheduleTopicOf } from '@millrace/config/schedule-topics';
 
 /** When to write a record. It needs either `delayMs` or `at`. A time in the past means as soon as possible. */
 export interface ScheduleOptions extends SignalOptions {
   delayMs?: number | undefined;
-  /** A `Date`, or milliseconds since the epoch. */
+  /** A `Date`, or milliseconds since the epoch. A time before the year 2000 is refused. */
   at?: Date | number | undefined;
   /** Replaces the pending record of the same topic that has this ID. Default: a random ID. */
   id?: string | undefined;
@@ -38,6 +38,8 @@ const MAX_ID_LENGTH = 1_000;
 const MAX_SCHEDULED_BYTES = 1_000_000;
 /** The scheduler stores two lengths for each header. */
 const STORED_HEADER_BYTES = 8;
+/** A number of seconds that is taken for milliseconds is a time in January 1970, and the record would be delivered at once. */
+const EARLIEST_DATE_MS = Date.UTC(2000, 0);
 const LATEST_DATE_MS = 8.64e15;
 
 /** One partition gives all requests for an ID one order, also after partitions are added. */
@@ -74,6 +76,10 @@ export function scheduledOf(
       at === undefined
         ? `schedule: delayMs=${valueText(delayMs)}: expected a number of milliseconds`
         : `schedule: at=${valueText(at)}: expected a valid Date, or milliseconds since the epoch`,
+    );
+  if (at !== undefined && dueMs < EARLIEST_DATE_MS)
+    throw new RangeError(
+      `schedule: at=${dueMs} is ${new Date(dueMs).toISOString()}: expected a time from the year 2000 on, in milliseconds since the epoch. Multiply seconds by 1000, or use delayMs`,
     );
   return { id: checkedId('schedule', id), at: Math.max(nowMs, dueMs) };
 }

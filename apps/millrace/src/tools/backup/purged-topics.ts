@@ -2,10 +2,10 @@
  * Streams deletes the records of its repartition topics once it has processed them, and a scheduler those of its schedule topic. Their effect
  * is then in other topics, so a backup needs only the records from the application's saved position on.
  */
+import { isScheduleTopic } from '@millrace/config/schedule-topics';
 import { partitionKey } from '@millrace/network-client';
 import type { Position } from './manifest.js';
 
-const SCHEDULE_SUFFIX = '-millrace-schedule';
 const repartitionSuffix: RegExp = /-repartition$|-subscription-(registration|response)(-\d+)?-topic$/i;
 
 /** Returns the first offset that a restore needs of each such partition, by `partitionKey`. */
@@ -14,5 +14,5 @@ export function neededOffsets(positions: readonly Position[]): ReadonlyMap<strin
 }
 
 function isOfOwnTopic({ group, topic }: Position): boolean {
-  return topic === group ? topic.endsWith(SCHEDULE_SUFFIX) : topic.startsWith(`${group}-`) && repartitionSuffix.test(topic);
+  return topic === group ? isScheduleTopic(topic) : topic.startsWith(`${group}-`) && repartitionSuffix.test(topic);
 }

@@ -1,5 +1,5 @@
 /** The topic in which the requests for one target topic wait for its scheduler. */
-import { valueText } from '@millrace/config/options';
+import { valueText } from './options.js';
 
 const SUFFIX = '-millrace-schedule';
 /** The name of the scheduler's changelog is the longest, and must fit into Kafka's 249 characters. */
