@@ -3,6 +3,8 @@ export interface Heap {
   limitBytes(): number;
   /** Includes garbage that has not been collected yet. */
   usedBytes(): number;
+  /** The memory that the whole process uses, with its buffers. */
+  residentBytes(): number;
   /** The memory of the container, or of the machine if that is less. */
   memoryBytes(): number;
 }

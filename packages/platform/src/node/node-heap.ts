@@ -11,6 +11,7 @@ export function nodeHeap(): Heap | null {
   const v8 = (): typeof V8 => process.getBuiltinModule('node:v8');
   return {
     limitBytes: () => Math.min(v8().getHeapStatistics().heap_size_limit, givenOldSpaceBytes(process.env['NODE_OPTIONS'], process.execArgv)),
+    residentBytes: () => process.memoryUsage.rss(),
     memoryBytes: () => Math.min(process.getBuiltinModule('node:os').totalmem(), process.constrainedMemory() || Infinity),
     usedBytes: () => {
       const young = v8()

@@ -11,6 +11,7 @@ import { KafkaStreams } from '../runtime/kafka-streams.js';
 import { withProblems } from '../runtime/streams-health.js';
 import { StreamsError } from '../streams-error.js';
 import { Delivery, STORE } from './delivery.js';
+import { watchMemory } from './memory-watch.js';
 import { WAITING } from './pending-records.js';
 import { TargetTopic } from './target-topic.js';
 
@@ -79,6 +80,7 @@ export class Scheduler {
       'refused-records': () => this.#delivery.pending?.summary.refused ?? 0,
       'overdue-seconds': () => this.#overdueMs / 1_000,
     });
+    if (this.#options.stateDir === undefined) void watchMemory(this.#network.platform, this.#options.topic, this.#stopping.signal);
     try {
       await new Promise<void>((resolve, reject) => {
         this.#running = this.#run(resolve).then(resolve, reject);
