@@ -167,6 +167,18 @@ groups:
         annotations:
           summary: '{{ $labels.consumergroup }} falls behind in {{ $labels.topic }} by {{ $value }} records'
 
+      # The group of a scheduler has the name of its topic. Before the first scheduler it has no offset, and so no lag.
+      - alert: KafkaScheduleNotRead
+        expr: |
+          max by (cluster, namespace, job, topic) (kafka_log_log_logendoffset{topic=~".+-millrace-schedule",partition="0"} offset 10m) > 0
+            unless
+          max by (cluster, namespace, job, topic) (kafka_log_log_logendoffset{partition="0"} offset 10m)
+            <= max by (cluster, namespace, job, topic) (kafka_coordinator_group_groupmetadatamanager_committedoffset{partition="0"})
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: 'No scheduler has read the requests in {{ $labels.topic }}: run millrace doctor'
+
       # The first count comes from the brokers, and the second from applications with the metrics agent.
       - alert: KafkaDeadLetters
         expr: |

@@ -98,6 +98,7 @@ test.skipIf(missing !== null)('the rules keep two clusters apart, and stay quiet
     values: `${value}x70`,
   });
   const partition = ',topic="orders",partition="0"';
+  const schedule = ',topic="mails-millrace-schedule",partition="0"';
   const nodes = { production: [1, 0, 0], lost: [0, 0], laptop: [1] };
   const input = [
     ...Object.entries(nodes).flatMap(([cluster, controllers]) =>
@@ -124,12 +125,16 @@ test.skipIf(missing !== null)('the rules keep two clusters apart, and stay quiet
     ]),
     series('log_log_logendoffset', 'production', 0, 50_000, partition),
     series('log_log_logendoffset', 'laptop', 0, 30, partition),
+    ...Object.keys(nodes).map((cluster) => series('log_log_logendoffset', cluster, 0, 7, schedule)),
+    ...Object.entries({ laptop: 7, lost: 6 }).map(([cluster, offset]) =>
+      series('coordinator_group_groupmetadatamanager_committedoffset', cluster, 0, offset, `${schedule},group="mails-millrace-schedule"`),
+    ),
     series('coordinator_group_groupmetadatamanager_committedoffset', 'laptop', 0, 5, `${partition},group="billing"`),
   ];
   const expected = (expr, samples) => ({ expr, eval_time: '65m', exp_samples: samples });
   const firing = (name, cluster) => ({ labels: `{alertname="${name}",cluster="${cluster}"}`, value: 1 });
   const checks = [
-    expected('sum by (cluster) (kafka_consumergroup_lag)', [{ labels: '{cluster="laptop"}', value: 25 }]),
+    expected('sum by (cluster) (kafka_consumergroup_lag{topic="orders"})', [{ labels: '{cluster="laptop"}', value: 25 }]),
     expected('sum by (alertname, cluster) (ALERTS{alertstate="firing"})', [
       firing('KafkaNoActiveController', 'lost'),
       firing('KafkaNoSpareController', 'lost'),
@@ -138,6 +143,8 @@ test.skipIf(missing !== null)('the rules keep two clusters apart, and stay quiet
       firing('KafkaDeadLetters', 'laptop'),
       firing('KafkaDeadLetters', 'lost'),
       firing('KafkaDeadLettersHeld', 'production'),
+      firing('KafkaScheduleNotRead', 'production'),
+      firing('KafkaScheduleNotRead', 'lost'),
       firing('KafkaHeapAlmostFull', 'production'),
       firing('KafkaTooManyProducers', 'production'),
       firing('KafkaConnectMissingData', 'laptop'),

@@ -18,6 +18,7 @@ import { hangingTransactions, withOpenTransactions } from './hanging-transaction
 import { within } from './limited-calls.js';
 import { type CertificateReading, readCertificates } from './read-certificates.js';
 import { ClusterReader, type ClusterReading, listBrokers, type Patience } from './read-cluster.js';
+import { readSchedules, type Schedules } from './read-schedules.js';
 import { withReportedIssuers } from './reported-issuers.js';
 
 export interface Diagnosis {
@@ -57,6 +58,7 @@ interface Recent<T> {
 
 /** These send requests of their own, so an open console repeats them less often. */
 const TRANSACTIONS_INTERVAL_MS = 60_000;
+const SCHEDULES_INTERVAL_MS = 10_000;
 const LOGINS_INTERVAL_MS = 10_000;
 const CERTIFICATES_INTERVAL_MS = 900_000;
 const DEFAULT_MAX_TRANSACTION_MS = 900_000;
@@ -81,6 +83,7 @@ export class Doctor {
   readonly #hasShortRequests: boolean;
   readonly #readStores: DoctorOptions['readStores'];
   #transactions: Recent<Transactions> | null = null;
+  #schedules: Recent<Schedules> | null = null;
   #logins: Recent<Logins> | null = null;
   #controllers: Recent<number[]> | null = null;
   #certificates: Recent<CertificateReading> | null = null;
@@ -155,6 +158,7 @@ export class Doctor {
     const renewed = <T>(last: Recent<T> | null, intervalMs: number, read: () => Promise<T>): Recent<T> =>
       last?.brokers === brokers && Math.abs(nowMs - last.atMs) < intervalMs ? last : { atMs: nowMs, brokers, result: read() };
     this.#transactions = renewed(this.#transactions, TRANSACTIONS_INTERVAL_MS, () => this.#readTransactions(admin, reading, nowMs));
+    this.#schedules = renewed(this.#schedules, SCHEDULES_INTERVAL_MS, () => readSchedules(admin, reading, this.#timers, patience()));
     // The checks can take seconds, and would delay the search for transactions on the same connections.
     const { result: searching } = this.#transactions;
     this.#logins = renewed(this.#logins, LOGINS_INTERVAL_MS, () => searching.then(() => this.#readLogins(admin, reading, patience())));
@@ -165,12 +169,14 @@ export class Doctor {
         unreached: [error.message],
       })),
     );
-    const [transactions, { loginReports, gaps: ofLogins }, unreachableControllers, { certificates, unreached: all }] = await Promise.all([
-      this.#transactions.result,
-      this.#logins.result,
-      this.#controllers.result,
-      this.#certificates.result,
-    ]);
+    const [transactions, { loginReports, gaps: ofLogins }, unreachableControllers, { certificates, unreached: all }, schedules] =
+      await Promise.all([
+        this.#transactions.result,
+        this.#logins.result,
+        this.#controllers.result,
+        this.#certificates.result,
+        this.#schedules.result,
+      ]);
     // A controller that is down has a finding of its own.
     const downAddresses = (quorum?.nodes ?? [])
       .filter(
@@ -189,7 +195,8 @@ export class Doctor {
       unreachableControllers,
       certificates: withReportedIssuers(certificates, loginReports),
       hangingTransactions: transactions.hangingTransactions,
-      gaps: [...transactions.gaps, ...ofCertificates, ...ofLogins, ...reading.gaps],
+      unreadSchedules: schedules.unreadSchedules,
+      gaps: [...transactions.gaps, ...schedules.gaps, ...ofCertificates, ...ofLogins, ...reading.gaps],
       canReach(goal) {
         const key = JSON.stringify(goal);
         if (!reachable.has(key)) {

@@ -89,6 +89,8 @@ export interface ClusterFacts {
   readonly topicConfigs: ReadonlyMap<string, readonly Setting[]>;
   readonly certificates: readonly CertificateFacts[];
   readonly hangingTransactions: readonly { readonly topic: string; readonly partition: number; readonly startOffset: number }[];
+  /** The schedule topics that have had requests, and whose group has no members. `target` is the topic that gets their records. */
+  readonly unreadSchedules?: readonly { readonly topic: string; readonly target: string }[];
   /** The parts that could not be read. */
   readonly gaps: readonly Finding[];
   /** Whether the balancer has moves that reach the goal. */

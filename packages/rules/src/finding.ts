@@ -15,6 +15,7 @@ export type CheckName =
   | 'damage'
   | 'transactions'
   | 'throttles'
+  | 'schedules'
   | 'certificates'
   | 'permissions'
   | 'incomplete';

@@ -5,6 +5,7 @@ import type { Arguments, Finding, ReportedFinding } from './finding.js';
 import { deadBrokers, laggingVoters, missingController, slowBrokers, stoppedVoters } from './node-checks.js';
 import { blockedPartitions, replicasOnOneMachine, unhealthyPartitions } from './partition-checks.js';
 import { quorumWithoutSpare, topicsWithoutSpare, uncreatableTopics } from './risk-checks.js';
+import { missingSchedulers } from './schedule-checks.js';
 import { controllersWithoutSuperUser, expiringCertificates, failedLogins } from './security-checks.js';
 import { differingSettings, ineffectivePolicies, leftoverThrottles, stalledReassignments } from './setting-checks.js';
 
@@ -30,6 +31,7 @@ export const rules: readonly Rule[] = [
   { find: unhealthyPartitions, alerts: ['KafkaOfflinePartitions', 'KafkaUnderMinIsrPartitions', 'KafkaUnderReplicatedPartitions'] },
   { find: blockedPartitions, alerts: ['KafkaHangingTransactions'] },
   { find: uncreatableTopics, alerts: ['KafkaNoCoordinator'] },
+  { find: missingSchedulers, alerts: ['KafkaScheduleNotRead'] },
   { find: topicsWithoutSpare, alerts: ['KafkaNoSpareReplica'] },
   { find: quorumWithoutSpare, alerts: ['KafkaNoSpareController'] },
   { find: controllersWithoutSuperUser, alerts: [] },
