@@ -143,6 +143,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Streams: keys of subscribed rows that a join by foreign key remembers in a task', 'packages/streams/test/table-joins.test.ts > a join by foreign key forgets its subscribed rows at 4 MiB, but not those that await a response'],
   ['Streams: retried calls whose `attempts` survive a restart of their task', 'packages/streams/test/record-failures.test.ts > only the latest calls are remembered'],
   ['Streams: a scheduled record, with its ID', 'tests/simulation/scheduler.test.ts > rejects wrong arguments'],
+  ['Streams: the process of a scheduler without `stateDir`, as a share of the memory', 'tests/end-to-end/scheduler-memory.test.ts > a scheduler warns at half of the memory, and goes on with stateDir'],
   ['Streams: replaced entries that a store keeps for unfinished iterators', 'packages/streams/test/stores/task-state.long.test.ts > a scan goes on with the current entries after 32 MiB were replaced'],
   ['Serializers: nesting of a value', 'packages/serde/test/avro.test.ts > of nested records end at a limit, when read and when written'],
   ['Serializers: nesting of Protobuf messages', 'packages/serde/test/protobuf.test.ts > messages nested too deep are refused, as by other libraries'],
