@@ -1,12 +1,13 @@
 import { FileError } from '@millrace/platform';
-import { expect, test, vi } from 'vitest';
+import { describe, expect, test, vi } from 'vitest';
 import { type Log, openLog } from '../src/index.js';
+import { type Logs, withLogs } from './simulated-logs.js';
 import { asClient, batchOf, logOptions, memoryEnvironment, newLog, valuesFrom } from './world.js';
 
 test('begins a large write in the thread pool at once, and keeps the order of the small batches around it', async () => {
   const environment = memoryEnvironment();
   // On a busy machine the first write would count as slow, and send the next one to the thread pool too.
-  vi.spyOn(environment.clock, 'monotonic').mockReturnValue(0);
+  vi.spyOn(environment.timers, 'idleMs').mockReturnValue(0);
   const log = await newLog(environment);
   const pooled = vi.spyOn(log.segments.active.held.file, 'writev');
   const values = ['before', 'x'.repeat(300_000), 'after'];
@@ -86,4 +87,45 @@ test.each([
   await expect(log.whenWritten(1)).rejects.toThrow(/closed|truncated/);
   await expect.poll(() => log.writer.isIdle).toBe(true);
   expect(writev).not.toHaveBeenCalled();
+});
+
+describe('after a slow write', () => {
+  const slowCallMs = [30, 30] as const;
+  const fastCallMs = [1, 1] as const;
+
+  /** Returns a function that writes 100 batches one by one, and counts those that have used the thread pool. */
+  async function afterSlowWrite({ create, node }: Logs): Promise<(meanwhile?: () => void) => Promise<number>> {
+    const log = await create('0:a=1');
+    const write = () => log.whenWritten(log.append(batchOf(['b']), asClient).lastOffset + 1);
+    node.disk.faults.callMs = slowCallMs;
+    await write();
+    const { file } = log.segments.active.held;
+    const writev = file.writev.bind(file);
+    return async (meanwhile) => {
+      let pooled = 0;
+      file.writev = (buffers, position) => {
+        pooled++;
+        const written = writev(buffers, position);
+        meanwhile?.();
+        return written;
+      };
+      for (let count = 0; count < 100; count++) await write();
+      return pooled;
+    };
+  }
+
+  test('stays in the thread pool for as long as the disk is slow', () =>
+    withLogs(async (logs) => {
+      const countPooled = await afterSlowWrite(logs);
+      expect(await countPooled()).toBe(100);
+      logs.node.disk.faults.callMs = fastCallMs;
+      expect(await countPooled()).toBe(64);
+    }));
+
+  test('leaves the thread pool although each result waits for the event loop', () =>
+    withLogs(async (logs) => {
+      const countPooled = await afterSlowWrite(logs);
+      logs.node.disk.faults.callMs = fastCallMs;
+      expect(await countPooled(() => logs.node.pause(50))).toBe(64);
+    }));
 });

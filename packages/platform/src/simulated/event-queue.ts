@@ -8,6 +8,8 @@ export interface Life {
   alive: boolean;
   /** Until this time the node is busy with a synchronous call and receives no events. */
   busyUntilMs: number;
+  /** The sum of all its synchronous calls and pauses, up to `busyUntilMs`. */
+  busyMs: number;
 }
 
 export interface SimulatedEvent extends Due {
@@ -55,6 +57,12 @@ export class EventQueue {
       event.dueMs = event.life.busyUntilMs;
       this.#heap.add(event);
     }
+  }
+
+  /** Keeps a node busy until this time, unless it is busy for longer already. */
+  occupy(life: Life, untilMs: number): void {
+    life.busyMs += Math.max(0, untilMs - this.localMs(life));
+    life.busyUntilMs = Math.max(life.busyUntilMs, untilMs);
   }
 
   /** The time that a node sees, which includes the duration of its current synchronous calls. */

@@ -36,9 +36,8 @@ export class FileCalls {
 
   /** A synchronous operation. The node receives no events until it is over. */
   now<T>(operation: string, path: string, run: () => T): T {
-    const { life, queue } = this.#options;
     this.#enter(operation, path, run);
-    life.busyUntilMs = queue.localMs(life) + this.disk.durationMs(operation);
+    this.block(this.disk.durationMs(operation));
     this.disk.check(operation, path);
     return run();
   }
@@ -65,7 +64,7 @@ export class FileCalls {
   /** The node receives no events for this time. */
   block(durationMs: number): void {
     const { life, queue } = this.#options;
-    life.busyUntilMs = queue.localMs(life) + durationMs;
+    queue.occupy(life, queue.localMs(life) + durationMs);
   }
 
   /** After a crash: decides at random which operations in the thread pool still took effect. */

@@ -61,7 +61,7 @@ export class SimulatedNode {
     this.name = name;
     this.#world = world;
     this.clockOffsetMs = options.clockOffsetMs ?? 0;
-    this.#life = { name, number: 0, alive: false, busyUntilMs: 0 };
+    this.#life = { name, number: 0, alive: false, busyUntilMs: 0, busyMs: 0 };
     const clock = { now: () => this.#nowMs(), monotonic: () => world.queue.localMs(this.#life) };
     this.disk = new SimulatedDisk(world.random, world.faults, clock.now, options.system);
     this.logger = memoryLogger(clock);
@@ -105,7 +105,7 @@ export class SimulatedNode {
   /** Stops the process for a while, as SIGSTOP does. Its timers and everything that arrives meanwhile run afterwards. */
   pause(durationMs: number): void {
     this.#world.trace.text(`pause ${this.name}`);
-    this.#life.busyUntilMs = Math.max(this.#life.busyUntilMs, this.#world.queue.nowMs + durationMs);
+    this.#world.queue.occupy(this.#life, this.#world.queue.nowMs + durationMs);
   }
 
   /** Starts a new process on the same disk. */
@@ -121,7 +121,7 @@ export class SimulatedNode {
 
   #begin(): Platform {
     const { queue, network, trace, random, loads } = this.#world;
-    const life: Life = { name: this.name, number: this.#life.number + 1, alive: true, busyUntilMs: queue.nowMs };
+    const life: Life = { name: this.name, number: this.#life.number + 1, alive: true, busyUntilMs: queue.nowMs, busyMs: 0 };
     this.#life = life;
     const own = seededRandom(random.uint32());
     const clock = { now: () => this.#nowMs(), monotonic: () => queue.localMs(life) };

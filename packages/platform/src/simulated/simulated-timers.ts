@@ -50,8 +50,8 @@ export class SimulatedTimers implements Timers {
     });
   }
 
-  /** Work takes no virtual time. */
+  /** Only synchronous file calls and pauses take virtual time. */
   idleMs(): number {
-    return this.#queue.localMs(this.#life);
+    return this.#queue.localMs(this.#life) - this.#life.busyMs;
   }
 }

@@ -153,18 +153,18 @@ export class LogWriter {
       this.#events.onWriteFailed(error);
       return false;
     }
-    this.#noteDuration(before);
+    this.#noteDiskTime(this.#environment.clock.monotonic() - before);
     this.#noteWritten(segment, buffers.length);
     return true;
   }
 
-  #noteDuration(begunMs: number): void {
-    if (this.#environment.clock.monotonic() - begunMs > SLOW_WRITE_MS) this.#pooledWritesLeft = POOLED_WRITES_AFTER_SLOW;
+  #noteDiskTime(durationMs: number): void {
+    if (durationMs > SLOW_WRITE_MS) this.#pooledWritesLeft = POOLED_WRITES_AFTER_SLOW;
   }
 
   async #writePooled(segment: LogSegment): Promise<void> {
     if (this.#pooledWritesLeft > 0) this.#pooledWritesLeft--;
-    const begunMs = this.#environment.clock.monotonic();
+    const idleBeforeMs = this.#environment.timers.idleMs();
     const truncations = segment.truncations;
     const buffers = nextBuffers(segment.pending);
     const total = bytesOf(buffers);
@@ -182,7 +182,8 @@ export class LogWriter {
       segment.held.release();
     }
     this.#inFlight = null;
-    this.#noteDuration(begunMs);
+    // The result of a write also waits for a busy event loop. If that counted, the cost of the thread pool would keep the writes there.
+    this.#noteDiskTime(this.#environment.timers.idleMs() - idleBeforeMs);
     if (!segment.isClosed) {
       if (segment.truncations === truncations) this.#noteWritten(segment, buffers.length);
       else if (!this.#undo(segment)) return;
