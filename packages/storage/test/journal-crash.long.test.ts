@@ -27,6 +27,8 @@ class Model {
   truncatedTo = Infinity;
   durable = 0;
   start = 0;
+  /** The records before this offset are deleted, and a checkpoint was written since, as DeleteRecords does before it responds. */
+  savedStart = 0;
   isDeleted = false;
 
   constructor(topicId: string) {
@@ -164,6 +166,7 @@ class Story {
     expect(log.damage.ranges).toEqual([]);
     if (!mayHaveLost) expect(log.logEndOffset, `${topic} has its durable records`).toBeGreaterThanOrEqual(model.durable);
     expect(log.logStartOffset).toBeLessThanOrEqual(model.start);
+    expect(log.logStartOffset, `${topic} has no deleted records`).toBeGreaterThanOrEqual(model.savedStart);
     const records = history!.slice(0, log.logEndOffset);
     const offsets = new Set(found.map(([at]) => Number(at)));
     const keys = records.map((record) => record.split('=')[0]);
@@ -213,7 +216,7 @@ class Story {
     else if (choice < 900) await log.durability.whenDurable(log.logEndOffset);
     else if (choice < 930) await this.#truncate(log, model);
     else if (choice < 938) log.roll();
-    else if (choice < 948) this.#trim(log, model);
+    else if (choice < 948) await this.#trim(manager, log, model);
     else if (choice < 958) await manager.directories[0].checkpointAll();
     else if (choice < 966) log.durability.syncEveryWrite(random.below(3) > 0);
     else if (choice < 970) await this.#pause(31_000);
@@ -254,11 +257,17 @@ class Story {
     model.settle();
   }
 
-  #trim(log: Log, model: Model): void {
+  async #trim(manager: LogManager, log: Log, model: Model): Promise<void> {
+    const random = this.#random;
     log.updateHighWatermark(log.durableOffset);
-    model.start = Math.max(model.start, log.highWatermark - this.#random.below(5));
-    log.deleteRecordsBefore(Math.min(model.start, log.highWatermark));
+    // A start at the edge of a segment can also be read from the names of the files.
+    const wanted = random.below(2) === 0 ? log.segments.active.baseOffset : log.highWatermark - random.below(5);
+    model.start = Math.max(model.start, Math.min(wanted, log.highWatermark));
+    const start = Math.min(model.start, log.highWatermark);
+    log.deleteRecordsBefore(start);
     log.startRetention(0);
+    if (random.below(2) === 0 && (await manager.directories[0].checkpointLogStartOffsets()))
+      model.savedStart = Math.max(model.savedStart, start);
   }
 
   async #recreate(manager: LogManager, log: Log, model: Model): Promise<void> {

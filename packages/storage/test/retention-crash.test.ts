@@ -2,6 +2,7 @@
 import { seededRandom, Simulation } from '@millrace/platform/simulated';
 import { defaultLogConfig, formatDirectory, LogManager, makeDurableDirectory, openLog, type LogConfig } from '@millrace/storage';
 import { expect, test } from 'vitest';
+import { withLogs } from './simulated-logs.js';
 import { asClient, batchOf, logOptions } from './world.js';
 
 const config: LogConfig = { ...defaultLogConfig, retentionMs: 0, fileDeleteDelayMs: 1 };
@@ -102,3 +103,33 @@ test('keeps the last sequence of a producer whose records were all deleted just 
     expect([seed, again.activeProducers()[0]?.lastSequence]).toEqual([seed, 1]);
   }
 });
+
+test.each([
+  ['before retention', ['request', 'retention'], 1],
+  ['after retention', ['retention', 'request'], 1],
+  ['before a restart', ['request', 'retention', 'restart'], 1],
+  ['by retention alone', ['retention'], 0],
+])('the start after a loss of power is right if a whole segment was deleted %s', (_, steps, start) =>
+  withLogs(async ({ create, manager, node, open }) => {
+    node.disk.faults.lossRate = 1;
+    const log = await create('0:a=1', { retentionBytes: 1 });
+    log.roll();
+    log.append(batchOf(['b']), asClient);
+    await log.flush();
+    let current = manager;
+    for (const step of steps) {
+      if (step === 'request') log.deleteRecordsBefore(1);
+      else if (step === 'retention') expect(log.applyRetention(0)).toBe(1);
+      else {
+        await current.checkpointLogStartOffsets();
+        node.crash({ powerLost: false });
+        node.restart();
+        current = await open();
+      }
+    }
+    await current.checkpointLogStartOffsets();
+    node.crash({ powerLost: true });
+    node.restart();
+    expect((await open()).get('t', 0)!.logStartOffset).toBe(start);
+  }),
+);

@@ -72,12 +72,7 @@ export class LogDirectory {
     this.#highWatermarks = this.#checkpoint('replication-offset-checkpoint', (log) =>
       log.barrier.isUp ? Math.min(log.highWatermark, log.writtenOffset) : log.highWatermark,
     );
-    // Only the starts that the name of the first segment does not give. Behind a barrier, that name may not be durable.
-    this.#logStartOffsets = this.#checkpoint('log-start-offset-checkpoint', (log) =>
-      log.logStartOffset > (log.config.tiering === null && !log.barrier.isUp ? log.segments.at(0)!.baseOffset : 0)
-        ? log.logStartOffset
-        : null,
-    );
+    this.#logStartOffsets = this.#checkpoint('log-start-offset-checkpoint', startToSave);
     this.#cleanedOffsets = this.#checkpoint('cleaner-offset-checkpoint', (log) => (log.cleanedOffset > 0 ? log.cleanedOffset : null));
     const shutdown = lock === null ? null : takeCleanShutdown(files, path);
     this.wasClosed = shutdown !== null;
@@ -630,4 +625,15 @@ function loadAtOnce(environment: LogEnvironment, options: LoadOptions): Log {
     const step = steps.next();
     if (step.done === true) return step.value;
   }
+}
+
+/**
+ * The name of the first segment can give the start, but the removal of earlier segments is not synced. That is enough for retention, which
+ * would delete them again, and it keeps a restored copy of a partition readable. A requested deletion must survive a loss of power.
+ */
+function startToSave(log: Log): number | null {
+  // Behind a barrier, the name of the first segment may not be durable.
+  const named = log.config.tiering === null && !log.barrier.isUp ? log.segments.at(0)!.baseOffset : 0;
+  const start = log.logStartOffset > named ? log.logStartOffset : log[ownOffsets].requestedStart;
+  return start > 0 ? start : null;
 }

@@ -11,6 +11,8 @@ export const ownOffsets: unique symbol = Symbol('offsets');
 
 export interface LoadedOffsets {
   logStartOffset: number;
+  /** The start in the checkpoint. */
+  requestedStart?: number;
   logEndOffset: number;
   recoveryPoint: number;
   flushedOffset: number;
@@ -20,6 +22,7 @@ export interface LoadedOffsets {
 export class LogOffsets {
   readonly #name: string;
   #start: number;
+  #requestedStart: number;
   #end: number;
   #written: number;
   #flushed: number;
@@ -33,6 +36,7 @@ export class LogOffsets {
   constructor(name: string, loaded: LoadedOffsets) {
     this.#name = name;
     this.#start = loaded.logStartOffset;
+    this.#requestedStart = loaded.requestedStart ?? 0;
     this.#end = this.#written = loaded.logEndOffset;
     this.#flushed = this.#durable = loaded.flushedOffset;
     this.#recoveryPoint = loaded.recoveryPoint;
@@ -43,6 +47,11 @@ export class LogOffsets {
 
   get start(): number {
     return this.#start;
+  }
+
+  /** The records before this offset were deleted on request, and not merely by retention. It is at most `start`. */
+  get requestedStart(): number {
+    return this.#requestedStart;
   }
 
   get end(): number {
@@ -133,6 +142,11 @@ export class LogOffsets {
     this.#start = start;
   }
 
+  noteRequestedStart(offset: number): void {
+    this.#assertWithin('the requested start', offset, -Infinity, this.#start);
+    this.#requestedStart = Math.max(this.#requestedStart, offset);
+  }
+
   /** The first segment of a follower can begin after a gap that its high watermark has not passed yet. */
   forgetRemote(localStart: number): void {
     this.#assertWithin('the start without remote storage', localStart, this.#start, this.#end);
@@ -151,6 +165,7 @@ export class LogOffsets {
   restart(start: number, end: number): void {
     this.#assertWithin('the end of an emptied log', end, 0, start);
     this.#start = this.#highWatermark = start;
+    this.#requestedStart = Math.min(this.#requestedStart, start);
     this.#written = end;
     this.#endAt(end);
   }

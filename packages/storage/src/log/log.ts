@@ -511,10 +511,14 @@ export class Log {
   deleteRecordsBefore(offset: number): boolean {
     if (offset > this.highWatermark)
       throw new RangeError(`${this.#directory}: offset ${offset} is beyond the high watermark ${this.highWatermark}`);
-    if (offset <= this.logStartOffset) return false;
-    this[ownOffsets].deleteBefore(offset);
-    this.leaderEpochs.truncateFromStart(offset);
-    return true;
+    const isMoved = offset > this.logStartOffset;
+    if (isMoved) {
+      this[ownOffsets].deleteBefore(offset);
+      this.leaderEpochs.truncateFromStart(offset);
+    }
+    // Retention may have removed these records already, but not durably.
+    this[ownOffsets].noteRequestedStart(offset);
+    return isMoved;
   }
 
   /** Deletes up to `maxSegments` segments that are too old, too many, or before `logStartOffset`. Returns their number. */

@@ -81,6 +81,7 @@ export class LogScan {
       leaderEpochs: this.#epochs,
       producerState: this.#state,
       logStartOffset: start,
+      requestedStart: logStartOffset,
       logEndOffset: this.#logEndOffset,
       recoveryPoint,
       flushedOffset: this.#facts.isClean ? recoveryPoint : Math.min(recoveryPoint, unsynced.baseOffset),
