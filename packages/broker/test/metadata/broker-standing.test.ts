@@ -3,7 +3,7 @@ import { listOffsetsApi } from '@millrace/protocol/messages/list-offsets';
 import { expect, test } from 'vitest';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFullDisks } from '@millrace/tests/settings/storage-errors.js';
-import { createTopics } from '../apis.js';
+import { createTopics, fetch } from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch, valuesIn } from '../story.js';
 
@@ -138,6 +138,19 @@ test('a broker that reaches no node serves its records, but does not claim that 
     await story.wait(1.5 * SESSION_MS);
     expect(valuesIn((await story.fetchFrom(victim, 't')).records)).toEqual(['0:a']);
     expect(await story.fetchFrom(victim, 't', 1)).toMatchObject({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER });
+    story.simulation.network.heal();
+  }));
+
+test('a broker that reaches no node still serves its followers, and the end of a partition that only it has', () =>
+  withVictim(async (story, victim, others) => {
+    await create(story, 'own', [victim]);
+    await story.wait(1_000);
+    for (const id of others) story.simulation.network.partition(`n${victim}`, `n${id}`);
+    await story.wait(1.5 * SESSION_MS);
+    expect(await story.fetchFrom(victim, 'own')).toMatchObject({ errorCode: ErrorCode.NONE, highWatermark: 0 });
+    const topics = [{ topic: 't', partitions: [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1000 }] }];
+    const { responses } = await story.ask(victim, fetch, { replicaId: others[0]!, maxWaitMs: 0, minBytes: 0, maxBytes: 1000, topics }, 12);
+    expect(responses[0]!.partitions[0]).toMatchObject({ errorCode: ErrorCode.NONE, highWatermark: 1 });
     story.simulation.network.heal();
   }));
 
