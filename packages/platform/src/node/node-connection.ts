@@ -100,18 +100,18 @@ export class NodeConnection implements Connection {
   }
 
   sendFile(before: readonly Uint8Array[], file: File, position: number, length: number): number | null {
-    const sendfile = file instanceof NodeFile && this.#isIdle ? loadSendfile() : null;
+    const sendfile = file instanceof NodeFile && this.#isIdle() ? loadSendfile() : null;
     if (sendfile === null) return null;
     const { descriptor } = file as NodeFile;
     // Otherwise the bytes before and after the file would each be a packet, and wake the peer.
     if (!this.#isCorked) sendfile.cork(this.#descriptor, true);
     this.#isCorked = true;
     this.#write(before);
-    return this.#isIdle ? sendfile.send(this.#descriptor, descriptor, position, length) : 0;
+    return this.#isIdle() ? sendfile.send(this.#descriptor, descriptor, position, length) : 0;
   }
 
   /** Whether bytes can go to the system directly, without passing any that wait in the stream. */
-  get #isIdle(): boolean {
+  #isIdle(): boolean {
     const { socket } = this.#wire;
     return this.#descriptor >= 0 && socket.writable && socket.writableLength === 0;
   }

@@ -54,6 +54,8 @@ interface AppendRange {
 export class AppendTimes {
   readonly clock: AppendClock;
   readonly #ranges: AppendRange[] = [];
+  /** The last range, which is all that most appends need. */
+  #last: AppendRange | undefined;
 
   constructor(clock: AppendClock) {
     this.clock = clock;
@@ -65,11 +67,13 @@ export class AppendTimes {
   }
 
   noteAppend(offset: number): void {
-    const ranges = this.#ranges;
     const now = this.clock.now();
     // The log was truncated.
-    while (ranges.length > 0 && ranges[ranges.length - 1]!.firstOffset >= offset) ranges.pop();
-    const last = ranges[ranges.length - 1];
+    while (this.#last !== undefined && this.#last.firstOffset >= offset) {
+      this.#ranges.pop();
+      this.#last = this.#ranges.at(-1);
+    }
+    const last = this.#last;
     if (last !== undefined && last.earliestMs > this.clock.startedMs && now - last.earliestMs < MIN_RANGE_MS) last.latestMs = now;
     else if (last?.latestMs !== now) this.#add(offset, now);
   }
@@ -77,10 +81,12 @@ export class AppendTimes {
   /** Call this when the log continues with other records than those that were noted. */
   clear(): void {
     this.#ranges.length = 0;
+    this.#last = undefined;
   }
 
   /** The latest time at which the batch with this offset can have been appended. */
   of(offset: number): number {
+    if (this.#last !== undefined && this.#last.firstOffset <= offset) return this.#last.latestMs;
     const ranges = this.#ranges;
     let index = ranges.length - 1;
     while (index > 0 && ranges[index]!.firstOffset > offset) index--;
@@ -90,11 +96,13 @@ export class AppendTimes {
   #add(firstOffset: number, timeMs: number): void {
     const ranges = this.#ranges;
     const latestMs = Math.max(timeMs, ranges.at(-1)?.latestMs ?? timeMs);
-    ranges.push({ firstOffset, earliestMs: latestMs, latestMs });
+    this.#last = { firstOffset, earliestMs: latestMs, latestMs };
+    ranges.push(this.#last);
     if (ranges.length <= MAX_RANGES) return;
     // Joins the two neighbours that are shortest for their age, so that the error of a time stays a fraction of its age.
     const errorAt = (index: number): number =>
       (ranges[index + 1]!.latestMs - ranges[index]!.earliestMs) / (latestMs - ranges[index + 1]!.latestMs + 1);
+    // The last range is never one of them.
     let best = 0;
     for (let index = 1; index < MAX_RANGES - 1; index++) if (errorAt(index) < errorAt(best)) best = index;
     ranges[best]!.latestMs = ranges.splice(best + 1, 1)[0]!.latestMs;

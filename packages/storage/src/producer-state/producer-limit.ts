@@ -9,7 +9,7 @@ export const PRODUCER_BYTES = 200;
 export class LimitedProducers {
   readonly topic: string;
   table: ProducerTable;
-  /** These three are the table's values at the last `update`. */
+  /** These three are the table's values at its last ranking. Its oldest append may be later by now, but never earlier. */
   size = 0;
   oldestAppendMs: number = Infinity;
   undatedCount = 0;
@@ -55,14 +55,21 @@ export class ProducerLimit {
     while (this.#size + count > this.maxProducers) {
       const first = this.#ranking[0];
       if (first === undefined || first.oldestAppendMs > upToMs) return;
-      this.#onEviction?.();
-      first.table.evictOldest();
-      this.update(first);
+      if (first.table.oldestAppendMs() === first.oldestAppendMs) {
+        this.#onEviction?.();
+        first.table.evictOldest();
+      }
+      this.#rank(first);
     }
   }
 
-  /** Call this after each change of the table. */
+  /** Call this after each change of the table. Most appends only make a producer younger, and `makeRoom` finds that out if it matters. */
   update(producers: LimitedProducers): void {
+    const { table, size, undatedCount, oldestAppendMs } = producers;
+    if (table.size !== size || table.undatedCount !== undatedCount || table.oldestAppendMs() < oldestAppendMs) this.#rank(producers);
+  }
+
+  #rank(producers: LimitedProducers): void {
     const { table } = producers;
     producers.oldestAppendMs = table.oldestAppendMs();
     producers.undatedCount = table.undatedCount;

@@ -15,13 +15,18 @@ export const OPEN_QUEUE = 1;
 const PAGE_BITS = 6;
 const PAGE_ROWS = 1 << PAGE_BITS;
 const MIN_BUCKETS = 2;
+const noPage = new Int32Array(0);
 
 export class ProducerRows {
   /** The first page starts with one row and doubles, because most partitions have few producers. */
   readonly #pages: Int32Array[] = [];
   #buckets = new Int32Array(MIN_BUCKETS).fill(NO_ROW);
-  readonly #oldest = [NO_ROW, NO_ROW];
-  readonly #newest = [NO_ROW, NO_ROW];
+  /** `#pages[0]` and the ends of both queues are fields, because each further object costs a batch a cache miss. */
+  #firstPage: Int32Array = noPage;
+  #oldestEvictable = NO_ROW;
+  #newestEvictable = NO_ROW;
+  #oldestOpen = NO_ROW;
+  #newestOpen = NO_ROW;
   #size = 0;
   #openCount = 0;
 
@@ -35,7 +40,7 @@ export class ProducerRows {
 
   /** The page that has the fields of a row, from `startOfRow` on. */
   pageOf(row: number): Int32Array {
-    return this.#pages[row >> PAGE_BITS]!;
+    return row < PAGE_ROWS ? this.#firstPage : this.#pages[row >> PAGE_BITS]!;
   }
 
   get(row: number, field: number): number {
@@ -81,13 +86,17 @@ export class ProducerRows {
 
   /** Makes the row the newest one of this queue. */
   moveToEnd(row: number, queue: number): void {
-    if (this.#newest[queue] === row) return;
+    if (this.#newestIn(queue) === row) return;
     this.#dequeue(row);
     this.#enqueue(row, queue);
   }
 
   oldestIn(queue: number): number {
-    return this.#oldest[queue]!;
+    return queue === OPEN_QUEUE ? this.#oldestOpen : this.#oldestEvictable;
+  }
+
+  #newestIn(queue: number): number {
+    return queue === OPEN_QUEUE ? this.#newestOpen : this.#newestEvictable;
   }
 
   /** The next row of the same queue. */
@@ -100,6 +109,7 @@ export class ProducerRows {
     const page = this.#pages[index];
     if (page === undefined) this.#pages.push(new Int32Array(index === 0 ? ROW_FIELDS : PAGE_ROWS * ROW_FIELDS));
     else if (startOfRow(row) === page.length) (this.#pages[index] = new Int32Array(2 * page.length)).set(page);
+    this.#firstPage = this.#pages[0]!;
   }
 
   /** Some slack stays, so that a table of steady size does not allocate and drop the same memory again and again. */
@@ -107,7 +117,7 @@ export class ProducerRows {
     const pages = this.#pages;
     const first = pages[0]!;
     if (this.#size <= (pages.length - 1.5) * PAGE_ROWS) pages.pop();
-    else if (first.length > ROW_FIELDS * Math.max(1, 4 * this.#size)) pages[0] = first.slice(0, first.length / 2);
+    else if (first.length > ROW_FIELDS * Math.max(1, 4 * this.#size)) this.#firstPage = pages[0] = first.slice(0, first.length / 2);
     if (this.#buckets.length > Math.max(MIN_BUCKETS, 4 * this.#size)) this.#rehash(this.#buckets.length / 2);
   }
 
@@ -123,7 +133,7 @@ export class ProducerRows {
 
   #enqueue(row: number, queue: number): void {
     this.set(row, QUEUE, queue);
-    this.#join(queue, this.#newest[queue]!, row);
+    this.#join(queue, this.#newestIn(queue), row);
     this.#join(queue, row, NO_ROW);
     if (queue === OPEN_QUEUE) this.#openCount++;
   }
@@ -136,10 +146,12 @@ export class ProducerRows {
 
   /** Makes two rows neighbours. `NO_ROW` stands for that end of the queue. */
   #join(queue: number, older: number, newer: number): void {
-    if (older === NO_ROW) this.#oldest[queue] = newer;
-    else this.set(older, NEWER, newer);
-    if (newer === NO_ROW) this.#newest[queue] = older;
-    else this.set(newer, OLDER, older);
+    if (older !== NO_ROW) this.set(older, NEWER, newer);
+    else if (queue === OPEN_QUEUE) this.#oldestOpen = newer;
+    else this.#oldestEvictable = newer;
+    if (newer !== NO_ROW) this.set(newer, OLDER, older);
+    else if (queue === OPEN_QUEUE) this.#newestOpen = older;
+    else this.#newestEvictable = older;
   }
 
   /** Fibonacci hashing, which spreads consecutive IDs evenly. */

@@ -53,6 +53,8 @@ export class ProducerState {
   /** The offset of the last snapshot. Offset 0 needs none. */
   #snapshotOffset = 0;
   readonly #producers: LimitedProducers;
+  /** The same as `#producers.table`. It is a field because private getters are slow in Node.js 20. */
+  #table: ProducerTable;
   #limit: ProducerLimit = new ProducerLimit(Infinity);
   readonly #firstSequences = new FirstSequences();
 
@@ -61,7 +63,8 @@ export class ProducerState {
     this.snapshots = snapshots;
     this.expirationMs = expirationMs;
     this.appendTimes = appendTimes;
-    this.#producers = new LimitedProducers(topic, this.#newTable());
+    this.#table = this.#newTable();
+    this.#producers = new LimitedProducers(topic, this.#table);
   }
 
   /** @internal Counts the producers against this limit from now on. Without one, they count against none. */
@@ -81,8 +84,9 @@ export class ProducerState {
     return new ProducerTable(this.appendTimes?.clock.startedMs);
   }
 
-  get #table(): ProducerTable {
-    return this.#producers.table;
+  #replaceTable(table: ProducerTable): void {
+    this.#table = this.#producers.table = table;
+    this.#limit.update(this.#producers);
   }
 
   get size(): number {
@@ -300,8 +304,7 @@ export class ProducerState {
 
   /** Takes the producers and transactions of a state that includes all batches before `endOffset`. */
   adopt(other: ProducerState, endOffset: number): void {
-    this.#producers.table = other.#table;
-    this.#limit.update(this.#producers);
+    this.#replaceTable(other.#table);
     this.#limit.makeRoom(0);
     this.transactions.adopt(other.transactions);
     this.endOffset = endOffset;
@@ -310,8 +313,7 @@ export class ProducerState {
 
   /** Forgets all producers. The state then begins at `endOffset`. */
   clear(endOffset: number): void {
-    this.#producers.table = this.#newTable();
-    this.#limit.update(this.#producers);
+    this.#replaceTable(this.#newTable());
     this.#firstSequences.forgetUpTo(Infinity);
     this.transactions.clear();
     this.endOffset = endOffset;

@@ -128,8 +128,9 @@ export class ProducerTable extends ProducerRows {
     const start = startOfRow(row);
     const count = page[start + BATCH_COUNT]!;
     const batch = start + batchField(Math.min(count, RETAINED_BATCHES - 1));
-    if (count < RETAINED_BATCHES) page[start + BATCH_COUNT] = count + 1;
-    else page.copyWithin(start + BATCHES, start + BATCHES + BATCH_FIELDS, batch + BATCH_FIELDS);
+    // `copyWithin` would call into the runtime, which takes longer than this loop.
+    if (count === RETAINED_BATCHES) for (let field = start + BATCHES; field < batch; field++) page[field] = page[field + BATCH_FIELDS]!;
+    else page[start + BATCH_COUNT] = count + 1;
     const lastOffset = batchLastOffset(bytes, at);
     page[batch + LAST_SEQUENCE] = batchLastSequence(bytes, at);
     page[batch + LAST_OFFSET] = Math.floor(lastOffset / TWO32);
