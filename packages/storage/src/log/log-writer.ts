@@ -4,20 +4,8 @@
  */
 import type { LogEnvironment } from './log-config.js';
 import type { LogSegment, PendingWrite } from '../segment/log-segment.js';
+import type { Log } from './log.js';
 import { WriteTurn } from './write-turn.js';
-
-export interface LogWriterEvents {
-  /** While this is true, no write begins. `drain` must be called afterwards. */
-  mustWait?(): boolean;
-  /** The memory that unwritten batches hold has changed by this many bytes. */
-  onBacklog?(bytes: number): void;
-  /** The first `count` pending batches are in the file. Their bytes may change after this call, and `onWritten` gets its result. */
-  onBatchesWritten(segment: LogSegment, count: number): boolean;
-  /** Everything before this offset is in the files. */
-  onWritten(endOffset: number, needsFlush: boolean): void;
-  /** The batches stay in the queue. The next `drain` tries them again. */
-  onWriteFailed(error: unknown): void;
-}
 
 /** Batches are combined into one write up to this size. */
 const MAX_WRITE_BYTES = 2_097_152;
@@ -43,7 +31,7 @@ interface PooledWrite {
 
 export class LogWriter {
   readonly #environment: LogEnvironment;
-  readonly #events: LogWriterEvents;
+  readonly #log: Log;
   readonly #turn: WriteTurn;
   /** Segments with pending writes, oldest first. */
   #queue: LogSegment[] = [];
@@ -52,10 +40,10 @@ export class LogWriter {
   #pooledWritesLeft = 0;
   #backlogBytes = 0;
 
-  constructor(environment: LogEnvironment, events: LogWriterEvents) {
-    this.#environment = environment;
-    this.#events = events;
-    this.#turn = WriteTurn.of(environment);
+  constructor(log: Log) {
+    this.#log = log;
+    this.#environment = log.environment;
+    this.#turn = WriteTurn.of(log.environment);
   }
 
   get isIdle(): boolean {
@@ -109,15 +97,16 @@ export class LogWriter {
   #countBacklog(): void {
     let bytes = 0;
     for (const { pendingBytes, pending } of this.#queue) bytes += pendingBytes + pending.length * BATCH_OVERHEAD_BYTES;
-    this.#events.onBacklog?.(bytes - this.#backlogBytes);
+    const { space } = this.#log;
+    if (space !== null) space.backlogBytes += bytes - this.#backlogBytes;
     this.#backlogBytes = bytes;
   }
 
   #noteWritten(segment: LogSegment, batches: number): void {
-    const needsFlush = this.#events.onBatchesWritten(segment, batches);
+    const needsFlush = this.#log.durability.takeBatches(segment, batches);
     const endOffset = segment.takeWritten(batches);
     this.#countBacklog();
-    this.#events.onWritten(endOffset, needsFlush);
+    this.#log.noteWritten(endOffset, needsFlush);
   }
 
   /** @param pooledBytes from this size on, a write uses the thread pool */
@@ -130,7 +119,8 @@ export class LogWriter {
       }
       // The flush that the roll started calls `drain` again.
       if (!segment.mayBeWritten) return;
-      if (this.#events.mustWait?.() === true) return;
+      // So does the barrier after its last step.
+      if (this.#log.barrier.isUp) return;
       const needsSync = segment.syncedTruncations !== segment.truncations;
       if (needsSync || segment.syncsInFlight > 0 || segment.pendingBytes >= pooledBytes || this.#pooledWritesLeft > 0) {
         this.#inFlight = { segment, truncations: segment.truncations, ended: this.#writePooled(segment) };
@@ -150,7 +140,7 @@ export class LogWriter {
       let done = 0;
       while (done < total) done += file.writevSync(skipping(buffers, done), segment.writtenSize + done);
     } catch (error) {
-      this.#events.onWriteFailed(error);
+      this.#log.noteWriteFailed(error);
       return false;
     }
     this.#noteDiskTime(this.#environment.clock.monotonic() - before);
@@ -176,7 +166,7 @@ export class LogWriter {
     } catch (error) {
       this.#inFlight = null;
       if (segment.isClosed) this.drain();
-      else this.#events.onWriteFailed(error);
+      else this.#log.noteWriteFailed(error);
       return;
     } finally {
       segment.held.release();
@@ -198,7 +188,7 @@ export class LogWriter {
       segment.isDirty = true;
       return true;
     } catch (error) {
-      this.#events.onWriteFailed(error);
+      this.#log.noteWriteFailed(error);
       return false;
     }
   }

@@ -125,15 +125,7 @@ export class Log {
     this.removals = new LogRemovals(this, loaded.names ?? []);
     this.damage = new LogDamage(this, loaded.names ?? []);
     this.readPace = ReadPace.of(loaded.environment);
-    this.writer = new LogWriter(loaded.environment, {
-      mustWait: () => this.barrier.isUp,
-      onBatchesWritten: (segment, count) => this.durability.takeBatches(segment, count),
-      onWritten: (endOffset, needsFlush) => this.#noteWritten(endOffset, needsFlush),
-      onBacklog: (bytes) => {
-        if (this.space !== null) this.space.backlogBytes += bytes;
-      },
-      onWriteFailed: (error) => this.#noteWriteFailed(error),
-    });
+    this.writer = new LogWriter(this);
     this.updateConfig(loaded.config);
   }
 
@@ -306,7 +298,8 @@ export class Log {
     return this.durability.flush();
   }
 
-  #noteWritten(endOffset: number, needsFlush: boolean): void {
+  /** @internal Called by the writer: everything before this offset is in the files. */
+  noteWritten(endOffset: number, needsFlush: boolean): void {
     this[ownOffsets].noteWritten(endOffset);
     this.#writtenWaiters.reached(endOffset);
     this.durability.onWritten(needsFlush);
@@ -318,7 +311,8 @@ export class Log {
     this.durability.failWaiters(error);
   }
 
-  #noteWriteFailed(error: unknown): void {
+  /** @internal Called by the writer. The batches stay in its queue, and its next `drain` tries them again. */
+  noteWriteFailed(error: unknown): void {
     if (!this.waitForRoom(error)) return void this.fail(error);
     try {
       // The write may have left a part of a batch. After a truncation of the log, no later write would replace those bytes.
