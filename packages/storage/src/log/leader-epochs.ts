@@ -43,6 +43,8 @@ export class LeaderEpochs {
   #directory: string;
   /** Ascending by epoch and by offset. */
   #entries: EpochEntry[];
+  /** The last entry, which every append and every fetch looks at. */
+  #latest: EpochEntry | undefined;
   #isDirty = false;
   #writing: Promise<void> | null = null;
 
@@ -50,6 +52,7 @@ export class LeaderEpochs {
     this.#files = files;
     this.#directory = directory;
     this.#entries = entries;
+    this.#latest = entries.at(-1);
   }
 
   static load(files: Files, directory: string): LeaderEpochs {
@@ -64,16 +67,17 @@ export class LeaderEpochs {
 
   /** Null before the first epoch. */
   get latestEpoch(): number | null {
-    return this.#entries.at(-1)?.epoch ?? null;
+    return this.#latest?.epoch ?? null;
   }
 
   /** Notes that this epoch begins at this offset. Removes entries that contradict it. */
   assign(epoch: number, startOffset: number): void {
-    const last = this.#entries.at(-1);
+    const last = this.#latest;
     if (epoch < 0 || (last !== undefined && last.epoch === epoch && startOffset >= last.startOffset)) return;
     while (this.#entries.length > 0 && (this.#entries.at(-1)!.epoch >= epoch || this.#entries.at(-1)!.startOffset >= startOffset))
       this.#entries.pop();
-    this.#entries.push({ epoch, startOffset });
+    this.#latest = { epoch, startOffset };
+    this.#entries.push(this.#latest);
     this.#isDirty = true;
   }
 
@@ -160,6 +164,7 @@ export class LeaderEpochs {
 
   #replace(entries: EpochEntry[]): void {
     this.#entries = entries;
+    this.#latest = entries.at(-1);
     this.#isDirty = true;
   }
 }

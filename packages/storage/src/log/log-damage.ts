@@ -37,6 +37,8 @@ export class LogDamage {
   readonly #log: Log;
   /** The base offsets of the marked segments. */
   readonly #marks = new Set<number>();
+  /** Every append asks for it, and a look at the set would cost two cache misses. */
+  #hasMarks = false;
   #unstableOffset = Infinity;
   #findings = 0;
 
@@ -47,6 +49,7 @@ export class LogDamage {
       const offset = offsetOfFileName(name, DAMAGED_SUFFIX);
       if (offset < 0) continue;
       this.#marks.add(offset);
+      this.#hasMarks = true;
       const text = new TextDecoder().decode(this.#readMark(offset));
       if (/^\d+\n$/.test(text)) this.#unstableOffset = Math.min(this.#unstableOffset, Number(text));
     }
@@ -54,7 +57,7 @@ export class LogDamage {
 
   /** Whether the log has damage, or a repair is not complete. */
   get needsRepair(): boolean {
-    return this.#marks.size > 0;
+    return this.#hasMarks;
   }
 
   /** How often damage or a wrong index was found. What was read before this number changed may be wrong. */
@@ -264,6 +267,7 @@ export class LogDamage {
   /** Blocks for a sync if there is an unstable offset: once the rebuilt indexes have a summary, only the mark says that they are incomplete. */
   mark(baseOffset: number): void {
     this.#marks.add(baseOffset);
+    this.#hasMarks = true;
     // Readers must stop before the damage, and then get what the repair has made of it.
     this.#log.tail.clear();
     this.#log.durability.noteNewNames();
@@ -288,6 +292,7 @@ export class LogDamage {
   unmark(): void {
     for (const offset of this.#marks) this.#log.files.removeSync(this.#markPath(offset));
     this.#marks.clear();
+    this.#hasMarks = false;
     this.#unstableOffset = Infinity;
   }
 

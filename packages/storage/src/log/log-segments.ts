@@ -3,9 +3,12 @@ import type { LogSegment } from '../segment/log-segment.js';
 
 export class LogSegments {
   #segments: LogSegment[];
+  /** The last one. With many partitions, the way through the list would cost each batch two cache misses. */
+  #active: LogSegment;
 
   constructor(segments: LogSegment[]) {
     this.#segments = segments;
+    this.#active = segments.at(-1)!;
   }
 
   get all(): readonly LogSegment[] {
@@ -13,7 +16,7 @@ export class LogSegments {
   }
 
   get active(): LogSegment {
-    return this.#segments.at(-1)!;
+    return this.#active;
   }
 
   get sizeInBytes(): number {
@@ -23,7 +26,7 @@ export class LogSegments {
   }
 
   add(segment: LogSegment): void {
-    this.#segments.push(segment);
+    this.#splice(this.#segments.length, 0, segment);
   }
 
   /** The index of the last segment that begins at or before this offset; -1 if all begin later. */
@@ -55,21 +58,28 @@ export class LogSegments {
   }
 
   removeFirst(count: number): LogSegment[] {
-    return this.#segments.splice(0, count);
+    return this.#splice(0, count);
   }
 
   /** Puts segments in the place of adjacent ones. */
   replace(replaced: readonly LogSegment[], ...segments: LogSegment[]): void {
-    this.#segments.splice(this.#segments.indexOf(replaced[0]!), replaced.length, ...segments);
+    this.#splice(this.#segments.indexOf(replaced[0]!), replaced.length, ...segments);
   }
 
   remove(segment: LogSegment): void {
     this.#segments = this.#segments.filter((candidate) => candidate !== segment);
+    this.#active = this.#segments.at(-1)!;
   }
 
   /** Removes and returns the segments that begin at or after this offset. */
   removeFrom(offset: number): LogSegment[] {
     const index = this.#segments.findIndex((segment) => segment.baseOffset >= offset);
-    return index < 0 ? [] : this.#segments.splice(index);
+    return index < 0 ? [] : this.#splice(index, Infinity);
+  }
+
+  #splice(index: number, count: number, ...added: LogSegment[]): LogSegment[] {
+    const removed = this.#segments.splice(index, count, ...added);
+    this.#active = this.#segments.at(-1)!;
+    return removed;
   }
 }

@@ -5,7 +5,7 @@
 import { batchSizeInBytes, crc32c } from '@millrace/protocol/internal';
 import type { Files } from '@millrace/platform';
 import { OffsetIndex, OFFSET_ENTRY_BYTES } from '../index/offset-index.js';
-import { TimeIndex, TIME_ENTRY_BYTES } from '../index/time-index.js';
+import { type TimeEntry, TimeIndex, TIME_ENTRY_BYTES } from '../index/time-index.js';
 import { TransactionIndex } from '../index/transaction-index.js';
 import { compareInt64, numberOfRaw, type RawInt64 } from '../raw-int64.js';
 import { isDiskFull, StorageError } from '../storage-error.js';
@@ -72,6 +72,9 @@ export interface RollLimits {
 }
 
 export const MAX_RELATIVE_OFFSET = 0x7fff_ffff;
+/** High halves of the largest timestamp: the segment has none, or the time index has not been read yet. */
+const NO_MAX = -1;
+const UNKNOWN_MAX = -2;
 
 export class LogSegment {
   readonly baseOffset: number;
@@ -130,7 +133,9 @@ export class LogSegment {
   #nameSuffix = '';
   #summary: SegmentSummary | null;
   #bytesSinceIndexEntry = 0;
-  #maxTimestamp: RawInt64 | null | undefined;
+  /** The halves of the largest timestamp, both signed. Each batch would replace an object, which lives long enough to be copied. */
+  #maxHigh: number;
+  #maxLow = 0;
   #maxTimestampOffset: number;
   #firstBatchTimestamp: number | undefined;
 
@@ -155,7 +160,7 @@ export class LogSegment {
     this.isNew = isNew;
     this.isDirty = isNew;
     this.hasNewName = isNew;
-    this.#maxTimestamp = isNew ? null : undefined;
+    this.#maxHigh = isNew ? NO_MAX : UNKNOWN_MAX;
     this.#maxTimestampOffset = baseOffset;
   }
 
@@ -203,12 +208,20 @@ export class LogSegment {
 
   /** The largest timestamp in the segment; null if there is none. */
   get maxTimestamp(): RawInt64 | null {
-    if (this.#maxTimestamp === undefined) {
-      const last = this.timeIndex.last();
-      this.#maxTimestamp = last?.timestamp ?? null;
-      this.#maxTimestampOffset = last?.offset ?? this.baseOffset;
-    }
-    return this.#maxTimestamp;
+    if (this.#maxHigh === UNKNOWN_MAX) this.#takeMaxFromIndex();
+    return this.#maxHigh === NO_MAX ? null : { high: this.#maxHigh, low: this.#maxLow >>> 0 };
+  }
+
+  #takeMaxFromIndex(): TimeEntry | undefined {
+    const last = this.timeIndex.last();
+    this.#setMax(last?.timestamp ?? null, last?.offset ?? this.baseOffset);
+    return last;
+  }
+
+  #setMax(timestamp: RawInt64 | null, offset: number): void {
+    this.#maxHigh = Math.max(NO_MAX, timestamp?.high ?? NO_MAX);
+    this.#maxLow = (timestamp?.low ?? 0) | 0;
+    this.#maxTimestampOffset = offset;
   }
 
   /** The last offset of the batch with the largest timestamp. */
@@ -239,11 +252,9 @@ export class LogSegment {
   }
 
   #noteTimestamp(bytes: Uint8Array, at: number): void {
-    const max = this.maxTimestamp;
+    if (this.#maxHigh === UNKNOWN_MAX) this.#takeMaxFromIndex();
     const raw = rawMaxTimestampOf(bytes, at);
-    if (raw.high < 0 || (max !== null && compareInt64(raw.high, raw.low, max.high, max.low) <= 0)) return;
-    this.#maxTimestamp = raw;
-    this.#maxTimestampOffset = lastOffsetOf(bytes, at);
+    if (raw.high >= 0 && compareInt64(raw.high, raw.low, this.#maxHigh, this.#maxLow >>> 0) > 0) this.#setMax(raw, lastOffsetOf(bytes, at));
   }
 
   #indexTime(): void {
@@ -437,9 +448,7 @@ export class LogSegment {
 
   /** The time index has only some of the batches, so this reads the headers after its last entry. */
   #findMaxTimestamp(): void {
-    const last = this.timeIndex.last();
-    this.#maxTimestamp = last?.timestamp ?? null;
-    this.#maxTimestampOffset = last?.offset ?? this.baseOffset;
+    const last = this.#takeMaxFromIndex();
     const scan = new BatchScan(this, last === undefined ? 0 : this.offsetIndex.positionFor(last.offset), { whole: false });
     while (scan.next()) this.#noteTimestamp(scan.buffer, scan.at);
   }
@@ -455,8 +464,7 @@ export class LogSegment {
     this.offsetIndex.reset();
     this.timeIndex.reset();
     this.transactionIndex.reset();
-    this.#maxTimestamp = null;
-    this.#maxTimestampOffset = this.baseOffset;
+    this.#setMax(null, this.baseOffset);
     this.#bytesSinceIndexEntry = 0;
     this.isDirty = true;
     // An earlier process may have crashed before it synced the directory.
@@ -474,8 +482,7 @@ export class LogSegment {
     if (this.isSealed) scratch.finish();
     this.offsetIndex.entries.adopt(scratch.offsetIndex.entries);
     this.timeIndex.entries.adopt(scratch.timeIndex.entries);
-    this.#maxTimestamp = scratch.maxTimestamp;
-    this.#maxTimestampOffset = scratch.maxTimestampOffset;
+    this.#setMax(scratch.maxTimestamp, scratch.maxTimestampOffset);
     this.isDirty = true;
   }
 

@@ -2,14 +2,14 @@
 const KEPT = 256;
 
 export class RecentBatches {
-  readonly #offsets: Float64Array = new Float64Array(KEPT);
-  readonly #positions: Float64Array = new Float64Array(KEPT);
+  /** Pairs of an offset and a position, so that an append touches one cache line. */
+  readonly #pairs: Float64Array = new Float64Array(2 * KEPT);
   #count = 0;
 
   add(baseOffset: number, position: number): void {
-    const slot = this.#count++ % KEPT;
-    this.#offsets[slot] = baseOffset;
-    this.#positions[slot] = position;
+    const at = placeOf(this.#count++);
+    this.#pairs[at] = baseOffset;
+    this.#pairs[at + 1] = position;
   }
 
   clear(): void {
@@ -19,10 +19,14 @@ export class RecentBatches {
   /** A position at or before the batch with this offset; -1 if that batch is not among the last ones. */
   positionOf(offset: number): number {
     const oldest = Math.max(0, this.#count - KEPT);
-    if (offset < this.#offsets[oldest % KEPT]!) return -1;
+    if (offset < this.#pairs[placeOf(oldest)]!) return -1;
     for (let index = this.#count - 1; index >= oldest; index--) {
-      if (this.#offsets[index % KEPT]! <= offset) return this.#positions[index % KEPT]!;
+      if (this.#pairs[placeOf(index)]! <= offset) return this.#pairs[placeOf(index) + 1]!;
     }
     return -1;
   }
+}
+
+function placeOf(index: number): number {
+  return 2 * (index % KEPT);
 }
