@@ -13,6 +13,7 @@ import { ConsumerGroupMembership } from './group/consumer-group-membership.js';
 import type { GroupMembership, MembershipOwner } from './group/group-membership.js';
 import { RebalanceTrace } from './group/rebalance-trace.js';
 import { StreamsGroupMembership } from './group/streams-group-membership.js';
+import { WorkPermit } from './group/work-permit.js';
 import { HandedOut, type Place } from './handed-out.js';
 import type { PartitionState } from './partition-state.js';
 import { Poller } from './poller.js';
@@ -46,6 +47,7 @@ export class ConsumerCore {
   readonly failureMetrics: FailureMetrics = new FailureMetrics();
   readonly positions: Positions;
   readonly membership: GroupMembership | null;
+  readonly permit: WorkPermit;
   readonly subscription: SubscriptionState;
   readonly poller: Poller;
   readonly runs: RunLoop;
@@ -71,7 +73,8 @@ export class ConsumerCore {
     this.commits = new Commits(client, settings, { membership, topicIdOf, consumed: () => this.consumed() });
     this.metrics = new ClientMetrics(client, 'consumer');
     this.fetcher = new Fetcher(client, settings, this.assigned, this.changed, this.metrics, retryTopics);
-    const { clock } = client.platform;
+    const { clock, logger } = client.platform;
+    this.permit = new WorkPermit({ clock, logger, slice: this.slice, groupId: settings.groupId, assigned: this.assigned, membership });
     const polls = new PollMetrics(clock);
     this.rebalanceTrace = new RebalanceTrace(client.settings.clientId, settings.groupId, () =>
       Array.from(this.assigned.values(), ({ topic, partition }) => ({ topic, partition })),
@@ -100,8 +103,8 @@ export class ConsumerCore {
     this.positions = new Positions(client, settings, this.assigned, this.changed, membership, retryTopics, added);
     this.positions.onStartChosen = () => this.commits.makeDue();
     this.membership = this.#newMembership();
-    const { subscription, changed, commits, fetcher, positions, handed, slice, rebalanceTrace } = this;
-    const state = { subscription, changed, commits, fetcher, positions, handed, slice, rebalanceTrace };
+    const { subscription, changed, commits, fetcher, positions, handed, slice, rebalanceTrace, permit } = this;
+    const state = { subscription, changed, commits, fetcher, positions, handed, slice, rebalanceTrace, permit };
     const parts = { ...state, client, settings, polls, membership, isClosing: () => api.isClosing(), lookup: () => this.departure.lookup };
     this.poller = new Poller(parts);
     this.runs = new RunLoop(parts, this.poller);
@@ -164,6 +167,11 @@ export class ConsumerCore {
       topics: () => this.groupTopics(),
       pattern: () => this.subscription.remotePattern,
       isFinishing: () => this.#api.isClosing() || this.runs.isStopping || this.departure.state === 'staying',
+      onConfirmed: () => {
+        this.permit.review();
+        this.changed.raise();
+        this.runs.runner?.stopped.raise();
+      },
       partitionCounts: (topics) => this.#partitionCounts(topics),
       onAssigned: (states) => this.departure.onAssigned(states),
       beforeListener: (states) => (waitsForPositions ? this.positions.waitFor(states, () => owner.isFinishing()) : null),

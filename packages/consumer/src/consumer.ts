@@ -29,6 +29,7 @@ import { consumerSettings, type ConsumerOptions, type ConsumerSettings } from '.
 import { ConsumerRecords, type ConsumerRecord } from './consumer-record.js';
 import { checkListener } from './group/assigned-partitions.js';
 import { ClassicMembership } from './group/classic-membership.js';
+import type { WorkPermit } from './group/work-permit.js';
 import { Lookups } from './lookups.js';
 import { ReadGuard, refuse, warnOfRepeat } from './loop-errors.js';
 import { checkedRecords } from './open-poll.js';
@@ -373,6 +374,11 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#core.changed.raise();
   }
 
+  /** @internal For Connect and Streams, which begin work on records long after their poll. */
+  get permit(): Pick<WorkPermit, 'isHeld' | 'isLost'> {
+    return this.#core.permit;
+  }
+
   /** @internal The number of offsets that were deleted before this consumer could read them. */
   get missedOffsets(): number {
     return this.#core.fetcher.missedOffsets;
@@ -502,7 +508,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
         handed.beginLoop();
       },
       closing: () => this.#closing,
-      take: () => (handed.hasAhead && !this.#core.slice.isOver ? handed.next() : undefined),
+      take: () => (handed.hasAhead && this.#core.permit.mayGoOn ? handed.next() : undefined),
       advance: (wantsRecords, signal) => {
         if (this.#core.runs.runner !== null) throw new TypeError('for await: this consumer processes records with run; stop it first');
         return this.#core.poller.advance(wantsRecords, signal);

@@ -9,6 +9,7 @@ import { PolledRecords } from './consumer-record.js';
 import type { Fetcher } from './fetcher.js';
 import type { GroupMembership } from './group/group-membership.js';
 import type { RebalanceTrace } from './group/rebalance-trace.js';
+import type { WorkPermit } from './group/work-permit.js';
 import type { HandedOut } from './handed-out.js';
 import type { Positions } from './positions.js';
 import type { SubscriptionState } from './subscription-state.js';
@@ -29,6 +30,7 @@ export interface PollParts {
   readonly polls: PollMetrics;
   readonly rebalanceTrace: RebalanceTrace;
   readonly slice: TimeSlice;
+  readonly permit: WorkPermit;
   /** Null without a group, and while the partitions are chosen with `assign`. */
   membership(): GroupMembership | null;
   isClosing(): boolean;
@@ -83,7 +85,7 @@ export class Poller {
 
   /** Polls for no records while some wait: however slowly they are processed, the member commits and takes part in rebalances. */
   async advance(wantsRecords: boolean, signal: AbortSignal | undefined): Promise<void> {
-    const { settings, handed, client, slice, changed } = this.#parts;
+    const { settings, handed, client, slice, changed, permit } = this.#parts;
     const { maxPollRecords: maxRecords, maxPollIntervalMs } = settings;
     if (wantsRecords && !handed.hasAhead) {
       await this.poll({ timeoutMs: LONGEST_SLEEP_MS, maxRecords, signal }, (records) => handed.load(records));
@@ -91,9 +93,10 @@ export class Poller {
     }
     const intervalMs = Math.min(LONGEST_SLEEP_MS, maxPollIntervalMs / 4);
     const dueInMs = (): number => this.#lastPollMs + intervalMs - client.platform.clock.monotonic();
-    await (wantsRecords ? slice.next() : changed.wait(dueInMs(), signal));
+    await (wantsRecords && permit.isHeld ? slice.next() : changed.wait(dueInMs(), signal));
     signal?.throwIfAborted();
-    if (dueInMs() < 1 && !this.#parts.isClosing()) await this.poll({ timeoutMs: 0, maxRecords: 0, signal }, () => {});
+    if ((dueInMs() < 1 || (handed.hasAhead && permit.isLost)) && !this.#parts.isClosing())
+      await this.poll({ timeoutMs: 0, maxRecords: 0, signal }, () => {});
   }
 
   /** Changes the membership outside of a poll. It comes after the step under way, and the next poll waits for it. */
@@ -112,7 +115,7 @@ export class Poller {
   }
 
   async #poll({ timeoutMs, maxRecords, signal }: PollSettings, onRecords: (records: PolledRecords) => void): Promise<PolledRecords> {
-    const { client, slice, commits, subscription, positions, fetcher, changed } = this.#parts;
+    const { client, slice, commits, subscription, positions, fetcher, changed, permit } = this.#parts;
     const { clock } = client.platform;
     const deadlineMs = clock.monotonic() + timeoutMs;
     const lookup = this.#parts.lookup();
@@ -131,7 +134,8 @@ export class Poller {
       commits.autoCommitIfDue();
       subscription.refresher.refreshIfNeeded();
       positions.find();
-      const records = fetcher.collect(maxRecords);
+      permit.review();
+      const records = fetcher.collect(permit.isHeld ? maxRecords : 0);
       if (records.length > 0) onRecords(records);
       if (this.onRound?.() !== false) fetcher.fetch();
       const leftMs = deadlineMs - clock.monotonic();

@@ -398,6 +398,24 @@ test('a seek in eachMessage moves the processing there', async () => {
   expect(lastCommit(world)).toBe(100);
 });
 
+test('a call that fails during a stop is no dead letter, although it has no retry left', async () => {
+  const world = new GroupWorld(1, 1);
+  const letters: DeadLetterRecord[] = [];
+  let isBusy = false;
+  const eachMessage: RunOptions['eachMessage'] = async ({ message }) => {
+    if (message.offset < 3) return;
+    isBusy = true;
+    await world.wait(1_000);
+    throw new Error('the shutdown has closed the database');
+  };
+  const deadLetter = { topic: 'dead', producer: { send: async (letter: DeadLetterRecord) => void letters.push(letter) } };
+  await running(world, { eachMessage, retries: 0, deadLetter }, async (consumer, run) => {
+    await until(world, () => isBusy);
+    await Promise.all([consumer.stop(), run]);
+  });
+  expect([letters, lastCommit(world)]).toEqual([[], 3]);
+});
+
 test('eachBatch is repeated from the first record that was not resolved', async () => {
   const world = new GroupWorld(13, 1);
   const first: number[] = [];

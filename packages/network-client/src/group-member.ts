@@ -41,6 +41,8 @@ export interface GroupMemberOptions {
   readonly wantsFastFailover?: boolean;
   /** Called when the member has to join again. */
   onRejoin(): void;
+  /** Called when a response has ended a doubt about the membership. */
+  onConfirmed?(): void;
   /** Called before each heartbeat; if it returns false, the member leaves the group. */
   isAlive?(): boolean;
 }
@@ -85,17 +87,26 @@ export class GroupMember {
   #timer: Timer | null = null;
   #isBeating = false;
   #isStopped = false;
-  /** How many requests in a row got no response. */
+  /** How many requests in a row got no response, or one from a broker that is not ready to coordinate the group. */
   #failures = 0;
   /** The wait before the next heartbeat that the coordinator has asked for. */
   #nextHeartbeatMs = Infinity;
   #joinWarning: Timer | null = null;
   #lastResponseMs: number;
+  /** Limits the rate of `stayConfirmed`. */
+  #nextJoinBeatMs = 0;
 
   constructor(client: NetworkClient, options: GroupMemberOptions) {
     this.#client = client;
     this.#options = options;
-    this.#requests = new MemberRequests(client, options.groupId, options.wantsFastFailover === true, () => this.#reconnect());
+    this.#requests = new MemberRequests(client, {
+      groupId: options.groupId,
+      wantsFastFailover: options.wantsFastFailover === true,
+      isStatic: options.groupInstanceId !== null,
+      sessionTimeoutMs: options.sessionTimeoutMs,
+      reconnect: () => this.#reconnect(),
+      onConfirmed: () => options.onConfirmed?.(),
+    });
     this.#backoff = new Backoff(client.platform.random, client.settings.retryBackoffMs, client.settings.retryBackoffMaxMs);
     this.#lastResponseMs = client.platform.clock.monotonic();
   }
@@ -120,6 +131,11 @@ export class GroupMember {
 
   get committer(): Committer {
     return { memberId: this.#memberId, generation: this.#generation, groupInstanceId: this.#options.groupInstanceId };
+  }
+
+  /** The monotonic time before which the coordinator cannot have removed this member. */
+  get confirmedUntilMs(): number {
+    return this.#generation === NO_GENERATION ? -Infinity : this.#requests.confirmedUntilMs;
   }
 
   /** The coordinator has not responded for a whole session, so the group has gone on without this member. */
@@ -206,6 +222,15 @@ export class GroupMember {
     if (!this.#isJoining || this.#generation === NO_GENERATION) return;
     // The join itself finds out about all errors.
     await this.#heartbeat(LEAVING_CHANNEL).catch(() => {});
+  }
+
+  /** For a member that works during a join, which stops the regular heartbeats. Call it often: it sends one only if that is due. */
+  stayConfirmed(): void {
+    const { clock } = this.#client.platform;
+    const nowMs = clock.monotonic();
+    if (!this.#isJoining || nowMs < this.#nextJoinBeatMs || this.confirmedUntilMs - nowMs > this.#options.sessionTimeoutMs / 2) return;
+    this.#nextJoinBeatMs = Infinity;
+    void this.beatDuringJoin().then(() => (this.#nextJoinBeatMs = clock.monotonic() + this.#client.settings.retryBackoffMs));
   }
 
   /** Whether the group still has this member, according to a heartbeat that is sent now. False also if there is no response. */
@@ -410,9 +435,10 @@ export class GroupMember {
       { timeoutMs: Math.min(this.#client.settings.requestTimeoutMs, sessionTimeoutMs), ...(channel !== undefined && { channel }) },
     );
     const { errorCode } = response;
-    this.#failures = 0;
-    this.#nextHeartbeatMs = nextHeartbeatMsOf(response);
     const isMember = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REBALANCE_IN_PROGRESS;
+    // The member's work waits for a coordinator that is moving, so the next attempt must not take a whole interval.
+    this.#failures = isMember ? 0 : this.#failures + 1;
+    this.#nextHeartbeatMs = nextHeartbeatMsOf(response);
     if (isMember && generationId === this.#generation) this.#lastResponseMs = this.#client.platform.clock.monotonic();
     return errorCode;
   }

@@ -19,7 +19,11 @@ export class TimeSlice {
   }
 
   get isOver(): boolean {
-    const nowMs = this.#platform.clock.monotonic();
+    return this.isOverAt(this.#platform.clock.monotonic());
+  }
+
+  /** For a caller that has read the monotonic clock already. */
+  isOverAt(nowMs: number): boolean {
     return nowMs >= (this.#untilMs ??= nowMs + SLICE_MS);
   }
 

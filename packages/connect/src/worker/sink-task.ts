@@ -175,7 +175,7 @@ export class SinkTask implements Task {
       for (let nextFlushMs = platform.clock.monotonic() + flushIntervalMs; !signal.aborted;) {
         await this.#step();
         await this.#putNothing();
-        if (platform.clock.monotonic() < nextFlushMs) continue;
+        if (platform.clock.monotonic() < nextFlushMs || !this.#consumer.permit.isHeld) continue;
         nextFlushMs = platform.clock.monotonic() + flushIntervalMs;
         this.#takePositions();
         await this.#commit(this.#committable());
@@ -217,8 +217,13 @@ export class SinkTask implements Task {
     }
     if (!records.isEmpty) this.#services.metrics.received.record(records.count);
     this.#services.metrics.active.record(this.#activeCount());
-    if (!this.#isPaused) await this.#deliver();
+    if (this.#mayCallSink) await this.#deliver();
     if (this.#waiting.length === 0) this.#services.undelivered.report(ALL_TOPICS, null);
+  }
+
+  /** A task that its group may have removed would overwrite the newer rows of its successor with a retry. */
+  get #mayCallSink(): boolean {
+    return !this.#isPaused && this.#consumer.permit.isHeld;
   }
 
   get #mayHaveGap(): boolean {
@@ -322,7 +327,7 @@ export class SinkTask implements Task {
 
   /** Lets a sink store the records that it keeps, also while its topics are quiet. */
   async #putNothing(): Promise<void> {
-    if (this.#sink?.preCommit === undefined || this.#isPaused || this.#waiting.length > 0) return;
+    if (this.#sink?.preCommit === undefined || !this.#mayCallSink || this.#waiting.length > 0) return;
     try {
       await this.#watch('put', this.#sink.put([]));
     } catch (error) {

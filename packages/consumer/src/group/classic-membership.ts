@@ -86,6 +86,7 @@ export class ClassicMembership implements GroupMembership {
       rebalanceTimeoutMs: maxPollIntervalMs,
       wantsFastFailover: !settings.hasOwnSessionTimeout,
       onRejoin: () => changed.raise(),
+      onConfirmed: () => owner.onConfirmed(),
       isAlive: () => this.#isPolled(),
     });
   }
@@ -110,6 +111,10 @@ export class ClassicMembership implements GroupMembership {
   get isLost(): boolean {
     this.#isLost ||= this.#member.takeLost();
     return this.#isLost;
+  }
+
+  get confirmedUntilMs(): number {
+    return this.isLost ? -Infinity : this.#member.confirmedUntilMs;
   }
 
   get isReleasing(): boolean {
@@ -144,6 +149,7 @@ export class ClassicMembership implements GroupMembership {
       // The member may have left the generation before this poll.
       if (outcome.kind === 'joined' && outcome.result.generation === this.#member.generation) await this.#takeAssignment(outcome.result);
     }
+    if (this.isJoining && this.#partitions.states().length > 0) this.#member.stayConfirmed();
     if (!this.#member.needsJoin) this.#compareTopics();
     if (!this.#canJoin()) return;
     this.#owner.metrics.begin();

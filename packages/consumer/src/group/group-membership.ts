@@ -18,6 +18,8 @@ export interface GroupMembership {
   readonly isJoining: boolean;
   /** The group went on without this member. Its partitions stay assigned until the next `step`, but may belong to others. */
   readonly isLost: boolean;
+  /** The monotonic time before which the coordinator cannot have removed this member; -Infinity if it may have already. */
+  readonly confirmedUntilMs: number;
   /** `release` is under way. The partitions are still this member's, even if it is joining. */
   readonly isReleasing: boolean;
   /** The group waits for the next `step` of this member. */
@@ -65,6 +67,8 @@ export interface MembershipOwner {
   pattern(): string | null;
   /** The consumer closes or ends a run. That has its own time limits, so it needs no polls to stay a member. */
   isFinishing(): boolean;
+  /** Called when a response has ended a doubt about the membership. */
+  onConfirmed(): void;
   /** How many partitions these topics have now. */
   partitionCounts(topics: readonly string[]): Promise<ReadonlyMap<string, number>>;
   /** Called for new partitions, before the rebalance listener. */

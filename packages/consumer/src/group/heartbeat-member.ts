@@ -13,6 +13,8 @@ const JOINING = 0;
 const LEAVING = -1;
 /** A static member that leaves keeps its partitions until its session ends. */
 const LEAVING_FOR_NOW = -2;
+/** The broker decides the session, and no response has it. This is Kafka's default, and the lowest value that a group may set by default. */
+const ASSUMED_SESSION_MS = 45_000;
 
 export interface TopicIdPartitions {
   readonly topicId: string;
@@ -43,6 +45,8 @@ export interface HeartbeatMemberOptions<Assignment> {
   isFinishing?(): boolean;
   /** Called when the next `poll` has something to do. */
   onChange(): void;
+  /** Called when a response has ended a doubt about the membership. */
+  onConfirmed?(): void;
 }
 
 export class HeartbeatMember<Assignment> {
@@ -75,7 +79,14 @@ export class HeartbeatMember<Assignment> {
     this.#client = client;
     this.#options = options;
     this.#backoff = new Backoff(client.platform.random, client.settings.retryBackoffMs, client.settings.retryBackoffMaxMs);
-    this.requests = new MemberRequests(client, options.groupId, true, () => void this.beat());
+    this.requests = new MemberRequests(client, {
+      groupId: options.groupId,
+      wantsFastFailover: true,
+      isStatic: options.groupInstanceId !== null,
+      sessionTimeoutMs: ASSUMED_SESSION_MS,
+      reconnect: () => void this.beat(),
+      onConfirmed: () => options.onConfirmed?.(),
+    });
     this.memberId = client.platform.random.uuid();
   }
 
@@ -171,7 +182,8 @@ export class HeartbeatMember<Assignment> {
       if (departures !== this.#departures) return;
       if (response.errorCode !== ErrorCode.NONE) throw new KafkaError(response.errorCode, response.errorMessage ?? undefined);
       this.#failures = 0;
-      waitMs = response.heartbeatIntervalMs;
+      // With a longer interval, the assumed session would end between two heartbeats.
+      waitMs = Math.min(response.heartbeatIntervalMs, ASSUMED_SESSION_MS / 2);
       this.#take(response);
     } catch (error) {
       if (departures !== this.#departures) return;

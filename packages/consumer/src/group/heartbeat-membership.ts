@@ -44,6 +44,7 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
       },
       isFinishing: () => owner.isFinishing(),
       onChange: () => changed.raise(),
+      onConfirmed: () => owner.onConfirmed(),
     });
   }
 
@@ -58,6 +59,10 @@ export abstract class HeartbeatMembership<Assignment> implements GroupMembership
   /** It joins again only after `step` has dropped the partitions. */
   get isLost(): boolean {
     return this.generation < 0;
+  }
+
+  get confirmedUntilMs(): number {
+    return this.isLost ? -Infinity : this.member.requests.confirmedUntilMs;
   }
 
   get isAwaited(): boolean {

@@ -93,15 +93,16 @@ export class KeyLane extends RecordLane {
   }
 
   async #process(chain: Chain, call: LaneCall, abort: AbortController): Promise<void> {
-    const { slice } = this.run;
+    const { permit } = this.run;
     const retries = this.newRetries();
+    const isEnding = (): boolean => chain.first.record.offset >= this.stopOffset || !this.state.isAssigned;
     this.#aborts.add(abort);
     try {
       for (let hasMore = true; hasMore;) {
-        while (slice.isOver) await slice.next();
+        while (!permit.mayGoOn && !isEnding()) await this.awaitTurn(call, isEnding);
         const { record } = chain.first;
         const { offset } = record;
-        if (offset >= this.stopOffset || !this.state.isAssigned) return;
+        if (isEnding()) return;
         if (this.state.isPaused) return void this.#paused.push(chain);
         this.highestBegun = Math.max(this.highestBegun, offset);
         try {

@@ -4,12 +4,16 @@ import type { HealthProblem, RetryRule } from '@millrace/network-client';
 import type { Random, Timer } from '@millrace/platform';
 import { Backoff } from '@millrace/platform/waiting';
 import type { ConsumerRecord } from '../consumer-record.js';
+import type { WorkPermit } from '../group/work-permit.js';
 import type { Place } from '../handed-out.js';
 import type { PartitionState } from '../partition-state.js';
 import type { Runner } from './runner.js';
 
 /** `health` reports a record that has outlasted the default retries. */
 export const STUCK_AFTER_FAILURES = 5;
+
+/** Nothing wakes a lane when its member is removed while the run stops. */
+const PERMIT_CHECK_MS = 1_000;
 
 /** Calls a handler for some records, one after the other. A rejection ends the run. */
 export type Task = () => Promise<void>;
@@ -69,6 +73,13 @@ export abstract class Lane {
   /** Moves the position back to the first unprocessed record, so that it is fetched again. */
   onEnd(): void {
     if (!this.isMoved && this.firstUnprocessed !== undefined) this.putBack(this.firstUnprocessed);
+  }
+
+  /** Waits until the permit is held, or the lane has no use for it any more. If the member was removed, the lane stops. */
+  protected async awaitPermit(permit: WorkPermit, isEnding: () => boolean): Promise<void> {
+    const isDecided = (): boolean => permit.isHeld || permit.isLost || isEnding();
+    while (!isDecided()) await this.runner.stopped.until(isDecided, PERMIT_CHECK_MS);
+    if (permit.isLost) this.runner.stop(this, 0);
   }
 
   /** After a truncation of the log the position can be before the record, and a seek would skip new ones. */

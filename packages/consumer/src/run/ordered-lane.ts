@@ -47,8 +47,8 @@ export class OrderedLane extends RecordLane implements SharingLane {
   }
 
   get readyRecord(): ConsumerRecord | undefined {
-    const { shared } = this.run;
-    if (shared === null || this.isDone || this.isStopping || this.delay !== null) return undefined;
+    const { shared, permit } = this.run;
+    if (shared === null || this.isDone || this.isStopping || this.delay !== null || !permit.isHeld) return undefined;
     const record = this.#records[this.#next + this.#ahead];
     return record !== undefined && this.isDue(record) && shared.accepts(this.state, record) ? record : undefined;
   }
@@ -94,14 +94,14 @@ export class OrderedLane extends RecordLane implements SharingLane {
   }
 
   async #process(call: LaneCall): Promise<void> {
-    const { slice, settings } = this.run;
+    const { permit, settings } = this.run;
     const retries = this.newRetries();
     let doubt: TypeError | null = null;
     while (doubt === null && !this.isDone && !this.isStopping && this.delay === null && this.readyRecord === undefined) {
       const record = this.firstUnprocessed!;
       if (this.postponeUntilDue(record)) return;
       try {
-        if (slice.isOver) await slice.next();
+        if (!permit.mayGoOn) await this.awaitTurn(call, () => this.isStopping);
         else if (settings.eachMessage === undefined) doubt = await this.#eachBatch(call);
         else {
           await this.eachMessage(record, retries, call);

@@ -5,6 +5,7 @@ import type { Platform } from '@millrace/platform';
 import type { Commits } from '../commits.js';
 import type { ConsumerSettings } from '../consumer-options.js';
 import type { ConsumerRecord } from '../consumer-record.js';
+import type { WorkPermit } from '../group/work-permit.js';
 import type { PartitionState } from '../partition-state.js';
 import type { FailureMetrics } from '../consumer-metrics.js';
 import type { ProcessSpans } from '../process-spans.js';
@@ -32,6 +33,7 @@ export interface RunParts {
   readonly consumer: Record<'pause' | 'resume', (partitions: readonly PartitionState[]) => void>;
   readonly platform: Platform;
   readonly slice: TimeSlice;
+  readonly permit: WorkPermit;
   readonly spans: ProcessSpans;
   readonly failureMetrics: FailureMetrics;
   readonly commits: Commits;
@@ -115,6 +117,15 @@ export abstract class RecordLane extends Lane {
     return this.#dueInMs(record) <= 0;
   }
 
+  /** For a call that must not go on yet. It has to ask the permit again afterwards. */
+  protected awaitTurn(call: LaneCall, isEnding: () => boolean): Promise<void> {
+    const { permit, slice, slowCalls, transactions } = this.run;
+    if (permit.isHeld) return slice.next();
+    slowCalls.end(call);
+    const waiting = this.awaitPermit(permit, isEnding);
+    return transactions?.commitWait.count(waiting) ?? waiting;
+  }
+
   protected newCall(abort: AbortController): LaneCall {
     return new LaneCall(this, this.#member, abort.signal);
   }
@@ -137,6 +148,11 @@ export abstract class RecordLane extends Lane {
     if (transactions === null) return this.#attempt(call, first, handler, given) ?? resolved;
     // The time limit leaves out the commit: a retry after a commit with an unknown outcome could write the results twice.
     const work = async (transaction: HandlerTransaction): Promise<void> => {
+      // The begin of the transaction may have waited for the end of an outage.
+      while (!this.run.permit.isHeld) {
+        if (this.isStopping) throw new Error('the coordinator has not confirmed that this consumer is still a member of its group');
+        await this.awaitPermit(this.run.permit, () => this.isStopping);
+      }
       await transactions.commitWait.exclude(() => this.#attempt(call, first, handler, { ...given, transaction }));
       // A commit that waits for the end of an outage is not a slow handler.
       this.run.slowCalls.end(call);

@@ -23,7 +23,7 @@ export function recordStrategy(
   const isByKey = recordsConcurrentlyProcessed > 1;
   const runner = new Runner(parts.platform, isByKey ? recordsConcurrentlyProcessed : partitionsConcurrentlyProcessed, stopTimeoutMs);
   if (isByKey) runner.heldByKey = new HeldMemory();
-  const { slice, spans, commits, departure, handlerOffsets: offsets } = core;
+  const { slice, permit, spans, commits, departure, handlerOffsets: offsets } = core;
   const isEnding = (): boolean => core.runs.runner !== runner || core.runs.isEnding;
   const onFatal = (error: unknown): void => {
     // A shutdown may have closed the producer.
@@ -54,6 +54,7 @@ export function recordStrategy(
     ...parts,
     runner,
     slice,
+    permit,
     spans,
     failureMetrics: core.failureMetrics,
     commits,

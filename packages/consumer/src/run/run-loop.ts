@@ -47,8 +47,9 @@ export class RunLoop {
     return this.#strategy?.runner ?? null;
   }
 
+  /** Why no records are processed, for `health`. The permit also holds back polls outside of a run. */
   get problems(): HealthProblem[] {
-    return this.#strategy?.problems?.() ?? [];
+    return [...this.#parts.permit.problems, ...(this.#strategy?.problems?.() ?? [])];
   }
 
   get isEnding(): boolean {

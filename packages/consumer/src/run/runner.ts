@@ -17,7 +17,7 @@ export class Runner implements MemoryUser {
   /** Called when a partition takes records again, memory is free, or the run has failed. */
   onProgress: () => void = () => {};
   readonly lanes: Map<PartitionState, Lane> = new Map();
-  /** Raised when a lane stops or is over. */
+  /** Raised when a lane stops or is over, and when the consumer's permit to work is back. */
   readonly stopped: ChangeSignal;
   /** The number of tasks in progress. */
   running = 0;

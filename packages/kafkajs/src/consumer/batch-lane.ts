@@ -118,6 +118,7 @@ export class BatchLane extends Lane {
   }
 
   async #handle(batch: FetchedBatch | null): Promise<void> {
+    if (!this.#parts.core.permit.isHeld) await this.#awaitTurn();
     if (batch === null || !this.#mayGoOn) return;
     const { events, run, link, commits } = this.#parts;
     const { clock } = link.platform;
@@ -161,7 +162,7 @@ export class BatchLane extends Lane {
       }
       this.#resolve(index === messages.length - 1 ? this.#end : number + 1);
       if (run.rules.isAutomatic && commits.isDue) await commits.autoCommit();
-      while (core.slice.isOver) await core.slice.next();
+      if (!core.permit.mayGoOn) await this.#awaitTurn();
     }
   }
 
@@ -214,6 +215,16 @@ export class BatchLane extends Lane {
     if (outcome === 'whole batch') this.#resolve(this.#end);
   }
 
+  /** Lets the event loop turn, and waits for the permit to work, unless the lane has no further use for it. */
+  async #awaitTurn(): Promise<void> {
+    const { permit, slice } = this.#parts.core;
+    const isEnding = (): boolean => this.isStopping || !this.#parts.isRunning() || this.#isStale;
+    do {
+      while (slice.isOver) await slice.next();
+      if (!permit.isHeld) await this.awaitPermit(permit, isEnding);
+    } while (!permit.mayGoOn && !isEnding());
+  }
+
   get #mayGoOn(): boolean {
     return !this.isStopping && !this.state.isPaused && this.#parts.isRunning() && !this.#isStale;
   }
@@ -232,10 +243,9 @@ export class BatchLane extends Lane {
     return this.isOver ? (this.runner.lanes.get(this.state) as BatchLane | undefined) : this;
   }
 
-  /** Heartbeats are sent by a timer, which needs a turn of the event loop. */
+  /** Heartbeats are sent by a timer, which needs a turn of the event loop. As in kafkajs, the call waits for a coordinator that is unavailable. */
   readonly #heartbeat = async (): Promise<void> => {
-    const { slice } = this.#parts.core;
-    while (slice.isOver) await slice.next();
+    if (!this.#parts.core.permit.mayGoOn) await this.#awaitTurn();
     if (this.#current?.isStopping === true || this.#isLost) throw this.#interruption();
   };
 

@@ -195,11 +195,15 @@ export class Member implements RunStrategy {
     if (this.#isRunning && outage !== null && client.platform.clock.monotonic() - outage.sinceMs > retry.totalMs)
       this.runner.failure = { error: retry.exceeded(outage.error) };
     if (this.isDone) this.#core.poller.wakeup();
-    if (!this.#isRunning) return false;
+    if (!this.#isRunning) {
+      // Lanes may be waiting for the permit to work.
+      this.runner.stopped.raise();
+      return false;
+    }
     this.#commitStarts();
     if (this.commits.takeMoves()) void this.#commitOrWarn();
     if (!this.#hasBegun && !this.#begin()) return false;
-    if ((run.eachMessage ?? run.eachBatch) !== null && this.#core.membership!.generation >= 0)
+    if ((run.eachMessage ?? run.eachBatch) !== null && this.#core.permit.isHeld)
       this.runner.dispatch(this.#core.assigned.waiting, (state) => new BatchLane(this.#laneParts, state));
     const count = this.runner.running;
     if (count === 0) this.#group.onIdle(client.metadata.view.brokers.keys(), settings.fetchMaxWaitMs + BUSY_WAIT_MS);

@@ -290,7 +290,7 @@ export class StreamsWorker {
     if (mode === 'flush') return LONGEST_POLL_MS;
     const { clock } = this.#options.platform;
     const toCommitMs = this.#hasProcessed ? this.#toCommitMs() : LONGEST_POLL_MS;
-    const punctuating = mode === 'process' && !this.#output.isFull ? running.filter(({ task }) => task.isIdle) : [];
+    const punctuating = mode === 'process' && !this.#turns.isBlocked ? running.filter(({ task }) => task.isIdle) : [];
     const punctuations = punctuating.map(({ task }) => (task.nextSystemPunctuation ?? Infinity) - clock.now());
     return Math.max(0, Math.min(LONGEST_POLL_MS, toCommitMs, ...punctuations));
   }
@@ -513,6 +513,14 @@ export class StreamsWorker {
       this.#throwFailure();
       const tasks = involved();
       const deferring = tasks.find((one) => leaving.includes(one) && one.task.isIdle && one.task.hasDeferred);
+      // The other half of the time for a stop is for the commit.
+      const leftMs = startMs + Math.min(settings.stopTimeoutMs, (this.#stopDeadlineMs - startMs) / 2) - platform.clock.monotonic();
+      const { permit } = this.#consumer;
+      if (!permit.isHeld && (deferring !== undefined || !tasks.every(isSettled))) {
+        if (permit.isLost || leftMs <= 0) throw new TasksLost('the group may have gone on without this instance');
+        await this.#progress(leftMs);
+        continue;
+      }
       if (deferring !== undefined) {
         await this.#output.begin();
         this.#hasProcessed = true;
@@ -527,8 +535,6 @@ export class StreamsWorker {
         continue;
       }
       if (tasks.every(isSettled)) return;
-      // The other half of the time for a stop is for the commit.
-      const leftMs = startMs + Math.min(settings.stopTimeoutMs, (this.#stopDeadlineMs - startMs) / 2) - platform.clock.monotonic();
       // A slow close() must not cost the last commit.
       const slow = leftMs <= 0 ? tasks.find(({ task }) => task.isAwaitingClose) : undefined;
       if (slow !== undefined) {

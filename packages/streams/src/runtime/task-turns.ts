@@ -1,4 +1,5 @@
 /** Gives the tasks of a worker their turns. A turn is short, so that timers, heartbeats and queries have theirs too. */
+import type { Consumer } from '@millrace/consumer';
 import type { Clock } from '@millrace/platform';
 import type { TaskInstance } from './task-instance.js';
 import type { TaskOutput } from './task-output.js';
@@ -15,19 +16,14 @@ export type TurnMode = 'process' | 'finish' | 'flush';
 export class TaskTurns {
   readonly #clock: Clock;
   readonly #output: TaskOutput;
-  readonly #consumer: Parameters<TaskInstance['idling']['check']>[2];
+  readonly #consumer: Consumer;
   readonly #limit: WorkerOptions['commitLimit'];
   /** The task that goes first, so that a slow one does not take every turn. */
   #first = 0;
   /** The records that were taken since the last commit. */
   taken = 0;
 
-  constructor(
-    clock: Clock,
-    output: TaskOutput,
-    consumer: Parameters<TaskInstance['idling']['check']>[2],
-    limit: WorkerOptions['commitLimit'],
-  ) {
+  constructor(clock: Clock, output: TaskOutput, consumer: Consumer, limit: WorkerOptions['commitLimit']) {
     this.#clock = clock;
     this.#output = output;
     this.#consumer = consumer;
@@ -38,8 +34,13 @@ export class TaskTurns {
     return this.taken >= this.#limit.records;
   }
 
+  /** Any step can call the application, whose writes to other systems must not follow those of the next owner of its task. */
+  get isBlocked(): boolean {
+    return this.#output.isFull || !this.#consumer.permit.isHeld;
+  }
+
   hasWork(tasks: readonly TaskInstance[], mode: TurnMode): boolean {
-    if (this.#output.isFull) return false;
+    if (this.isBlocked) return false;
     return tasks.some(({ task, idling, partitions }) => {
       if (task.canStep) return true;
       if (mode !== 'process') return mode === 'flush' && task.canFlush;
@@ -50,6 +51,8 @@ export class TaskTurns {
 
   /** @throws StreamsError */
   run(tasks: readonly TaskInstance[], mode: TurnMode): void {
+    // The begin of a transaction may have waited since `hasWork`.
+    if (this.isBlocked) return;
     const endMs = this.#clock.monotonic() + TURN_MS;
     for (let left = tasks.length; left > 0; left--) {
       const instance = tasks[this.#first % tasks.length]!;
