@@ -398,7 +398,7 @@ export function testNewGroups(start: () => Promise<BrokerOfSuite>, isApache: boo
     const member = await shareMember('share-admin', { clientId: 'someone' });
     member.subscribe('share-admin');
     let polled = 0;
-    while (polled < 40) polled += (await member.poll()).count;
+    while (polled < 40) polled += (await pollProcessed(member)).count;
     expect((await admin.listGroups({ types: ['share'], states: ['Stable'] })).map(({ groupId }) => groupId)).toContain('share-admin');
     expect((await admin.listConsumerGroups()).map(({ groupId }) => groupId)).not.toContain('share-admin');
     expect(await admin.describeShareGroups(['share-admin', 'nobody'])).toMatchObject([
