@@ -168,6 +168,7 @@ export class ShareFetch implements DataWaiter {
       const found = shared.partition.log.read(fetchOffset, Math.min(bytesLeft, MAX_BYTES_OF_PARTITION), {
         upTo: settings.readCommitted ? 'lastStable' : 'highWatermark',
         minOneBatch: readable.length === 0,
+        isConsumer: true,
       });
       if (found.errorCode !== ErrorCode.NONE || found.records === null || found.records.byteLength === 0) continue;
       shared.isReading = true;

@@ -35,6 +35,13 @@ export interface ShareGroupsEnvironment {
   broker(): BrokerConfig;
 }
 
+/** The settings of a group, and what they were made from. */
+interface KeptSettings {
+  readonly image: MetadataImage;
+  readonly broker: BrokerConfig;
+  readonly settings: ShareGroupSettings;
+}
+
 /** A broker registers this if its share groups start at the beginning and have a dead-letter topic by default. */
 export const shareDefaultsFeature: FeatureRange = {
   name: featureExtensions.shareDefaults.name,
@@ -53,6 +60,8 @@ export class ShareGroups {
   readonly #environment: ShareGroupsEnvironment;
   /** By group, topic ID and partition. */
   readonly #partitions = new Map<string, Map<string, LedSharePartition>>();
+  /** Only for the groups in `#partitions`, whose fetches each need their settings several times. */
+  readonly #settings = new Map<string, KeptSettings>();
 
   /** @param sessionLimit group.share.max.share.sessions */
   constructor(sessionLimit: number, environment: ShareGroupsEnvironment) {
@@ -62,6 +71,16 @@ export class ShareGroups {
 
   /** The settings of a group: its own, or else those of the broker. */
   settingsOf(groupId: string): ShareGroupSettings {
+    const image = this.#environment.image();
+    const broker = this.#environment.broker();
+    const kept = this.#settings.get(groupId);
+    if (kept?.image === image && kept.broker === broker) return kept.settings;
+    const settings = this.#readSettings(groupId);
+    if (this.#partitions.has(groupId)) this.#settings.set(groupId, { image, broker, settings });
+    return settings;
+  }
+
+  #readSettings(groupId: string): ShareGroupSettings {
     const environment = this.#environment;
     const settings = environment.settings.of(groupId);
     const deadLetters = this.#supportsDeadLetters
@@ -145,6 +164,7 @@ export class ShareGroups {
     if (this.sessions.hasGroup(groupId) || this.#partitions.get(groupId) !== partitions) return;
     for (const partition of partitions?.values() ?? []) partition.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     this.#partitions.delete(groupId);
+    this.#settings.delete(groupId);
     metrics.removeGroup(groupId);
   }
 
@@ -152,6 +172,7 @@ export class ShareGroups {
     for (const partitions of this.#partitions.values())
       for (const partition of partitions.values()) partition.close(ErrorCode.NOT_LEADER_OR_FOLLOWER);
     this.#partitions.clear();
+    this.#settings.clear();
   }
 }
 
