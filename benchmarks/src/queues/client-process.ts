@@ -3,10 +3,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { JobTally, systemMs, type Job } from './job-tally.js';
 import { libraries, type JobSender, type LibraryName } from './libraries.js';
 
-/** Without a rate, the jobs are sent as fast as possible. */
 export interface Load {
   readonly jobs: number;
-  readonly jobsPerSecond: number | null;
+  /** Jobs per second, or as fast as the server acknowledges them: in large calls, or one at a time. */
+  readonly pace: number | 'bulk' | 'serial';
 }
 
 /** `cpu` requests the microseconds of CPU time so far. A worker responds to a load when it has handled those jobs. */
@@ -34,10 +34,12 @@ async function respond(request: ClientRequest): Promise<unknown> {
     return user + system;
   }
   if (role === 'worker') return tally.reach((total += request.jobs));
-  const { jobs, jobsPerSecond } = request;
+  const { jobs, pace } = request;
   const opened = await (sender ??= libraries[name].sender(server, queue));
   const startMs = systemMs();
-  await (jobsPerSecond === null ? sendInBulk(opened, jobs) : sendAtRate(opened, jobs, jobsPerSecond));
+  if (pace === 'bulk') await sendInBulk(opened, jobs);
+  else if (pace === 'serial') await sendSerially(opened, jobs);
+  else await sendAtRate(opened, jobs, pace);
   return startMs;
 }
 
@@ -52,6 +54,10 @@ async function sendInBulk(opened: JobSender, jobs: number): Promise<void> {
       await opened.sendMany(Array.from({ length: Math.min(left, BULK_JOBS) }, nextJob));
   };
   await Promise.all(Array.from({ length: CONCURRENT_BULKS }, sendRest));
+}
+
+async function sendSerially(opened: JobSender, jobs: number): Promise<void> {
+  for (let count = 0; count < jobs; count++) await opened.send(nextJob());
 }
 
 /** A send does not wait for the one before it, so a server that stalls is charged for every job that waited. */

@@ -38,18 +38,21 @@ const processFile = fileURLToPath(new URL('client-process.ts', import.meta.url))
 const SETTLE_MS = 200;
 /** A load that takes this much longer than its schedule has lost a job. */
 const LIMIT_MS = 600_000;
-/** Single jobs take other paths than bulks. This rate lets V8 compile those in seconds, as it has in a service that has run for a while. */
-const WARM_UP_RATE = 500;
+/**
+ * Single jobs take other paths than bulks, and V8 optimizes those only after thousands of requests. So the low rate follows this many times
+ * its own jobs. They are sent one at a time, because at a high rate our producer would put them into few requests.
+ */
+const WARM_UP_FACTOR = 40;
 
 export async function measureQueue(server: QueueServer, queue: string, { jobs, seconds }: QueuePlan): Promise<Figures> {
   const start = (role: string): ChildModule =>
     new ChildModule(processFile, [role, server.name, String(server.address.port), queue], { source: false });
   const parts = { server, producer: start('producer'), worker: start('worker') };
   try {
-    await apply(parts, { jobs: Math.ceil(jobs / 5), jobsPerSecond: null });
-    const full = await apply(parts, { jobs, jobsPerSecond: null });
-    await apply(parts, { jobs: Math.ceil((WARM_UP_RATE * seconds) / 2), jobsPerSecond: WARM_UP_RATE });
-    const low = await apply(parts, { jobs: LOW_RATE * seconds, jobsPerSecond: LOW_RATE });
+    await apply(parts, { jobs: Math.ceil(jobs / 5), pace: 'bulk' });
+    const full = await apply(parts, { jobs, pace: 'bulk' });
+    await apply(parts, { jobs: WARM_UP_FACTOR * LOW_RATE * seconds, pace: 'serial' });
+    const low = await apply(parts, { jobs: LOW_RATE * seconds, pace: LOW_RATE });
     return {
       jobsPerSecond: full.jobsPerSecond,
       fullCpu: full.cpu.all,
@@ -70,7 +73,7 @@ export async function measureQueue(server: QueueServer, queue: string, { jobs, s
 
 async function apply(parts: Parts, load: Load): Promise<LoadResult> {
   const before = await cpuMicros(parts);
-  const scheduledMs = load.jobsPerSecond === null ? 0 : (1000 * load.jobs) / load.jobsPerSecond;
+  const scheduledMs = typeof load.pace === 'number' ? (1000 * load.jobs) / load.pace : 0;
   const limit = setTimeout(() => parts.worker.kill(), scheduledMs + LIMIT_MS);
   const responses = Promise.all([parts.producer.request(load), parts.worker.request(load)]);
   const [startMs, arrivals] = (await responses.finally(() => clearTimeout(limit))) as [number, Arrivals];
