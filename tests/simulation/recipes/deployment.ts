@@ -26,7 +26,7 @@ const GRACE_PERIOD_MS = 30_000;
 /** Less than `maxPollIntervalMs`, for which a member that has stopped polling would hold up its group. */
 const CATCH_UP_MS = 200_000;
 
-const properties = {
+export const properties = {
   listeners: `PLAINTEXT://:${BROKER_PORT},CONTROLLER://:9093`,
   'advertised.listeners': `PLAINTEXT://${bootstrapServers}`,
   'controller.quorum.bootstrap.servers': `${BROKER_HOST}:9093`,

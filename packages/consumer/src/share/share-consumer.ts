@@ -34,6 +34,7 @@ import { SubscribeCalls } from '../subscription.js';
 import { TopicRefresher } from '../topic-refresher.js';
 import type { AcknowledgementResult } from './acknowledgement-results.js';
 import { acknowledgeTypes, type AcknowledgeType } from './acquired-records.js';
+import { AssignmentWait } from './assignment-wait.js';
 import { GroupRules } from './group-rules.js';
 import { DEFAULT_LIMIT } from './group-settings.js';
 import type { JobIntake } from './job-intake.js';
@@ -65,6 +66,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
   readonly #rules: GroupRules;
   readonly #subscribeCalls = new SubscribeCalls();
   readonly #upkeep: Upkeep;
+  readonly #assignmentWait: AssignmentWait;
   #topics: readonly string[] = [];
   /** The topics that the coordinator has. */
   #sentTopics: readonly string[] | null = null;
@@ -129,6 +131,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#last = new LastPoll(this.#client.platform, this.#changed, this.#fetcher);
     this.#upkeep = new Upkeep(this.#client.platform.clock, this.#fetcher);
     this.#rules = new GroupRules(this.#client, this.#settings, this.#changed);
+    this.#assignmentWait = new AssignmentWait(this.#client.platform, groupId, () => this.#lacksAssignment);
   }
 
   /** @internal Kafka's tools follow the broker's defaults, also if those skip records. */
@@ -399,6 +402,8 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
       if (this.#departure !== null) return [{ code: 'RUN_ENDED', text: RUN_HAS_ENDED }];
       const isOutside = this.#topics.length > 0 && this.#member.epoch < 0;
       if (isOutside) return [{ code: 'NOT_IN_GROUP', text: `the consumer is not a member of group '${this.#settings.groupId}'` }];
+      const unassigned = this.#assignmentWait.problem;
+      if (unassigned !== null) return [unassigned];
       const stuck = this.#runner?.problems ?? [...this.#guard.problems, ...stuckJobs(this.#last.intake.waiting, [])];
       return [...stuck, ...(await fullPartitions(this.#client, this.#fetcher, this.#rules.recordLocks, late))];
     });
@@ -498,6 +503,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     if (this.#member.takeLost()) this.#followed = null;
     if (this.#topics.length > 0) this.#member.join();
     this.#refresher.refreshIfNeeded();
+    this.#assignmentWait.check();
     const assignment = this.#member.assignment?.topicPartitions ?? null;
     if (assignment === this.#followed) return;
     const { partitions, known } = this.#names.partitionsOf(assignment ?? []);
@@ -506,6 +512,12 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     if (known !== assignment) return;
     this.#followed = assignment;
     this.#shared.rebalanced();
+  }
+
+  /** `TopicRefresher` reports a topic that does not exist. */
+  get #lacksAssignment(): boolean {
+    if (this.#member.epoch < 0 || (this.#member.assignment?.topicPartitions.length ?? 0) > 0) return false;
+    return this.#topics.some((topic) => this.#client.metadata.view.partition(topic, 0) !== undefined);
   }
 
   /** The records of the last poll that were renewed. They come before others, because their locks run again. */
@@ -536,7 +548,9 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
         }
         this.#upkeep.sendSometimes();
         this.#upkeep.renewSometimes('run', intake.waiting);
-        await (this.#slice.isOver ? this.#slice.next() : this.#changed.wait(this.#upkeep.sleepMs));
+        if (!this.#slice.isOver) await this.#changed.wait(this.#upkeep.sleepMs);
+        // A wait uses up the slice too. A round without one could start no job, and its acknowledgements would delay the next fetch.
+        if (this.#slice.isOver) await this.#slice.next();
       }
     } finally {
       const stopped = runner.stop();
