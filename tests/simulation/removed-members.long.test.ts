@@ -69,7 +69,7 @@ const startSink: Start = (platform, write) => {
   const { 'group.id': _group, ...alone } = workerProperties(bootstrapServers);
   return startWorkerWithoutApi({
     platform,
-    properties: { ...alone, 'offset.storage.file.filename': '/offsets' },
+    properties: { ...alone, 'offset.storage.file.filename': '/offsets', 'offset.flush.interval.ms': '60000' },
     connectors: [defineSink({ name: 'Copy', version: '1', options: {}, open: () => ({ put }) })],
     start: [{ name: 'copy', 'connector.class': 'Copy', topics: TOPIC }],
   });
@@ -111,13 +111,13 @@ describe.each(seeds({ ci: 1, short: 3, full: 40 }))('with seed %i', (seed) => {
       const callMs = losesDatabase ? 5 : 150;
       const table = new Map<number, number>();
       const lateCalls: number[] = [];
-      let busy: string | null = null;
+      let onCall = (_host: string): void => {};
       let cutOff: string | null = null;
       const writeOn =
         (host: string): Write =>
         async (given) => {
           const value = Number(String(given));
-          busy = host;
+          onCall(host);
           if (cutOff === host && isRemoved()) lateCalls.push(value);
           await wait(callMs);
           if (cutOff === host && losesDatabase) throw new Error('connect ECONNREFUSED');
@@ -131,7 +131,8 @@ describe.each(seeds({ ci: 1, short: 3, full: 40 }))('with seed %i', (seed) => {
         for (let value = 0; value < RECORDS; value++)
           simulation.after(20 * value, () => void producer.send({ topic: TOPIC, key: String(value % KEYS), value: String(value) }));
         await wait(1_500 + random.below(500));
-        const host = busy!;
+        // A member that is cut off between two calls has nothing to retry.
+        const host = await new Promise<string>((resolve) => (onCall = resolve));
         cutOff = host;
         if (connections === 'close') {
           network.reject(host, BROKER_HOST, true);
