@@ -36,7 +36,7 @@ import { checkedRecords } from './open-poll.js';
 import { PartitionState } from './partition-state.js';
 import { LONGEST_SLEEP_MS } from './poller.js';
 import { feeds, recordLoop, type RecordFeed } from './record-feed.js';
-import { warnOfMissingTopic } from './run/dead-letter.js';
+import { prepareDeadLetterTopic } from './run/dead-letter.js';
 import { outsideHandler } from './run/handler-calls.js';
 import { recordStrategy } from './run/record-strategy.js';
 import { runSettings, type RunOptions } from './run/run-options.js';
@@ -290,7 +290,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     this.#readOn('run');
     const parts = { settings, consumerSettings: this.#settings, consumer: this, platform: this.#client.platform };
     const polls = { timeoutMs: LONGEST_SLEEP_MS, maxRecords: this.#settings.maxPollRecords, signal: settings.signal };
-    const endCheck = warnOfMissingTopic(this, settings.deadLetter, parts.platform.logger);
+    const endCheck = prepareDeadLetterTopic(this, settings.deadLetter, parts.platform.logger);
     try {
       await this.#core.runs.run(recordStrategy(this.#core, this.#client, parts), polls);
     } finally {

@@ -101,7 +101,7 @@ export function checkDeadLetter(deadLetter: DeadLetterOptions): void {
 }
 
 /** Creates a missing topic in the background, and warns if the cluster refuses. Returns a function that ends the attempt. */
-export function warnOfMissingTopic(consumer: object, deadLetter: DeadLetterOptions | undefined, logger: Logger): () => void {
+export function prepareDeadLetterTopic(consumer: object, deadLetter: DeadLetterOptions | undefined, logger: Logger): () => void {
   const topics = deadLetter === undefined ? undefined : failureTopicsOf(deadLetter);
   if (deadLetter === undefined || topics === undefined || checkedTopics.get(consumer) === deadLetter.topic) return () => {};
   const { topic } = deadLetter;

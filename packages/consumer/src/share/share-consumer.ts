@@ -27,7 +27,7 @@ import { TopicNames } from '../group/topic-names.js';
 import { ensureNoReadAhead, ReadGuard, refuse, warnOfRepeat } from '../loop-errors.js';
 import { checkedRecords } from '../open-poll.js';
 import { ProcessSpans } from '../process-spans.js';
-import { warnOfMissingTopic } from '../run/dead-letter.js';
+import { prepareDeadLetterTopic } from '../run/dead-letter.js';
 import { IDLE_AFTER_RUN_MS, LEAVE_DELAY_MS, RUN_HAS_ENDED } from '../run/departure.js';
 import { HandlerCalls } from '../run/handler-calls.js';
 import { SubscribeCalls } from '../subscription.js';
@@ -358,7 +358,7 @@ export class ShareConsumer implements AsyncIterable<ConsumerRecord> {
     this.#isStopping = false;
     this.#fetcher.isOfRun = true;
     const forgetSignal = onAbort(signal, () => void this.stop());
-    const endCheck = warnOfMissingTopic(this, runner.settings.deadLetter, this.#client.platform.logger);
+    const endCheck = prepareDeadLetterTopic(this, runner.settings.deadLetter, this.#client.platform.logger);
     const running = this.#run(runner).finally(() => {
       this.#runner = null;
       endCheck();
