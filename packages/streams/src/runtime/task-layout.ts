@@ -30,7 +30,7 @@ export function taskLayout(topology: Topology, { applicationId, isExactlyOnce, i
     return { id: subtopology.id, topics: sourceTopics(topology, applicationId, subtopology), hasState: storesOf(subtopology).length > 0 };
   });
   const parts = subtopologies.flatMap((subtopology) => partsOf(topology, applicationId, subtopology));
-  // @compat 0.9: its instances of the same program read aborted records, also from changelogs, so they must not share tasks with this one.
+  // @compat 0.10: its instances have this part, and a rolling deployment shares tasks only between equal layouts.
   if (isExactlyOnce && isDefaultGuarantee) parts.push('exactly-once as the default');
   return { groups, parts: [...new Set(parts)].toSorted() };
 }
