@@ -16,8 +16,8 @@ export const optionNames: Readonly<Record<ClientKind, readonly string[]>> = {
     sessionTimeoutMs heartbeatIntervalMs maxPollIntervalMs fetchMinBytes fetchMaxWaitMs fetchMaxBytes maxPartitionFetchBytes maxPollRecords
     isolationLevel partitionAssignors allowAutoCreateTopics excludeInternalTopics clientRack checkCrcs defaultApiTimeoutMs rebalanceListener
     streamsGroup`),
-  shareConsumer: words(`groupId shareAcknowledgementMode shareAcquireMode acknowledgementCommitCallback maxPollRecords maxPollIntervalMs
-    fetchMinBytes fetchMaxWaitMs fetchMaxBytes allowAutoCreateTopics clientRack checkCrcs`),
+  shareConsumer: words(`groupId shareAcknowledgementMode shareAcquireMode assumedConfigs acknowledgementCommitCallback maxPollRecords
+    maxPollIntervalMs fetchMinBytes fetchMaxWaitMs fetchMaxBytes allowAutoCreateTopics clientRack checkCrcs`),
   admin: ['defaultApiTimeoutMs'],
 };
 
