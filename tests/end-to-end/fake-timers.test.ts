@@ -5,10 +5,10 @@ import { startBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
 import { expect, onTestFinished, test, vi } from 'vitest';
 
-const now = 1_700_000_000_000;
+const NOW_MS = 1_700_000_000_000;
 const runners = [
-  { name: 'Vitest', enable: () => vi.useFakeTimers({ now }), reset: () => vi.useRealTimers() },
-  { name: 'node:test', enable: () => mock.timers.enable({ now }), reset: () => mock.timers.reset() },
+  { name: 'Vitest', enable: () => vi.useFakeTimers({ now: NOW_MS }), reset: () => vi.useRealTimers() },
+  { name: 'node:test', enable: () => mock.timers.enable({ now: NOW_MS }), reset: () => mock.timers.reset() },
 ];
 const properties = Object.fromEntries(
   ['share', 'consumer'].flatMap((type) =>
@@ -36,8 +36,8 @@ test.each(runners)('a share consumer and a consumer get a new topic under the fa
     });
     return timestamps;
   };
-  expect(await receive(worker, 'jobs')).toEqual([now]);
-  expect(await receive(consumer, 'orders')).toEqual([now]);
+  expect(await receive(worker, 'jobs')).toEqual([NOW_MS]);
+  expect(await receive(consumer, 'orders')).toEqual([NOW_MS]);
   // The group has an assignment already, so this topic needs a second one.
-  expect(await receive(consumer, 'refunds')).toEqual([now]);
+  expect(await receive(consumer, 'refunds')).toEqual([NOW_MS]);
 });

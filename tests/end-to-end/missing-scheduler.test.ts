@@ -2,7 +2,9 @@ import { startBroker } from '@millrace/broker';
 import { Producer } from '@millrace/producer';
 import { Scheduler } from '@millrace/streams';
 import { expect, onTestFinished, test } from 'vitest';
+// @boundaries-ignore The tools are a program, and export nothing.
 import { runTool } from '../../apps/millrace/src/run-tool.js';
+// @boundaries-ignore The tools are a program, and export nothing.
 import { fakeIo } from '../../apps/millrace/test/fake-io.js';
 
 async function run(command: string) {

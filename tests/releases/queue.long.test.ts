@@ -18,9 +18,9 @@ test.each(archiveNames(/-queue-/))('%s delivers each job that is left once', asy
   await scheduler.start();
   const worker = kafka.shareConsumer({ groupId: 'mailer' });
   worker.subscribe('jobs');
-  const done = [];
+  const done: string[] = [];
   const running = worker.run({ eachMessage: ({ message }) => void done.push(message.valueText) });
-  const expected = [...stored.unfinished, ...stored.scheduled, ...stored.deadLetters];
+  const expected: string[] = [...stored.unfinished, ...stored.scheduled, ...stored.deadLetters];
   await expect.poll(() => done).toEqual(expect.arrayContaining(expected));
   await worker.close();
   await running;

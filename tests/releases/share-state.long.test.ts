@@ -11,7 +11,7 @@ import { currentProgram } from './opened-archive.js';
 
 const PORT = 22_140;
 const JOBS = 8_000;
-const SLOW = ['0', '2500', '2501', '7000'];
+const slowJobs = ['0', '2500', '2501', '7000'];
 const PATIENCE = { timeout: 120_000, interval: 200 };
 const topics = {
   'offsets.topic.num.partitions': '1',
@@ -78,10 +78,10 @@ async function leaveSlowJobs(): Promise<string> {
     recordsConcurrentlyProcessed: 200,
     stopTimeoutMs: 1,
     eachMessage: ({ message: { valueText } }) =>
-      SLOW.includes(valueText) ? new Promise(() => {}) : Number(valueText) % 50 === 7 ? 'reject' : undefined,
+      slowJobs.includes(valueText) ? new Promise(() => {}) : Number(valueText) % 50 === 7 ? 'reject' : undefined,
   });
   const lag = async (): Promise<unknown> => (await admin.listShareGroupOffsets('g'))[0]?.lag;
-  await expect.poll(lag, PATIENCE).toBe(SLOW.length);
+  await expect.poll(lag, PATIENCE).toBe(slowJobs.length);
   await worker.close();
   await running;
   await broker.stop();
@@ -99,5 +99,5 @@ async function expectSlowJobs(): Promise<void> {
   await expect.poll(() => done, PATIENCE).toContain('new');
   await worker.close();
   await running;
-  expect(done).toEqual([...SLOW, 'new']);
+  expect(done).toEqual([...slowJobs, 'new']);
 }

@@ -53,8 +53,12 @@ describe('reads', () => {
       await story.cluster.createTopic('dlq.t', 1, 1, { 'errors.deadletterqueue.group.enable': 'true' });
       await story.produce(11);
       await story.untilTiered();
-      const letters = { groupId: 'g', source: story.cluster.replica(1, 't'), firstOffset: 4, lastOffset: 9, deliveryCount: 1, reason: '' };
-      await writeDeadLetters(story.cluster.node(1).node, { topic: 'dlq.t', copiesRecords: true }, letters);
+      const letters = {
+        groupId: 'g',
+        source: story.cluster.replica(1, 't'),
+        ranges: [{ firstOffset: 4, lastOffset: 9, deliveryCount: 1, reason: '' }],
+      };
+      await writeDeadLetters(story.cluster.node(1).node, { topic: 'dlq.t', copiesRecords: true }, letters, new Map());
       const { records } = story.cluster.replica(1, 'dlq.t').log.read(0, 10_000, { upTo: 'logEnd', minOneBatch: true });
       const bytes = new Uint8Array(records!.byteLength);
       await records!.readInto(bytes, 0, 0, bytes.length);
