@@ -42,7 +42,7 @@ const LIMIT_MS = 600_000;
  * Single jobs take other paths than bulks, and V8 optimizes those only after thousands of requests. So the low rate follows this many times
  * its own jobs. They are sent one at a time, because at a high rate our producer would put them into few requests.
  */
-const WARM_UP_FACTOR = 40;
+const WARM_UP_FACTOR = 20;
 
 export async function measureQueue(server: QueueServer, queue: string, { jobs, seconds }: QueuePlan): Promise<Figures> {
   const start = (role: string): ChildModule =>
