@@ -3,6 +3,7 @@ import { valueText } from '@millrace/config/options';
 import { isError, type LogFields, type Logger, type Platform } from '@millrace/platform';
 import { warn } from '@millrace/platform/warnings';
 import type { RecordHeader } from '@millrace/protocol';
+import { DAY_MS } from '@millrace/text/time-units';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { FailureMetrics } from '../consumer-metrics.js';
 import type { ProcessSpans } from '../process-spans.js';
@@ -82,7 +83,6 @@ interface FailureTopics {
 
 /** A dead letter outlives its original, so no default of the cluster may delete it. */
 const deadLetterConfigs = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' };
-const DAY_MS = 86_400_000;
 /** Kafka's default. A retry topic with a delay of days needs this much after the delay, or its records could expire while they wait. */
 const USUAL_RETENTION_MS = 7 * DAY_MS;
 /** The names follow those of Kafka Connect (`__connect.errors.topic`) and Kafka Streams. */
