@@ -20,6 +20,8 @@ const sources = ['broker', 'config', 'controller', 'coordinator', 'key-stores']
       (file) => `packages/${name}/src/${file.replaceAll('\\', '/')}`,
     ),
   )
+  // Brokers and clients share the names of these settings.
+  .concat('packages/protocol/src/dead-letter-names.ts')
   .filter((path) => path.endsWith('.ts') && !notReaders.test(path))
   .map((path) => {
     const code = read(path).replaceAll(/\/\*[^]*?\*\/|^\s*\/\/.*/gm, '');
