@@ -73,6 +73,8 @@ export class PartitionState {
   seeks = 0;
   /** Set while a batch handler runs, which can pause and resume the partition within one call. It runs in the context of the pause. */
   onPause: (() => void) | null = null;
+  /** The offset that the application has committed itself since the latest call of a batch handler began; -1 if there is none. */
+  ownCommit = -1;
   highWatermark = -1;
   lastStableOffset = -1;
   /** Since when an open transaction has held `lastStableOffset` below the high watermark; null without one. */

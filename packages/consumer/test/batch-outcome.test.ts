@@ -44,6 +44,8 @@ const deeds: Record<string, Deed> = {
     resolveOffset(3),
     consumer.rewind(messages.slice(7)),
   ],
+  'commits its batch and pauses': async ({ pause }, consumer) => [await consumer.commit([{ ...at, offset: 10 }]), pause()],
+  'commits all but its last record and pauses': async ({ pause }, consumer) => [await consumer.commit([{ ...at, offset: 9 }]), pause()],
   'pauses and seeks': ({ pause }, consumer) => [pause(), consumer.seek(at, 5)],
 };
 
@@ -65,10 +67,16 @@ test.each<[string, boolean | undefined, number, 'fails' | 'goes on']>([
   ['resolves a part and rewinds the rest', undefined, 7, 'goes on'],
   ['resolves a part and rewinds less than the rest', undefined, 4, 'fails'],
   ['pauses and seeks', undefined, 5, 'goes on'],
+  ['commits its batch and pauses', undefined, 10, 'goes on'],
 ])('a call that %s, with eachBatchAutoResolve %s, has offset %i committed, and the run %s', async (deed, autoResolve, offset, end) => {
   const [committed, error] = await afterCall(deeds[deed]!, { eachBatchAutoResolve: autoResolve });
   expect(committed).toBe(offset);
   expect(error).toEqual(end === 'fails' ? expect.any(TypeError) : undefined);
+});
+
+test('a call that commits all but its last record, and pauses, fails the run', async () => {
+  const [, error] = await afterCall(deeds['commits all but its last record and pauses']!);
+  expect(error).toBeInstanceOf(TypeError);
 });
 
 test('the error names the batch and both remedies', async () => {

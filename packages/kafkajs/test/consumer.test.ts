@@ -197,6 +197,24 @@ test.each([
   },
 );
 
+test('goes on after a handler that commits its whole batch itself, and pauses', async () => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 1, 2);
+  const consumer = await world.consumer('orders');
+  const seen = [];
+  await consumer.run({
+    autoCommit: false,
+    async eachBatch({ batch, pause }) {
+      await consumer.commitOffsets([{ topic: 'orders', partition: 0, offset: String(Number(batch.lastOffset()) + 1) }]);
+      seen.push(...batch.messages.map(({ offset }) => offset));
+      pause()();
+    },
+  });
+  await expect.poll(() => seen).toEqual(['0', '1']);
+  await (await world.producer()).send({ topic: 'orders', messages: [{ value: 'a' }] });
+  await expect.poll(() => seen).toEqual(['0', '1', '2']);
+});
+
 test('with eachBatchAutoResolve false, repeats a batch at whose first message a handler pauses', async () => {
   await using world = await startWorld(ours);
   await world.topic('orders', 1, 2);

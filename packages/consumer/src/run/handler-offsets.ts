@@ -81,6 +81,7 @@ export class HandlerOffsets {
     for (const [index, state] of states.entries()) {
       if (state === undefined) continue;
       this.#latest.set(state, offsets[index]!);
+      state.ownCommit = offsets[index]!.offset;
     }
     if (call === undefined) {
       this.#warnOfLostCalls(offsets);

@@ -130,6 +130,7 @@ export class OrderedLane extends RecordLane implements SharingLane {
     const report: BatchReport = { usedResolve: false, hasPaused: false };
     const onPause = (): void => void (report.hasPaused ||= call.scope.isCurrent);
     state.onPause = onPause;
+    state.ownCommit = -1;
     try {
       await this.#callForBatch(messages, call, report);
     } finally {
@@ -137,7 +138,13 @@ export class OrderedLane extends RecordLane implements SharingLane {
       if (state.onPause === onPause) state.onPause = null;
     }
     const resolved = this.#next >= end ? 'all' : report.usedResolve ? 'part' : 'nothing';
-    const returned: BatchReturn = { api: 'millrace', autoResolve: settings.eachBatchAutoResolve, resolved, hasPaused: report.hasPaused };
+    const returned: BatchReturn = {
+      api: 'millrace',
+      autoResolve: settings.eachBatchAutoResolve,
+      resolved,
+      hasPaused: report.hasPaused,
+      isCommitted: state.ownCommit > lastOffset,
+    };
     const outcome = transactions === null ? batchOutcome(returned) : 'whole batch';
     if (outcome === 'in doubt' && !this.#isRestDropped) return batchInDoubt(state, lastOffset, returned);
     if (outcome === 'whole batch') this.#next = end;

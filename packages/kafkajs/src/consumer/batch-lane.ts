@@ -196,6 +196,7 @@ export class BatchLane extends Lane {
     };
     const scope = new Scope();
     state.onPause = () => void (hasPaused ||= scope.isCurrent);
+    state.ownCommit = -1;
     slowCalls.begin(this, Number(batch.firstOffset()));
     try {
       // The context shows whether `consumer.pause` comes from this call. It slows down promises, so it is used only where that matters.
@@ -209,7 +210,13 @@ export class BatchLane extends Lane {
       state.onPause = null;
     }
     if (this.#wasInterrupted || this.#isStale) return;
-    const returned: BatchReturn = { api: 'kafkajs', autoResolve: run.eachBatchAutoResolve, resolved, hasPaused };
+    const returned: BatchReturn = {
+      api: 'kafkajs',
+      autoResolve: run.eachBatchAutoResolve,
+      resolved,
+      hasPaused,
+      isCommitted: state.ownCommit > lastMessage,
+    };
     const outcome = batchOutcome(returned);
     if (outcome === 'in doubt') throw batchInDoubt(state, lastMessage, returned);
     if (outcome === 'whole batch') this.#resolve(this.#end);

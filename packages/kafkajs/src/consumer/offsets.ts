@@ -132,6 +132,10 @@ export class CommitPolicy {
   }
 
   commit(offsets: readonly NumberedOffset[]): Promise<void> {
+    for (const { topic, partition, offset } of offsets) {
+      const state = this.#core.assigned.get(partitionKey(topic, partition));
+      if (state !== undefined) state.ownCommit = offset;
+    }
     return this.#commit(() => offsets, Number);
   }
 
