@@ -27,6 +27,9 @@ export class PayloadParser extends KafkaParser {
 
 class PlainSerializer extends KafkaRequestSerializer {
   override encode(value: unknown): ReturnType<KafkaRequestSerializer['encode']> {
+    // NestJS would write the text "255,1". Writing the bytes instead would silently move such keys to other partitions.
+    if (value instanceof Uint8Array && !Buffer.isBuffer(value))
+      throw new TypeError('emit: a key or value is a Uint8Array, which NestJS writes as a list of numbers. Pass Buffer.from(bytes)');
     return super.encode(defined(value));
   }
 }

@@ -41,6 +41,15 @@ test('emit writes a tombstone only for the value null', async () => {
   expect(await broker.readRecords({ topic: 'uploads' })).toMatchObject([{ valueText: '{"key":"uploads/a.png"}' }, { value: null }]);
 });
 
+test('emit refuses a Uint8Array, and writes the bytes of a Buffer', async () => {
+  const client = newClient();
+  const bytes = Uint8Array.of(255, 1);
+  for (const message of [bytes, { value: bytes }, { key: bytes, value: 'a' }])
+    await expect(lastValueFrom(client.emit('bytes', message))).rejects.toThrow('Pass Buffer.from(bytes)');
+  await lastValueFrom(client.emit('bytes', Buffer.from(bytes)));
+  expect((await broker.readRecords({ topic: 'bytes' })).map(({ value }) => [...value])).toEqual([[255, 1]]);
+});
+
 test('emit fails with the error of the broker, and logs it', async () => {
   broker.faults.inject({ api: 'Produce', topic: 'refused', error: 'TOPIC_AUTHORIZATION_FAILED' });
   await expect(lastValueFrom(newClient().emit('refused', 'lamp'))).rejects.toThrow('Not authorized');
