@@ -574,7 +574,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const partitions = this.assignment();
     if (partitions.length > 0 || this.#core.subscription.kind === 'partitions' || this.#core.departure.wasAssigned) return partitions;
     throw new TypeError(
-      `${what}: no partitions are assigned yet. Call it with the partitions that onAssigned of the option rebalanceListener gets, or set autoOffsetReset: '${reset}' for a group without committed offsets`,
+      `${what}: no partitions are assigned yet. For a group without committed offsets, set autoOffsetReset: '${reset}'. To seek after every rebalance, call it in onAssigned of the option rebalanceListener, and await position() of each partition there`,
     );
   }
 

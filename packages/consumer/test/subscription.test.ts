@@ -79,7 +79,7 @@ test.each([
   world.commits.push({ partition: 0, offset: 50, generation: 0 });
   const consumer = world.consumer({ rebalanceListener: { onAssigned: (partitions) => consumer[seek](partitions) } });
   consumer.subscribe('t');
-  expect(() => consumer[seek]()).toThrow(/onAssigned.*autoOffsetReset/);
+  expect(() => consumer[seek]()).toThrow(/autoOffsetReset.*onAssigned/);
   await world.run(async () => {
     await consumer.poll({ timeoutMs: 1_000, maxRecords: 1 }).then((records) => consumer.rewind(records));
     expect(await consumer.position({ topic: 't', partition: 0 })).toBe(position);
