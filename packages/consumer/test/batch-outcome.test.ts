@@ -1,4 +1,5 @@
 /** What counts as processed when `eachBatch` returns. */
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { expect, test } from 'vitest';
 import type { BatchProcessing, Consumer, RunOptions } from '../src/index.js';
 import { GroupWorld } from './group-world.js';
@@ -77,6 +78,14 @@ test.each<[string, boolean | undefined, number, 'fails' | 'goes on']>([
 test('a call that commits all but its last record, and pauses, fails the run', async () => {
   const [, error] = await afterCall(deeds['commits all but its last record and pauses']!);
   expect(error).toBeInstanceOf(TypeError);
+});
+
+knownBug('a batch handler that returns before its first record keeps that batch', 'expected 10 to be +0', async () => {
+  const [committed] = await afterCall(({ messages, resolveOffset }) => {
+    const isStopping = true;
+    for (const { offset } of messages) if (!isStopping) resolveOffset(offset);
+  });
+  expect(committed).toBe(0);
 });
 
 test('the error names the batch and both remedies', async () => {
