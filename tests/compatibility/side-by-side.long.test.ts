@@ -73,7 +73,7 @@ describe.skipIf(missing !== null)(titled("our tools beside Kafka's", missing), (
   });
 
   test('topics, configs, offsets and consumer groups', async () => {
-    const topic = await newTopic(3, 9, { 'retention.ms': '123456' });
+    const topic = await newTopic(3, 9, { 'retention.ms': '123456789' });
     const group = fresh('tools-side-by-side');
     await readAndCommit(topic, group, 9);
     const plan = join(directory, 'plan.csv');
