@@ -156,7 +156,9 @@ test('moves no share group that has workers', async () => {
   await expect
     .poll(() => worker.poll({ timeoutMs: 20 }).then(() => fresh.admin.describeShareGroups(['running'])))
     .toMatchObject([{ members: [{}] }]);
-  expect(await run('restore', 'running')).toMatch(/^1 .*positions of group running.*Stop its members or leave it out with --groups/);
+  const refusal = await run('restore', 'running');
+  expect(refusal).toMatch(/^1 .*positions of group running.*Stop its members or leave it out with --groups/);
+  expect(refusal).toContain('The restore is incomplete: groups can lack their positions');
   expect(await run('restore', 'running', '--groups', '')).toMatch(/^0 /);
   await worker.close();
   expect(await run('restore', 'running')).toMatch(/^0 /);
@@ -230,6 +232,6 @@ test('says that --include leaves out schemas, and restores them under a running 
   await expect.poll(() => get(target, '/schemas/ids/1')).toMatchObject({ schema: '"string"' });
   expect(await register(target, 'next-value', 'int')).toMatchObject({ id: 2 });
   await target.stop();
+  expect(await run('restore', 'typed')).toMatch(/^0 /);
   expect(await get(await start(fresh), '/subjects')).toEqual(['next-value', 'typed-value']);
-  expect(await run('restore', 'typed')).toMatch(/^1 Offset \d+ of _schemas-0 does not have the record of the backup/);
 });

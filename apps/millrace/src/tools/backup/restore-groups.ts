@@ -80,10 +80,10 @@ async function applyGroupSettings({ admin }: Transfer, { group, configs }: Saved
 
 /** Leaves out the positions in topics that are not restored. */
 function translated<Of extends Offset>(targets: readonly Target[], saved: readonly Of[]): Of[] {
-  return targets.flatMap(({ file, base, topic }) => {
+  return targets.flatMap(({ file, base, topic, shifted }) => {
     const offsets = new OffsetMap(file, base);
     const own = saved.filter((one) => one.partition === file.partition && one.topic === file.topic);
-    return own.map((one) => ({ ...one, topic, offset: one.offset === NOT_STARTED ? NOT_STARTED : offsets.from(one.offset) }));
+    return own.map((one) => ({ ...one, topic, offset: one.offset === NOT_STARTED ? NOT_STARTED : shifted(offsets.from(one.offset)) }));
   });
 }
 

@@ -11,15 +11,15 @@ import type { Content } from './record-writer.js';
 
 export interface Target extends TopicPartition {
   readonly file: PartitionFile;
-  /** The records before this offset belong to the cluster, and stay. */
-  readonly start: number;
-  /** The offset of the first saved record. Empty records fill the offsets from `start` up to it, and are deleted at the end. */
+  /** The offset of the first saved record. Empty records fill the offsets before it, and are deleted at the end. */
   readonly base: number;
   /** The offset after the last one. */
   readonly end: number;
   readonly offsetHeader: string | null;
   /** Adapts a saved record that refers to the former cluster. Each run must get the same result, because it compares the records. */
-  readonly rewrite: (record: Content) => Content;
+  readonly rewrite: (record: Content & { readonly offset: number }) => Content;
+  /** Corrects an offset `base + n` for the records that a registry has written between the saved ones. */
+  readonly shifted: (offset: number) => number;
 }
 
 const filler: Content = { key: null, value: null, headers: [], timestamp: -1 };
@@ -86,7 +86,7 @@ function withOffset({ key, value, timestamp, headers }: Content, name: string, o
   return { key, value, timestamp, headers: [...headers, { key: name, value: Buffer.from(String(offset)) }] };
 }
 
-function isSame(expected: Content, { key, value, timestamp, headers }: Content): boolean {
+export function isSame(expected: Content, { key, value, timestamp, headers }: Content): boolean {
   return (
     (expected.timestamp < 0 || expected.timestamp === timestamp) &&
     isSameBytes(expected.key, key) &&

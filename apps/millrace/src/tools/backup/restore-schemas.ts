@@ -1,60 +1,154 @@
 /**
- * A registry claims its topic with a NOOP record when it starts, so the topic of a new cluster is not empty. The saved records follow
- * these claims. Readers ignore a record that is signed with an older claim than the last, so the saved signatures get higher epochs.
+ * Restores the topic of the registry, to which a running registry can write at any moment: it claims the topic after each election, and
+ * notes the progress of exporters. Readers ignore a record whose signature is older than the last claim, and never one without a signature.
+ * So a restore removes the signatures, and finds its records by their order instead of their offsets.
  */
-import { parseWriter, WRITER_HEADER, writerText, type Writer } from '@millrace/schema-registry/internal/leader-claims';
+import { LeaderClaims, parseWriter, WRITER_HEADER } from '@millrace/schema-registry/internal/leader-claims';
+import { ToolError } from '../../cli/tool.js';
 import { SCHEMAS_TOPIC } from './manifest.js';
 import { savedBatches } from './partition-file.js';
 import { readRanges } from './read-ranges.js';
 import type { Content } from './record-writer.js';
-import type { Target } from './restore-partition.js';
+import { Contents, isSame, type Target } from './restore-partition.js';
 import { offsetsAt, type Transfer } from './transfer.js';
 
+/** How much of the backup the topic has. The saved records have numbers from 0. */
+export interface FoundSchemas {
+  /** With the offsets that its records have in the topic. */
+  readonly target: Target;
+  /** The number of the first record that is still to be written. */
+  readonly next: number;
+  /** How many records before it compaction has removed. */
+  readonly removed: number;
+}
+
+/** From the saved record with this number on, the offsets are higher than the numbers by `distance`. */
+interface Shift {
+  readonly number: number;
+  readonly distance: number;
+}
+
+const NOOP_KEY = Buffer.from('{"keytype":"NOOP","magic":0}');
+/** The keys that a registry writes without a request. */
+const BOOKKEEPING = /^[^{]*\{"keytype":"(?:NOOP|MILLRACE_EXPORTER_STATUS|MILLRACE_EXPORTER_DELETION)"[,}]/;
+const WITHOUT_SCHEMAS = `--include '(?!${SCHEMAS_TOPIC}$).*'`;
 const decoder = new TextDecoder();
 
-/** Returns the target as it is, unless it is a topic of a registry that begins with claims which the backup does not have. */
-export async function afterRegistryClaims(transfer: Transfer, target: Target): Promise<Target> {
-  if (target.topic !== SCHEMAS_TOPIC) return target;
-  const claims = await leadingClaims(transfer, target);
-  if (claims.length === 0) return target;
-  const base = claims.at(-1)!.offset + 1;
-  const epochs = claims.reduce((highest, { headers }) => Math.max(highest, writerOf(headers)?.epoch ?? 0), 0);
-  const rewrite = (record: Content): Content => withLaterEpoch(record, epochs);
-  return { ...target, start: base, base, end: base + target.file.saved.records, rewrite };
+/** A registry reads one partition, from offset 0. */
+export function isSchemaLog({ topic, partition, base }: Target): boolean {
+  return topic === SCHEMAS_TOPIC && partition === 0 && base === 0;
 }
 
-/** They end before the records of an interrupted restore. */
-async function leadingClaims(transfer: Transfer, target: Target): Promise<(Content & { readonly offset: number })[]> {
-  const savedClaims = new Set<string>();
-  for (const batch of savedBatches(target.file)) for (const record of batch) if (isClaim(record)) savedClaims.add(identityOf(record));
-  const [[start = 0], [end = 0]] = [await offsetsAt(transfer, [target], 'earliest'), await offsetsAt(transfer, [target], 'latest')];
-  const claims = [];
-  for await (const { records } of readRanges(transfer, [{ topic: target.topic, partition: target.partition, start, end }]))
-    for (const record of records) {
-      if (!isClaim(record) || savedClaims.has(identityOf(record))) return claims;
-      claims.push(record);
+export function withoutSignatures(target: Target): Target {
+  const claims = new LeaderClaims();
+  const ignored = new Set<number>();
+  for (const batch of savedBatches(target.file)) for (const record of batch) if (isIgnored(claims, record)) ignored.add(record.offset);
+  return { ...target, rewrite: (record) => unsigned(record, ignored.has(record.offset)) };
+}
+
+/**
+ * A registry that has all saved schemas may have got more since, because those cannot have their IDs.
+ * @throws ToolError if the topic has a change from elsewhere, and lacks saved ones
+ */
+export async function findSchemas(transfer: Transfer, target: Target): Promise<FoundSchemas> {
+  const saved = new SavedRecords(target);
+  const shifts: Shift[] = [];
+  let [end, removed] = [0, 0];
+  for await (const { offset, record } of recordsOf(transfer, target)) {
+    if (saved.current === undefined) break;
+    if (!isBookkeeping(record)) {
+      const passed = saved.passTo(record);
+      if (saved.current === undefined && passed > 0) throw otherSchemas(offset);
+      if (saved.current === undefined) break;
+      removed += passed;
     }
-  return claims;
+    end = offset + 1;
+    if (!isSame(saved.current, record)) continue;
+    const distance = offset - saved.number;
+    if (distance !== shifts.at(-1)?.distance) shifts.push({ number: saved.number, distance });
+    saved.advance();
+  }
+  const shifted = (number: number): number => Math.min(end, number + (shifts.findLast((shift) => shift.number <= number)?.distance ?? 0));
+  const placedEnd = saved.current === undefined ? end : end + target.end - saved.number;
+  return { target: { ...target, end: placedEnd, shifted }, next: saved.number, removed };
 }
 
-function isClaim({ key }: Content): boolean {
-  return key !== null && /^\{"keytype":"NOOP"[,}]/.test(decoder.decode(key));
+/** @throws ToolError if records of a registry have taken offsets of the saved ones */
+export function requireFormerOffsets({ target }: FoundSchemas): void {
+  if (target.end === target.file.saved.records) return;
+  throw new ToolError(
+    `--keep-offsets: a registry has written to ${SCHEMAS_TOPIC}, and needs no former offsets. First restore with --include ${SCHEMAS_TOPIC} and without that flag, and then the other topics with ${WITHOUT_SCHEMAS}.`,
+  );
 }
 
-/** A restore changes neither part. Other registries do not sign their records, and two can start in the same millisecond. */
-function identityOf({ timestamp, headers }: Content): string {
-  return `${timestamp} ${writerOf(headers)?.name ?? ''}`;
+/** Compaction can have replaced the last saved records only if they are bookkeeping. @throws ToolError */
+export function requireAllSchemas(target: Target, { next }: FoundSchemas): void {
+  for (const saved = new SavedRecords(target, next); saved.current !== undefined; saved.advance())
+    if (!isBookkeeping(saved.current)) throw new ToolError(`${SCHEMAS_TOPIC} has lost records during the restore. Run the command again.`);
 }
 
-function writerOf(headers: Content['headers']): Writer | null {
+/** The saved records as the topic must have them. */
+class SavedRecords {
+  readonly #contents: Contents;
+  #number: number;
+  /** The rest of a batch, in reverse order. */
+  #batch: Content[];
+
+  constructor(target: Target, first: number = 0) {
+    this.#contents = new Contents(target);
+    this.#number = first;
+    this.#batch = this.#contents.batchFrom(first).toReversed();
+  }
+
+  get number(): number {
+    return this.#number;
+  }
+
+  get current(): Content | undefined {
+    return this.#batch.at(-1);
+  }
+
+  advance(): void {
+    this.#batch.pop();
+    this.#number++;
+    if (this.#batch.length === 0) this.#batch = this.#contents.batchFrom(this.#number).toReversed();
+  }
+
+  /** Advances to this record, or to the end. Returns how many of the records on the way are not bookkeeping. */
+  passTo(record: Content): number {
+    let passed = 0;
+    for (; this.current !== undefined && !isSame(this.current, record); this.advance()) if (!isBookkeeping(this.current)) passed++;
+    return passed;
+  }
+}
+
+/** The topic can be the original or an exact copy of it, so its records lose their signatures too. */
+async function* recordsOf(transfer: Transfer, { topic, partition }: Target): AsyncGenerator<{ offset: number; record: Content }> {
+  const [start = 0] = await offsetsAt(transfer, [{ topic, partition }], 'earliest');
+  const [end = 0] = await offsetsAt(transfer, [{ topic, partition }], 'latest');
+  const claims = new LeaderClaims();
+  for await (const { records } of readRanges(transfer, [{ topic, partition, start, end }]))
+    for (const record of records) yield { offset: record.offset, record: unsigned(record, isIgnored(claims, record)) };
+}
+
+/** `claims` must get all records, in their order. */
+function isIgnored(claims: LeaderClaims, { headers }: Content): boolean {
   const signature = headers.find(({ key }) => key === WRITER_HEADER)?.value ?? null;
-  return signature === null ? null : parseWriter(decoder.decode(signature));
+  return claims.judge(signature === null ? null : parseWriter(decoder.decode(signature)), null) === 'void';
 }
 
-function withLaterEpoch(record: Content, epochs: number): Content {
-  const writer = writerOf(record.headers);
-  if (writer === null) return record;
-  const signature = { key: WRITER_HEADER, value: Buffer.from(writerText({ ...writer, epoch: writer.epoch + epochs })) };
-  const { key, value, timestamp, headers } = record;
-  return { key, value, timestamp, headers: headers.map((header) => (header.key === WRITER_HEADER ? signature : header)) };
+/** An ignored record would count without its signature, so a NOOP takes its place. */
+function unsigned({ key, value, timestamp, headers }: Content, isVoid: boolean): Content {
+  const others = headers.filter((header) => header.key !== WRITER_HEADER);
+  return isVoid ? { key: NOOP_KEY, value: null, timestamp, headers: others } : { key, value, timestamp, headers: others };
+}
+
+function isBookkeeping({ key }: Content): boolean {
+  return key !== null && BOOKKEEPING.test(decoder.decode(key));
+}
+
+function otherSchemas(offset: number): ToolError {
+  return new ToolError(
+    `The registry has a schema or a setting that is not from the backup, at offset ${offset} of ${SCHEMAS_TOPIC}, so the IDs of schemas could clash. Restore to a cluster with an empty registry. If the records need no saved schema, leave the schemas out with ${WITHOUT_SCHEMAS}.`,
+  );
 }

@@ -2,10 +2,10 @@
 import type { Admin } from '@millrace/admin';
 import { defaultReplicas, registeredBrokers, resultsOf } from '@millrace/admin/internal';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
-import { KafkaError } from '@millrace/protocol/internal';
+import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 import { ToolError } from '../../cli/tool.js';
 import { describeEachConfig } from '../batches.js';
-import type { SavedTopic } from './manifest.js';
+import { SCHEMAS_TOPIC, type SavedTopic } from './manifest.js';
 import type { Target } from './restore-partition.js';
 import type { PlannedTopic } from './restore-plan.js';
 import { requireAll, type Transfer } from './transfer.js';
@@ -39,6 +39,8 @@ export async function createTopics({ admin, io }: Transfer, topics: readonly Pla
       ...whileRestoring.filter(([name]) => name in configs),
     ]);
     const [created] = await resultsOf(admin.createTopics([{ topic, partitions: partitions.length, replicationFactor, configs: early }]));
+    // A registry that is starting creates its topic too.
+    if (topic === SCHEMAS_TOPIC && created?.error?.code === ErrorCode.TOPIC_ALREADY_EXISTS) continue;
     if (created?.error)
       throw new ToolError(
         `Cannot create ${topic}: ${created.error.message} Change it with --config or --replication-factor, or leave it out with --include.`,

@@ -5,6 +5,7 @@ import { nodeFiles, type Platform } from '@millrace/platform';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { keyValues } from '../../cli/command.js';
 import type { ToolIo } from '../../cli/io.js';
+import { oneLine } from '../../cli/one-line.js';
 import { ToolError } from '../../cli/tool.js';
 import { topicPattern } from '../../cli/topic-filter.js';
 import type { RestoreFlags } from './backup-tools.js';
@@ -16,7 +17,7 @@ import { DeadLetterLinks, withReplayProgress } from './restore-dead-letters.js';
 import { commitPositions, restoreShareGroups } from './restore-groups.js';
 import { Contents, foreignRecord, type Target } from './restore-partition.js';
 import { planTopics } from './restore-plan.js';
-import { afterRegistryClaims } from './restore-schemas.js';
+import { findSchemas, isSchemaLog, requireAllSchemas, requireFormerOffsets, withoutSignatures, type FoundSchemas } from './restore-schemas.js';
 import { applyLateSettings, checkTimestampTypes, createTopics } from './restore-topics.js';
 import { offsetsAt, PATTERN_ADVICE, progressOf, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
 
@@ -49,24 +50,30 @@ export async function restore(flags: RestoreFlags, io: ToolIo, platform?: Platfo
     throw error instanceof ToolError ? new ToolError(`${error.message} To restore the other topics, name them with --include.`) : error;
   }
   for (const warning of warningsOf(files, directory, manifest)) io.err(warning);
+  let isUnfinished = false;
   const write = async (transfer: Transfer): Promise<void> => {
     const readers = [...positions, ...shareGroups.flatMap(({ group, positions: own }) => own.map((one) => ({ ...one, group })))];
     await createTopics(transfer, await planTopics(transfer, topics, planned, readers, given), flags.replicationFactor);
     const links = await DeadLetterLinks.read(transfer, manifest.topics, planned, others);
-    const targets: Target[] = [];
-    for (const target of planned) {
-      const linked: Target = { ...target, rewrite: (record) => links.rewrite(target, record) };
-      targets.push(flags.keepOffsets === true ? linked : await afterRegistryClaims(transfer, linked));
-    }
-    await writeRecords(transfer, targets, (await compare(transfer, targets)).map(resumeOffset));
-    await deleteFillers(transfer, targets);
-    const equal = sum((await compare(transfer, targets)).map((found) => found.equal));
+    const ordinary = planned
+      .filter((target) => !isSchemaLog(target))
+      .map((target): Target => ({ ...target, rewrite: (record) => links.rewrite(target, record) }));
+    const starts = (await compare(transfer, ordinary)).map(resumeOffset);
+    const writeSchemas = await planSchemas(transfer, planned, flags);
+    isUnfinished = true;
+    const schemas = await writeSchemas();
+    await writeRecords(transfer, ordinary, starts);
+    await deleteFillers(transfer, ordinary);
+    const compared = await compare(transfer, ordinary);
+    const removed = sum([...schemas.map((found) => found.removed), ...compared.map(({ target, equal }) => target.file.saved.records - equal)]);
+    const targets = [...schemas, ...compared].map(({ target }) => target);
     await applyLateSettings(transfer, topics);
     const consumerGroups = await commitPositions(transfer, targets, positions);
     const queues = await restoreShareGroups(transfer, targets, shareGroups);
+    isUnfinished = false;
     const records = sum(targets.map(({ file }) => file.saved.records));
     const moved = targets.filter(({ file: { saved }, end }) => saved.records > 0 && saved.lastOffset !== end - 1);
-    if (equal < records) io.err(`Retention or compaction has already removed ${records - equal} of the records.`);
+    if (removed > 0) io.err(`Retention or compaction has already removed ${removed} of the records.`);
     io.out(`Restored and compared. Topics: ${topics.length}, records: ${records}, groups: ${consumerGroups + queues.length}.`);
     io.out(
       moved.length === 0
@@ -78,10 +85,38 @@ export async function restore(flags: RestoreFlags, io: ToolIo, platform?: Platfo
     for (const group of queues) io.out(repeatsText(group));
     if ((manifest.doubts ?? []).length > 0) io.out('The backup may not be a consistent cut.');
   };
-  await withTransfer(flags, io, write, platform);
+  await withTransfer(flags, io, write, platform).catch((error: unknown) => {
+    throw isUnfinished ? unfinishedError(error) : error;
+  });
   // Old ACLs could allow what somebody has forbidden since, so the user decides.
   const acls = join(directory, ACLS_FILE);
   if (files.exists(acls)) io.err(`The ACLs are not restored. To add them: millrace acls --add --file ${acls}`);
+}
+
+/** The positions of groups come last, so every failure after the first record can leave whole topics without them. */
+function unfinishedError(cause: unknown): ToolError {
+  const warning =
+    'The restore is incomplete: groups can lack their positions and would repeat finished work, so start no consumer or worker until a run succeeds.';
+  return Object.assign(new ToolError(`${oneLine(cause).replace(/\.$/, '')}. ${warning}`), { cause });
+}
+
+/** Checks the topic of the registry, if the restore has it. Returns a function that writes its records and compares them. */
+async function planSchemas(
+  transfer: Transfer,
+  targets: readonly Target[],
+  { keepOffsets }: RestoreFlags,
+): Promise<() => Promise<FoundSchemas[]>> {
+  const log = targets.find(isSchemaLog);
+  if (log === undefined) return async () => [];
+  const target = withoutSignatures(log);
+  const before = await findSchemas(transfer, target);
+  if (keepOffsets === true) requireFormerOffsets(before);
+  return async () => {
+    await writeRecords(transfer, [target], [before.next]);
+    const after = await findSchemas(transfer, target);
+    requireAllSchemas(target, after);
+    return [after];
+  };
 }
 
 /**
@@ -113,7 +148,7 @@ function targetOf(
       `--keep-offsets: ${file.topic}-${file.partition} has gaps in its offsets, which a producer cannot write. Use --offset-header instead.`,
     );
   const base = keepOffsets === true && !hasGaps ? first : 0;
-  const offsets = { start: 0, base, end: base + records };
+  const offsets = { base, end: base + records, shifted: (offset: number) => offset };
   return { file, topic, partition: file.partition, ...offsets, offsetHeader: offsetHeader ?? null, rewrite: (record) => record };
 }
 
@@ -130,7 +165,7 @@ async function compare(transfer: Transfer, targets: readonly Target[]): Promise<
   const [starts, ends] = [await offsetsAt(transfer, targets, 'earliest'), await offsetsAt(transfer, targets, 'latest')];
   const progress = progressOf(transfer, 'Comparing', sum(ends) - sum(starts));
   const ranges = targets.map((target, index) => {
-    const [start, end] = [Math.max(starts[index]!, target.start), ends[index]!];
+    const [start, end] = [starts[index]!, ends[index]!];
     if (end > target.end) throw foreignRecord(target, target.end);
     return { target, topic: target.topic, partition: target.partition, start, end, equal: 0 };
   });
@@ -174,7 +209,7 @@ async function writeRecords(transfer: Transfer, targets: readonly Target[], star
 }
 
 async function deleteFillers({ admin }: Transfer, targets: readonly Target[]): Promise<void> {
-  const filled = targets.flatMap(({ topic, partition, start, base }) => (base === start ? [] : [{ topic, partition, beforeOffset: base }]));
+  const filled = targets.flatMap(({ topic, partition, base }) => (base === 0 ? [] : [{ topic, partition, beforeOffset: base }]));
   if (filled.length > 0)
     requireAll(await resultsOf(admin.deleteRecords(filled)), ({ topic, partition }) => `move the start of ${topic}-${partition}`);
 }
