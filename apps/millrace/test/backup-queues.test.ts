@@ -156,10 +156,12 @@ test('moves no share group that has workers', async () => {
   await expect
     .poll(() => worker.poll({ timeoutMs: 20 }).then(() => fresh.admin.describeShareGroups(['running'])))
     .toMatchObject([{ members: [{}] }]);
+  expect(await run('restore', 'running')).toMatch(/^1 These groups have members.*: running\. Stop the members.*--groups/);
+  expect(await fresh.broker.readRecords({ topic: 'running' })).toEqual([]);
+  expect(await run('restore', 'running', '--groups', '')).toMatch(/^0 /);
   const refusal = await run('restore', 'running');
   expect(refusal).toMatch(/^1 .*positions of group running.*Stop its members or leave it out with --groups/);
   expect(refusal).toContain('The restore is incomplete: groups can lack their positions');
-  expect(await run('restore', 'running', '--groups', '')).toMatch(/^0 /);
   await worker.close();
   expect(await run('restore', 'running')).toMatch(/^0 /);
 });

@@ -1,8 +1,8 @@
-/** Restores under a registry that starts and claims its topic at any moment, in virtual time. Each schema must keep its ID. */
-import { Kafka } from '@millrace/client';
+/** Restores into a cluster that is in use, in virtual time: its registry claims its topic at any moment, or its groups have members. */
+import { Admin, Kafka } from '@millrace/client';
 import { Simulation } from '@millrace/platform/simulated';
 import { seeds } from '@millrace/tests/settings/seeds.js';
-import { expect, test } from 'vitest';
+import { expect, onTestFinished, test, vi } from 'vitest';
 // @boundaries-ignore The registry runs without its HTTP server, which cannot be simulated.
 import { registerSchema } from '../../../packages/schema-registry/src/core/register-schema.js';
 // @boundaries-ignore The registry runs without its HTTP server, which cannot be simulated.
@@ -226,4 +226,49 @@ test('says that groups lack their positions after one topic has failed, and comp
     await fresh.admin.alterConfigs([{ type: 'topic', name: 'large', changes: [{ name: 'max.message.bytes', value: '1000000' }] }]);
     await load();
     expect([await fresh.queueStarts(), await idsOf(target, ['Saved'])]).toEqual([[2], [1]]);
+  }));
+
+const members = {
+  worker: (kafka: Kafka) => kafka.shareConsumer({ groupId: 'mailer' }),
+  classic: (kafka: Kafka) => kafka.consumer({ groupId: 'billing', groupProtocol: 'classic', autoOffsetReset: 'earliest' }),
+  consumer: (kafka: Kafka) => kafka.consumer({ groupId: 'billing', groupProtocol: 'consumer', autoOffsetReset: 'earliest' }),
+};
+
+test.each(Object.entries(members))('writes no record while a group has a member (%s)', (_, memberOf) =>
+  withClusters(1, async ({ old, fresh, save, load }) => {
+    await old.admin.alterConsumerGroupOffsets('billing', [{ ...JOBS, offset: 2 }]);
+    await save();
+    await fresh.admin.createTopics([{ topic: JOBS.topic }]);
+    const valuesFor = async (member): Promise<string[]> => {
+      const polled = await member.poll({ timeoutMs: 20_000 });
+      return (polled.records ?? polled).map(({ valueText }) => valueText);
+    };
+    const early = memberOf(fresh.kafka);
+    early.subscribe(JOBS.topic);
+    await valuesFor(early);
+    await expect(load()).rejects.toThrow(/^These groups have members.*: (mailer|billing)\. Stop the members.*--groups\.$/);
+    expect(await valuesFor(early)).toEqual([]);
+    await early.close();
+
+    await load();
+    await using late = memberOf(fresh.kafka);
+    late.subscribe(JOBS.topic);
+    expect(await valuesFor(late)).toEqual(['c']);
+    // A further run writes nothing, so the member may stay.
+    await load();
+  }),
+);
+
+test('reports a worker that joins during the restore', () =>
+  withClusters(1, async ({ fresh, save, load }) => {
+    await save();
+    await using worker = members.worker(fresh.kafka);
+    const listed = vi.spyOn(Admin.prototype, 'listGroups').mockImplementationOnce(async () => {
+      const groups = await fresh.admin.listGroups();
+      worker.subscribe(JOBS.topic);
+      await worker.poll({ timeoutMs: 20_000 });
+      return groups;
+    });
+    onTestFinished(() => listed.mockRestore());
+    await expect(load()).rejects.toThrow(/^These groups have members.*: mailer\..*The restore is incomplete/);
   }));

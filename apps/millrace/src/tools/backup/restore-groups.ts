@@ -1,6 +1,7 @@
 /** Gives consumer groups and share groups their positions. A group that has read further since an earlier restore keeps its own. */
 import { partitionKey, type TopicPartition } from '@millrace/network-client';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
+import { named } from '@millrace/rules';
 import { ToolError } from '../../cli/tool.js';
 import { NOT_STARTED, type Position, type SavedShareGroup } from './manifest.js';
 import { OffsetMap } from './offset-map.js';
@@ -9,6 +10,29 @@ import { shareOffsetsOf } from './save-share-groups.js';
 import type { Transfer } from './transfer.js';
 
 type Offset = TopicPartition & { readonly offset: number };
+
+/** Brokers before 2.6 list no state. They still refuse the positions of a group that has members. */
+const WITHOUT_MEMBERS = /^(?:Empty|Dead|)$/i;
+
+/**
+ * Members would get the records as they are written, before their group has its positions.
+ * @param unwritten the partitions to which this run writes
+ * @throws ToolError
+ */
+export async function requireStoppedReaders(
+  { admin }: Transfer,
+  unwritten: readonly Target[],
+  positions: readonly Omit<Position, 'metadata'>[],
+): Promise<void> {
+  const topics = new Set(unwritten.map(({ file }) => file.topic));
+  const readers = new Set(positions.filter(({ topic }) => topics.has(topic)).map(({ group }) => group));
+  if (readers.size === 0) return;
+  const active = (await admin.listGroups()).filter(({ groupId, state }) => readers.has(groupId) && !WITHOUT_MEMBERS.test(state));
+  if (active.length === 0) return;
+  throw new ToolError(
+    `These groups have members, which would repeat finished work: ${named(active.map(({ groupId }) => groupId))}. Stop the members, and run the command again. A group that does not read the restored topics can be left out with --groups.`,
+  );
+}
 
 /** Returns the number of groups. */
 export async function commitPositions({ admin }: Transfer, targets: readonly Target[], saved: readonly Position[]): Promise<number> {

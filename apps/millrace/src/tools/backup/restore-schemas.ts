@@ -12,7 +12,14 @@ import type { Content } from './record-writer.js';
 import { Contents, isSame, type Target } from './restore-partition.js';
 import { offsetsAt, type Transfer } from './transfer.js';
 
-/** How much of the backup the topic has. The saved records have numbers from 0. */
+/** The saved records have numbers from 0, which stand for their offsets while they are written. */
+export interface SchemaPlan {
+  readonly target: Target;
+  /** The number of the first record to write. */
+  readonly next: number;
+}
+
+/** How much of the backup the topic has. */
 export interface FoundSchemas {
   /** With the offsets that its records have in the topic. */
   readonly target: Target;
@@ -39,7 +46,27 @@ export function isSchemaLog({ topic, partition, base }: Target): boolean {
   return topic === SCHEMAS_TOPIC && partition === 0 && base === 0;
 }
 
-export function withoutSignatures(target: Target): Target {
+/** @throws ToolError if the topic cannot take the saved records */
+export async function planSchemas(transfer: Transfer, log: Target, keepsOffsets: boolean): Promise<SchemaPlan> {
+  const target = withoutSignatures(log);
+  const found = await findSchemas(transfer, target);
+  if (keepsOffsets && found.target.end !== target.end)
+    throw new ToolError(
+      `--keep-offsets: a registry has written to ${SCHEMAS_TOPIC}, and needs no former offsets. First restore with --include ${SCHEMAS_TOPIC} and without that flag, and then the other topics with ${WITHOUT_SCHEMAS}.`,
+    );
+  return { target, next: found.next };
+}
+
+/** @throws ToolError unless the topic has the saved records */
+export async function compareSchemas(transfer: Transfer, target: Target): Promise<FoundSchemas> {
+  const found = await findSchemas(transfer, target);
+  // Compaction can have replaced the last saved records only if they are bookkeeping.
+  for (const saved = new SavedRecords(target, found.next); saved.current !== undefined; saved.advance())
+    if (!isBookkeeping(saved.current)) throw new ToolError(`${SCHEMAS_TOPIC} has lost records during the restore. Run the command again.`);
+  return found;
+}
+
+function withoutSignatures(target: Target): Target {
   const claims = new LeaderClaims();
   const ignored = new Set<number>();
   for (const batch of savedBatches(target.file)) for (const record of batch) if (isIgnored(claims, record)) ignored.add(record.offset);
@@ -50,7 +77,7 @@ export function withoutSignatures(target: Target): Target {
  * A registry that has all saved schemas may have got more since, because those cannot have their IDs.
  * @throws ToolError if the topic has a change from elsewhere, and lacks saved ones
  */
-export async function findSchemas(transfer: Transfer, target: Target): Promise<FoundSchemas> {
+async function findSchemas(transfer: Transfer, target: Target): Promise<FoundSchemas> {
   const saved = new SavedRecords(target);
   const shifts: Shift[] = [];
   let [end, removed] = [0, 0];
@@ -71,20 +98,6 @@ export async function findSchemas(transfer: Transfer, target: Target): Promise<F
   const shifted = (number: number): number => Math.min(end, number + (shifts.findLast((shift) => shift.number <= number)?.distance ?? 0));
   const placedEnd = saved.current === undefined ? end : end + target.end - saved.number;
   return { target: { ...target, end: placedEnd, shifted }, next: saved.number, removed };
-}
-
-/** @throws ToolError if records of a registry have taken offsets of the saved ones */
-export function requireFormerOffsets({ target }: FoundSchemas): void {
-  if (target.end === target.file.saved.records) return;
-  throw new ToolError(
-    `--keep-offsets: a registry has written to ${SCHEMAS_TOPIC}, and needs no former offsets. First restore with --include ${SCHEMAS_TOPIC} and without that flag, and then the other topics with ${WITHOUT_SCHEMAS}.`,
-  );
-}
-
-/** Compaction can have replaced the last saved records only if they are bookkeeping. @throws ToolError */
-export function requireAllSchemas(target: Target, { next }: FoundSchemas): void {
-  for (const saved = new SavedRecords(target, next); saved.current !== undefined; saved.advance())
-    if (!isBookkeeping(saved.current)) throw new ToolError(`${SCHEMAS_TOPIC} has lost records during the restore. Run the command again.`);
 }
 
 /** The saved records as the topic must have them. */

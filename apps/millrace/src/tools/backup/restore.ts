@@ -14,10 +14,10 @@ import { checkFiles, partitionFiles, type PartitionFile } from './partition-file
 import { PARTITIONS_AT_ONCE, readRanges } from './read-ranges.js';
 import { RecordWriter } from './record-writer.js';
 import { DeadLetterLinks, withReplayProgress } from './restore-dead-letters.js';
-import { commitPositions, restoreShareGroups } from './restore-groups.js';
+import { commitPositions, requireStoppedReaders, restoreShareGroups } from './restore-groups.js';
 import { Contents, foreignRecord, type Target } from './restore-partition.js';
 import { planTopics } from './restore-plan.js';
-import { findSchemas, isSchemaLog, requireAllSchemas, requireFormerOffsets, withoutSignatures, type FoundSchemas } from './restore-schemas.js';
+import { compareSchemas, isSchemaLog, planSchemas, type FoundSchemas, type SchemaPlan } from './restore-schemas.js';
 import { applyLateSettings, checkTimestampTypes, createTopics } from './restore-topics.js';
 import { offsetsAt, PATTERN_ADVICE, progressOf, requireAll, sum, withTransfer, type Transfer } from './transfer.js';
 
@@ -59,15 +59,24 @@ export async function restore(flags: RestoreFlags, io: ToolIo, platform?: Platfo
       .filter((target) => !isSchemaLog(target))
       .map((target): Target => ({ ...target, rewrite: (record) => links.rewrite(target, record) }));
     const starts = (await compare(transfer, ordinary)).map(resumeOffset);
-    const writeSchemas = await planSchemas(transfer, planned, flags);
+    const log = planned.find(isSchemaLog);
+    const schemaPlan = log === undefined ? null : await planSchemas(transfer, log, flags.keepOffsets === true);
+    const unwritten = ordinary.filter(({ end }, index) => starts[index]! < end);
+    if (schemaPlan !== null && schemaPlan.next < schemaPlan.target.end) unwritten.push(schemaPlan.target);
+    await requireStoppedReaders(transfer, unwritten, readers);
     isUnfinished = true;
-    const schemas = await writeSchemas();
+    const schemas = schemaPlan === null ? [] : [await restoreSchemas(transfer, schemaPlan)];
     await writeRecords(transfer, ordinary, starts);
     await deleteFillers(transfer, ordinary);
     const compared = await compare(transfer, ordinary);
-    const removed = sum([...schemas.map((found) => found.removed), ...compared.map(({ target, equal }) => target.file.saved.records - equal)]);
+    const removed = sum([
+      ...schemas.map((found) => found.removed),
+      ...compared.map(({ target, equal }) => target.file.saved.records - equal),
+    ]);
     const targets = [...schemas, ...compared].map(({ target }) => target);
     await applyLateSettings(transfer, topics);
+    // A member that has joined meanwhile can be past its saved position, and setting the positions would then not notice it.
+    await requireStoppedReaders(transfer, unwritten, readers);
     const consumerGroups = await commitPositions(transfer, targets, positions);
     const queues = await restoreShareGroups(transfer, targets, shareGroups);
     isUnfinished = false;
@@ -100,23 +109,10 @@ function unfinishedError(cause: unknown): ToolError {
   return Object.assign(new ToolError(`${oneLine(cause).replace(/\.$/, '')}. ${warning}`), { cause });
 }
 
-/** Checks the topic of the registry, if the restore has it. Returns a function that writes its records and compares them. */
-async function planSchemas(
-  transfer: Transfer,
-  targets: readonly Target[],
-  { keepOffsets }: RestoreFlags,
-): Promise<() => Promise<FoundSchemas[]>> {
-  const log = targets.find(isSchemaLog);
-  if (log === undefined) return async () => [];
-  const target = withoutSignatures(log);
-  const before = await findSchemas(transfer, target);
-  if (keepOffsets === true) requireFormerOffsets(before);
-  return async () => {
-    await writeRecords(transfer, [target], [before.next]);
-    const after = await findSchemas(transfer, target);
-    requireAllSchemas(target, after);
-    return [after];
-  };
+/** Writes the saved records that the topic of the registry lacks, and compares them. */
+async function restoreSchemas(transfer: Transfer, { target, next }: SchemaPlan): Promise<FoundSchemas> {
+  await writeRecords(transfer, [target], [next]);
+  return compareSchemas(transfer, target);
 }
 
 /**
