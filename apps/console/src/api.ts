@@ -1,4 +1,5 @@
 /** The JSON that the server sends to the pages. Times are milliseconds since the epoch. */
+import type { ResetEffect } from '@millrace/rules';
 
 export interface ApiError {
   /** Such as `UNKNOWN_TOPIC_OR_PARTITION`, `UNREACHABLE` or `READ_ONLY`. */
@@ -251,7 +252,7 @@ export interface GroupDetails extends GroupRow {
 }
 
 export interface ResetRequest {
-  readonly topic: string;
+  readonly topic: string | readonly string[];
   readonly to: 'earliest' | 'latest' | 'offset' | 'time' | 'shift';
   /** The offset, the time or the number of records; ignored for the first two. */
   readonly value?: number;
@@ -396,12 +397,12 @@ export interface ConnectorSetting {
   readonly errors: readonly string[];
 }
 
-/** What a reset changes. */
-export interface ResetPreview {
-  readonly topic: string;
-  readonly partition: number;
-  readonly from: number | null;
-  readonly to: number;
+/** What a reset changes in one partition. */
+export type ResetPreview = ResetEffect;
+
+/** Sets exactly the offsets of a preview, unless the group has moved since. */
+export interface ConfirmedReset {
+  readonly plan: readonly Pick<ResetPreview, 'topic' | 'partition' | 'from' | 'to'>[];
 }
 
 /** A key, a value or the value of a header. */

@@ -1,6 +1,6 @@
 /** The commands of Kafka's tools that do the same as the changes on the pages. */
 import { shellWord } from '@millrace/text';
-import type { AclRow, ConfigRequest, ConsoleSettings, QuotaRequest, ResetRequest } from './api.js';
+import type { AclRow, ConfigRequest, ConfirmedReset, ConsoleSettings, QuotaRequest, ResetRequest } from './api.js';
 
 export interface Cluster extends Pick<ConsoleSettings, 'bootstrapServers' | 'isSecured'> {
   /** Whether the user's machine, not the console's, has Windows. Then the commands are for PowerShell. */
@@ -72,7 +72,21 @@ const groupTool = (type: string): string => (type === 'share' || type === 'strea
 
 export const deleteGroup = (groupId: string, type: string): Command => line(groupTool(type), '--delete', '--group', groupId);
 
-export function resetOffsets(groupId: string, type: string, { topic, to, value = 0 }: ResetRequest): Command {
+export function resetOffsets(groupId: string, type: string, request: ResetRequest, plan: ConfirmedReset['plan'] = []): Command {
+  const { to, value = 0 } = request;
+  const reset = (...args: readonly (string | number)[]): Command =>
+    line(groupTool(type), '--reset-offsets', '--group', groupId, ...args, '--execute');
+  // The tool for share groups takes offsets only from a file.
+  if (type === 'share' && (to === 'offset' || to === 'shift')) {
+    const lines = plan.map((row) => `${row.topic},${row.partition},${row.to}`);
+    return withLines('offsets.csv', lines, reset('--from-file', 'offsets.csv'));
+  }
+  // A shift fails for a partition without an offset, so it names the others.
+  const scopeOf = (topic: string): string[] => {
+    if (to !== 'shift') return [topic];
+    const partitions = plan.filter((row) => row.topic === topic).map(({ partition }) => partition);
+    return partitions.length === 0 ? [] : [`${topic}:${partitions.join(',')}`];
+  };
   const target = {
     earliest: ['--to-earliest'],
     latest: ['--to-latest'],
@@ -80,16 +94,16 @@ export function resetOffsets(groupId: string, type: string, { topic, to, value =
     time: ['--to-datetime', Number.isFinite(value) ? new Date(value).toISOString().replace('Z', '+00:00') : ''],
     shift: ['--shift-by', value],
   }[to];
-  return line(
-    groupTool(type),
-    '--reset-offsets',
-    '--group',
-    groupId,
-    type === 'streams' ? '--input-topic' : '--topic',
-    topic,
-    ...target,
-    '--execute',
-  );
+  const scopes = [request.topic].flat().flatMap(scopeOf);
+  return reset(...scopes.flatMap((scope) => [type === 'streams' ? '--input-topic' : '--topic', scope]), ...target);
+}
+
+function withLines(file: string, lines: readonly string[], command: Command): Command {
+  return (cluster) => {
+    const words = lines.map((text) => quoted(text, cluster.isOnWindows));
+    const write = cluster.isOnWindows === true ? `Set-Content ${file} ${words.join(',')}` : `printf '%s\\n' ${words.join(' ')} > ${file}`;
+    return `${write}\n${command(cluster)}`;
+  };
 }
 
 /** The ACLs differ in their operation only. */

@@ -2,6 +2,7 @@
 import type { Admin, GroupListing } from '@millrace/client';
 import type { Clock } from '@millrace/platform';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
+import { firstUnfinished } from '@millrace/rules';
 import type { GroupPartition, GroupRow, History } from './api.js';
 import type { BrokerWatch } from './broker-watch.js';
 import { type ClusterWatch, sum } from './cluster-watch.js';
@@ -105,7 +106,7 @@ export class GroupWatch {
     const endOf = (topic: string, partition: number): number | null => topics.get(topic)?.partitionRows[partition]?.endOffset ?? null;
     await mapConcurrently(listings, async ({ coordinatorId, ...listing }) => {
       const partitions = await this.#brokers
-        .unlessDown(coordinatorId, (signal) => this.partitionsOf(listing, endOf, signal))
+        .unlessDown(coordinatorId, (signal) => this.#partitionsOf(listing, endOf, signal))
         .catch(() => []);
       const lag = partitions.length === 0 ? null : sum(partitions.map((partition) => partition.lag));
       const { groupId, state, type } = listing;
@@ -140,10 +141,10 @@ export class GroupWatch {
   }
 
   /** Asks the coordinator. `endOf` must not be newer than its response. */
-  async partitionsOf(
+  async #partitionsOf(
     { groupId, type, protocolType }: GroupListing,
     endOf: (topic: string, partition: number) => number | null,
-    signal?: AbortSignal,
+    signal: AbortSignal,
   ): Promise<GroupPartition[]> {
     if (type === 'share') {
       const offsets = await this.#admin.listShareGroupOffsets(groupId, undefined, { signal });
@@ -152,8 +153,7 @@ export class GroupWatch {
         return {
           topic,
           partition,
-          // Brokers store the start offset from before the last acknowledgement. Only the lag counts the records that are done since.
-          committed: startOffset === null || end === null || lag === null ? startOffset : Math.max(startOffset, end - lag),
+          committed: startOffset === null ? null : firstUnfinished({ offset: startOffset, lag }, end ?? 0),
           end,
           lag: lag ?? (startOffset === null || end === null ? null : Math.max(0, end - startOffset)),
           memberId: null,

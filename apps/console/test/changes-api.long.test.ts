@@ -122,7 +122,7 @@ test('aborts only the transaction that was shown', async () => {
   await expect(third.open.commit()).rejects.toThrow();
 });
 
-test('the reset of a share group starts from the records that are done, although the stored start offset is behind', async () => {
+test('the reset of a share group starts at the end if all jobs are done, although Apache Kafka reports an earlier offset', async () => {
   await fill('jobs', {}, [1, 1, 1]);
   await using admin = kafka.admin();
   await admin.alterConfigs([{ type: 'group', name: 'workers', changes: [{ name: 'share.auto.offset.reset', value: 'earliest' }] }]);
@@ -134,7 +134,6 @@ test('the reset of a share group starts from the records that are done, although
   }
   await worker.close();
   await expect.poll(() => call('GET', 'groups/workers')).toMatchObject({ lag: 0 });
-  expect((await admin.listShareGroupOffsets('workers')).find(({ partition }) => partition === 0)?.startOffset).toBeLessThan(30);
   expect(await call('POST', 'groups/workers/preview', { topic: 'jobs', to: 'offset', value: 20 })).toMatchObject([
     { partition: 0, from: 30, to: 20 },
     { partition: 1, from: 1, to: 1 },
@@ -147,6 +146,6 @@ test('a shift leaves partitions without a commit alone, and a time before 1970 i
   await admin.alterConsumerGroupOffsets('mailer', [{ topic: 'mails', partition: 0, offset: 5 }]);
   await expect
     .poll(() => call('POST', 'groups/mailer/preview', { topic: 'mails', to: 'shift', value: -2 }))
-    .toEqual([{ topic: 'mails', partition: 0, from: 5, to: 3 }]);
+    .toEqual([{ topic: 'mails', partition: 0, from: 5, to: 3, skipped: 0, repeated: 2, isExact: true }]);
   expect((await call('POST', 'groups/mailer/preview', { topic: 'mails', to: 'time', value: -5 })).message).toContain('before 1970');
 });

@@ -1,10 +1,19 @@
 import { expect, test } from 'vitest';
-import { alterTopic, deleteGroup, electLeaders, saveConnector } from '../src/commands.js';
+import { alterTopic, deleteGroup, electLeaders, resetOffsets, saveConnector } from '../src/commands.js';
 
 const cluster = { bootstrapServers: 'a:9092,b:9092', isSecured: false };
 const ELECTION = '--bootstrap-server a:9092 --election-type preferred --path-to-json-file partitions.json';
 
+const plan = [0, 2].map((partition) => ({ topic: 'jobs', partition, from: 9, to: 4 }));
+const RESET = '--bootstrap-server a:9092 --reset-offsets --group g';
+
 test.each([
+  [
+    'the shift of a share group',
+    resetOffsets('g', 'share', { topic: 'jobs', to: 'shift', value: -5 }, plan),
+    `printf '%s\\n' jobs,0,4 jobs,2,4 > offsets.csv\nkafka-share-groups.sh ${RESET} --from-file offsets.csv --execute`,
+    `Set-Content offsets.csv "jobs,0,4","jobs,2,4"\nkafka-share-groups.bat ${RESET} --from-file offsets.csv --execute`,
+  ],
   [
     'a name',
     deleteGroup("Zoé's group", 'consumer'),

@@ -266,7 +266,9 @@ describe('groups', () => {
     expect((await call<TopicDetails>('GET', '/api/topics/jobs')).body.lags).toEqual({ 0: { groupId: 'a/b %', lag: 3 } });
 
     const change = { topic: 'jobs', to: 'shift', value: -5 };
-    expect((await call('POST', `${path}/preview`, change)).body).toEqual([{ topic: 'jobs', partition: 0, from: 7, to: 2 }]);
+    expect((await call('POST', `${path}/preview`, change)).body).toEqual([
+      { topic: 'jobs', partition: 0, from: 7, to: 2, skipped: 0, repeated: 5, isExact: true },
+    ]);
     expect(await call('POST', `${path}/offsets`, change)).toMatchObject({ status: 409, body: { code: 'NON_EMPTY_GROUP' } });
     await consumer.close();
     await expect.poll(async () => (await call('POST', `${path}/offsets`, change)).status).toBe(200);

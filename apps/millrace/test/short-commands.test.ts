@@ -450,7 +450,10 @@ test('a share group goes to share-groups', async () => {
   expect((await millrace('groups reset workers --from-file plan --execute', { files: { plan: 'other,jobs,0,1' } })).code).toBe(1);
   expect((await millrace('groups reset workers --from-file plan', { files: { plan: 'jobs,0,1' } })).out).toMatch(/jobs +0 +1\n/);
   expect(await starts()).toEqual([0]);
-  expect((await millrace('groups reset workers --to-latest --execute')).code).toBe(0);
+  expect(await millrace('groups reset workers --to-latest --execute')).toMatchObject({
+    code: 0,
+    err: 'Unfinished jobs that are skipped: 1.\nFinished jobs that run again: 0.',
+  });
   expect(await starts()).toEqual([1]);
   expect(await millrace('groups delete workers')).toMatchObject({ code: 0, out: expect.stringContaining('share groups') });
 });

@@ -1,8 +1,9 @@
 /** Groups: lag, members, and new offsets with a preview. */
-import type { OffsetSpec, StreamsGroupDescription } from '@millrace/client';
+import type { StreamsGroupDescription } from '@millrace/client';
 import type { FastifyInstance } from 'fastify';
-import type { GroupDetails, GroupPartition, GroupRow, ResetPreview, ResetRequest } from '../api.js';
+import type { ConfirmedReset, GroupDetails, GroupPartition, GroupRow, ResetPreview, ResetRequest } from '../api.js';
 import { ConsoleError } from '../errors.js';
+import { confirmedPlan, planReset } from '../group-reset.js';
 import type { WatchedGroup } from '../group-watch.js';
 import { setAge } from '../outage.js';
 import type { Services } from '../services.js';
@@ -63,23 +64,29 @@ export function addGroupRoutes(server: FastifyInstance, { admin, brokers, change
     return {};
   });
 
-  server.post<OfGroup & { Body: ResetRequest }>('/api/groups/:group/preview', ({ params, body }) => newOffsets(params.group, body));
+  server.post<OfGroup & { Body: ResetRequest }>('/api/groups/:group/preview', async ({ params, body }) =>
+    planReset(admin, (await existing(params.group)).row, body),
+  );
 
-  server.post<OfGroup & { Body: ResetRequest }>('/api/groups/:group/offsets', async ({ params, body }) => {
-    const group = await existing(params.group);
-    const offsets = await newOffsets(params.group, body);
-    const wanted = offsets.map(({ topic, partition, to }) => ({ topic, partition, offset: to }));
-    if (group.row.state !== 'Empty' && group.row.state !== 'Dead')
-      throw new ConsoleError(
-        409,
-        'NON_EMPTY_GROUP',
-        `Group '${params.group}' has members. Stop its consumers first: they would overwrite the new offsets.`,
-      );
-    if (group.row.type === 'share') await changes.alterShareGroupOffsets(params.group, wanted);
-    else await changes.alterConsumerGroupOffsets(params.group, wanted);
+  server.post<OfGroup & { Body: ResetRequest | ConfirmedReset }>('/api/groups/:group/offsets', async ({ params, body }) => {
+    const { row, plan } = await checkedPlan(params.group, body);
+    const offsets = plan.map(({ topic, partition, to }) => ({ topic, partition, offset: to }));
+    if (row.type === 'share') await changes.alterShareGroupOffsets(params.group, offsets);
+    else await changes.alterConsumerGroupOffsets(params.group, offsets);
     groups.refresh();
-    return offsets;
+    return plan;
   });
+
+  async function checkedPlan(groupId: string, body: ResetRequest | ConfirmedReset): Promise<{ row: GroupRow; plan: ResetPreview[] }> {
+    const { row } = await existing(groupId);
+    const plan = await ('plan' in body ? confirmedPlan(admin, row, body) : planReset(admin, row, body));
+    if (row.state === 'Empty' || row.state === 'Dead') return { row, plan };
+    throw new ConsoleError(
+      409,
+      'NON_EMPTY_GROUP',
+      `Group '${groupId}' has members. Stop its consumers first: they would overwrite the new offsets.`,
+    );
+  }
 
   async function existing(groupId: string): Promise<WatchedGroup & { readonly coordinatorId: number }> {
     const group = (await groups.read()).get(groupId);
@@ -113,41 +120,6 @@ export function addGroupRoutes(server: FastifyInstance, { admin, brokers, change
       })),
       assigned,
     };
-  }
-
-  async function newOffsets(groupId: string, { topic, to, value }: ResetRequest): Promise<ResetPreview[]> {
-    const [{ listing }, { topics }] = await Promise.all([existing(groupId), cluster.read()]);
-    const rows = topics.get(topic)?.partitionRows;
-    if (rows === undefined) throw new ConsoleError(404, 'UNKNOWN_TOPIC_OR_PARTITION', `There is no topic '${topic}'.`);
-    const needsValue = to === 'offset' || to === 'time' || to === 'shift';
-    if (needsValue && !Number.isSafeInteger(value)) throw new ConsoleError(400, 'WRONG_REQUEST', `value=${value}: expected a whole number`);
-    if (to === 'time' && value! < 0) throw new ConsoleError(400, 'WRONG_REQUEST', 'Records have no time before 1970. Choose a later one.');
-    const partitions = rows.map(({ partition }) => ({ topic, partition }));
-    const look = async (at: OffsetSpec): Promise<Map<number, number>> =>
-      new Map((await admin.listOffsets(partitions.map((one) => ({ ...one, at })))).map(({ partition, offset }) => [partition, offset]));
-    const [starts, ends, atTime] = await Promise.all([
-      look('earliest'),
-      look('latest'),
-      to === 'time' ? look({ timestamp: value ?? 0 }) : null,
-    ]);
-    const committed = await groups.partitionsOf(listing, (_, partition) => ends.get(partition) ?? null);
-    const fromOf = new Map(committed.filter((row) => row.topic === topic).map((row) => [row.partition, row.committed]));
-    // A partition without a committed offset has no position to shift.
-    const moved = partitions.filter(({ partition }) => to !== 'shift' || (fromOf.get(partition) ?? null) !== null);
-    if (moved.length === 0) throw new ConsoleError(400, 'WRONG_REQUEST', `Group '${groupId}' has no offset in ${topic} to shift.`);
-    return moved.map(({ partition }) => {
-      const from = fromOf.get(partition) ?? null;
-      const [start, end] = [starts.get(partition) ?? 0, ends.get(partition) ?? 0];
-      const found = atTime?.get(partition) ?? -1;
-      const wanted = {
-        earliest: start,
-        latest: end,
-        offset: value ?? 0,
-        time: found < 0 ? end : found,
-        shift: from! + (value ?? 0),
-      }[to];
-      return { topic, partition, from, to: Math.min(end, Math.max(start, wanted)) };
-    });
   }
 }
 

@@ -1,9 +1,11 @@
 /** `millrace groups reset`. Unlike Kafka's tools, it fails whenever it has no offsets to set. */
 import type { Admin } from '@millrace/admin';
+import { resetCount, resetEffects, sharePositions } from '@millrace/rules';
 import { describedConsumerGroups } from '../cli/admin-results.js';
 import type { ToolIo } from '../cli/io.js';
 import { ToolError } from '../cli/tool.js';
 import { checkScenario, resetScenarios, type GroupsOptions } from './consumer-groups/groups-options.js';
+import { resetSource } from './consumer-groups/new-offsets.js';
 import { partitionsToReset, resetInactiveGroups } from './consumer-groups/reset-offsets.js';
 import { resetShareOffsets } from './share-groups/reset-share-offsets.js';
 import { describedGroups } from './streams-groups/describe-streams-groups.js';
@@ -71,7 +73,12 @@ async function resetShareGroup(groupId: string, options: GroupsOptions, admin: A
     throw new ToolError(`${fromFile} has no offsets for the group '${groupId}'.`);
   const isForAllTopics = topic === undefined && fromFile === undefined;
   if (isForAllTopics && (await admin.listShareGroupOffsets(groupId)).length === 0) throw withoutOffsets(groupId, options);
-  const code = await resetShareOffsets(groupId, options, admin, { ...io, readText: () => text });
+  const source = resetSource(admin, async () => sharePositions(await admin.listShareGroupOffsets(groupId)));
+  const code = await resetShareOffsets(groupId, options, admin, { ...io, readText: () => text }, async (offsets) => {
+    const effects = await resetEffects(source, offsets);
+    io.err(`Unfinished jobs that are skipped: ${resetCount(effects, 'skipped')}.`);
+    io.err(`Finished jobs that run again: ${resetCount(effects, 'repeated')}.`);
+  });
   if (!options.execute && !options.dryRun) io.err('WARN: No action will be performed as the --execute option is missing.');
   return code;
 }

@@ -6,6 +6,7 @@ import type { ShareGroupOffset } from '@millrace/admin';
 import { partitionKey, type TopicPartition } from '@millrace/network-client';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
+import { firstUnfinished } from '@millrace/rules';
 import { ToolError } from '../../cli/tool.js';
 import { NOT_STARTED, type SavedShareGroup, type SharePosition } from './manifest.js';
 import { offsetsAt, type Transfer } from './transfer.js';
@@ -26,8 +27,9 @@ export async function readShareStarts(
   const ends = await highWatermarks(transfer, partitions);
   const startsOf = async (group: string): Promise<[string, ShareGroupOffset[]]> => {
     const saved = (await shareOffsetsOf(transfer, group)).filter((one) => ends.has(keyOf(one)));
-    // The start offset of Apache Kafka and of release 0.10 stays before the jobs of the last acknowledgement.
-    return [group, saved.map((one) => (one.lag === 0 ? { ...one, startOffset: Math.max(one.startOffset!, ends.get(keyOf(one))!) } : one))];
+    const startOf = ({ startOffset: offset, lag }: ShareGroupOffset, end: number): number | null =>
+      offset === null ? null : firstUnfinished({ offset, lag }, end);
+    return [group, saved.map((one) => ({ ...one, startOffset: startOf(one, ends.get(keyOf(one))!) }))];
   };
   return new Map((await mapConcurrently(groups, startsOf)).filter(([, offsets]) => offsets.length > 0));
 }
