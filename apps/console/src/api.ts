@@ -7,7 +7,14 @@ export interface ApiError {
   readonly message: string;
   /** What the client reported, if `message` does not have it. */
   readonly detail?: string;
+  /** The change may have been made, or may still be made. */
+  readonly isOutcomeUnknown?: boolean;
 }
+
+export const UNKNOWN_OUTCOME = 'It is unknown whether the change was made. Check that before you repeat it.';
+
+/** The header with a random ID of a change. The console makes no second change with that ID, and can stop an import by it. */
+export const ID_HEADER = 'millrace-request-id';
 
 /** The header that says how many milliseconds ago the cluster was asked. Without it, that was just now. */
 export const AGE_HEADER = 'millrace-age-ms';

@@ -3,8 +3,8 @@ import { KafkaError, NetworkError } from '@millrace/client';
 import { TLS_FAILED } from '@millrace/platform';
 import { RegistryError } from '@millrace/serde/registry';
 import { TextFileError } from '@millrace/text';
-import type { FastifyInstance } from 'fastify';
-import type { ApiError } from './api.js';
+import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { type ApiError, UNKNOWN_OUTCOME } from './api.js';
 import { FilterError } from './search/filter-messages.js';
 
 export class ConsoleError extends Error {
@@ -28,11 +28,46 @@ const statuses: Readonly<Record<string, number>> = {
   REQUEST_TIMED_OUT: 504,
 };
 
-export function addErrors(server: FastifyInstance, bootstrapServers: string): void {
-  server.setErrorHandler((error, _request, reply) => {
+/** A failure after which a change may have been made. */
+export class UnknownOutcome extends ConsoleError {}
+
+/** These say that a broker has refused a request, although a later attempt could succeed. */
+const retriableRefusals: ReadonlySet<string> = new Set([
+  'UNKNOWN_TOPIC_OR_PARTITION',
+  'UNKNOWN_TOPIC_ID',
+  'THROTTLING_QUOTA_EXCEEDED',
+  'ELECTION_NOT_NEEDED',
+  'PREFERRED_LEADER_NOT_AVAILABLE',
+  'ELIGIBLE_LEADERS_NOT_AVAILABLE',
+]);
+
+/** @param changesCluster whether a request can have an effect that outlasts its failure */
+export function addErrors(server: FastifyInstance, bootstrapServers: string, changesCluster: (request: FastifyRequest) => boolean): void {
+  server.setErrorHandler((error, request, reply) => {
     const { status, ...body } = apiError(error, bootstrapServers);
-    return reply.code(status).send(body);
+    if (!changesCluster(request) || !mayHaveChanged(error)) return reply.code(status).send(body);
+    return reply
+      .code(status)
+      .send({ ...body, message: `${body.message.replace(/[^.]$/, '$&.')} ${UNKNOWN_OUTCOME}`, isOutcomeUnknown: true });
   });
+}
+
+/** A request without a response can still be carried out, also after its sender has given up. */
+export function mayHaveChanged(error: unknown): boolean {
+  if (error instanceof NetworkError) return error.code !== TLS_FAILED;
+  if (error instanceof KafkaError) return error.name === 'UNKNOWN_SERVER_ERROR' || (error.retriable && !retriableRefusals.has(error.name));
+  return error instanceof RegistryError ? error.isUnavailable : error instanceof UnknownOutcome;
+}
+
+/** For the reads that precede a change. If they fail, its outcome is known. */
+export async function beforeChange<T>(reading: Promise<T>, bootstrapServers: string): Promise<T> {
+  try {
+    return await reading;
+  } catch (error) {
+    if (!mayHaveChanged(error)) throw error;
+    const { status, code, message } = apiError(error, bootstrapServers);
+    throw new ConsoleError(status, code, `Nothing was changed. ${message}`);
+  }
 }
 
 export function apiError(error: unknown, bootstrapServers: string): ApiError & { readonly status: number } {

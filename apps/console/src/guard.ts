@@ -78,6 +78,11 @@ export function isChange({ method, routeOptions: { url } }: FastifyRequest): boo
   return method !== 'GET' && method !== 'HEAD' && !(method === 'POST' && harmless.has(url));
 }
 
+/** A validation needs the role of a change, because a connector can connect to other systems for it. */
+export function changesCluster(request: FastifyRequest): boolean {
+  return isChange(request) && !/^\/api\/(login|connector-plugins)\b/.test(request.routeOptions.url ?? '');
+}
+
 function checkRole({ routeOptions: { url } }: FastifyRequest, { name, role }: ConsoleUser, isReadOnly: boolean): void {
   if (isReadOnly) throw new ConsoleError(403, 'READ_ONLY', 'The console is in read-only mode and changes nothing.');
   const needed: Role = administration.test(url ?? '') ? 'admin' : 'editor';

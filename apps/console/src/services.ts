@@ -11,6 +11,7 @@ import type { Masks } from './masks.js';
 import type { MetricsWatch } from './metrics-watch.js';
 import type { RecordDecoder } from './record-content.js';
 import type { RecordWriter } from './record-writer.js';
+import type { RequestIds } from './request-ids.js';
 import type { RetentionWatch } from './retention-watch.js';
 import type { FilterPool } from './search/filter-pool.js';
 import type { StreamsWatch } from './streams-watch.js';
@@ -42,4 +43,5 @@ export interface Services {
   readonly writer: RecordWriter;
   readonly filters: FilterPool;
   readonly masks: Masks;
+  readonly requestIds: RequestIds;
 }

@@ -17,7 +17,7 @@ import { ClusterWatch } from './cluster-watch.js';
 import { ConnectWorker } from './connect-worker.js';
 import { addErrors } from './errors.js';
 import { GroupWatch } from './group-watch.js';
-import { addGuard } from './guard.js';
+import { addGuard, changesCluster } from './guard.js';
 import { addJsonParser } from './json-bodies.js';
 import { Logins } from './login.js';
 import { Masks } from './masks.js';
@@ -28,6 +28,7 @@ import { addOutageLimit } from './outage.js';
 import { addPages } from './pages.js';
 import { RecordDecoder } from './record-content.js';
 import { RecordWriter } from './record-writer.js';
+import { refuseRepeatedChanges, RequestIds } from './request-ids.js';
 import { RetentionWatch } from './retention-watch.js';
 import { addAccessRoutes } from './routes/access-routes.js';
 import { addBalanceRoutes } from './routes/balance-routes.js';
@@ -35,6 +36,7 @@ import { addClusterRoutes } from './routes/cluster-routes.js';
 import { addConfigRoutes } from './routes/config-routes.js';
 import { addConnectorRoutes } from './routes/connector-routes.js';
 import { addGroupRoutes } from './routes/group-routes.js';
+import { addImportRoutes } from './routes/import-routes.js';
 import { addLoginRoutes } from './routes/login-routes.js';
 import { addProduceRoutes } from './routes/produce-routes.js';
 import { addRecordRoutes } from './routes/record-routes.js';
@@ -189,6 +191,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     writer: new RecordWriter(registry, clock),
     filters: new FilterPool(clock),
     masks,
+    requestIds: new RequestIds(),
   };
   brokers.onChange = () => {
     cluster.refresh();
@@ -203,10 +206,11 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
     routerOptions: { maxParamLength: 2_000 },
   });
   addShutdown(server);
-  addErrors(server, bootstrapServers);
+  addErrors(server, bootstrapServers, changesCluster);
   addJsonParser(server);
   addGuard(server, { isReadOnly, allowedHosts, logins });
   if (options.onAudit !== undefined) addAudit(server, clock, options.onAudit);
+  refuseRepeatedChanges(server, services.requestIds);
   addLoginRoutes(server, logins, provider, certificate !== undefined);
   server.get('/api/settings', ({ user: { name, role } }): ConsoleSettings => ({
     bootstrapServers,
@@ -223,6 +227,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   addTopicRoutes(server, services);
   addRecordRoutes(server, services);
   addProduceRoutes(server, services);
+  addImportRoutes(server, services);
   addGroupRoutes(server, services);
   addSchemaRoutes(server, services);
   addConfigRoutes(server, services);

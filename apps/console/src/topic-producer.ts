@@ -1,9 +1,26 @@
 /** The console's producer. A producer remembers the partitions of a topic for minutes, so it is replaced when they have changed. */
-import { type Admin, Producer, type ProducerOptions, type RecordMetadata } from '@millrace/client';
+import { type Admin, KafkaError, Producer, type ProducerOptions, type RecordMetadata } from '@millrace/client';
 import type { ImportedRecord } from './record-lines.js';
 import { describeTopic } from './record-reader.js';
 
 const MAX_TOPICS = 1_000;
+
+/** A producer also fails with other errors for a record that an earlier attempt has written. */
+const refusals: ReadonlySet<string> = new Set([
+  'MESSAGE_TOO_LARGE',
+  'RECORD_LIST_TOO_LARGE',
+  'INVALID_RECORD',
+  'INVALID_TIMESTAMP',
+  'INVALID_TOPIC_EXCEPTION',
+  'POLICY_VIOLATION',
+  'TOPIC_AUTHORIZATION_FAILED',
+  'CLUSTER_AUTHORIZATION_FAILED',
+]);
+
+/** Whether a record that failed with this error is certainly not in its topic. */
+export function isRefusal(error: unknown): boolean {
+  return error instanceof KafkaError ? refusals.has(error.name) : error instanceof TypeError || error instanceof RangeError;
+}
 
 export interface OpenTopic {
   readonly partitions: number;

@@ -6,6 +6,7 @@ import { Admin } from '@millrace/client';
 import { startApacheKafka } from '@millrace/tests/compatibility/apache-kafka.js';
 import { javaClients, titled } from '@millrace/tests/compatibility/foreign-programs.js';
 import { describe, vi } from 'vitest';
+import { testOperations } from './operations.js';
 
 // Below the range from which the system picks ports for outgoing connections.
 const PORT = 22_260;
@@ -28,4 +29,8 @@ describe.skipIf(missing !== null)(titled('reading from Apache Kafka', missing), 
 
 describe.skipIf(missing !== null)(titled('changing Apache Kafka', missing), async () => {
   await import('./changes-api.long.test.js');
+});
+
+describe.skipIf(missing !== null)(titled('operating Apache Kafka', missing), () => {
+  testOperations(async () => (await import('./api-broker.js')).startApiBroker());
 });

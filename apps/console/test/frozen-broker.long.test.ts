@@ -1,29 +1,11 @@
 /** Every route that reads, while one broker accepts connections and never responds, and the controller has not fenced it. */
 import { startCluster } from '@millrace/broker';
 import { Admin, Producer } from '@millrace/client';
-import { nodePlatform } from '@millrace/platform';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { expect, onTestFinished, test } from 'vitest';
 import { AGE_HEADER } from '../src/api.js';
 import { startConsole } from '../src/index.js';
-
-/** Nothing that is written to a frozen port arrives. */
-function freezable() {
-  const platform = nodePlatform({ log: { level: 'silent' } });
-  const frozen = new Set<number>();
-  const held: (() => void)[] = [];
-  const connect = async (options) => {
-    const connection = await platform.network.connect(options);
-    const writeAll = connection.writeAll.bind(connection);
-    connection.writeAll = (buffers) => (frozen.has(options.port) ? held.push(() => writeAll(buffers)) > 0 : writeAll(buffers));
-    return connection;
-  };
-  const thaw = () => {
-    frozen.clear();
-    for (const write of held.splice(0)) write();
-  };
-  return { frozen, thaw, platform: { ...platform, network: { ...platform.network, connect } } };
-}
+import { faultyNetwork } from './faulty-network.js';
 
 function readingRoutes(): string[] {
   const urls: string[] = [];
@@ -55,7 +37,7 @@ test('each route responds with what the other brokers know, or says that it is u
   const [{ groupId: lostGroup }] = await admin.listGroups({ brokerIds: [1] });
   const [{ groupId: keptGroup }] = await admin.listGroups({ brokerIds: [2] });
 
-  const { frozen, thaw, platform } = freezable();
+  const { frozen, thaw, platform } = faultyNetwork();
   const routes = readingRoutes();
   await using running = await startConsole({ bootstrapServers, port: 0, client: { platform } });
   const get = (path: string) => fetch(`${running.url}/api${path}`);

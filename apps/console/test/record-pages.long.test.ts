@@ -307,7 +307,7 @@ test('floats and times are shown and found as they were written', async () => {
   expect(await fixture.json('prices/import', { body })).toEqual({ records: 1 });
 });
 
-test('an import says which lines it has written, and what to do with a large file', async () => {
+test('an import names a line that is too large, and says what to do with a large file', async () => {
   await fixture.admin.createTopics([{ topic: 'small', partitions: 1, configs: { 'max.message.bytes': '100000' } }]);
   const importing = async (text: string): Promise<void> => {
     await page.getByLabel('File').setInputFiles({ name: 'records.jsonl', mimeType: 'text/plain', buffer: Buffer.from(text) });
@@ -316,8 +316,8 @@ test('an import says which lines it has written, and what to do with a large fil
   await page.goto('/topics/small');
   await press('Import');
   await importing(['first', 'x'.repeat(200_000), 'third'].map((value) => JSON.stringify({ value })).join('\n'));
-  await see('2 of 3 records were written: all up to line 3, except for line 2. Line 2: ');
-  expect((await fixture.stored('small')).map(({ valueText }) => valueText)).toEqual(['first', 'third']);
+  await see('Nothing was written. Line 2: the record has 200072 bytes, and max.message.bytes of small is 100000');
+  expect((await fixture.stored('small')).map(({ valueText }) => valueText)).toEqual([]);
   await importing(' '.repeat(32 * 2 ** 20 + 1));
   await see('larger than 32 MiB. Split it');
 });

@@ -9,7 +9,7 @@ import { ConsoleError, refuseStraySpaces } from '../errors.js';
 import type { Services } from '../services.js';
 
 interface Forced {
-  Querystring: { allowLockout?: string };
+  Querystring: { allowLockout?: string; create?: string };
 }
 
 interface OfUser extends Forced {
@@ -69,8 +69,7 @@ export function addAccessRoutes(server: FastifyInstance, services: Services): vo
 
   server.post<OfUser & { Body: { password: string } }>('/api/users/:user/:mechanism', async ({ params: { user, mechanism }, body }) => {
     refuseStraySpaces('user', user);
-    const existing = (await changes.describeUserScramCredentials(null)).find((one) => one.user === user);
-    if (existing?.credentials.some((credential) => credential.mechanism === mechanism) === true)
+    if (await hasPassword(changes, { user, mechanism }))
       throw new ConsoleError(
         409,
         'ALREADY_EXISTS',
@@ -83,6 +82,8 @@ export function addAccessRoutes(server: FastifyInstance, services: Services): vo
   server.put<OfUser & { Body: { password: string; iterations?: number } }>(
     '/api/users/:user/:mechanism',
     async ({ params, body, query }) => {
+      if (query.create === 'false' && !(await hasPassword(changes, params)))
+        throw new ConsoleError(404, 'RESOURCE_NOT_FOUND', `Nothing was changed: ${params.user} has been deleted for ${params.mechanism}.`);
       if (query.allowLockout !== 'true') await checkCredential(services, params, body.password);
       await changes.alterUserScramCredentials([{ ...params, password: body.password, iterations: body.iterations }]);
       return {};
@@ -94,6 +95,11 @@ export function addAccessRoutes(server: FastifyInstance, services: Services): vo
     await changes.alterUserScramCredentials([{ ...params }]);
     return {};
   });
+}
+
+async function hasPassword(admin: Admin, { user, mechanism }: OfUser['Params']): Promise<boolean> {
+  const existing = (await admin.describeUserScramCredentials(null)).find((one) => one.user === user);
+  return existing?.credentials.some((credential) => credential.mechanism === mechanism) === true;
 }
 
 async function checkAcls(admin: Admin, change: (before: readonly Acl[]) => Acl[] | Promise<Acl[]>): Promise<void> {

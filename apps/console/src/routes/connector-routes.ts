@@ -4,7 +4,7 @@ import type { FastifyInstance } from 'fastify';
 import type { ConnectorDetails, ConnectorPlugin, ConnectorRow, ConnectorSetting } from '../api.js';
 import type { ConnectWorker } from '../connect-worker.js';
 import { type Config, ConnectorSecrets, placeholderError } from '../connector-secrets.js';
-import { ConsoleError } from '../errors.js';
+import { beforeChange, ConsoleError } from '../errors.js';
 import type { Services } from '../services.js';
 
 interface OfConnector {
@@ -76,12 +76,17 @@ export function addConnectorRoutes(server: FastifyInstance, services: Services):
     return {};
   });
 
-  /** Creates the connector, or replaces its settings. */
-  server.put<OfConnector & { Body: Config }>('/api/connectors/:connector', async ({ params, body }) => {
-    const secrets = await ConnectorSecrets.behind(worker(), params.connector, body);
-    await send('PUT', `/connectors/${encodeURIComponent(params.connector)}/config`, complete(secrets?.restore(body) ?? body), secrets);
-    return {};
-  });
+  /** Creates the connector, or replaces its settings. With `create=false`, it does not bring back one that was deleted. */
+  server.put<OfConnector & { Body: Config; Querystring: { create?: string } }>(
+    '/api/connectors/:connector',
+    async ({ params, body, query }) => {
+      if (query.create === 'false')
+        await beforeChange(worker().call('GET', `/connectors/${encodeURIComponent(params.connector)}/config`), services.bootstrapServers);
+      const secrets = await ConnectorSecrets.behind(worker(), params.connector, body);
+      await send('PUT', `/connectors/${encodeURIComponent(params.connector)}/config`, complete(secrets?.restore(body) ?? body), secrets);
+      return {};
+    },
+  );
 
   server.delete<OfConnector>('/api/connectors/:connector', async ({ params }) => {
     await worker().call('DELETE', `/connectors/${encodeURIComponent(params.connector)}`);

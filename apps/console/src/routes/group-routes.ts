@@ -2,7 +2,7 @@
 import type { StreamsGroupDescription } from '@millrace/client';
 import type { FastifyInstance } from 'fastify';
 import type { ConfirmedReset, GroupDetails, GroupPartition, GroupRow, ResetPreview, ResetRequest } from '../api.js';
-import { ConsoleError } from '../errors.js';
+import { beforeChange, ConsoleError } from '../errors.js';
 import { confirmedPlan, planReset } from '../group-reset.js';
 import type { WatchedGroup } from '../group-watch.js';
 import { setAge } from '../outage.js';
@@ -16,7 +16,7 @@ type Members = Pick<GroupDetails, 'assignor' | 'coordinator' | 'members'> & {
   readonly assigned: ReadonlyMap<string, string>;
 };
 
-export function addGroupRoutes(server: FastifyInstance, { admin, brokers, changes, cluster, groups }: Services): void {
+export function addGroupRoutes(server: FastifyInstance, { admin, bootstrapServers, brokers, changes, cluster, groups }: Services): void {
   server.get('/api/groups', async (_, reply): Promise<GroupRow[]> => {
     const all = await groups.read();
     setAge(reply, groups, cluster);
@@ -58,7 +58,7 @@ export function addGroupRoutes(server: FastifyInstance, { admin, brokers, change
   });
 
   server.delete<OfGroup>('/api/groups/:group', async ({ params }) => {
-    const group = await existing(params.group);
+    const group = await beforeChange(existing(params.group), bootstrapServers);
     await (group.row.type === 'share' ? changes.deleteShareGroups([params.group]) : changes.deleteConsumerGroups([params.group]));
     groups.refresh();
     return {};
@@ -69,7 +69,7 @@ export function addGroupRoutes(server: FastifyInstance, { admin, brokers, change
   );
 
   server.post<OfGroup & { Body: ResetRequest | ConfirmedReset }>('/api/groups/:group/offsets', async ({ params, body }) => {
-    const { row, plan } = await checkedPlan(params.group, body);
+    const { row, plan } = await beforeChange(checkedPlan(params.group, body), bootstrapServers);
     const offsets = plan.map(({ topic, partition, to }) => ({ topic, partition, offset: to }));
     if (row.type === 'share') await changes.alterShareGroupOffsets(params.group, offsets);
     else await changes.alterConsumerGroupOffsets(params.group, offsets);

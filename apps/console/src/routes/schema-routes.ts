@@ -3,7 +3,7 @@ import { keyCommentsRefusal } from '@millrace/serde/internal';
 import { RegistryError, type SchemaRegistryClient, type SchemaToRegister } from '@millrace/serde/registry';
 import type { FastifyInstance } from 'fastify';
 import type { Compatibility, SubjectDetails } from '../api.js';
-import { ConsoleError, refuseStraySpaces } from '../errors.js';
+import { beforeChange, ConsoleError, refuseStraySpaces } from '../errors.js';
 import type { Services } from '../services.js';
 
 interface OfSubject {
@@ -37,9 +37,15 @@ export function addSchemaRoutes(server: FastifyInstance, services: Services): vo
     return register(subject, body);
   });
 
-  server.post<OfSubject & { Body: SchemaToRegister }>('/api/subjects/:subject/versions', ({ params, body }) =>
-    register(params.subject, body),
-  );
+  server.post<OfSubject & { Body: SchemaToRegister }>('/api/subjects/:subject/versions', async ({ params: { subject }, body }) => {
+    // A registry responds in the same way if the subject has the schema already, and so would the cache of the client.
+    registry().forget();
+    const before = await beforeChange(registry().versions(subject).catch(noVersions), services.bootstrapServers);
+    const { id } = await register(subject, body);
+    if ((await registry().versions(subject)).some((version) => !before.includes(version))) return { id };
+    const same = (await Promise.all(before.map((version) => registry().version(subject, version)))).find((one) => one.id === id);
+    throw new ConsoleError(409, 'ALREADY_EXISTS', `No version was added, because version ${same?.version} has this schema.`);
+  });
 
   server.put<OfSubject & { Body: { compatibility: string } }>('/api/subjects/:subject/compatibility', async ({ params, body }) => {
     await registry().updateConfig({ compatibility: body.compatibility }, params.subject);
@@ -82,6 +88,11 @@ export function addSchemaRoutes(server: FastifyInstance, services: Services): vo
       'The console has no schema registry. Start it with --schema-registry http://localhost:8081.',
     );
   }
+}
+
+function noVersions(error: unknown): number[] {
+  if (error instanceof RegistryError && error.isNotFound) return [];
+  throw error;
 }
 
 /**

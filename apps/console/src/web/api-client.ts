@@ -1,7 +1,7 @@
 /** Calls of the console's own API. */
-import { useMutation, useQuery, useQueryClient, type UseQueryOptions } from '@tanstack/react-query';
-import { useEffect, useRef, useState } from 'react';
-import { AGE_HEADER, type ApiError, type ConsoleSettings } from '../api.js';
+import { useQuery, useQueryClient, type UseQueryOptions } from '@tanstack/react-query';
+import { useCallback, useEffect, useRef, useState } from 'react';
+import { AGE_HEADER, type ApiError, type ConsoleSettings, ID_HEADER, UNKNOWN_OUTCOME } from '../api.js';
 import { useToast } from './toasts.js';
 
 export class RequestError extends Error {
@@ -21,26 +21,37 @@ interface Dated<T> {
   readonly readAtMs: number;
 }
 
-export async function call<T>(method: string, path: string, body?: unknown): Promise<T> {
-  return (await datedCall<T>(method, path, body)).content;
+const NO_RESPONSE = 'NO_RESPONSE';
+
+/** Pages without HTTPS have no `randomUUID`. */
+export function newRequestId(): string {
+  return crypto.getRandomValues(new Uint32Array(4)).join('-');
 }
 
-async function datedCall<T>(method: string, path: string, body?: unknown): Promise<Dated<T>> {
-  let response: Response;
-  try {
-    response = await fetch(path, {
-      method,
-      ...(body instanceof Blob
-        ? { body }
-        : body !== undefined && { body: JSON.stringify(body), headers: { 'content-type': 'application/json' } }),
-    });
-  } catch {
-    throw new RequestError({ code: 'STOPPED', message: 'The console itself does not respond. Is `millrace console` still running?' });
-  }
-  const content = (await response.json().catch(() => ({}))) as T | ApiError;
-  if (!response.ok)
-    throw new RequestError('code' in (content as ApiError) ? (content as ApiError) : { code: 'FAILED', message: response.statusText });
-  return { content: content as T, readAtMs: Date.now() - Number(response.headers.get(AGE_HEADER)) };
+export async function call<T>(method: string, path: string, body?: unknown, id: string = newRequestId()): Promise<T> {
+  return (await datedCall<T>(method, path, body, method === 'GET' ? {} : { [ID_HEADER]: id })).content;
+}
+
+async function datedCall<T>(method: string, path: string, body?: unknown, headers: Record<string, string> = {}): Promise<Dated<T>> {
+  const isJson = body !== undefined && !(body instanceof Blob);
+  const request = fetch(path, {
+    method,
+    headers: isJson ? { ...headers, 'content-type': 'application/json' } : headers,
+    body: isJson ? JSON.stringify(body) : (body ?? null),
+  });
+  const response = await request.catch(() => null);
+  const content = (await response?.json().catch(() => null)) as T | ApiError | null;
+  if (response?.ok === true && content !== null)
+    return { content: content as T, readAtMs: Date.now() - Number(response.headers.get(AGE_HEADER)) };
+  if (response !== null && (content as ApiError | null)?.code !== undefined) throw new RequestError(content as ApiError);
+  const silence = navigator.onLine
+    ? 'The console itself does not respond. Is `millrace console` still running?'
+    : 'This browser is offline.';
+  // A proxy in front of the console has responses of its own.
+  throw new RequestError({
+    code: NO_RESPONSE,
+    message: response?.ok === false ? `The response has the status ${response.status}.` : silence,
+  });
 }
 
 export interface Polled<T> {
@@ -88,38 +99,90 @@ export function useSettings(): ConsoleSettings & { readonly needsLogin: boolean 
   return { ...(data ?? unknownSettings), needsLogin: error?.code === 'LOGIN_REQUIRED' };
 }
 
-export interface Change<Input> {
-  /** Calls `onDone` after a success, unless the user has gone to another page. */
-  readonly start: (input: Input, onDone?: () => void) => void;
+/** What a form shows of a change. */
+export interface ChangeState {
   readonly error: RequestError | null;
   readonly isPending: boolean;
+  /** The request has left, so nothing can take it back. */
+  readonly isSent: boolean;
+  /** An effect of the form that shows this state. After its end, a failure appears in a note with this title. */
+  readonly show: (title: string) => () => void;
 }
 
-/** A change. Afterwards every live value is read again, and a note says what was done. */
+export interface Change<Input> extends ChangeState {
+  /** Calls `onDone` after a success, unless the user has gone to another page or form. */
+  readonly start: (input: Input, onDone?: () => void) => void;
+}
+
+/** One opening of a form. A form that is opened again knows nothing of its earlier changes. */
+interface Form {
+  readonly title: string;
+  isPending: boolean;
+}
+
+let openForms = 0;
+let runningChanges = 0;
+
+// The result of a change would be lost with its page.
+addEventListener('beforeunload', (event) => runningChanges > 0 && event.preventDefault());
+
+/** A change, which is sent at once or never. Afterwards every live value is read again, and a note says what was done. */
 export function useChange<Input, Result = unknown>(
   change: (input: Input) => Promise<Result>,
   note: (input: Input, result: Result) => string,
 ): Change<Input> {
   const queries = useQueryClient();
   const toast = useToast();
-  // `isPending` disables a button only with the next render, which is too late for a double click.
-  const running = useRef(new Set<string>()).current;
-  const { mutate, error, isPending } = useMutation<Result, RequestError, { input: Input; page: string; onDone: () => void }>({
-    mutationFn: ({ input }) => change(input),
-    // The new values may remove the component that started the change. A callback that is passed to `mutate` would not run then.
-    onSuccess: async (result, { input, page, onDone }) => {
-      toast(note(input, result));
+  const [state, setState] = useState<{ error: RequestError | null; isPending: boolean }>({ error: null, isPending: false });
+  const shown = useRef<Form | null>(null);
+  const show = useCallback((title: string) => {
+    shown.current = { title, isPending: false };
+    openForms++;
+    return () => {
+      shown.current = null;
+      openForms--;
+      setState({ error: null, isPending: false });
+    };
+  }, []);
+  const run = async (form: Form, input: Input, onDone: () => void): Promise<void> => {
+    const page = location.pathname;
+    let error: RequestError | null = null;
+    try {
+      toast(note(input, await sent(() => change(input))));
       await queries.invalidateQueries();
-      if (location.pathname === page) onDone();
-    },
-    onSettled: (_result, _error, { input }) => running.delete(JSON.stringify(input)),
-  });
-  const start = (input: Input, onDone = (): void => {}): void => {
-    if (running.has(JSON.stringify(input))) return;
-    running.add(JSON.stringify(input));
-    mutate({ input, page: location.pathname, onDone });
+      // The new values may have removed the form.
+      if (location.pathname === page && (shown.current === form || openForms === 0)) onDone();
+    } catch (failure) {
+      error = failure as RequestError;
+      if (shown.current !== form) toast(form.title, 'error', error.message);
+    }
+    form.isPending = false;
+    if (shown.current === form) setState({ error, isPending: false });
   };
-  return { start, error, isPending };
+  const start = (input: Input, onDone = (): void => {}): void => {
+    const form = shown.current ?? { title: 'This did not work.', isPending: false };
+    // The state changes only with the next render, which is too late for a double click.
+    if (form.isPending) return;
+    form.isPending = true;
+    if (shown.current === form) setState({ error: null, isPending: true });
+    void run(form, input, onDone);
+  };
+  return { ...state, isSent: state.isPending, start, show };
+}
+
+async function sent<Result>(send: () => Promise<Result>): Promise<Result> {
+  // A failed request does not say whether it has left. An offline browser can still reach a console on its own machine.
+  if (!navigator.onLine && (await fetch('/api/settings').catch(() => null)) === null)
+    throw new RequestError({ code: 'OFFLINE', message: 'This browser is offline, so nothing was sent.' });
+  runningChanges++;
+  try {
+    return await send();
+  } catch (error) {
+    if (!(error instanceof RequestError) || error.code !== NO_RESPONSE) throw error;
+    throw new RequestError({ code: NO_RESPONSE, message: `${error.message} ${UNKNOWN_OUTCOME}` });
+  } finally {
+    runningChanges--;
+  }
 }
 
 let changes = 0;

@@ -2,7 +2,7 @@
 import { useMutation } from '@tanstack/react-query';
 import type { ReactNode } from 'react';
 import type { LossRequest, TopicLoss } from '../api.js';
-import { call, type Change, type RequestError } from './api-client.js';
+import { call, type ChangeState, type RequestError } from './api-client.js';
 import { count, plural } from './format.js';
 
 const MAX_LISTED = 8;
@@ -13,16 +13,16 @@ interface LossCheck {
   /** Has a required checkbox, so that pressing Enter twice does not accept the loss. */
   readonly notice: ReactNode;
   /** For `FormEnd`. */
-  readonly change: Pick<Change<never>, 'error' | 'isPending'>;
+  readonly change: ChangeState;
 }
 
-export function useLossCheck(request: LossRequest, change: LossCheck['change']): LossCheck {
+export function useLossCheck(request: LossRequest, change: ChangeState): LossCheck {
   const check = useMutation<TopicLoss[], RequestError, LossRequest>({ mutationFn: (body) => call('POST', '/api/losses', body) });
   const losses = JSON.stringify(check.variables) === JSON.stringify(request) ? (check.data ?? []) : [];
   return {
     submit: (apply) => (losses.length > 0 ? apply() : check.mutate(request, { onSuccess: (found) => found.length === 0 && apply() })),
     notice: losses.length > 0 && <Losses losses={losses} />,
-    change: { error: check.error ?? change.error, isPending: check.isPending || change.isPending },
+    change: { ...change, error: check.error ?? change.error, isPending: check.isPending || change.isPending },
   };
 }
 
@@ -42,7 +42,6 @@ function Losses({ losses }: { losses: readonly TopicLoss[] }) {
           {losses.length > MAX_LISTED && <li>and {plural(losses.length - MAX_LISTED, 'more topic')}</li>}
         </ul>
         <label>
-          {/* The button that had the focus is disabled during the check. */}
           {/* eslint-disable-next-line jsx-a11y/no-autofocus */}
           <input type="checkbox" required autoFocus /> I accept this loss
         </label>

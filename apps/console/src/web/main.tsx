@@ -11,7 +11,9 @@ applyTheme();
 const queries = new QueryClient({
   defaultOptions: {
     // Figures are live. A page that is in the background waits until somebody looks.
-    queries: { refetchInterval: 3_000, retry: false, staleTime: 1_000 },
+    // By default, an offline browser would keep its requests for later, although it can reach a console on its own machine.
+    queries: { refetchInterval: 3_000, retry: false, staleTime: 1_000, networkMode: 'always' },
+    mutations: { networkMode: 'always' },
   },
 });
 

@@ -4,7 +4,7 @@ import { cloneElement, createContext, Fragment, useContext, useEffect, useId, us
 import { Link } from 'wouter';
 import { usePathname } from 'wouter/use-browser-location';
 import type { Command } from '../commands.js';
-import { useSettings, type Polled, type RequestError } from './api-client.js';
+import { type ChangeState, type Polled, type RequestError, usePaused, useSettings } from './api-client.js';
 import { duration } from './format.js';
 import { Icon } from './icons.js';
 import { Marked } from './marks.js';
@@ -242,8 +242,8 @@ export function Field({
   );
 }
 
-/** How often a field of the surrounding dialog has changed. */
-const Edits = createContext(0);
+/** The title of the surrounding dialog, and how often a field of it has changed. */
+const InDialog = createContext<{ readonly title: string | null; readonly edits: number }>({ title: null, edits: 0 });
 
 export function Dialog({
   title,
@@ -264,7 +264,7 @@ export function Dialog({
         <BaseDialog.Backdrop className="backdrop" />
         <BaseDialog.Popup className={isWide ? 'dialog wide' : 'dialog'} onChange={() => setEdits(edits + 1)}>
           <BaseDialog.Title>{title}</BaseDialog.Title>
-          <Edits.Provider value={edits}>{children}</Edits.Provider>
+          <InDialog.Provider value={{ title, edits }}>{children}</InDialog.Provider>
         </BaseDialog.Popup>
       </BaseDialog.Portal>
     </BaseDialog.Root>
@@ -277,16 +277,23 @@ export function FormEnd({
   change,
   isDangerous = false,
   isDisabled = false,
+  stop,
   onClose,
 }: {
   action: string;
-  change: { readonly error: RequestError | null; readonly isPending: boolean };
+  change: ChangeState;
   isDangerous?: boolean;
   isDisabled?: boolean;
+  /** A button for a change that can be stopped after it was sent. */
+  stop?: ReactNode;
   onClose: () => void;
 }) {
+  const { title, edits } = useContext(InDialog);
+  const [firstTitle] = useState(title ?? `${action}: ${document.title}`);
+  const { show, isSent, isPending } = change;
+  useEffect(() => show(firstTitle), [show, firstTitle]);
+  const isSlow = usePaused(isSent) && isSent;
   // An error is about what was submitted, so it goes when the form changes.
-  const edits = useContext(Edits);
   const [failed, setFailed] = useState({ error: change.error, edits });
   if (failed.error !== change.error) setFailed({ error: change.error, edits });
   return (
@@ -296,12 +303,25 @@ export function FormEnd({
           {change.error.message}
         </p>
       )}
+      {isSlow && (
+        <p className="muted" role="status">
+          The request is on its way. If you close this, it goes on, and its result appears on any page.
+        </p>
+      )}
       <div className="buttons">
         <button type="button" className="button" onClick={onClose}>
-          Cancel
+          {isSent ? 'Close' : 'Cancel'}
         </button>
-        <button type="submit" className={isDangerous ? 'button danger' : 'button primary'} disabled={change.isPending || isDisabled}>
-          {change.isPending ? `${action} …` : action}
+        {isSent && stop}
+        {/* A disabled button would lose the focus of the keyboard. */}
+        <button
+          type="submit"
+          className={isDangerous ? 'button danger' : 'button primary'}
+          disabled={isDisabled && !isPending}
+          aria-disabled={isPending || undefined}
+          onClick={(event) => isPending && event.preventDefault()}
+        >
+          {isPending ? `${action} …` : action}
         </button>
       </div>
     </>
@@ -322,7 +342,7 @@ export function Confirm({
   title: string;
   action: string;
   command?: Command;
-  change: { readonly error: RequestError | null; readonly isPending: boolean };
+  change: ChangeState;
   isDangerous?: boolean;
   onConfirm: () => void;
   onClose: () => void;

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 
 export function Toasts({ children }: { children: ReactNode }) {
   return (
-    <Toast.Provider timeout={5_000}>
+    <Toast.Provider timeout={5_000} limit={Infinity}>
       {children}
       <Toast.Portal>
         <Toast.Viewport className="toasts">
@@ -20,11 +20,19 @@ function Notes() {
   return toasts.map((toast) => (
     <Toast.Root key={toast.id} toast={toast} className={`toast ${toast.type ?? ''}`}>
       <Toast.Title />
+      {toast.description !== undefined && (
+        <>
+          <Toast.Description />
+          <Toast.Close className="text-button">Dismiss</Toast.Close>
+        </>
+      )}
     </Toast.Root>
   ));
 }
 
-export function useToast(): (text: string, type?: 'error') => void {
+/** A note with a description stays until it is dismissed. */
+export function useToast(): (text: string, type?: 'error', description?: string) => void {
   const { add } = Toast.useToastManager();
-  return (text, type) => void add({ title: text, ...(type !== undefined && { type }) });
+  return (text, type, description) =>
+    void add({ title: text, ...(type !== undefined && { type }), ...(description !== undefined && { description, timeout: 0 }) });
 }

@@ -71,8 +71,14 @@ export function ConnectorForm({
 }) {
   const [, navigate] = useLocation();
   const { isReadOnly, connectUrl } = useSettings();
-  const [values, setValues] = useState<Config>(Object.fromEntries(Object.entries(initial).filter(([key]) => !known.has(key))));
-  const [wrongLine, setWrongLine] = useState<string | null>(null);
+  // Only the edits are kept, so that they apply to what somebody else has saved meanwhile. Null removes a setting.
+  const [edits, setEdits] = useState<Readonly<Record<string, string | null>>>({});
+  const [otherText, setOtherText] = useState<string | null>(null);
+  const ofFields = Object.entries({ ...initial, ...edits }).filter(
+    (entry): entry is [string, string] => edits[entry[0]] !== null && !known.has(entry[0]),
+  );
+  const { settings: ofLines, wrong: wrongLine } = settingsOf(otherText ?? '');
+  const values: Config = { ...Object.fromEntries(ofFields), ...ofLines };
   const [showsAll, setShowsAll] = useState(false);
   const [isSubmitted, setSubmitted] = useState(false);
   const config: Config = { ...values, name, 'connector.class': className };
@@ -87,7 +93,7 @@ export function ConnectorForm({
     placeholderData: keepPreviousData,
   });
   const save = useChange(
-    () => call(isNew ? 'POST' : 'PUT', `/api${path('connectors', name)}`, config),
+    () => call(isNew ? 'POST' : 'PUT', `/api${path('connectors', name)}${isNew ? '' : '?create=false'}`, config),
     () => `Connector ${name} is ${isNew ? 'created' : 'changed'}.`,
   );
   if (isReadOnly) return <PlainConfig config={initial} />;
@@ -100,11 +106,19 @@ export function ConnectorForm({
   const hidden = settings.length - shown.length;
   const groups = [...new Set(shown.map(({ group }) => group))];
   const listed = new Set(settings.map((setting) => setting.name));
-  const others = Object.entries(values).filter(([key]) => !listed.has(key));
+  // These are the settings that the worker does not list, such as those of converters.
+  const others = ofFields.filter(([key]) => !listed.has(key));
   const wrong = settings.filter(({ errors }) => errors.length > 0);
   const set = (key: string, value: string): void => {
-    const { [key]: _, ...rest } = values;
-    setValues(value === '' ? rest : { ...rest, [key]: value });
+    setEdits({ ...edits, [key]: value === '' ? null : value });
+    // A line with the same setting would count more than the field.
+    if (otherText !== null)
+      setOtherText(
+        otherText
+          .split('\n')
+          .filter((line) => !Object.hasOwn(settingsOf(line).settings, key))
+          .join('\n'),
+      );
   };
   const secrets = new Set(settings.filter(({ type }) => type === 'PASSWORD').map((setting) => setting.name));
   const withoutSecrets = Object.fromEntries(
@@ -139,14 +153,21 @@ export function ConnectorForm({
             ))}
         </fieldset>
       ))}
-      {(showsAll || others.length > 0 || wrongLine !== null) && (
-        <OtherSettings
-          others={others}
-          onChange={(next, line) => {
-            setWrongLine(line);
-            setValues({ ...Object.fromEntries(Object.entries(values).filter(([key]) => listed.has(key))), ...next });
-          }}
-        />
+      {(showsAll || others.length > 0 || otherText !== null) && (
+        <Field
+          label="Other settings, one a line"
+          hint={'Such as value.converter.schemas.enable=false, or with a line break: query="a\\nb"'}
+        >
+          <textarea
+            rows={3}
+            spellCheck={false}
+            value={[settingLines(others), otherText ?? ''].filter((text) => text !== '').join('\n')}
+            onChange={(event) => {
+              setEdits({ ...edits, ...Object.fromEntries(others.map(([key]) => [key, null])) });
+              setOtherText(event.target.value);
+            }}
+          />
+        </Field>
       )}
       {(hidden > 0 || showsAll) && (
         <div>
@@ -244,31 +265,6 @@ function SettingField({
         <WithCode text={isWrong ? errors.join(' ') : documentation} />
       </span>
     </div>
-  );
-}
-
-/** Settings that the worker does not list, such as those of converters. */
-function OtherSettings({
-  others,
-  onChange,
-}: {
-  others: readonly (readonly [string, string])[];
-  onChange: (values: Config, wrong: string | null) => void;
-}) {
-  const [text, setText] = useState(() => settingLines(others));
-  return (
-    <Field label="Other settings, one a line" hint={'Such as value.converter.schemas.enable=false, or with a line break: query="a\\nb"'}>
-      <textarea
-        rows={3}
-        spellCheck={false}
-        value={text}
-        onChange={(event) => {
-          setText(event.target.value);
-          const { settings, wrong } = settingsOf(event.target.value);
-          onChange(settings, wrong);
-        }}
-      />
-    </Field>
   );
 }
 

@@ -78,7 +78,7 @@ export function ConnectorPage({ name, tab }: { name: string; tab: string }) {
               ]}
             />
             {tab === 'settings' ? (
-              <ConnectorForm key={JSON.stringify(details.config)} className={details.className} name={name} initial={details.config} />
+              <ConnectorForm className={details.className} name={name} initial={details.config} />
             ) : (
               <Tasks connector={details} />
             )}

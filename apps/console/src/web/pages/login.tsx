@@ -19,6 +19,8 @@ export function LoginPage() {
     staleTime: Infinity,
     gcTime: 0,
   });
+  const { show } = login;
+  useEffect(() => show('Log in'), [show]);
   const problem = login.error?.message ?? choices?.problem ?? null;
   useEffect(() => {
     document.title = 'Log in – Millrace';

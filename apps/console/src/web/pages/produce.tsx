@@ -11,6 +11,8 @@ import { HeadersEditor, PartEditor } from './part-editor.js';
 interface Place {
   readonly topic: string;
   readonly partitions: number;
+  /** That of the record which is edited. */
+  readonly partition?: number;
   readonly onClose: () => void;
 }
 
@@ -67,9 +69,19 @@ function blankRecord(schemas: TopicSchemas | undefined, { keyAs, valueAs }: Deco
   };
 }
 
-function ProduceForm({ topic, partitions, onClose, schemas, initial }: Place & { schemas: TopicSchemas; initial: EditedRecord }) {
+function ProduceForm({
+  topic,
+  partitions,
+  partition: original,
+  onClose,
+  schemas,
+  initial,
+}: Place & { schemas: TopicSchemas; initial: EditedRecord }) {
   const [record, setRecord] = useState(initial);
-  const [partition, setPartition] = useState('');
+  const [chosen, setPartition] = useState<string | null>(null);
+  // The producer of the record may have chosen its partition. In another one, compaction would keep both values of the key.
+  const hasSameKey = JSON.stringify(newRecord(record).key) === JSON.stringify(newRecord(initial).key);
+  const partition = chosen ?? (hasSameKey ? String(original ?? '') : '');
   const produce = useChange(
     ({ written, isPlain }: { written: NewRecord; isPlain: boolean }) =>
       call<{ partition: number; offset: number }>('POST', `/api${path('topics', topic, 'records')}?plain=${isPlain}`, written),

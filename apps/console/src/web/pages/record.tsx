@@ -132,7 +132,13 @@ export function RecordPanel({
             <ContentSection title="Value" content={record.value} valueAddress={`${address}/value`} />
           </Searched.Provider>
           {dialog === 'edit' && (
-            <ProduceDialog topic={topic.name} partitions={topic.partitions} record={address} onClose={() => setDialog(null)} />
+            <ProduceDialog
+              topic={topic.name}
+              partitions={topic.partitions}
+              record={address}
+              partition={partition}
+              onClose={() => setDialog(null)}
+            />
           )}
           {dialog === 'copy' && <CopyDialog address={address} topic={topic.name} onClose={() => setDialog(null)} />}
         </>
@@ -160,7 +166,10 @@ function CopyDialog({ address, topic, onClose }: { address: string; topic: strin
           copy.start({ to: target, isPlain: warning.isAccepted }, onClose);
         }}
       >
-        <Field label="To the topic" hint="Key, value and headers stay as they are, byte for byte.">
+        <Field
+          label="To the topic"
+          hint={`Key, value and headers stay as they are, byte for byte. ${target === topic ? 'So does the partition.' : 'The key chooses the partition.'}`}
+        >
           <input value={target} onChange={(event) => setTarget(event.target.value)} required autoComplete="off" />
         </Field>
         {warning.notice}

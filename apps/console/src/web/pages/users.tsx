@@ -127,7 +127,7 @@ function PasswordDialog({ initial, onClose }: { initial: Credential | null; onCl
   const [password, setPasswordText] = useState('');
   const change = useChange(
     () =>
-      call(initial === null ? 'POST' : 'PUT', `/api${path('users', user, mechanism)}`, {
+      call(initial === null ? 'POST' : 'PUT', `/api${path('users', user, mechanism)}${initial === null ? '' : '?create=false'}`, {
         password,
         ...(initial !== null && { iterations: initial.iterations }),
       }),
