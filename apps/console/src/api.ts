@@ -232,6 +232,8 @@ export interface GroupRow {
   readonly topics: readonly string[];
   /** Null without committed offsets. */
   readonly lag: number | null;
+  /** An offset is beyond the end of its partition, which has a negative lag then. */
+  readonly isBeyondEnd?: boolean;
 }
 
 export interface GroupPartition {
@@ -525,6 +527,13 @@ export const MAX_IMPORT_BYTES: number = 32 * 1024 * 1024;
 export const IMPORT_TOO_LARGE =
   'The file is larger than 32 MiB. Split it between lines, such as with "split -C 30m FILE", and import each part.';
 
+/** What has become of the export with the parameter `id`. */
+export interface ExportState {
+  hasBegun: boolean;
+  hasEnded: boolean;
+  failure: string | null;
+}
+
 export interface TopicSchema {
   readonly subject: string;
   readonly version: number;
@@ -543,12 +552,14 @@ export interface SubjectDetails {
     readonly id: number;
     readonly schemaType: string;
     readonly schema: string;
-    readonly references: readonly object[];
+    readonly references: readonly { readonly name: string; readonly subject: string; readonly version: number }[];
   }[];
 }
 
 export interface Compatibility {
   readonly isCompatible: boolean;
+  /** The registry cannot parse the schema. */
+  readonly isInvalid?: boolean;
   /** The version that the schema conflicts with, if the registry names it. */
   readonly version: number | null;
   readonly messages: readonly string[];

@@ -2,7 +2,7 @@
 import { HIDDEN } from './api.js';
 import type { ConnectWorker } from './connect-worker.js';
 import { ConsoleError } from './errors.js';
-import { settingWithoutSecrets, traceWithoutSecrets } from './secrets.js';
+import { parameterWithoutValue, settingWithoutSecrets, traceWithoutSecrets, urlParts } from './secrets.js';
 
 export type Config = Readonly<Record<string, string>>;
 
@@ -50,13 +50,26 @@ export class ConnectorSecrets {
   /** Replaces each value that is still as it was shown with the stored one. */
   restore(sent: Config): Config {
     const { shown } = this;
-    return Object.fromEntries(Object.entries(sent).map(([name, value]) => [name, value === shown[name] ? this.#stored[name]! : value]));
+    const restored = (name: string, value: string): string =>
+      value === shown[name] ? this.#stored[name]! : withStoredParameters(value, shown[name] ?? '', this.#stored[name] ?? '');
+    return Object.fromEntries(Object.entries(sent).map(([name, value]) => [name, restored(name, value)]));
   }
 
   /** For a trace, a note or an error. */
   hide(text: string): string {
     return traceWithoutSecrets(text, this.#stored, this.#passwords);
   }
+}
+
+/** Keeps the hidden parameters of a URL in which others were edited. Another address must not get them. */
+function withStoredParameters(sent: string, shown: string, stored: string): string {
+  const [edited, before] = [urlParts(sent), urlParts(stored)];
+  if (edited === null || before === null || edited.base !== urlParts(shown)?.base) return sent;
+  const parameters = edited.parameters.map((parameter) => {
+    const matching = before.parameters.filter((one) => parameterWithoutValue(one) === parameter);
+    return matching.length === 1 ? matching[0] : parameter;
+  });
+  return `${before.base}?${parameters.join('&')}`;
 }
 
 /** Null unless the value has a placeholder, which would be saved as the password. */
@@ -66,5 +79,5 @@ export function placeholderError(name: string, value: string | undefined): strin
 
 function hasPlaceholder(value: unknown): boolean {
   // Backspace removes only a part of it.
-  return typeof value === 'string' && (value.includes(HIDDEN) || /^•|:\/\/•|•@/.test(value));
+  return typeof value === 'string' && (value.includes(HIDDEN) || /^•|:\/\/•|•@|[?&][\w.[\]-]*=?•/.test(value));
 }

@@ -5,7 +5,7 @@ import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { firstUnfinished } from '@millrace/rules';
 import type { GroupPartition, GroupRow, History } from './api.js';
 import type { BrokerWatch } from './broker-watch.js';
-import { type ClusterWatch, sum } from './cluster-watch.js';
+import { type ClusterWatch, sum, unlessSlow } from './cluster-watch.js';
 import { Measurements } from './measurements.js';
 import { SharedRead } from './shared-read.js';
 
@@ -104,11 +104,15 @@ export class GroupWatch {
     const measured = new Map<string, GroupMeasurements>();
     const nowMs = this.#clock.now();
     const endOf = (topic: string, partition: number): number | null => topics.get(topic)?.partitionRows[partition]?.endOffset ?? null;
-    await mapConcurrently(listings, async ({ coordinatorId, ...listing }) => {
-      const partitions = await this.#brokers
-        .unlessDown(coordinatorId, (signal) => this.#partitionsOf(listing, endOf, signal))
-        .catch(() => []);
-      const lag = partitions.length === 0 ? null : sum(partitions.map((partition) => partition.lag));
+    const read = await mapConcurrently(listings, ({ coordinatorId, ...listing }) =>
+      this.#brokers.unlessDown(coordinatorId, (signal) => this.#partitionsOf(listing, endOf, signal)).catch(() => []),
+    );
+    const withTrueLag = await this.#beyondEnds(read.flat());
+    for (const [index, { coordinatorId, ...listing }] of listings.entries()) {
+      const partitions = read[index]!.map(withTrueLag);
+      // A negative lag must not hide the records that wait in other partitions.
+      const lag = partitions.length === 0 ? null : sum(partitions.map((one) => one.lag && Math.max(0, one.lag)));
+      const isBeyondEnd = partitions.some((one) => (one.lag ?? 0) < 0);
       const { groupId, state, type } = listing;
       const names = [...new Set(partitions.map(({ topic }) => topic))];
       const before = nowMs - (this.#last?.timeMs ?? 0) <= MAX_COMMIT_AGE_MS ? this.#last?.groups.get(groupId) : undefined;
@@ -119,7 +123,7 @@ export class GroupWatch {
         coordinatorId,
         partitions,
         lagAtCommit,
-        row: { groupId, state, type: type === '' ? 'classic' : type, topics: names, lag },
+        row: { groupId, state, type: type === '' ? 'classic' : type, topics: names, lag, ...(isBeyondEnd && { isBeyondEnd }) },
       });
       const measurements = this.#measurements.get(groupId) ?? { lag: new Measurements(), partitions: new Map<string, Measurements>() };
       measured.set(groupId, measurements);
@@ -130,7 +134,7 @@ export class GroupWatch {
         measurements.partitions.set(key, ofPartition);
         if (partition.lag !== null) ofPartition.add(nowMs, partition.lag);
       }
-    });
+    }
     for (const [groupId, before] of isComplete ? [] : (this.#last?.groups ?? []))
       if (!groups.has(groupId)) groups.set(groupId, unknown(before));
     this.#isComplete = isComplete;
@@ -138,6 +142,19 @@ export class GroupWatch {
     this.#measurements = measured;
     this.#last = { groups, timeMs: nowMs };
     return new Map([...groups].toSorted(([left], [right]) => (left < right ? -1 : 1)));
+  }
+
+  /** An offset is often beyond an end that was read earlier. Only an end that is read after it shows that the lag is negative. */
+  async #beyondEnds(all: readonly GroupPartition[]): Promise<(row: GroupPartition) => GroupPartition> {
+    const keyOf = ({ topic, partition }: Pick<GroupPartition, 'topic' | 'partition'>): string => `${topic}-${partition}`;
+    const ahead = all.filter(({ committed, end }) => (committed ?? 0) > (end ?? Infinity));
+    const questions = new Map(ahead.map((one) => [keyOf(one), { topic: one.topic, partition: one.partition, at: 'latest' as const }]));
+    const found = ahead.length === 0 ? null : await unlessSlow(this.#admin.listOffsets([...questions.values()]).catch(() => null));
+    const ends = new Map(found?.map((one) => [keyOf(one), one.offset]));
+    return (row) => {
+      const end = ends.get(keyOf(row)) ?? Infinity;
+      return row.committed !== null && row.committed > end ? { ...row, end, lag: end - row.committed } : row;
+    };
   }
 
   /** Asks the coordinator. `endOf` must not be newer than its response. */

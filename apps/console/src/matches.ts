@@ -8,6 +8,13 @@ export function searchPattern(wanted: string): RegExp {
   return new RegExp(`(${wanted.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&')})`, 'i');
 }
 
+/** JSON as the pages show it. Some encoders escape slashes, and every character that is not ASCII. */
+export function withoutEscapes(json: string): string {
+  return json.replaceAll(/\\(?:u([\da-f]{4})|.)/gi, (escape, code?: string) =>
+    code !== undefined ? String.fromCharCode(Number.parseInt(code, 16)) : escape === '\\/' ? '/' : escape,
+  );
+}
+
 /** Splits a text so that the pieces at odd indexes are the matches. */
 export function splitAtMatches(text: string, wanted: string): string[] {
   if (wanted === '') return [text];

@@ -1,11 +1,10 @@
 /** Remembers requests by the IDs that their senders gave them. A browser sends a request again by itself if its connection breaks. */
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { ID_HEADER } from './api.js';
+import { type ExportState, ID_HEADER } from './api.js';
 import { ConsoleError, UnknownOutcome } from './errors.js';
 import { isChange } from './guard.js';
 
-export interface KnownRequest {
-  hasBegun: boolean;
+export interface KnownRequest extends ExportState {
   isStopped: boolean;
 }
 
@@ -18,7 +17,7 @@ export class RequestIds {
   get(id: unknown): KnownRequest {
     if (typeof id !== 'string' || !/^[\w-]{1,64}$/.test(id))
       throw new ConsoleError(400, 'WRONG_REQUEST', 'The ID of a request must have up to 64 letters, digits, hyphens and underscores.');
-    const known = this.#known.get(id) ?? { hasBegun: false, isStopped: false };
+    const known = this.#known.get(id) ?? { hasBegun: false, hasEnded: false, failure: null, isStopped: false };
     this.#known.set(id, known);
     if (this.#known.size > MAX_IDS) this.#known.delete(this.#known.keys().next().value!);
     return known;

@@ -41,7 +41,26 @@ const replacement = new TextEncoder().encode(`${HIDDEN} This value can contain s
 export function settingWithoutSecrets(name: string, value: string | null, passwords: readonly string[]): string | null {
   // A variable of a config provider only says where the secret is.
   if (value === null || /^(?:\$\{\w+:[^}]*\})?$/.test(value)) return value;
-  return secretName.test(name) || passwords.includes(name) ? HIDDEN : textWithoutSecrets(value);
+  return secretName.test(name) || passwords.includes(name) ? HIDDEN : urlWithoutSecrets(value);
+}
+
+/** Splits an HTTP URL before its query, and between its parameters. Null for other values, and if a login could contain the `?`. */
+export function urlParts(value: string): { readonly base: string; readonly parameters: string[] } | null {
+  const [, base, query] = /^(https?:\/\/[^\s?;]+)\?([^\s@;]+)$/.exec(value) ?? [];
+  return base === undefined ? null : { base, parameters: query!.split('&') };
+}
+
+/** Any parameter can be a secret. Their names stay, so that one of them can be changed alone. */
+export function parameterWithoutValue(parameter: string): string {
+  // The padding of base64 is not the end of a name.
+  return `${/^[\w.[\]-]+=(?=[^=])/.exec(parameter)?.[0] ?? ''}${HIDDEN}`;
+}
+
+function urlWithoutSecrets(value: string): string {
+  const url = urlParts(value);
+  return url === null
+    ? textWithoutSecrets(value)
+    : `${textWithoutSecrets(url.base)}?${url.parameters.map(parameterWithoutValue).join('&')}`;
 }
 
 /** Drivers quote their URL in errors, and connectors their settings. The worker may be Apache's, which hides neither. */

@@ -42,3 +42,12 @@ test.each([
 ])('%s is shown as %s', (url, shown) => {
   expect(new ConnectorSecrets({ url }, []).shown).toEqual({ url: shown });
 });
+
+test('keeps the hidden parameters of a URL when another one is edited, but only for the same address', () => {
+  const secrets = new ConnectorSecrets({ url: 'https://ann:hush@api/items?key=hush&page=1&aHVzaA==' }, []);
+  const { url: shown } = secrets.shown;
+  expect(shown).toBe('https://••••••@api/items?key=••••••&page=••••••&••••••');
+  const edited = shown!.replace('page=••••••', 'page=2');
+  expect(secrets.restore({ url: edited })).toEqual({ url: 'https://ann:hush@api/items?key=hush&page=2&aHVzaA==' });
+  expect(secrets.restore({ url: edited.replace('@api', '@elsewhere') })['url']).not.toContain('hush');
+});

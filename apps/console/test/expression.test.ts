@@ -19,6 +19,8 @@ test.each([
   ['value.id in [7.0] && "a" in value.tags && "name" in value.city && "h" in headers', true],
   ['(value.id + 1) * 2 in [16] && (value.id) in ([1] + [7]) && partition in [0]', true],
   ['(value.id in [7]) in [true] && value.tags == ["a"] && value.city == key.city', true],
+  ['(offset + 3) / 2 == 1.5 && 3 / 2 == 1.5 && size(value.tags) / 4 / 2 == 0.125 && value.id / 2 == 3.5', true],
+  ['offset / 2 == 1.5 || offset / 2 == 1', false],
   ['value.id in [8, "7"] || value.id in [] || value.note in ["a"] || value.city == null', false],
 ])('%s is %s', (expression, expected) => {
   expect(verdict(expression)).toBe(expected);

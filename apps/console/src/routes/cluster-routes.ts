@@ -145,7 +145,10 @@ function laggingGroups(
   for (const { row, lagAtCommit } of groups) {
     const { groupId, lag, state } = row;
     const rate = sum(row.topics.map((topic) => topics.get(topic)?.row.rate ?? null));
-    const detail = lagProblem({ groupId, state, lag, lagAtCommit, lagBefore: lagBefore(groupId), rate });
+    const detail =
+      row.isBeyondEnd === true
+        ? 'has an offset beyond the end of its partition, so it can miss new records'
+        : lagProblem({ groupId, state, lag, lagAtCommit, lagBefore: lagBefore(groupId), rate });
     if (detail !== null) problems.push({ severity: 'warning', title: groupId, detail, link: path('groups', groupId) });
   }
   return problems;

@@ -1,10 +1,11 @@
 /** Settings of topics and brokers, with the places where they are set. */
 import { dataLosses, defaultValue } from '@millrace/admin/internal/data-loss';
-import type { Admin, ConfigResource } from '@millrace/client';
+import type { Admin, ConfigEntry, ConfigResource } from '@millrace/client';
 import { topicTable } from '@millrace/config';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import type { FastifyInstance } from 'fastify';
 import type { BrokerDetails, ConfigRequest, ConfigRow, LossRequest, TopicLoss } from '../api.js';
+import { unlessSlow } from '../cluster-watch.js';
 import { ConsoleError } from '../errors.js';
 import type { Services } from '../services.js';
 
@@ -22,7 +23,7 @@ export function addConfigRoutes(server: FastifyInstance, { admin, brokers, chang
   );
 
   server.patch<{ Params: { broker: string }; Body: ConfigRequest }>('/api/brokers/:broker/configs', ({ params, body }) =>
-    change({ type: 'broker', name: body.isForAll === true ? '' : params.broker }, body),
+    change(brokerResource(params.broker, body), body),
   );
 
   server.get<{ Params: { topic: string; name: string } }>('/api/topics/:topic/configs/:name/default', async ({ params }) => {
@@ -42,18 +43,41 @@ export function addConfigRoutes(server: FastifyInstance, { admin, brokers, chang
       if (error !== null)
         return [{ topic, consequence: `its settings cannot be read, so the loss is unknown (${error.name})`, records: null }];
       if (!isOfTopics && configs.some((entry) => entry.name === name && entry.source === 'DYNAMIC_TOPIC_CONFIG')) return [];
-      const losses = await dataLosses(admin, [{ topic, configs, changes: [{ name, value: body.value }] }], clock.now());
+      const value = body.value ?? (await commonDefault(configs.find((entry) => entry.name === name)));
+      const losses = await dataLosses(admin, [{ topic, configs, changes: [{ name, value }] }], clock.now());
       const loss = losses.get(topic)!.get(name);
       return loss === undefined ? [] : [{ topic, ...loss }];
     });
-    return losses.flat().toSorted((left, right) => (right.records ?? 0) - (left.records ?? 0));
+    const found = losses.flat().toSorted((left, right) => (right.records ?? 0) - (left.records ?? 0));
+    if (found.length === 0) return [];
+    // Nobody should have to accept the loss by a value that the cluster refuses.
+    const resource: ConfigResource = isOfTopics ? { type: 'topic', name: found[0]!.topic } : brokerResource(String(body.broker), body);
+    const [checked] = await admin.alterConfigs([{ ...resource, changes: [{ name: body.name, value: body.value }] }], {
+      validateOnly: true,
+    });
+    if (checked?.error?.name === 'INVALID_CONFIG' || checked?.error?.name === 'INVALID_REQUEST') throw checked.error;
+    return found;
   });
+
+  /** The value of a topic without its own. Null if that is unknown, or depends on the broker that leads a partition. */
+  async function commonDefault(entry: ConfigEntry | undefined): Promise<string | null> {
+    const names = topicTable.get(entry?.name ?? '')?.serverSynonyms?.map(({ name }) => name) ?? [];
+    const all = (await cluster.read()).brokers.map(({ nodeId }) => ({ type: 'broker' as const, name: String(nodeId), names }));
+    const described = await unlessSlow(admin.describeConfigs(all).catch(() => null));
+    if (described === null || described.some(({ error }) => error !== null)) return null;
+    const values = described.map(({ configs }) => JSON.stringify(names.map((name) => configs.find((one) => one.name === name)?.value)));
+    return new Set(values).size === 1 ? defaultValue(admin, entry) : null;
+  }
 
   async function change(resource: ConfigResource, { name, value }: ConfigRequest): Promise<object> {
     await changes.alterConfigs([{ ...resource, changes: [{ name, value }] }]);
     retention.refresh();
     return {};
   }
+}
+
+function brokerResource(broker: string, { isForAll }: ConfigRequest): ConfigResource {
+  return { type: 'broker', name: isForAll === true ? '' : broker };
 }
 
 export async function configRows(admin: Admin, resource: ConfigResource, signal?: AbortSignal): Promise<ConfigRow[]> {

@@ -3,8 +3,8 @@ import { once } from 'node:events';
 import { Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { sleep } from '@millrace/platform/waiting';
-import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { type Decoder, decoders, type RecordEvents, type RecordRow } from '../api.js';
+import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
+import { type Decoder, decoders, type ExportState, type RecordEvents, type RecordRow } from '../api.js';
 import { apiError, ConsoleError } from '../errors.js';
 import { type DecodedRecord, recordRow, type ShownRecord, type View } from '../record-content.js';
 import { exportedLine } from '../record-lines.js';
@@ -39,11 +39,12 @@ const PREVIEW_CHARS = 2_000;
 /** More would make the page slow. The rest can be downloaded. */
 const MAX_SHOWN_CHARS = 512 * 1024;
 const MAX_ROWS = 5_000;
+const MAX_FAILURE_CHARS = 1_000;
 /** A live list reports a transaction that delays it for this long. */
 const TRANSACTION_CHECK_MS = 2_000;
 
 export function addRecordRoutes(server: FastifyInstance, services: Services): void {
-  const { admin, decoder, bootstrapServers } = services;
+  const { admin, decoder, bootstrapServers, requestIds } = services;
 
   /** Server-sent events; see `RecordEvents`. */
   server.get<OfTopic>('/api/topics/:topic/records', async (request, reply) => {
@@ -124,6 +125,31 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
 
   /** All records that match, as a file with a line of JSON for each. It is read as fast as the client takes it. */
   server.get<OfTopic>('/api/topics/:topic/export', async (request, reply) => {
+    const { id } = request.query;
+    const state: Partial<ExportState> = id === undefined ? {} : requestIds.get(id);
+    state.hasBegun = true;
+    reply.raw.on('close', () => (state.hasEnded = true));
+    const fail = (error: unknown): void => {
+      if (state.hasEnded !== true) state.failure = apiError(error, bootstrapServers).message.slice(0, MAX_FAILURE_CHARS);
+    };
+    try {
+      const file = (await exportedFile(request, reply)).on('error', fail);
+      return reply
+        .header('content-disposition', `attachment; filename="${request.params.topic}.jsonl"`)
+        .type('application/jsonl')
+        .send(file);
+    } catch (error) {
+      fail(error);
+      throw error;
+    }
+  });
+
+  server.get<{ Params: { id: string } }>('/api/exports/:id', ({ params }): ExportState => {
+    const { hasBegun, hasEnded, failure } = requestIds.get(params.id);
+    return { hasBegun, hasEnded, failure };
+  });
+
+  async function exportedFile(request: FastifyRequest<OfTopic>, reply: FastifyReply): Promise<Readable> {
     const { topic } = request.params;
     const query = await queryOf(services, request);
     const { partitions } = await describeTopic(admin, topic);
@@ -149,9 +175,8 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
       yield* rest;
     }
     // Also a file that is never read must close its consumer.
-    const file = Readable.from(all(), { objectMode: false }).on('close', () => void rest.return(undefined).catch(() => {}));
-    return reply.header('content-disposition', `attachment; filename="${topic}.jsonl"`).type('application/jsonl').send(file);
-  });
+    return Readable.from(all(), { objectMode: false }).on('close', () => void rest.return(undefined).catch(() => {}));
+  }
 
   server.get<OfRecord>('/api/topics/:topic/records/:partition/:offset', async (request): Promise<RecordRow> => {
     return recordRow(await decoder.decode(await existingRecord(services, request.params), viewOf(services, request)), MAX_SHOWN_CHARS);

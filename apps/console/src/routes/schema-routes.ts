@@ -10,6 +10,8 @@ interface OfSubject {
   Params: { subject: string };
 }
 
+const INVALID_SCHEMA = 42_201;
+
 export function addSchemaRoutes(server: FastifyInstance, services: Services): void {
   server.get('/api/subjects', () => registry().subjects());
 
@@ -61,6 +63,8 @@ export function addSchemaRoutes(server: FastifyInstance, services: Services): vo
   /** Without a version, the registry compares with those that the level of the subject requires, as a registration does. */
   async function check(subject: string, schema: SchemaToRegister): Promise<Compatibility> {
     const { is_compatible: isCompatible, messages = [] } = await registry().checkCompatibility(subject, schema, 'all');
+    if (messages[0]?.startsWith('Invalid schema') === true)
+      return { isCompatible, isInvalid: true, version: null, messages: [parseFailure(messages[0])] };
     const version = messages.map((message) => /^\{oldSchemaVersion: (\d+)\}$/.exec(message)?.[1]).find(Boolean);
     return { isCompatible, version: version === undefined ? null : Number(version), messages: readableMessages(messages) };
   }
@@ -73,6 +77,8 @@ export function addSchemaRoutes(server: FastifyInstance, services: Services): vo
       registry().forget();
       return { id };
     } catch (error) {
+      if (error instanceof RegistryError && error.errorCode === INVALID_SCHEMA)
+        throw new ConsoleError(400, 'INVALID_SCHEMA', `The schema is not valid, and was not registered: ${parseFailure(error.message)}`);
       // The refusal has the differences in one string with the whole old schema, and the check has them as a list.
       const messages = error instanceof RegistryError && error.status === 409 ? (await check(subject, schema)).messages : [];
       if (messages.length === 0) throw error;
@@ -88,6 +94,11 @@ export function addSchemaRoutes(server: FastifyInstance, services: Services): vo
       'The console has no schema registry. Start it with --schema-registry http://localhost:8081.',
     );
   }
+}
+
+/** Registries repeat the whole schema before the reason. */
+function parseFailure(message: string): string {
+  return message.replace(/^.*, details: /s, '');
 }
 
 function noVersions(error: unknown): number[] {

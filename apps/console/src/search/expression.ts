@@ -68,7 +68,7 @@ export function expressionFilter(expression: string): ExpressionFilter {
   const nodes = nodesOf(parsed(expression).ast);
   if (nodes.some(({ op, args }) => (op === 'rcall' || op === 'call') && (args as unknown[])[0] === 'matches'))
     throw new FilterError('matches() is not available. Use regex(), such as value.name.regex("^a.*z$")');
-  const exact = withExactNumbers(expression, nodes);
+  const exact = withTrueDivisions(withExactNumbers(expression, nodes));
   const check = parsed(exact).check();
   if (!check.valid) throw new FilterError(check.error?.message ?? 'the expression is wrong');
   if (check.type !== 'bool' && check.type !== 'dyn')
@@ -125,6 +125,16 @@ function withExactNumbers(expression: string, nodes: readonly Node[]): string {
     if (typeof exactNumber(text) !== 'number') exact = `${exact.slice(0, start)}decimal("${text}")${exact.slice(end)}`;
   }
   return exact;
+}
+
+/** The library truncates a quotient of its integers, such as `offset`, so `a / b` becomes `a * 1.0 / b`. A field is never such an integer. */
+function withTrueDivisions(expression: string): string {
+  const dividends = nodesOf(parsed(expression).ast).flatMap(({ op, args }) => (op === '/' ? [(args as Node[])[0]!] : []));
+  return dividends
+    .filter(({ op }) => op !== '.')
+    .map(({ end }) => expression.indexOf('/', end))
+    .toSorted((left, right) => right - left)
+    .reduce((result, at) => `${result.slice(0, at)}* 1.0 ${result.slice(at)}`, expression);
 }
 
 /** The library's `in` passes by the operators that note unlike types, so `a in b` becomes `a in checkedList(a, b)`. */

@@ -1,12 +1,13 @@
 /** The program that applies filters. It has a process of its own, so no expression can take the console's time or memory. */
 import { createContext, Script } from 'node:vm';
-import { searchPattern } from '../matches.js';
+import { searchPattern, withoutEscapes } from '../matches.js';
 import { expressionFilter, type ExpressionFilter } from './expression.js';
 import {
   FilterError,
   type FilterQuery,
   type FilterRequest,
   type FilterResponse,
+  type SearchedPart,
   type SearchedRecord,
   type Verdict,
 } from './filter-messages.js';
@@ -58,10 +59,12 @@ function oneTurn(checks: readonly (() => Verdict)[], records: readonly SearchedR
 
 function textFilter(query: FilterQuery): (record: SearchedRecord) => boolean {
   const [inKey, inHeader, anywhere] = [query.key, query.header, query.text].map(textFinder);
+  const has = ({ text, isJson }: SearchedPart, finds: (text: string | null) => boolean): boolean =>
+    finds(text) || (isJson && text?.includes('\\') === true && finds(withoutEscapes(text)));
   return ({ key, value, headers }) =>
-    (inKey?.(key.text) ?? true) &&
+    (inKey == null || has(key, inKey)) &&
     (inHeader == null || headers.some(([name, text]) => inHeader(`${name}=${text}`))) &&
-    (anywhere == null || anywhere(value.text) || anywhere(key.text) || headers.some((header) => header.some(anywhere)));
+    (anywhere == null || has(value, anywhere) || has(key, anywhere) || headers.some((header) => header.some(anywhere)));
 }
 
 /** Ignores the case, without a copy of the text in lower case: values can be large. */

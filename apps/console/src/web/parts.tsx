@@ -1,6 +1,17 @@
 /** Parts that several pages use. */
 import { Dialog as BaseDialog } from '@base-ui/react/dialog';
-import { cloneElement, createContext, Fragment, useContext, useEffect, useId, useState, type ReactElement, type ReactNode } from 'react';
+import {
+  cloneElement,
+  createContext,
+  Fragment,
+  useContext,
+  useEffect,
+  useId,
+  useRef,
+  useState,
+  type ReactElement,
+  type ReactNode,
+} from 'react';
 import { Link } from 'wouter';
 import { usePathname } from 'wouter/use-browser-location';
 import type { Command } from '../commands.js';
@@ -10,6 +21,7 @@ import { Icon } from './icons.js';
 import { Marked } from './marks.js';
 import { useAge, useOutage, useStatus } from './outage.js';
 import { useToast } from './toasts.js';
+import { useTypedText } from './typed-text.js';
 
 export function Page({
   title,
@@ -248,11 +260,14 @@ const InDialog = createContext<{ readonly title: string | null; readonly edits: 
 export function Dialog({
   title,
   isWide = false,
+  finalFocus = () => true,
   onClose,
   children,
 }: {
   title: string;
   isWide?: boolean;
+  /** What gets the focus afterwards. True stands for the button that has opened the dialog. */
+  finalFocus?: () => HTMLElement | true;
   onClose: () => void;
   children: ReactNode;
 }) {
@@ -262,7 +277,7 @@ export function Dialog({
     <BaseDialog.Root open onOpenChange={(isOpen, details) => (isOpen || edits > 0 ? details.cancel() : onClose())}>
       <BaseDialog.Portal>
         <BaseDialog.Backdrop className="backdrop" />
-        <BaseDialog.Popup className={isWide ? 'dialog wide' : 'dialog'} onChange={() => setEdits(edits + 1)}>
+        <BaseDialog.Popup className={isWide ? 'dialog wide' : 'dialog'} finalFocus={finalFocus} onChange={() => setEdits(edits + 1)}>
           <BaseDialog.Title>{title}</BaseDialog.Title>
           <InDialog.Provider value={{ title, edits }}>{children}</InDialog.Provider>
         </BaseDialog.Popup>
@@ -292,6 +307,7 @@ export function FormEnd({
   const [firstTitle] = useState(title ?? `${action}: ${document.title}`);
   const { show, isSent, isPending } = change;
   useEffect(() => show(firstTitle), [show, firstTitle]);
+  useTypedText(edits > 0 && !isSent);
   const isSlow = usePaused(isSent) && isSent;
   // An error is about what was submitted, so it goes when the form changes.
   const [failed, setFailed] = useState({ error: change.error, edits });
@@ -349,11 +365,15 @@ export function Confirm({
   /** Exactly what will happen. */
   children: ReactNode;
 }) {
+  const isConfirmed = useRef(false);
+  // The button that has opened the dialog can disappear with what it removes, and the focus with it.
+  const finalFocus = (): HTMLElement | true => (isConfirmed.current ? document.getElementById('page') : null) ?? true;
   return (
-    <Dialog title={title} onClose={onClose}>
+    <Dialog title={title} finalFocus={finalFocus} onClose={onClose}>
       <form
         onSubmit={(event) => {
           event.preventDefault();
+          isConfirmed.current = true;
           onConfirm();
         }}
       >

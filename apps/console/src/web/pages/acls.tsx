@@ -1,4 +1,5 @@
 import { useState } from 'react';
+import { aclDoubts } from '../../acl-doubts.js';
 import type { AclRow } from '../../api.js';
 import { changeAcls } from '../../commands.js';
 import { call, useApi, useChange, useSettings } from '../api-client.js';
@@ -254,6 +255,12 @@ function AddAcls({ topic, onClose }: { topic: string; onClose: () => void }) {
             ))}
           </div>
         </fieldset>
+        {isComplete &&
+          aclDoubts(acls[0]!).map((doubt) => (
+            <p key={doubt} className="notice" role="status">
+              {doubt}
+            </p>
+          ))}
         {isComplete && <SameInShell command={changeAcls('add', acls)} />}
         <FormEnd action={acls.length < 2 ? 'Add' : `Add ${acls.length} ACLs`} change={add} isDisabled={!isComplete} onClose={onClose} />
       </form>

@@ -139,6 +139,8 @@ function ConfigDialog({ owner, config, mayChange, onClose }: { owner: Owner; con
   const isDuration = name.endsWith('.ms') && !config.isSensitive;
   const newValue = isDuration ? String(shortDurationMs(value) ?? value) : value;
   const request: ConfigRequest = { name, value: isRemoving && isSetHere ? null : newValue, ...(isForAll && { isForAll }) };
+  // Brokers accept an empty policy, and then ignore the retention.
+  const lacksPolicy = name.endsWith('cleanup.policy') && request.value?.trim() === '';
   const check = useLossCheck({ ...request, ...('topic' in owner ? { topics: [owner.topic] } : owner) }, change);
   return (
     <Dialog title={name} isWide onClose={onClose}>
@@ -216,13 +218,16 @@ function ConfigDialog({ owner, config, mayChange, onClose }: { owner: Owner; con
               ) : (
                 <SameInShell command={alterConfig(owner, request)} />
               ))}
+            {lacksPolicy && <p className="notice">Enter delete, compact or both. To keep all records, set the retention to -1.</p>}
             {check.notice}
             <FormEnd
               action={request.value === null ? 'Reset' : 'Save'}
               change={check.change}
               isDangerous={Boolean(check.notice)}
               isDisabled={
-                (value === '' && config.value === null) || (isDuration && request.value !== null && !/^\s*-?\d+\s*$/.test(newValue))
+                lacksPolicy ||
+                (value === '' && config.value === null) ||
+                (isDuration && request.value !== null && !/^\s*-?\d+\s*$/.test(newValue))
               }
               onClose={onClose}
             />

@@ -4,12 +4,14 @@ import { useId, useState } from 'react';
 import { useLocation } from 'wouter';
 import { type ConnectorPlugin, type ConnectorSetting, HIDDEN } from '../../api.js';
 import { saveConnector } from '../../commands.js';
+import { settingWithoutSecrets } from '../../secrets.js';
 import { settingLines, settingsOf } from '../../setting-lines.js';
 import { useAddressState } from '../address.js';
 import { call, path, useApi, useChange, usePaused, useSettings, type RequestError } from '../api-client.js';
 import { plural } from '../format.js';
 import { WithCode } from '../marks.js';
 import { Field, FormEnd, Loaded, Page, SameInShell } from '../parts.js';
+import { useTypedText } from '../typed-text.js';
 
 type Config = Readonly<Record<string, string>>;
 
@@ -96,6 +98,7 @@ export function ConnectorForm({
     () => call(isNew ? 'POST' : 'PUT', `/api${path('connectors', name)}${isNew ? '' : '?create=false'}`, config),
     () => `Connector ${name} is ${isNew ? 'created' : 'changed'}.`,
   );
+  useTypedText((Object.keys(edits).length > 0 || otherText !== null) && !save.isSent);
   if (isReadOnly) return <PlainConfig config={initial} />;
   if (check.data === undefined)
     return <p className={check.error === null ? 'muted' : 'notice error'}>{check.error?.message ?? 'Loading …'}</p>;
@@ -120,9 +123,9 @@ export function ConnectorForm({
           .join('\n'),
       );
   };
-  const secrets = new Set(settings.filter(({ type }) => type === 'PASSWORD').map((setting) => setting.name));
+  const passwords = settings.filter(({ type }) => type === 'PASSWORD').map((setting) => setting.name);
   const withoutSecrets = Object.fromEntries(
-    Object.entries(config).map(([key, value]) => [key, secrets.has(key) && !value?.startsWith('${') ? HIDDEN : value]),
+    Object.entries(config).map(([key, value]) => [key, settingWithoutSecrets(key, value, passwords) ?? value]),
   );
   return (
     <form

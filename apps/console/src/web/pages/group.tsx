@@ -88,6 +88,12 @@ export function GroupPage({ groupId }: { groupId: string }) {
       <Loaded query={query} missing="There is no such group.">
         {(details) => (
           <>
+            {details.isBeyondEnd === true && (
+              <p className="notice" role="alert">
+                A negative lag means that an offset is beyond the end of its partition, so this group can miss new records. Reset its
+                offsets.
+              </p>
+            )}
             <Figures
               items={[
                 ['Lag', count(details.lag)],

@@ -24,7 +24,13 @@ export const groupColumns: readonly Column<GroupRow>[] = [
     ),
   },
   { title: 'State', width: '140px', by: ({ state }) => state, show: ({ state }) => <GroupState state={state} /> },
-  { title: 'Lag', width: '92px', isNumber: true, by: ({ lag }) => lag, show: ({ lag }) => count(lag) },
+  {
+    title: 'Lag',
+    width: '92px',
+    isNumber: true,
+    by: ({ lag }) => lag,
+    show: ({ lag, isBeyondEnd }) => (isBeyondEnd === true ? <span className="badge warning">past end</span> : count(lag)),
+  },
   { title: 'Type', width: '70px', isSecondary: true, by: ({ type }) => type, show: ({ type }) => type },
   {
     title: 'Topics',

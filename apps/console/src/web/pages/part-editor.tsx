@@ -118,6 +118,7 @@ export function HeadersEditor({
 
 function EncodingChoice({ label, schema, part, onChange }: Edit & { label: string; schema: TopicSchema | null }) {
   const { now, original } = part;
+  const [lastText, setLastText] = useState('');
   const choices = new Map<string, readonly [string, TypedPart]>();
   if (original?.encoding === 'schema') {
     const { base64: _bytes, ...own } = original;
@@ -132,8 +133,10 @@ function EncodingChoice({ label, schema, part, onChange }: Edit & { label: strin
       value={now === null ? 'none' : idOf(now)}
       onChange={(event) => {
         const chosen = choices.get(event.target.value)?.[1];
-        // What was typed stays.
-        onChange({ original, now: chosen === undefined ? null : { ...chosen, text: now?.text || chosen.text } });
+        // What was typed stays, also through a visit to "None".
+        const text = now?.text ?? lastText;
+        setLastText(text);
+        onChange({ original, now: chosen === undefined ? null : { ...chosen, text: text || chosen.text } });
       }}
     >
       {[...choices].map(([id, [name]]) => (

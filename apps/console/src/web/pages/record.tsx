@@ -1,7 +1,7 @@
 import { formatJson, type Json, JsonNumber, readJson } from '@millrace/text';
 import { useQuery } from '@tanstack/react-query';
 import { useEffect, useMemo, useRef, useState } from 'react';
-import type { Content, RecordRow, TopicDetails } from '../../api.js';
+import type { ApiError, Content, RecordRow, TopicDetails } from '../../api.js';
 import { splitAtMatches } from '../../matches.js';
 import { call, path, useChange, useSettings, type RequestError } from '../api-client.js';
 import type { Decoders } from '../decoders.js';
@@ -129,7 +129,8 @@ export function RecordPanel({
             </section>
           )}
           <Searched.Provider value={wanted.value}>
-            <ContentSection title="Value" content={record.value} valueAddress={`${address}/value`} />
+            {/* A topic that was deleted and created again has other bytes at this offset. */}
+            <ContentSection title="Value" content={record.value} valueAddress={`${address}/value?topicId=${topic.topicId}`} />
           </Searched.Provider>
           {dialog === 'edit' && (
             <ProduceDialog
@@ -314,13 +315,18 @@ function Tree({ value, name, depth }: { value: Json; name?: string; depth: numbe
 function Hex({ content, valueAddress }: { content: Content; valueAddress?: string }) {
   const isDecoded = !content.isVerbatim && content.format !== 'binary' && valueAddress !== undefined;
   // The text of a decoded value is not what was written.
-  const { data } = useQuery({
+  const { data, error } = useQuery({
     queryKey: ['bytes', valueAddress],
-    queryFn: async () => new Uint8Array(await (await fetch(valueAddress!)).arrayBuffer()),
+    queryFn: async () => {
+      const response = await fetch(valueAddress!);
+      if (!response.ok) throw new Error(((await response.json()) as ApiError).message);
+      return new Uint8Array(await response.arrayBuffer());
+    },
     enabled: isDecoded,
     refetchInterval: false,
     staleTime: Infinity,
   });
+  if (error !== null) return <p className="notice error">The bytes cannot be read: {error.message}</p>;
   const all =
     content.format === 'binary'
       ? Uint8Array.from(content.text.match(/../g) ?? [], (digits) => Number.parseInt(digits, 16))

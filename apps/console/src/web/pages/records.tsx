@@ -1,11 +1,12 @@
 import { useContext, useEffect, useState } from 'react';
 import type { Content, RecordEvents, RecordRow, TopicDetails } from '../../api.js';
-import { searchPattern } from '../../matches.js';
+import { searchPattern, withoutEscapes } from '../../matches.js';
 import { byOffset, byTime, newestFirst } from '../../record-order.js';
-import { useAddressState } from '../address.js';
+import { closeRecord, openRecord, useAddressState } from '../address.js';
 import { path, useChangeCount } from '../api-client.js';
 import { DataTable, type Column } from '../data-table.js';
 import { DecoderChoice, useDecoders } from '../decoders.js';
+import { ExportLink } from '../export-link.js';
 import { bytes, count, localTime, plural, time } from '../format.js';
 import { Marked, Searched } from '../marks.js';
 import { useStatus } from '../outage.js';
@@ -75,7 +76,7 @@ function excerpt(text: string, wanted: string): string {
   return at <= VISIBLE_CHARACTERS ? text.slice(0, 400) : `…${text.slice(at - VISIBLE_CHARACTERS / 2, at + 400)}`;
 }
 
-function Preview({ content }: { content: Content }) {
+export function Preview({ content }: { content: Content }) {
   const wanted = useContext(Searched);
   if (content.format === 'null') return <span className="muted">null</span>;
   if (content.bytes === 0) return <span className="muted">empty</span>;
@@ -95,7 +96,18 @@ function Preview({ content }: { content: Content }) {
         </>
       )}
       <span className={isBinary ? 'mono muted' : 'mono'}>
-        {isBinary ? `0x${content.text.slice(0, 80)}` : <Marked text={excerpt(content.text, wanted)} />}
+        {isBinary ? (
+          `0x${content.text.slice(0, 80)}`
+        ) : (
+          <Marked
+            text={excerpt(
+              wanted !== '' && content.format === 'json' && !searchPattern(wanted).test(content.text)
+                ? withoutEscapes(content.text)
+                : content.text,
+              wanted,
+            )}
+          />
+        )}
       </span>
     </>
   );
@@ -154,8 +166,8 @@ export function Records({ topic }: { topic: TopicDetails }) {
   const order = isNewestFirst ? newestFirst : partition !== '' || topic.partitions === 1 ? byOffset : byTime;
   const { down } = useStatus();
   const cutOff = topic.partitionRows.filter(({ leader }) => down.some(({ nodeId }) => nodeId === leader)).length;
-  // A topic that was deleted and created again has other records. So has one whose leaders fail or come back.
-  const version = `topicId=${topic.topicId}&missing=${cutOff + topic.withoutLeader}`;
+  // A topic that was deleted and created again has other records. So has one that gets partitions, or whose leaders fail or come back.
+  const version = `topicId=${topic.topicId}&partitions=${topic.partitions}&missing=${cutOff + topic.withoutLeader}`;
   const changes = useChangeCount();
   const [searches, setSearches] = useState(0);
   // A live list gets new records by itself. Another one is read again at each Search, after this user has written some, and for a topic's first ones.
@@ -264,14 +276,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
         >
           {isLive && <span className="dot" />} Live
         </button>
-        <a
-          className="button"
-          href={`/api${path('topics', topic.name, 'export')}?${query}`}
-          download
-          title="Download all records that match, as lines of JSON"
-        >
-          Export
-        </a>
+        <ExportLink topic={topic.name} query={query} />
       </form>
       {topic.withoutLeader > 0 && (
         <p className="notice">The records of {plural(topic.withoutLeader, 'partition')} without a leader are missing here.</p>
@@ -310,7 +315,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
             rows={stream.rows}
             columns={columnsFor(stream.rows, record !== '', wanted)}
             keyOf={rowKey}
-            onOpen={(row) => setAddress({ record: rowKey(row) })}
+            onOpen={(row) => openRecord(rowKey(row))}
             isOpen={(row) => rowKey(row) === record}
             empty={
               stream.failure !== null || cutOff + topic.withoutLeader === topic.partitions
@@ -350,7 +355,7 @@ export function Records({ topic }: { topic: TopicDetails }) {
             decoders={decoders}
             preview={open}
             wanted={wanted}
-            onClose={() => setAddress({ record: null })}
+            onClose={closeRecord}
           />
         )}
       </div>

@@ -83,6 +83,8 @@ export function SchemaDialog({ latest, onClose }: { latest?: SubjectDetails; onC
           <div className={check.data.isCompatible ? 'notice good' : 'notice'} role="status">
             {check.data.isCompatible ? (
               `Compatible with ${latest?.compatibility.endsWith('_TRANSITIVE') === true ? 'all versions' : `version ${last?.version}`} (${latest?.compatibility}).`
+            ) : check.data.isInvalid === true ? (
+              `Not a valid schema: ${check.data.messages[0]}`
             ) : (
               <div>
                 Not compatible{check.data.version !== null && ` with version ${check.data.version}`} ({latest?.compatibility}):

@@ -53,7 +53,10 @@ function Cell({ line }: { line: Line }) {
 
 /** Equal lines are in the same row, and removed lines next to those that replace them. */
 function pairedLines(before: Version, after: Version): (readonly [Line, Line])[] {
-  const linesOf = ({ schema }: Version): string[] => prettySchema(schema).trimEnd().split('\n');
+  const linesOf = ({ schema, references }: Version): string[] => [
+    ...references.map(({ name, subject, version }) => `Reference ${name}: subject ${subject}, version ${version}`),
+    ...prettySchema(schema).trimEnd().split('\n'),
+  ];
   const left: Line[] = [];
   const right: Line[] = [];
   for (const { value, added, removed } of diffArrays(linesOf(before), linesOf(after))) {

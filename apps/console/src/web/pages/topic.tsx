@@ -1,5 +1,6 @@
-import { useState } from 'react';
+import { useEffect, useState } from 'react';
 import { Link, useLocation } from 'wouter';
+import { useSearch } from 'wouter/use-browser-location';
 import type { GroupRow, PartitionRow, TopicDetails } from '../../api.js';
 import { addPartitions, deleteTopic } from '../../commands.js';
 import { call, path, useApi, useChange, useSettings } from '../api-client.js';
@@ -20,6 +21,9 @@ import { retentionText, TopicHealth } from './topics.js';
 
 const tabs = ['messages', 'partitions', 'settings', 'groups', 'access'] as const;
 
+/** Each tab is a new page, and the list of records keeps its search while the user looks at the others. */
+let lastSearch = { topic: '', search: '' };
+
 export function TopicPage({ name, tab }: { name: string; tab: string }) {
   const query = useApi<TopicDetails>(`/api${path('topics', name)}`);
   const { isReadOnly } = useSettings();
@@ -36,6 +40,11 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
     const link = schema !== null && <Link href={path('schemas', schema.subject)}>version {schema.version}</Link>;
     return link === false ? [] : [[`Schema of ${part}s`, link] as const];
   });
+  const search = useSearch();
+  useEffect(() => {
+    if (tab === 'messages') lastSearch = { topic: name, search };
+  }, [name, tab, search]);
+  const keptSearch = tab !== 'messages' && lastSearch.topic === name ? lastSearch.search : '';
   const isThere = query.data !== undefined && query.error?.code !== 'UNKNOWN_TOPIC_OR_PARTITION';
   return (
     <Page
@@ -84,7 +93,7 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
                   groups: down.length === 0 ? `Groups (${topic.groups.length})` : 'Groups',
                   access: 'Access',
                 }[one],
-                href: one === 'messages' ? path('topics', name) : path('topics', name, one),
+                href: one === 'messages' ? path('topics', name) + keptSearch : path('topics', name, one),
                 isCurrent: one === tab,
               }))}
             />
