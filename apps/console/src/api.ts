@@ -198,6 +198,8 @@ export interface Problem {
   /** For the findings of `millrace doctor`: what to do, and the commands for it. */
   readonly advice?: string;
   readonly commands?: readonly string[];
+  /** The topic whose scheduled records no scheduler reads. */
+  readonly withoutScheduler?: string;
 }
 
 export interface Overview {
@@ -484,6 +486,36 @@ export interface RecordEvents {
   /** A live list has its stored records. Only new ones follow. */
   readonly listed: ListEnd;
   readonly failure: ApiError;
+}
+
+export interface DeadLetterRow extends Pick<RecordRow, 'partition' | 'offset' | 'timestamp' | 'key' | 'value'> {
+  readonly origin: { readonly topic: string; readonly partition: number; readonly offset: number } | null;
+  readonly groupId: string | null;
+  /** `HIDDEN` if the record has masks. */
+  readonly error: string | null;
+}
+
+/** The dead letters that wait for a replay. */
+export interface DeadLetterList {
+  /** Null for a queue that has had no dead letter, and for a topic that has other records. */
+  readonly source: { readonly topic: string; readonly topicId: string; readonly partitions: number } | null;
+  readonly count: number;
+  /** By partition, the offset after the last one that was counted. */
+  readonly ends: Readonly<Record<number, number>>;
+  /** Some of their groups, and of the topics of their originals. */
+  readonly groups: readonly string[];
+  readonly origins: readonly string[];
+  /** The newest first. */
+  readonly rows: readonly DeadLetterRow[];
+}
+
+/** Replays the dead letters that a list has counted, and no later ones. The options are those of `replayDeadLetters`. */
+export interface ReplayRequest extends Pick<DeadLetterList, 'ends'> {
+  readonly topicId: string;
+  readonly groupId?: string;
+  readonly to?: string;
+  readonly allowOtherGroups?: boolean;
+  readonly skip?: readonly { readonly partition: number; readonly offset: number }[];
 }
 
 /** How a text becomes bytes. `escaped` is text with `\n`, `\r`, `\\` and the other escapes of JSON. `schema` is JSON for a schema. */

@@ -22,8 +22,8 @@ export interface AuditEvent {
 }
 
 const MAX_DETAILS_LENGTH = 4_096;
-const readsRecords = /^\/api\/topics\/:topic\/(records|export)\b/;
-const hasNoSecrets = /^\/api\/(acls|quotas|reassignments|elections)$|\/(offsets|partitions|copies|actions)$/;
+const readsRecords = /^\/api\/topics\/:topic\/(records|export)\b|\/dead-letters$/;
+const hasNoSecrets = /^\/api\/(acls|quotas|reassignments|elections)$|\/(offsets|partitions|copies|actions|replay)$/;
 
 export function addAudit(server: FastifyInstance, clock: Clock, onAudit: (event: AuditEvent) => void): void {
   const addresses = new WeakMap<FastifyRequest, string>();

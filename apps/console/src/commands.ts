@@ -1,6 +1,6 @@
 /** The commands of Kafka's tools that do the same as the changes on the pages. */
 import { shellWord } from '@millrace/text';
-import type { AclRow, ConfigRequest, ConfirmedReset, ConsoleSettings, QuotaRequest, ResetRequest } from './api.js';
+import type { AclRow, ConfigRequest, ConfirmedReset, ConsoleSettings, QuotaRequest, ReplayRequest, ResetRequest } from './api.js';
 
 export interface Cluster extends Pick<ConsoleSettings, 'bootstrapServers' | 'isSecured'> {
   /** Whether the user's machine, not the console's, has Windows. Then the commands are for PowerShell. */
@@ -104,6 +104,17 @@ function withLines(file: string, lines: readonly string[], command: Command): Co
     const write = cluster.isOnWindows === true ? `Set-Content ${file} ${words.join(',')}` : `printf '%s\\n' ${words.join(' ')} > ${file}`;
     return `${write}\n${command(cluster)}`;
   };
+}
+
+/** Kafka's tools have no such command. It also replays the dead letters that arrive before it runs. */
+export function replayDeadLetters(topic: string, { groupId, to, allowOtherGroups, skip = [] }: ReplayRequest): Command {
+  return commandLine('millrace dead-letters replay', [
+    ...(groupId === undefined ? [] : ['--group', groupId]),
+    ...(to === undefined ? [] : ['--to', to]),
+    ...(allowOtherGroups === true ? ['--allow-other-groups'] : []),
+    ...skip.flatMap(({ partition, offset }) => ['--skip', `${partition}:${offset}`]),
+    ...(topic.startsWith('-') ? ['--', topic] : [topic]),
+  ]);
 }
 
 /** The ACLs differ in their operation only. */

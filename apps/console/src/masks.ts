@@ -35,10 +35,10 @@ export class Masks {
     return this.#rules.some((rule) => !rule.roles.includes(role));
   }
 
-  /** Null if the role may see everything. */
-  of(topic: string, role: Role): TopicMasks | null {
+  /** Null if the role may see everything. @param origins further topics whose rules apply */
+  of(topic: string, role: Role, origins: readonly string[] = []): TopicMasks | null {
     // A slip in the letter case must not uncover a topic.
-    const matches = (pattern: string): boolean => isMatch(pattern.toLowerCase(), topic.toLowerCase());
+    const matches = (pattern: string): boolean => [topic, ...origins].some((one) => isMatch(pattern.toLowerCase(), one.toLowerCase()));
     const rules = this.#rules.filter((rule) => rule.roles.includes(role) && rule.topics.some(matches));
     return rules.length === 0
       ? null

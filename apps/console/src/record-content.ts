@@ -6,6 +6,7 @@ import { schemaIdOf } from '@millrace/serde/internal';
 import { JsonNumber, readJson } from '@millrace/text';
 import type { Content, Decoder, RecordRow } from './api.js';
 import { ConsoleError } from './errors.js';
+import { mayQuoteRecord } from './failure-headers.js';
 import { isMaskedHeader, MASK, maskedTree, type PartMasks } from './masked-values.js';
 import type { TopicMasks } from './masks.js';
 import { recordWithoutSecrets } from './secrets.js';
@@ -21,7 +22,8 @@ export interface View {
   readonly key: Decoder;
   readonly value: Decoder;
   readonly hidesSecrets: boolean;
-  readonly masks: TopicMasks | null;
+  /** A failed record also has the masks of the topics that it came from. */
+  masksOf(record: ShownRecord): TopicMasks | null;
 }
 
 /** Content whose text is complete, except for binary data. */
@@ -35,6 +37,8 @@ export interface Decoded extends Omit<Content, 'isCut'> {
 export interface DecodedRecord {
   /** It has the bytes of masked parts too, which must not leave the console. */
   readonly record: ShownRecord;
+  /** Whether the error of a failed record could quote something that is hidden. */
+  readonly hidesError: boolean;
   readonly key: Decoded;
   readonly value: Decoded;
   readonly headers: readonly (readonly [string, Decoded])[];
@@ -66,13 +70,17 @@ export class RecordDecoder {
 
   async decode(stored: ShownRecord, view: View): Promise<DecodedRecord> {
     const record = view.hidesSecrets ? recordWithoutSecrets(stored) : stored;
-    const value = await this.#masked('value', record, view);
-    const ofHeaders = view.masks?.headers ?? null;
+    const masks = view.masksOf(stored);
+    const value = await this.#masked('value', record, view.value, masks);
+    const ofHeaders = masks?.headers ?? null;
+    const hidesError = masks !== null || record !== stored;
     const isHidden = (name: string, bytes: Uint8Array | null): boolean =>
-      ofHeaders !== null && ((bytes?.length ?? 0) > MAX_MASKED_BYTES || isMaskedHeader(name, bytes, ofHeaders));
+      (hidesError && mayQuoteRecord(name)) ||
+      (ofHeaders !== null && ((bytes?.length ?? 0) > MAX_MASKED_BYTES || isMaskedHeader(name, bytes, ofHeaders)));
     return {
       record,
-      key: await this.#masked('key', record, view),
+      hidesError,
+      key: await this.#masked('key', record, view.key, masks),
       value: record === stored || value.isMasked ? value : { ...plainContent(record.value), isMasked: true },
       headers: record.headers.map(({ key, value: bytes }) => [key, isHidden(key, bytes) ? masked : plainContent(bytes)] as const),
     };
@@ -85,7 +93,7 @@ export class RecordDecoder {
     return typeof id === 'number' && id <= 0 ? null : id;
   }
 
-  async #masked(part: Part, record: ShownRecord, { masks, [part]: decoder }: View): Promise<Decoded> {
+  async #masked(part: Part, record: ShownRecord, decoder: Decoder, masks: TopicMasks | null): Promise<Decoded> {
     const [bytes, paths] = [record[part], masks?.[part] ?? null];
     if (bytes === null) return nothing;
     if (paths === null) return this.#chosen(part, record, bytes, decoder);

@@ -63,7 +63,12 @@ export async function importedRecord(text: string, topic: string, decoder: Recor
 async function checkTexts(line: Record<string, unknown>, record: ShownRecord, decoder: RecordDecoder): Promise<void> {
   const decoderOf = (part: Part): Decoder =>
     decoders.find((name) => name === (line[`${part}Bytes`] as { decoder?: unknown })?.decoder) ?? 'hex';
-  const decoded = await decoder.decode(record, { key: decoderOf('key'), value: decoderOf('value'), hidesSecrets: false, masks: null });
+  const decoded = await decoder.decode(record, {
+    key: decoderOf('key'),
+    value: decoderOf('value'),
+    hidesSecrets: false,
+    masksOf: () => null,
+  });
   // A file can also have floats and times as the numbers that are stored.
   const fits = ({ text, tree }: Decoded, given: unknown): boolean =>
     given === text || (tree !== undefined && given === shownText(tree, 'stored'));

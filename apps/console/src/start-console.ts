@@ -35,6 +35,7 @@ import { addBalanceRoutes } from './routes/balance-routes.js';
 import { addClusterRoutes } from './routes/cluster-routes.js';
 import { addConfigRoutes } from './routes/config-routes.js';
 import { addConnectorRoutes } from './routes/connector-routes.js';
+import { addDeadLetterRoutes } from './routes/dead-letter-routes.js';
 import { addGroupRoutes } from './routes/group-routes.js';
 import { addImportRoutes } from './routes/import-routes.js';
 import { addLoginRoutes } from './routes/login-routes.js';
@@ -229,6 +230,7 @@ export async function startConsole(options: ConsoleOptions): Promise<RunningCons
   addProduceRoutes(server, services);
   addImportRoutes(server, services);
   addGroupRoutes(server, services);
+  addDeadLetterRoutes(server, services, direct);
   addSchemaRoutes(server, services);
   addConfigRoutes(server, services);
   addReplicaRoutes(server, services);

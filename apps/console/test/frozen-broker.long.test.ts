@@ -59,7 +59,12 @@ test('each route responds with what the other brokers know, or says that it is u
     return Object.fromEntries((await Promise.all(paths.map(outcomeOf))).flat());
   };
   // A route that waited for the broker would end as UNREACHABLE. A plan needs the sizes on all brokers.
-  const unknown = { '/api/balance': 'OUTAGE', '/api/streams/:id': 'OUTAGE' };
+  const unknown = {
+    '/api/topics/:topic/dead-letters': 'OUTAGE',
+    '/api/groups/:group/dead-letters': 'GROUP_ID_NOT_FOUND',
+    '/api/balance': 'OUTAGE',
+    '/api/streams/:id': 'OUTAGE',
+  };
   const ofOthers = { topic: 'orders', offset: 0, id: 'none', partition: kept.partition, broker: 2, group: keptGroup };
   await expect.poll(() => outcomes(ofOthers), { interval: 500 }).toEqual(unknown);
   await expect

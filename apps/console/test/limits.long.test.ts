@@ -1,7 +1,10 @@
+import { startBroker } from '@millrace/broker';
 import { request } from 'node:http';
 import { Producer } from '@millrace/client';
 import { nodePlatform } from '@millrace/platform';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { deadLetter, range } from './queue-states.js';
+import { startConsole } from '../src/index.js';
 import { Logins } from '../src/login.js';
 import { type Fixture, startFixture } from './record-fixture.js';
 
@@ -70,4 +73,20 @@ test('ends a login by OpenID Connect after 8 hours', () => {
   expect(logins.userOfSession(token)).toMatchObject({ name: USER });
   nowMs += 2;
   expect(logins.userOfSession(token)).toBeNull();
+});
+
+test('lists the newest 200 dead letters, of at most 16 MiB', async () => {
+  await using own = await startBroker({ logLevel: 'silent' });
+  await using console = await startConsole({ bootstrapServers: own.bootstrapServers, port: 0 });
+  await using producer = new Producer({ bootstrapServers: own.bootstrapServers, logLevel: 'silent' });
+  const listAfter = async (count: number, value: string) => {
+    await producer.sendBatch(
+      'failed',
+      range(count).map(() => ({ partition: 0, ...deadLetter('jobs', 'workers', value) })),
+    );
+    const list = await (await fetch(`${console.url}/api/topics/failed/dead-letters`)).json();
+    return [list.count, list.rows.length, list.rows[0].offset];
+  };
+  expect(await listAfter(500, 'small')).toEqual([500, 200, 499]);
+  expect(await listAfter(40, 'x'.repeat(1_000_000))).toEqual([540, 16, 539]);
 });

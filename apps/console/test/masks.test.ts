@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, expect, test } from 'vitest';
-import { decoders } from '../src/api.js';
+import { type DeadLetterList, decoders, HIDDEN } from '../src/api.js';
 import { startConsole } from '../src/index.js';
 import { Masks } from '../src/masks.js';
+import { deadLetter } from './queue-states.js';
 import { type Fixture, startFixture } from './record-fixture.js';
 
 const masks = JSON.stringify([
@@ -148,4 +149,32 @@ test('applies a rule whose topic has another letter case, and reports one that m
   const detail = "Mask rule 1: 'ntoes' matches no topic, so it hides nothing. Check the spelling.";
   expect((await (await fetch(`${running.url}/api/overview`)).json()).problems).toContainEqual(expect.objectContaining({ detail }));
   expect(warnings).toEqual([detail]);
+});
+
+test('a dead letter has the masks of its original topic, and a hidden error', async () => {
+  const topic = await fixture.create('failed');
+  const letter = deadLetter('shop.orders', 'billing', values[0] as string, 'hunter2 is too short');
+  // The second one has failed again in a retry topic, for which no rule exists.
+  const again = {
+    '__dlq.errors.topic': 'retries',
+    '__dlq.errors.partition': '0',
+    '__dlq.errors.offset': '0',
+    '__dlq.errors.message': 'hunter2',
+  };
+  await fixture.producer.sendBatch(topic, [letter, { ...letter, headers: { ...letter.headers, ...again } }]);
+  for (const path of ['dead-letters', 'records', 'export', 'records/0/0', 'records/0/1', 'records/0/0/value', 'records/0/0/draft']) {
+    expect(await (await fixture.request(`${topic}/${path}`, { user: 'edith' })).text(), path).not.toMatch(secret);
+    expect(await (await fixture.request(`${topic}/${path}`, { user: 'ada' })).text(), path).toMatch(secret);
+  }
+  expect((await fixture.search(topic, { text: 'hunter' }, 'edith')).rows).toEqual([]);
+  const { source, ends, rows } = await fixture.json<DeadLetterList>(`${topic}/dead-letters`, { user: 'vera' });
+  expect(rows.map(({ error, value }) => [error, value.text.includes('Oslo')])).toEqual([
+    [HIDDEN, true],
+    [HIDDEN, true],
+  ]);
+  const body = { topicId: source!.topicId, ends };
+  expect(await fixture.json(`${topic}/dead-letters/replay`, { user: 'vera', body })).toMatchObject({ code: 'NOT_ALLOWED' });
+  expect(await fixture.json('notes/dead-letters', { user: 'ada' })).toMatchObject({ source: null, count: 0 });
+  const elsewhere = { user: 'edith', body: { ...body, to: 'notes' } };
+  expect(await fixture.json('shop.orders/dead-letters/replay', elsewhere)).toMatchObject({ code: 'MASKED' });
 });

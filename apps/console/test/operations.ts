@@ -3,7 +3,7 @@ import { Kafka } from '@millrace/client';
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { type RunningConsole, startConsole } from '../src/index.js';
 import { apiKeys, faultyNetwork } from './faulty-network.js';
-import { fileOf, queueWithFailingJobs, range, valuesOf } from './queue-states.js';
+import { deadLetter, fileOf, queueWithFailingJobs, range, valuesOf } from './queue-states.js';
 
 interface Cluster {
   readonly bootstrapServers: string;
@@ -119,5 +119,26 @@ export function testOperations(start: () => Promise<Cluster>): void {
       expect((await withLine701(line)).message).toContain(`Nothing was written. Line 701: ${reason}`);
     expect(await valuesOf(kafka, 'strict')).toEqual([]);
     expect(await withLine701(sized(19_924))).toEqual({ records: 800 });
+  });
+
+  test.each(['produce', 'endTxn'] as const)('a replay writes the counted dead letters once, and no later one (%s)', async (request) => {
+    const [topic, letters] = [`orders-${request}`, `failed-${request}`];
+    await create(topic);
+    await create(letters);
+    await using producer = kafka.producer();
+    const values = range(300).map(String);
+    await producer.sendBatch(
+      letters,
+      values.map((value) => deadLetter(topic, 'billing', value)),
+    );
+    const { source, count, ends, rows } = await call(`topics/${letters}/dead-letters`);
+    expect([count, rows.length, rows[0]]).toMatchObject([300, 200, { offset: 299, error: 'failed', origin: { topic } }]);
+    await producer.send({ topic: letters, ...deadLetter(topic, 'billing', 'later') });
+    const replay = (topicId: string = source.topicId) => call(`topics/${letters}/dead-letters/replay`, { topicId, ends });
+    expect((await replay('another')).message).toContain('was deleted and created again');
+    expect(await duringLeaderChange(apiKeys[request], 0, replay)).toEqual({ replayed: 300, skipped: 0 });
+    expect(await replay()).toEqual({ replayed: 0, skipped: 0 });
+    await expect.poll(() => valuesOf(kafka, topic)).toEqual(values);
+    await expect.poll(() => call(`topics/${letters}/dead-letters`)).toMatchObject({ count: 1 });
   });
 }

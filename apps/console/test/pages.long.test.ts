@@ -110,6 +110,8 @@ test.each([
   ['/topics/orders/groups', 'billing'],
   ['/groups', 'billing'],
   ['/groups/billing', 'Lag of each partition'],
+  ['/queues', 'No queue yet'],
+  ['/topics/orders/dead-letters', 'This is not a dead-letter topic'],
   ['/brokers', 'Quorum of controllers'],
   ['/brokers/1', 'server.properties'],
   ['/brokers/balance', 'Left to copy'],

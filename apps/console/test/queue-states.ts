@@ -24,6 +24,12 @@ export async function queueWithFailingJobs(kafka: Kafka, name: string): Promise<
   return startMs + 50_000;
 }
 
+/** A record as a consumer of this group writes it to its dead-letter topic. */
+export function deadLetter(origin: string, group: string, value: string, message: string = 'failed') {
+  const facts = { topic: origin, partition: '0', offset: '0', group, message };
+  return { value, headers: Object.fromEntries(Object.entries(facts).map(([name, text]) => [`__consumer.errors.${name}`, text])) };
+}
+
 /** The committed values of a topic with one partition. */
 export async function valuesOf(kafka: Kafka, topic: string): Promise<(string | null)[]> {
   await using consumer = kafka.consumer({ autoOffsetReset: 'earliest' });

@@ -1,5 +1,6 @@
 /** The overview: health, nodes, throughput, and what needs attention. */
 import type { QuorumDescription } from '@millrace/client';
+import { targetOf } from '@millrace/config/schedule-topics';
 import type { CheckName, ReportedFinding } from '@millrace/rules';
 import type { FastifyInstance } from 'fastify';
 import type { BrokerCharts, ConnectorRow, Overview, Problem, QuorumRow } from '../api.js';
@@ -133,7 +134,8 @@ function impairs({ check, severity, nodeIds = [] }: ReportedFinding, brokerId: n
 function problemOf({ check, severity, title, detail, error, advice, commands, nodeIds, topics = [] }: ReportedFinding): Problem {
   const ofTopics = topics.length === 1 ? path('topics', topics[0]!) : (pages[check] ?? '/topics?show=unhealthy');
   const link = nodeIds !== undefined || topics.length === 0 || check === 'placement' ? '/brokers' : ofTopics;
-  return { severity, title, detail, link, advice, commands, ...(error !== undefined && { error }) };
+  const ofSchedule = check === 'schedules' && topics.length === 1 && { withoutScheduler: targetOf(topics[0]!) };
+  return { severity, title, detail, link, advice, commands, ...(error !== undefined && { error }), ...ofSchedule };
 }
 
 function laggingGroups(

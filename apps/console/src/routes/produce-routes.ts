@@ -66,7 +66,7 @@ export function addProduceRoutes(server: FastifyInstance, services: Services): v
   }
 }
 
-function checkMembers(body: unknown, members: readonly string[]): void {
+export function checkMembers(body: unknown, members: readonly string[]): void {
   if (typeof body !== 'object' || body === null || Array.isArray(body))
     throw new ConsoleError(400, 'WRONG_REQUEST', `expected an object with ${members.join(', ')}`);
   const unknown = Object.keys(body).find((name) => !members.includes(name));

@@ -6,6 +6,8 @@ import { sleep } from '@millrace/platform/waiting';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import { type Decoder, decoders, type ExportState, type RecordEvents, type RecordRow } from '../api.js';
 import { apiError, ConsoleError } from '../errors.js';
+import { originTopics } from '../failure-headers.js';
+import type { TopicMasks } from '../masks.js';
 import { type DecodedRecord, recordRow, type ShownRecord, type View } from '../record-content.js';
 import { exportedLine } from '../record-lines.js';
 import { listRecords } from '../record-list.js';
@@ -185,10 +187,10 @@ export function addRecordRoutes(server: FastifyInstance, services: Services): vo
   /** The bytes of the value as a file. */
   server.get<OfRecord>('/api/topics/:topic/records/:partition/:offset/value', async (request, reply) => {
     const { params } = request;
-    const { hidesSecrets, masks } = viewOf(services, request);
-    if (masks !== null && masks.value !== null) throw maskedError();
+    const view = viewOf(services, request);
     const record = await existingRecord(services, params);
-    const { value } = hidesSecrets ? recordWithoutSecrets(record) : record;
+    if ((view.masksOf(record)?.value ?? null) !== null) throw maskedError();
+    const { value } = view.hidesSecrets ? recordWithoutSecrets(record) : record;
     const name = `${params.topic}-${params.partition}-${params.offset}.bin`;
     return reply
       .header('content-disposition', `attachment; filename="${name.replaceAll(/[^\w.-]/g, '_')}"`)
@@ -222,14 +224,22 @@ function maskedError(): ConsoleError {
   return new ConsoleError(403, 'MASKED', 'Your role may not see all of this record, so it cannot be downloaded, copied or edited.');
 }
 
-export function viewOf({ masks }: Services, { params, query, user: { role } }: FastifyRequest<OfTopic>): View {
+export function viewOf({ masks }: Services, { query, user: { role } }: Pick<FastifyRequest<OfTopic>, 'query' | 'user'>): View {
   const decoderOf = (name: string): Decoder => {
     const decoder = decoders.find((known) => known === (query[name] ?? 'auto'));
     if (decoder === undefined)
       throw new ConsoleError(400, 'WRONG_REQUEST', `${name}=${query[name]}: expected one of ${decoders.join(', ')}`);
     return decoder;
   };
-  return { key: decoderOf('keyAs'), value: decoderOf('valueAs'), hidesSecrets: role === 'viewer', masks: masks.of(params.topic, role) };
+  // Consecutive records mostly have the same masks, which take time to combine.
+  let last: { readonly key: string; readonly masks: TopicMasks | null } | null = null;
+  const masksOf = ({ topic, headers }: ShownRecord): TopicMasks | null => {
+    const origins = originTopics(headers);
+    const key = origins.length === 0 ? topic : JSON.stringify([topic, origins]);
+    if (last?.key !== key) last = { key, masks: masks.of(topic, role, origins) };
+    return last.masks;
+  };
+  return { key: decoderOf('keyAs'), value: decoderOf('valueAs'), hidesSecrets: role === 'viewer', masksOf };
 }
 
 /** @throws ConsoleError or FilterError that names what is wrong */

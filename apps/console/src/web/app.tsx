@@ -17,6 +17,7 @@ import { GroupPage } from './pages/group.js';
 import { GroupsPage } from './pages/groups.js';
 import { LoginPage } from './pages/login.js';
 import { OverviewPage } from './pages/overview.js';
+import { QueuePage, QueuesPage } from './pages/queues.js';
 import { SchemaPage } from './pages/schema.js';
 import { SchemasPage } from './pages/schemas.js';
 import { ApplicationPage, StreamsPage } from './pages/streams.js';
@@ -32,7 +33,8 @@ const places: readonly { text: string; href: string; icon: IconName; isSecondary
   { text: 'Overview', href: '/', icon: 'overview' },
   { text: 'Topics', href: '/topics', icon: 'topics' },
   { text: 'Groups', href: '/groups', icon: 'groups' },
-  { text: 'Schemas', href: '/schemas', icon: 'schemas' },
+  { text: 'Queues', href: '/queues', icon: 'queues' },
+  { text: 'Schemas', href: '/schemas', icon: 'schemas', isSecondary: true },
   { text: 'Connectors', href: '/connectors', icon: 'connectors', isSecondary: true },
   { text: 'Streams', href: '/streams', icon: 'streams', isSecondary: true },
   { text: 'Transactions', href: '/transactions', icon: 'transactions', isSecondary: true },
@@ -102,6 +104,8 @@ function Content({ segments: [section, name, tab] }: { segments: readonly string
       return name === undefined ? <TopicsPage /> : <TopicPage key={name} name={name} tab={tab ?? 'messages'} />;
     case 'groups':
       return name === undefined ? <GroupsPage /> : <GroupPage key={name} groupId={name} />;
+    case 'queues':
+      return name === undefined ? <QueuesPage /> : <QueuePage key={name} groupId={name} tab={tab ?? ''} />;
     case 'schemas':
       return name === undefined ? <SchemasPage /> : <SchemaPage key={name} subject={name} />;
     case 'connectors':

@@ -25,6 +25,8 @@ export interface DeadLetter {
 
 export interface ParsedLetter {
   readonly letter: DeadLetter;
+  /** As it is stored, with the headers of all its failures. */
+  readonly record: ConsumerRecord;
   /** Whether it is known to have the key, the value and all headers of its original. */
   readonly isWhole: boolean;
   /** With all its digits. Only a consumer records it. */
@@ -38,12 +40,14 @@ export const DELETED_OFFSET = -1;
 const decoder = new TextDecoder();
 const encoder = new TextEncoder();
 
-export function parseLetter({ partition, offset, timestamp, key, value, headers }: ConsumerRecord): ParsedLetter {
+export function parseLetter(record: ConsumerRecord): ParsedLetter {
+  const { partition, offset, timestamp, key, value, headers } = record;
   const prefix = prefixOf(headers);
   const text = (name: string): string | null => textOf(headers, prefix + name);
   const failure = { origin: originOf(headers), groupId: text('group'), error: text('message') };
   return {
     letter: { partition, offset, timestamp, key, value, headers: ownHeaders(headers), ...failure },
+    record,
     isWhole: prefix === BROKER_PREFIX ? text('copy') === 'whole' : text('omitted') === null,
     originTimestamp: text('timestamp'),
   };

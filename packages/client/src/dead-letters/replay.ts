@@ -23,6 +23,12 @@ export interface ReplayDeadLettersOptions extends ListDeadLettersOptions {
   skip?: readonly { readonly partition: number; readonly offset: number }[];
 }
 
+export interface CountedLetters {
+  readonly topicId: string;
+  /** By partition, the offset after the last letter that was counted. */
+  readonly ends: Readonly<Record<number, number>>;
+}
+
 interface Copy extends Pick<DeadLetter, 'key' | 'value' | 'headers'> {
   readonly topic: string;
   readonly partition?: number;
@@ -40,14 +46,27 @@ const encoder = new TextEncoder();
 export async function* waitingLetters(session: Session, source: LetterSource, groupId?: string): AsyncGenerator<DeadLetter, void, void> {
   const described = await letterTopic(session, source);
   if (described === null) return;
-  const progress = await ReplayProgress.read(session, described);
-  for await (const letters of lettersOf(session, described, groupId))
-    for (const { letter } of letters) if (!progress.has(letter)) yield letter;
+  for await (const { letter } of waitingIn(session, described, groupId)) yield letter;
 }
 
-export async function replayLetters(session: Session, source: LetterSource, options: ReplayDeadLettersOptions): Promise<ReplayResult> {
+export async function* waitingIn(session: Session, topic: TopicDescription, groupId?: string): AsyncGenerator<ParsedLetter, void, void> {
+  const progress = await ReplayProgress.read(session, topic);
+  for await (const letters of lettersOf(session, topic, groupId))
+    for (const parsed of letters) if (!progress.has(parsed.letter)) yield parsed;
+}
+
+/** @param counted leaves out the letters that have arrived since a user has counted them */
+export async function replayLetters(
+  session: Session,
+  source: LetterSource,
+  options: ReplayDeadLettersOptions,
+  counted?: CountedLetters,
+): Promise<ReplayResult> {
   const described = await letterTopic(session, source);
-  return described === null ? { replayed: 0, skipped: 0 } : new Replay(session, described, options).run();
+  if (described === null) return { replayed: 0, skipped: 0 };
+  if (counted !== undefined && counted.topicId !== described.topicId)
+    throw new Error(`${described.topic} was deleted and created again since its dead letters were counted. Count them again.`);
+  return new Replay(session, described, options).run(counted);
 }
 
 async function* lettersOf(session: Session, topic: TopicDescription, groupId?: string): AsyncGenerator<ParsedLetter[], void, void> {
@@ -75,13 +94,15 @@ class Replay {
     this.#originals = new Originals(session);
   }
 
-  async run(): Promise<ReplayResult> {
+  async run(counted?: CountedLetters): Promise<ReplayResult> {
     const { admin, options } = this.#session;
     await admin.ensureTopics([{ topic: progressTopicOf(this.#topic), partitions: 1, configs: { 'cleanup.policy': 'compact' } }], options);
+    const isCounted = ({ letter }: ParsedLetter): boolean => counted === undefined || letter.offset < (counted.ends[letter.partition] ?? 0);
     const writer = new ReplayWriter(this.#session, this.#letters);
     try {
       await writer.start();
-      for await (const letters of lettersOf(this.#session, this.#letters, this.#options.groupId)) await this.#replay(writer, letters);
+      for await (const letters of lettersOf(this.#session, this.#letters, this.#options.groupId))
+        await this.#replay(writer, letters.filter(isCounted));
       return writer.result;
     } catch (error) {
       if (error instanceof Error && writer.result.replayed > 0)

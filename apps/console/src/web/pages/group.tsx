@@ -43,7 +43,7 @@ const partitionColumns: readonly Column<GroupPartition>[] = [
   },
 ];
 
-const memberColumns: readonly Column<GroupDetails['members'][number]>[] = [
+export const memberColumns: readonly Column<GroupDetails['members'][number]>[] = [
   { title: 'Client ID', width: 'minmax(90px, 1fr)', by: ({ clientId }) => clientId, show: ({ clientId }) => clientId },
   { title: 'Host', width: 'minmax(100px, 1fr)', by: ({ host }) => host, show: ({ host }) => <span className="mono">{host}</span> },
   { title: 'Partitions', width: '80px', isNumber: true, by: ({ partitions }) => partitions, show: ({ partitions }) => partitions },
@@ -99,7 +99,16 @@ export function GroupPage({ groupId }: { groupId: string }) {
                 ['Lag', count(details.lag)],
                 ['Members', count(details.coordinator === null ? null : details.members.length)],
                 ['Partitions', count(details.partitions.length)],
-                ['Type', details.type],
+                [
+                  'Type',
+                  details.type === 'share' ? (
+                    <Link key="queue" href={path('queues', groupId)}>
+                      share (a queue)
+                    </Link>
+                  ) : (
+                    details.type
+                  ),
+                ],
                 ['Assignor', details.assignor === '' ? '–' : details.assignor],
                 ['Coordinator', details.coordinator === null ? '–' : `broker ${details.coordinator}`],
               ]}

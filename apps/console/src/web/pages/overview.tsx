@@ -115,6 +115,10 @@ function Health({ overview: { problems, brokers } }: { overview: Overview }) {
         leader, and no group falls behind.
       </p>
     );
+  return <Problems problems={problems} />;
+}
+
+export function Problems({ problems }: Pick<Overview, 'problems'>) {
   return (
     <ul className="problems" aria-label="Needs attention">
       {problems.map(({ severity, title, detail, error, link, advice, commands = [] }, index) => (

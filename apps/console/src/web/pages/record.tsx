@@ -1,6 +1,6 @@
 import { formatJson, type Json, JsonNumber, readJson } from '@millrace/text';
 import { useQuery } from '@tanstack/react-query';
-import { useEffect, useMemo, useRef, useState } from 'react';
+import { type ReactNode, useEffect, useMemo, useRef, useState } from 'react';
 import type { ApiError, Content, RecordRow, TopicDetails } from '../../api.js';
 import { splitAtMatches } from '../../matches.js';
 import { call, path, useChange, useSettings, type RequestError } from '../api-client.js';
@@ -25,14 +25,17 @@ export function RecordPanel({
   decoders,
   preview,
   wanted,
+  failure,
   onClose,
 }: {
-  topic: TopicDetails;
+  topic: Pick<TopicDetails, 'name' | 'topicId' | 'partitions'>;
   partition: number;
   offset: number;
   decoders: Decoders;
   preview: RecordRow | undefined;
   wanted: Wanted;
+  /** For a dead letter. It gets no buttons that send it, because they would write another dead letter. */
+  failure?: ReactNode;
   onClose: () => void;
 }) {
   const address = `/api${path('topics', topic.name, 'records', partition, offset)}`;
@@ -89,7 +92,7 @@ export function RecordPanel({
                 Download value
               </a>
             )}
-            {!isReadOnly && !isMasked && (
+            {!isReadOnly && !isMasked && failure === undefined && (
               <>
                 <button type="button" className="button" onClick={() => setDialog('copy')}>
                   Send again
@@ -100,6 +103,7 @@ export function RecordPanel({
               </>
             )}
           </div>
+          {failure}
           <Searched.Provider value={wanted.key}>
             <ContentSection title="Key" content={record.key} />
           </Searched.Provider>

@@ -12,6 +12,7 @@ import { Confirm, Dialog, Field, Figures, FormEnd, Loaded, NoneYet, Page, Panel,
 import { lossText, RecordCount } from '../record-count.js';
 import { Acls } from './acls.js';
 import { ConfigTable } from './configs.js';
+import { TopicDeadLetters } from './dead-letters.js';
 import { groupColumns } from './groups.js';
 import { ImportDialog } from './import-dialog.js';
 import { ProduceDialog, useTopicSchemas } from './produce.js';
@@ -19,7 +20,7 @@ import { Records } from './records.js';
 import { ElectionDialog, MoveDialog, Moves, withOtherLeader } from './replicas.js';
 import { retentionText, TopicHealth } from './topics.js';
 
-const tabs = ['messages', 'partitions', 'settings', 'groups', 'access'] as const;
+const tabs = ['messages', 'partitions', 'settings', 'groups', 'dead-letters', 'access'] as const;
 
 /** Each tab is a new page, and the list of records keeps its search while the user looks at the others. */
 let lastSearch = { topic: '', search: '' };
@@ -91,6 +92,7 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
                   partitions: 'Partitions',
                   settings: 'Settings',
                   groups: down.length === 0 ? `Groups (${topic.groups.length})` : 'Groups',
+                  'dead-letters': 'Dead letters',
                   access: 'Access',
                 }[one],
                 href: one === 'messages' ? path('topics', name) + keptSearch : path('topics', name, one),
@@ -101,6 +103,8 @@ export function TopicPage({ name, tab }: { name: string; tab: string }) {
               <Partitions topic={topic} />
             ) : tab === 'settings' ? (
               <ConfigTable owner={{ topic: name }} configs={topic.configs} />
+            ) : tab === 'dead-letters' ? (
+              <TopicDeadLetters topic={topic} />
             ) : tab === 'access' ? (
               <Acls topic={name} />
             ) : tab === 'groups' ? (
