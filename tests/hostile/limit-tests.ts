@@ -113,6 +113,8 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Console: search processes', 'apps/console/test/filter-pool.heap.ts > six searches take turns in four processes with a heap of 512 MB'],
   ['Console: a record to edit', 'apps/console/test/limits.long.test.ts > edits a record of up to 2 MiB'],
   ['Console: a file to import', `${SERVERS} > imports a file of 32 MiB, whatever its lines are`, 'apps/console/test/limits.long.test.ts > refuses a body above 32 MiB for %s'],
+  ['Console: dead letters in a list', 'apps/console/test/limits.long.test.ts > lists the newest 200 dead letters, of at most 16 MiB'],
+  ['Console: remembered IDs of requests', 'apps/console/test/request-ids.test.ts > remembers the last 10,000 requests'],
   ['Console: a key or value with masked fields', 'apps/console/test/limits.long.test.ts > masks a value above 1 MiB as a whole'],
   ['Console: an OpenID Connect session', 'apps/console/test/limits.long.test.ts > ends a login by OpenID Connect after 8 hours'],
   ['Tools: a block of an Avro container file', 'apps/millrace/test/schema-files.test.ts > rejects a block above 256 MiB, an unknown codec and other input'],
