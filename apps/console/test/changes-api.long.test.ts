@@ -125,7 +125,16 @@ test('aborts only the transaction that was shown', async () => {
 test('the reset of a share group starts at the end if all jobs are done, although Apache Kafka reports an earlier offset', async () => {
   await fill('jobs', {}, [1, 1, 1]);
   await using admin = kafka.admin();
-  await admin.alterConfigs([{ type: 'group', name: 'workers', changes: [{ name: 'share.auto.offset.reset', value: 'earliest' }] }]);
+  await admin.alterConfigs([
+    {
+      type: 'group',
+      name: 'workers',
+      changes: [
+        { name: 'share.auto.offset.reset', value: 'earliest' },
+        { name: 'share.isolation.level', value: 'read_committed' },
+      ],
+    },
+  ]);
   const worker = kafka.shareConsumer({ groupId: 'workers' });
   worker.subscribe('jobs');
   for (let done = 0; done < 31;) {

@@ -7,7 +7,16 @@ export const range = (length: number, first: number = 0): number[] => Array.from
 export async function queueWithFailingJobs(kafka: Kafka, name: string): Promise<number> {
   await using admin = kafka.admin();
   await admin.createTopics([{ topic: name, partitions: 1 }]);
-  await admin.alterConfigs([{ type: 'group', name, changes: [{ name: 'share.auto.offset.reset', value: 'earliest' }] }]);
+  await admin.alterConfigs([
+    {
+      type: 'group',
+      name,
+      changes: [
+        { name: 'share.auto.offset.reset', value: 'earliest' },
+        { name: 'share.isolation.level', value: 'read_committed' },
+      ],
+    },
+  ]);
   const startMs = Math.floor(Date.now() / 1_000) * 1_000 - 200_000;
   await using producer = kafka.producer({ lingerMs: 100 });
   await producer.sendBatch(
