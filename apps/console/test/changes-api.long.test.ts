@@ -135,7 +135,7 @@ test('the reset of a share group starts at the end if all jobs are done, althoug
       ],
     },
   ]);
-  const worker = kafka.shareConsumer({ groupId: 'workers' });
+  const worker = kafka.shareConsumer({ groupId: 'workers', assumedConfigs: { 'errors.deadletterqueue.topic.name': '' } });
   worker.subscribe('jobs');
   for (let done = 0; done < 31;) {
     done += (await worker.poll({ timeoutMs: 500 })).count;

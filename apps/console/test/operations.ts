@@ -66,7 +66,7 @@ export function testOperations(start: () => Promise<Cluster>): void {
     expect(plan).toMatchObject([{ to: 50, skipped: 5, repeated: 50, isExact: false }]);
     expect(plan[0].from).toBeLessThanOrEqual(10);
     expect(await duringLeaderChange(apiKeys.alterShareGroupOffsets, 0, () => call('groups/mails/offsets', { plan }))).toEqual(plan);
-    await using worker = kafka.shareConsumer({ groupId: 'mails' });
+    await using worker = kafka.shareConsumer({ groupId: 'mails', assumedConfigs: { 'errors.deadletterqueue.topic.name': '' } });
     worker.subscribe('mails');
     const delivered: number[] = [];
     while (!delivered.includes(99)) for (const { offset } of await worker.poll({ timeoutMs: 500 })) delivered.push(offset);

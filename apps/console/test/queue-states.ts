@@ -23,7 +23,11 @@ export async function queueWithFailingJobs(kafka: Kafka, name: string): Promise<
     name,
     range(100).map((job) => ({ value: String(job), timestamp: startMs + 1_000 * job })),
   );
-  await using worker = kafka.shareConsumer({ groupId: name, shareAcknowledgementMode: 'explicit' });
+  await using worker = kafka.shareConsumer({
+    groupId: name,
+    shareAcknowledgementMode: 'explicit',
+    assumedConfigs: { 'errors.deadletterqueue.topic.name': '' },
+  });
   worker.subscribe(name);
   for (const seen = new Set<number>(); seen.size < 100; await worker.commit())
     for (const job of await worker.poll({ timeoutMs: 500 })) {
