@@ -84,58 +84,63 @@ export function DataTable<Row>({
   const classOf = ({ isNumber, isSecondary, isExtra, isName, isCut }: Column<Row>): string =>
     [isNumber && 'right', isSecondary && 'secondary', isExtra && 'extra', isName && 'name', isCut && 'cut'].filter(Boolean).join(' ');
   return (
-    <div className={isStacked ? 'table stacked' : 'table'} role="table" aria-label={label} aria-rowcount={sorted.length + 1} style={style}>
-      <div role="rowgroup" className="head">
-        <div role="row" aria-rowindex={1}>
-          {selection !== undefined && <Tick role="columnheader" label="Select all" keys={rows.map(keyOf)} selection={selection} />}
-          {columns.map((column) => {
-            const isSorted = sort?.title === column.title;
-            const direction = sort?.isDescending === true ? 'descending' : 'ascending';
+    <div className={isStacked ? 'table stacked' : 'table'} style={style}>
+      <div role="table" aria-label={label} aria-rowcount={sorted.length + 1}>
+        <div role="rowgroup" className="head">
+          <div role="row" aria-rowindex={1}>
+            {selection !== undefined && <Tick role="columnheader" label="Select all" keys={rows.map(keyOf)} selection={selection} />}
+            {columns.map((column) => {
+              const isSorted = sort?.title === column.title;
+              const direction = sort?.isDescending === true ? 'descending' : 'ascending';
+              return (
+                <div key={column.title} role="columnheader" className={classOf(column)} aria-sort={isSorted ? direction : undefined}>
+                  {column.by === undefined ? (
+                    column.title
+                  ) : (
+                    <button
+                      type="button"
+                      // Numbers begin with the largest, because that is what people look for.
+                      onClick={() =>
+                        setSort({ title: column.title, isDescending: isSorted ? !sort.isDescending : column.isNumber === true })
+                      }
+                    >
+                      {column.title}
+                      {isSorted && (sort.isDescending ? ' ↓' : ' ↑')}
+                    </button>
+                  )}
+                </div>
+              );
+            })}
+          </div>
+        </div>
+        <div role="rowgroup" className="body" ref={body} style={{ height: virtual.getTotalSize() }}>
+          {virtual.getVirtualItems().map(({ index, start }) => {
+            const row = sorted[index]!;
             return (
-              <div key={column.title} role="columnheader" className={classOf(column)} aria-sort={isSorted ? direction : undefined}>
-                {column.by === undefined ? (
-                  column.title
-                ) : (
-                  <button
-                    type="button"
-                    // Numbers begin with the largest, because that is what people look for.
-                    onClick={() => setSort({ title: column.title, isDescending: isSorted ? !sort.isDescending : column.isNumber === true })}
-                  >
-                    {column.title}
-                    {isSorted && (sort.isDescending ? ' ↓' : ' ↑')}
-                  </button>
-                )}
+              <div
+                key={keyOf(row)}
+                role="row"
+                ref={virtual.measureElement}
+                data-index={index}
+                aria-rowindex={index + 2}
+                aria-selected={isOpen?.(row)}
+                className={onOpen === undefined ? undefined : 'clickable'}
+                onClick={onOpen === undefined ? undefined : () => onOpen(row)}
+                style={{ transform: `translateY(${start - top}px)` }}
+              >
+                {selection !== undefined && <Tick role="cell" label={`Select ${keyOf(row)}`} keys={[keyOf(row)]} selection={selection} />}
+                {columns.map((column) => (
+                  <div key={column.title} role="cell" className={classOf(column)}>
+                    {column.show(row)}
+                  </div>
+                ))}
               </div>
             );
           })}
         </div>
       </div>
+      {/* A table may contain only rows, and this can have a heading. */}
       {sorted.length === 0 && <div className="state">{empty}</div>}
-      <div role="rowgroup" className="body" ref={body} style={{ height: virtual.getTotalSize() }}>
-        {virtual.getVirtualItems().map(({ index, start }) => {
-          const row = sorted[index]!;
-          return (
-            <div
-              key={keyOf(row)}
-              role="row"
-              ref={virtual.measureElement}
-              data-index={index}
-              aria-rowindex={index + 2}
-              aria-selected={isOpen?.(row)}
-              className={onOpen === undefined ? undefined : 'clickable'}
-              onClick={onOpen === undefined ? undefined : () => onOpen(row)}
-              style={{ transform: `translateY(${start - top}px)` }}
-            >
-              {selection !== undefined && <Tick role="cell" label={`Select ${keyOf(row)}`} keys={[keyOf(row)]} selection={selection} />}
-              {columns.map((column) => (
-                <div key={column.title} role="cell" className={classOf(column)}>
-                  {column.show(row)}
-                </div>
-              ))}
-            </div>
-          );
-        })}
-      </div>
     </div>
   );
 }
