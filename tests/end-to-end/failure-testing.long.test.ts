@@ -37,7 +37,7 @@ test.each(['classic', 'consumer'])(
   },
 );
 
-test('waits for the acknowledgements of a share group, of which chaos loses the first', async () => {
+test('waits for the acknowledgements of a share group, whose first record chaos delivers again', async () => {
   await using broker = await startBroker({ properties });
   await using admin = clientOf(broker).admin();
   await admin.alterConfigs([{ type: 'group', name: groupId, changes: [{ name: 'share.auto.offset.reset', value: 'earliest' }] }]);

@@ -51,5 +51,5 @@ export {
   SharePartition,
   type SharePartitionLimits,
 } from './share-partition/share-partition.js';
-export type { Acknowledgement } from './share-partition/acknowledgements.js';
+export { type Acknowledgement, AcknowledgeType } from './share-partition/acknowledgements.js';
 export { RecordState, type StateChange } from './share-partition/in-flight-ranges.js';

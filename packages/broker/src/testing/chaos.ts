@@ -1,5 +1,6 @@
 /** Chooses faults that clients also meet in a healthy cluster: during a rolling restart, a deployment, or a short network outage. */
 import { checkedNumber, checkOptionNames, valueText } from '@millrace/config/options';
+import { AcknowledgeType } from '@millrace/coordinator';
 import { logFailure } from '@millrace/platform/log-failure';
 import { BATCH_HEADER_BYTES, batchBaseSequence, type Decoded, murmur2 } from '@millrace/protocol/internal';
 import type { ProduceRequest } from '@millrace/protocol/messages/produce';
@@ -20,7 +21,7 @@ export interface ChaosOptions {
 }
 
 export interface ChaosEvent {
-  readonly fault: 'dropRequest' | 'dropResponse' | 'delay' | 'rebalance' | 'evictMember' | 'moveLeader' | FaultError;
+  readonly fault: 'dropRequest' | 'dropResponse' | 'redeliver' | 'delay' | 'rebalance' | 'evictMember' | 'moveLeader' | FaultError;
   readonly api: FaultApi;
   readonly clientId: string;
   /** The group of the request, or the first topic of a Produce request. Otherwise empty. */
@@ -47,7 +48,15 @@ interface Request extends Partial<Pick<Decoded<ProduceRequest>, 'topicData'>> {
 interface RequestTopic {
   readonly name: string;
   readonly topicId: string;
-  readonly partitions?: readonly { partitionIndex: number; committedOffset?: number; acknowledgementBatches?: readonly unknown[] }[];
+  readonly partitions?: readonly {
+    partitionIndex: number;
+    committedOffset?: number;
+    acknowledgementBatches?: readonly AcknowledgementBatch[];
+  }[];
+}
+
+interface AcknowledgementBatch {
+  acknowledgeTypes: number[];
 }
 
 interface Sequence {
@@ -157,6 +166,10 @@ export class SeededChaos implements Chaos {
       case 'evictMember':
         if (tryEvict(this.#nodes, resource, request.memberId ?? '')) fire();
         return null;
+      case 'redeliver':
+        releaseAccepted(request);
+        fire();
+        return null;
       case 'moveLeader':
         tryMoveLeader(this.#nodes, resource, produced?.partitionData[0]?.index ?? 0).then(
           (moved) => moved !== null && fire(),
@@ -200,12 +213,19 @@ function duplicating(nodes: EmbeddedNodes, api: FaultApi, { groupId, memberId, t
   for (const { name, topicId, partitions = [] } of topics ?? []) {
     const topic = nodes.image?.topicById(topicId)?.name ?? name;
     for (const { partitionIndex, committedOffset = 0, acknowledgementBatches = [] } of partitions) {
-      if (acknowledgementBatches.length > 0) return 'dropRequest';
+      if (acknowledgementBatches.some(({ acknowledgeTypes }) => acknowledgeTypes.includes(AcknowledgeType.ACCEPT))) return 'redeliver';
       // Consumers also commit while they have processed nothing new.
       if (committedOffset > (nodes.committedOffset(groupId, topic, partitionIndex) ?? 0)) return 'evictMember';
     }
   }
   return null;
+}
+
+/** This has the effect of a crash just before the request. Losing the request is not enough, because our workers would send it again. */
+function releaseAccepted({ topics }: Request): void {
+  const batches = (topics ?? []).flatMap(({ partitions = [] }) => partitions).flatMap((one) => one.acknowledgementBatches ?? []);
+  for (const batch of batches)
+    batch.acknowledgeTypes = batch.acknowledgeTypes.map((type) => (type === AcknowledgeType.ACCEPT ? AcknowledgeType.RELEASE : type));
 }
 
 /**
