@@ -27,7 +27,10 @@ test.each(seeds({ ci: 2, short: 16, full: 1_000, failedOnce: [2, 12, 14] }))(
   runShareWorkers,
 );
 
-test.each(seeds({ ci: 4, short: 16, full: 1_000, failedOnce: [2, 6, 7] }))('seed %i: workers that crash lose no job', runCrashingWorkers);
+test.each(seeds({ ci: 4, short: 16, full: 1_000, failedOnce: [1, 2, 6, 7, 8] }))(
+  'seed %i: workers that crash lose no job',
+  runCrashingWorkers,
+);
 
 test.each(seeds({ ci: 4, short: 16, full: 1_000 }))('seed %i: workers with dead letters lose no job', runWorkersWithDeadLetters);
 
@@ -37,6 +40,69 @@ test.each(seeds({ ci: 4, short: 16, full: 1_000 }))(
 );
 
 test.each(seeds({ ci: 4, short: 16, full: 1_000 }))('seed %i: short loops use up no delivery of a good job', runShortLoops);
+
+/** Starts a worker with ten slots that can crash. */
+function startCrashing(queue: JobQueue): void {
+  allowLoggedErrors('no worker finished the record');
+  queue.hasOwnHosts = true;
+  queue.runOptions = { recordsConcurrentlyProcessed: 10 };
+  queue.readGroupLetters();
+  queue.start();
+}
+
+test('quick jobs go on while the slow neighbours of a crashing job run one at a time', () =>
+  inQueue({}, async (queue) => {
+    const [crashing, ...slow] = await queue.add(7, (index) =>
+      index === 0 ? { crashes: true, durationMs: 1_500 } : { durationMs: 40_000 },
+    );
+    startCrashing(queue);
+    while (slow.every(({ attempts }) => attempts.length < 3)) await queue.wait(1_000);
+    for (let count = 0; count < 20; count++) {
+      const [quick] = await queue.add(1);
+      await queue.wait(1_000);
+      expect(quick!.successes).toBe(1);
+      await queue.wait(9_000);
+    }
+    await queue.finishWithLetters();
+    expect(queue.jobs.filter(({ letters }) => letters.length > 0)).toEqual([crashing]);
+    expect(slow.map(({ attempts }) => attempts.length)).toEqual(Array(6).fill(3));
+  }));
+
+test('jobs that wait for a retry do not become dead letters with a crashing job', () =>
+  inQueue({}, async (queue) => {
+    queue.outageEndsMs = queue.simulation.timeMs + 70_000;
+    const jobs = await queue.add(31, (index) => ({ crashes: index === 30, durationMs: 50 }));
+    startCrashing(queue);
+    await queue.finishWithLetters();
+    expect(jobs.filter(({ letters }) => letters.length > 0)).toEqual([jobs[30]]);
+    expect(jobs[0]!.attempts.at(-1)!.deliveryCount).toBe(4);
+  }));
+
+test('a job that crashes its worker after its handler has failed becomes a dead letter', () =>
+  inQueue({}, async (queue) => {
+    await queue.add(1, () => ({ crashes: true, isBad: true, durationMs: 100 }));
+    startCrashing(queue);
+    await queue.finishWithLetters();
+    expect(queue.crashCount).toBe(4);
+  }));
+
+test('a worker reports a slow job that runs alone', () =>
+  inQueue({}, async (queue) => {
+    const [job] = await queue.add(1, () => ({ durationMs: 40_000 }));
+    startCrashing(queue);
+    for (let delivery = 1; delivery <= 4; delivery++) {
+      while (job!.attempts.length < delivery) await queue.wait(100);
+      if (delivery < 4) queue.crash(queue.workers[0]!);
+    }
+    const { consumer, host } = queue.workers[0]!;
+    const text = 'offset 0 of jobs-0 must run alone at its delivery 4';
+    expect((await consumer.health()).problems).toEqual([]);
+    await queue.wait(15_000);
+    expect(await consumer.health()).toMatchObject({ problemCodes: ['RECORD_STUCK'], problems: [expect.stringContaining(text)] });
+    expect(queue.simulation.node(host).logger.lines.filter((line) => JSON.stringify(line).includes(text))).toHaveLength(1);
+    await queue.finishWithLetters();
+    expect([job!.successes, (await consumer.health()).problems]).toEqual([1, []]);
+  }));
 
 test.each([1, 3])('quick jobs are fetched in large parts from %i brokers', async (brokers) => {
   const drainMs = (consumerOptions: object): Promise<number> =>

@@ -36,7 +36,7 @@ export interface Job {
   readonly isBad: boolean;
   /** How long an attempt takes that fails. */
   readonly failureMs: number;
-  /** Each attempt crashes its worker. */
+  /** Each attempt crashes its worker. With `isBad`, it fails first. */
   readonly crashes: boolean;
   /** This many of its first attempts never return. */
   readonly hangs: number;
@@ -186,9 +186,33 @@ export class JobQueue {
     expect(this.jobs.filter(isOpen).length, 'bad jobs that are no dead letters').toBe(0);
   }
 
+  /** Adds a quick job each second. A worker may leave a slot idle only for a job at its fourth delivery, and must then report that. */
+  async addSteadily(count: number, partitions: number): Promise<Job[]> {
+    const added: Job[] = [];
+    for (const worker of this.workers) worker.idleSinceMs = this.simulation.timeMs;
+    while (added.length < count) {
+      added.push(...(await this.add(1, () => ({ partition: added.length % partitions }))));
+      await this.wait(1_000);
+      for (const worker of this.workers) {
+        if (worker.calls >= this.#slots || worker.consumer.assignment().length === 0) worker.idleSinceMs = this.simulation.timeMs;
+        if (this.simulation.timeMs - worker.idleSinceMs <= LONGEST_IDLE_MS) continue;
+        // A worker that crashes during the check never returns from it.
+        const health = await Promise.race([worker.consumer.health(), this.wait(1_000)]);
+        if (health === undefined || this.simulation.timeMs - worker.idleSinceMs <= LONGEST_IDLE_MS) continue;
+        expect(health.problems, 'the reason for an idle slot').toEqual([expect.stringContaining('must run alone at its delivery 4')]);
+        break;
+      }
+    }
+    return added;
+  }
+
+  get #slots(): number {
+    return (this.runOptions as { recordsConcurrentlyProcessed?: number }).recordsConcurrentlyProcessed ?? 1;
+  }
+
   #checkProgress(): void {
     const nowMs = this.simulation.timeMs;
-    const { recordsConcurrentlyProcessed: slots = 1 } = this.runOptions as { recordsConcurrentlyProcessed?: number };
+    const slots = this.#slots;
     const waiting = new Set(this.jobs.filter(({ attempts }) => attempts.length === 0).map(({ partition }) => partition));
     for (const worker of this.workers) {
       const couldBegin = worker.consumer.assignment().some(({ partition }) => waiting.has(partition));
@@ -207,7 +231,7 @@ export class JobQueue {
     else Object.assign(worker, { idleSinceMs: this.#lastCallMs, retriesMs: [] });
     job.attempts.push({ atMs: this.#lastCallMs, deliveryCount: message.deliveryCount!, signal });
     if (job.crashes) this.simulation.after(job.durationMs, () => this.crash(worker));
-    if (job.crashes || job.attempts.length <= job.hangs) await new Promise(() => {});
+    if ((job.crashes && !job.isBad) || job.attempts.length <= job.hangs) await new Promise(() => {});
     const fails = job.isBad || this.simulation.timeMs < this.outageEndsMs;
     const durationMs = fails ? job.failureMs : job.durationMs;
     worker.calls++;
@@ -317,7 +341,10 @@ export function runShareWorkers(seed: number): Promise<void> {
   });
 }
 
-/** One or three jobs crash every worker that begins them. With `kills`, workers are also killed at random, and good jobs can become dead letters. */
+/**
+ * One or three jobs crash every worker that begins them. With `kills`, workers are also killed at random, and good jobs can become dead letters.
+ * In half of the seeds, the neighbours of those jobs are slow, and quick jobs keep arriving. In some, the others wait for retries meanwhile.
+ */
 export function runCrashingWorkers(seed: number): Promise<void> {
   const simulation = new Simulation(seed);
   const { random } = simulation;
@@ -329,16 +356,19 @@ export function runCrashingWorkers(seed: number): Promise<void> {
   const hasDeadLetter = oneOf(false, false, true);
   const kills = oneOf(0, 0, 12);
   const usualMs = oneOf(5, 1_000);
+  const hasSlowJobs = seed % 4 < 2;
+  const outageMs = seed % 5 === 3 ? 70_000 : 0;
   allowLoggedErrors('no worker finished the record');
   return withQueue(simulation, { brokers, partitions }, async (queue) => {
     queue.hasOwnHosts = true;
     queue.runOptions = { ...runOptions, ...(hasDeadLetter && { deadLetter: { topic: 'dead', producer: queue.writeLetter } }) };
     queue.readGroupLetters();
+    queue.outageEndsMs = simulation.timeMs + outageMs;
     const first = random.below(40);
     const culprits = seed % 2 === 0 ? [first] : [first, first + 2, first + 4];
-    const jobs = await queue.add(60, (index) => ({
+    await queue.add(60, (index) => ({
       partition: random.below(partitions),
-      durationMs: random.below(2 * usualMs),
+      durationMs: hasSlowJobs && Math.abs(index - first) <= 5 && !culprits.includes(index) ? 40_000 : random.below(2 * usualMs),
       crashes: culprits.includes(index),
     }));
     for (let count = 0; count < workers; count++) queue.start();
@@ -346,13 +376,14 @@ export function runCrashingWorkers(seed: number): Promise<void> {
       await queue.wait(random.below(12_000));
       queue.crash(oneOf(...queue.workers));
     }
+    if (hasSlowJobs) await queue.addSteadily(120, partitions);
     await queue.finishWithLetters();
     if (kills > 0) return;
-    const dead = jobs.flatMap(({ letters }, index) => (letters.length > 0 ? [index] : []));
+    const dead = queue.jobs.flatMap(({ letters }, index) => (letters.length > 0 ? [index] : []));
     expect(dead, 'dead letters').toEqual(culprits);
     if (culprits.length === 1) expect(queue.crashCount, 'crashes').toBe(4);
   }).catch((error: Error) => {
-    error.message += ` ${JSON.stringify({ brokers, partitions, workers, runOptions, hasDeadLetter, kills, usualMs })}`;
+    error.message += ` ${JSON.stringify({ brokers, partitions, workers, runOptions, hasDeadLetter, kills, usualMs, hasSlowJobs, outageMs })}`;
     throw error;
   });
 }

@@ -47,6 +47,7 @@ export {
   type Acquisition,
   type DeadLetters,
   type FetchedBatch,
+  type IsSpared,
   type RefusedAcknowledgement,
   SharePartition,
   type SharePartitionLimits,

@@ -9,6 +9,7 @@ export * from './decoded.js';
 export * from './errors.js';
 export * from './extensions/extension-table.js';
 export * from './extensions/member-tags.js';
+export * from './extensions/run-state.js';
 export * from './extensions/share-group-rules.js';
 export * from './extensions/share-tags.js';
 export * from './extensions/tagged-fields.js';

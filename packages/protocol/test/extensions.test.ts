@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { tagExtensions } from '../src/extensions/extension-table.js';
+import { runStateOf, runStateTag } from '../src/extensions/run-state.js';
 import { acknowledgementDetailsOf, acknowledgementTags, recordLocksOf, recordLocksTag } from '../src/extensions/share-tags.js';
 import { tagOfBytes } from '../src/extensions/tagged-fields.js';
 import { ProtocolError } from '../src/protocol-error.js';
@@ -23,6 +24,21 @@ describe('extensions of the protocol', () => {
       [19_814, '0000000000000003000000040245036e6f01'],
     ]);
     expect(acknowledgementDetailsOf({ unknownTags })).toEqual(details);
+  });
+
+  test('writes the documented bytes for the state of a run, and reads them back', () => {
+    const loneRecord = { topicId: 'AAAAAAAAAAAAAAAAAAAAAQ', partition: 5, offset: 6 };
+    const states = [
+      { maxDeliveryCount: Infinity, loneDeliveryCount: 4, loneRecord: null },
+      { maxDeliveryCount: 2, loneDeliveryCount: 4, loneRecord },
+    ];
+    const tags = states.map(runStateTag);
+    expect(tags.map(({ tag, data }) => [tag, hex(data)])).toEqual([
+      [19_818, '0000000000000004'],
+      [19_818, '000000020000000400000000000000000000000000000001000000050000000000000006'],
+    ]);
+    expect(tags.map((tag) => runStateOf({ unknownTags: [tag] }))).toEqual(states);
+    expect(runStateOf({ unknownTags: [tagOfBytes('runState', new Uint8Array(9))] })).toBeNull();
   });
 
   test('cuts a long error between characters', () => {

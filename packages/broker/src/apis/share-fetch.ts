@@ -1,6 +1,15 @@
 /** ShareFetch (KIP-932): a member of a share group acquires records, and can acknowledge earlier ones in the same request. */
 import { sleep } from '@millrace/platform/waiting';
-import { AclOperation, type Decoded, ErrorCode, errorMessage, hasTag, recordLocksTag, tagOfBytes } from '@millrace/protocol/internal';
+import {
+  AclOperation,
+  type Decoded,
+  ErrorCode,
+  errorMessage,
+  hasTag,
+  recordLocksTag,
+  runStateOf,
+  tagOfBytes,
+} from '@millrace/protocol/internal';
 import { shareFetchApi, type ShareFetchRequest, type ShareFetchResponse } from '@millrace/protocol/messages/share-fetch';
 import { occurrences, onGroup, split } from '../access/guard.js';
 import { nodeEndpoints } from '../metadata/endpoints.js';
@@ -52,6 +61,7 @@ export const shareFetch: AnyHandler = handler(shareFetchApi, {
       await sleep(node.platform.timers, Math.max(0, request.maxWaitMs), { keepAlive: false });
     }
     if (typeof session === 'number') return refusedInSession(session);
+    session.runState = runStateOf(request);
     const withAcknowledgements = request.topics
       .map(({ topicId, partitions }) => ({ topicId, partitions: partitions.filter((one) => one.acknowledgementBatches.length > 0) }))
       .filter(({ partitions }) => partitions.length > 0);
@@ -127,6 +137,7 @@ async function fetchRecords(
     maxRecords: request.maxRecords,
     batchSize: request.batchSize,
     isStrict: request.shareAcquireMode === STRICT,
+    maxDeliveryCount: session.runState?.maxDeliveryCount,
   };
   const fetch = new ShareFetch(node, session, allowed, options);
   const fetched = await fetch.run(context.connection);

@@ -6,6 +6,7 @@ import {
   type AcquiredRecords,
   type Acknowledgement,
   type Acquisition,
+  type IsSpared,
   RecordState,
   type RefusedAcknowledgement,
   SharePartition,
@@ -20,6 +21,7 @@ import type { DataWaiter, Partition } from '../replication/partition.js';
 import { DeadLetterSender } from './dead-letter-sender.js';
 import { startOffsetOf, type StartOffsetParts } from './start-offset.js';
 import type { ShareGroups, ShareGroupSettings } from './share-groups.js';
+import type { ShareSession } from './share-sessions.js';
 
 /** The group begins in this partition: its settings say where. */
 const UNINITIALIZED = -1;
@@ -90,10 +92,10 @@ export class LedSharePartition {
   }
 
   /** Returns where to read records that can be acquired; null if there are none now. */
-  nextFetchOffset(settings: ShareGroupSettings): number | null {
+  nextFetchOffset(settings: ShareGroupSettings, maxDeliveryCount?: number): number | null {
     if (this.#state === null || this.isReading || this.errorCode !== ErrorCode.NONE) return null;
     this.#state.startAt(this.partition.log.logStartOffset);
-    return this.#state.nextFetchOffset(settings.limits);
+    return this.#state.nextFetchOffset(settings.limits, maxDeliveryCount);
   }
 
   acquire(request: Acquisition, settings: ShareGroupSettings): AcquiredRecords[] {
@@ -135,10 +137,12 @@ export class LedSharePartition {
   }
 
   /** The member has left. Its records become available to others. */
-  async release(memberId: string, isUncounted: boolean): Promise<void> {
-    const change = this.#state?.release(memberId, this.settings.limits, isUncounted) ?? null;
+  async release(session: ShareSession, isUncounted: boolean): Promise<void> {
+    const isSpared: IsSpared = (range) => isUncounted || this.#waitedForItsTurn(session, range);
+    const change = this.#state?.release(session.memberId, this.settings.limits, isSpared) ?? null;
+    // Releases that do not count take effect without a write.
+    this.notify();
     if (change !== null) await this.#commit(change);
-    else if (isUncounted) this.notify();
   }
 
   watch(waiter: DataWaiter): void {
@@ -259,15 +263,27 @@ export class LedSharePartition {
     this.#lockTimer = { timer: this.#node.platform.timers.schedule(delayMs, run, { keepAlive: false }), atMs };
   }
 
+  /** A worker names the record that it runs alone. So its other records with that delivery count were not running, and caused no crash. */
+  #waitedForItsTurn(session: ShareSession | null, { firstOffset, lastOffset, deliveryCount }: Parameters<IsSpared>[0]): boolean {
+    const runState = session?.runState;
+    if (runState?.loneDeliveryCount !== deliveryCount) return false;
+    const { loneRecord } = runState;
+    if (loneRecord?.topicId !== this.partition.topicId || loneRecord.partition !== this.partition.index) return true;
+    return loneRecord.offset < firstOffset || loneRecord.offset > lastOffset;
+  }
+
   #releaseExpired(): void {
-    const change = this.errorCode === ErrorCode.NONE ? (this.#state?.releaseExpired(this.settings.limits, this.#now) ?? null) : null;
+    if (this.errorCode !== ErrorCode.NONE) return;
+    const { sessions } = this.#node.shareGroups;
+    const isSpared: IsSpared = (range) => this.#waitedForItsTurn(sessions.find(this.groupId, range.memberId!), range);
+    const change = this.#state?.releaseExpired(this.settings.limits, this.#now, isSpared) ?? null;
+    this.notify();
     if (change === null) return;
     this.#node.shareMetrics.lockExpired(
       this.#name,
       change.changed.reduce((sum, { firstOffset, lastOffset }) => sum + lastOffset - firstOffset + 1, 0),
     );
     this.#logDiscarded(change);
-    this.notify();
     this.#deadLetters!.send();
     // If this fails, the deliveries do not count after a restart.
     const onWritten = (errorCode: number): void => {

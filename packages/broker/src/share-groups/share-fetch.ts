@@ -22,6 +22,8 @@ export interface ShareFetchOptions {
   readonly maxRecords: number;
   readonly batchSize: number;
   readonly isStrict: boolean;
+  /** As in `Acquisition`. */
+  readonly maxDeliveryCount: number | undefined;
 }
 
 export interface FetchedPartition {
@@ -140,7 +142,8 @@ export class ShareFetch implements DataWaiter {
     const fetched: FetchedPartition[] = [];
     let records = 0;
     // If such a record crashes the member, the others that it holds lose a delivery too.
-    const loneDelivery = this.#options.isStrict ? firstLoneDelivery(settings.limits.deliveryCount) : Infinity;
+    const { isStrict, maxDeliveryCount } = this.#options;
+    const loneDelivery = isStrict || maxDeliveryCount !== undefined ? firstLoneDelivery(settings.limits.deliveryCount) : Infinity;
     let hasLoneRecord = false;
     for (const one of readable) {
       if (isEnough && !hasLoneRecord && records < this.#options.maxRecords) {
@@ -152,7 +155,7 @@ export class ShareFetch implements DataWaiter {
       one.slice.release();
       one.shared.isReading = false;
       // If this read had only aborted records, the next ones are there already.
-      if (fetched.length === 0 && (one.shared.nextFetchOffset(settings) ?? -1) > one.fetchOffset) this.#isWoken = true;
+      if (fetched.length === 0 && (one.shared.nextFetchOffset(settings, maxDeliveryCount) ?? -1) > one.fetchOffset) this.#isWoken = true;
     }
     // Other members may have waited for the end of this read.
     for (const { shared } of readable) shared.notify(this);
@@ -163,7 +166,7 @@ export class ShareFetch implements DataWaiter {
     const readable: Readable[] = [];
     let bytesLeft = this.#options.maxBytes;
     for (const shared of this.#shared) {
-      const fetchOffset = shared.nextFetchOffset(settings);
+      const fetchOffset = shared.nextFetchOffset(settings, this.#options.maxDeliveryCount);
       if (fetchOffset === null || bytesLeft <= 0) continue;
       const found = shared.partition.log.read(fetchOffset, Math.min(bytesLeft, MAX_BYTES_OF_PARTITION), {
         upTo: settings.readCommitted ? 'lastStable' : 'highWatermark',
@@ -200,8 +203,8 @@ export class ShareFetch implements DataWaiter {
       return failed(shared, ErrorCode.NONE);
     }
     const batches = fetchedBatches(records, aborted);
-    const { batchSize, isStrict } = this.#options;
-    const request = { memberId, fetchOffset, batches, maxRecords, batchSize, isStrict };
+    const { batchSize, isStrict, maxDeliveryCount } = this.#options;
+    const request = { memberId, fetchOffset, batches, maxRecords, batchSize, isStrict, maxDeliveryCount };
     const acquired = shared.acquire(request, settings);
     const { topicId, index: partition } = shared.partition;
     const wanted = acquired.length === 0 ? noRecords : recordsOf(records, batches, acquired);

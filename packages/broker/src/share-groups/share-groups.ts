@@ -156,9 +156,9 @@ export class ShareGroups {
   /** Ends a session. The records of its member become available to others; with `isUncounted`, as if it had never got them. */
   async release(session: ShareSession, metrics: ShareMetrics, isUncounted: boolean = false): Promise<void> {
     if (!this.sessions.end(session)) return;
-    const { groupId, memberId } = session;
+    const { groupId } = session;
     const partitions = this.#partitions.get(groupId);
-    await Promise.all([...(partitions?.values() ?? [])].map((partition) => partition.release(memberId, isUncounted)));
+    await Promise.all([...(partitions?.values() ?? [])].map((partition) => partition.release(session, isUncounted)));
     // The last member can leave dead letters behind. They would otherwise wait for the next one.
     if (!this.sessions.hasGroup(groupId)) await Promise.all([...(partitions?.values() ?? [])].map(({ archiving }) => archiving));
     if (this.sessions.hasGroup(groupId) || this.#partitions.get(groupId) !== partitions) return;

@@ -2,7 +2,7 @@
  * Share sessions (KIP-932): the partitions that a member of a share group fetches from this broker. A session ends with its connection, and
  * the records that its member has acquired are then available to others.
  */
-import { ErrorCode } from '@millrace/protocol/internal';
+import { ErrorCode, type ShareRunState } from '@millrace/protocol/internal';
 
 export const INITIAL_EPOCH = 0;
 export const FINAL_EPOCH = -1;
@@ -24,6 +24,8 @@ export interface ShareSession {
   epoch: number;
   /** In the order in which they are fetched. Partitions that returned records move to the end. */
   readonly partitions: Map<string, SessionPartition>;
+  /** From the last ShareFetch request. */
+  runState: ShareRunState | null;
 }
 
 export type TopicPartitionIds = readonly { readonly topicId: string; readonly partition: number }[];
@@ -65,7 +67,7 @@ export class ShareSessions {
     const key = keyOf(groupId, memberId);
     this.#sessions.delete(key);
     if (this.#sessions.size >= this.#limit || !this.hasRoomFor(partitions.length)) return null;
-    const session: ShareSession = { groupId, memberId, epoch: 1, partitions: new Map() };
+    const session: ShareSession = { groupId, memberId, epoch: 1, partitions: new Map(), runState: null };
     addPartitions(session, partitions);
     this.#sessions.set(key, session);
     return session;

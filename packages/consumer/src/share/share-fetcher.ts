@@ -12,7 +12,7 @@ import { acknowledgeTypes, type AcknowledgeType, type AcquiredRecords } from './
 import { RedeliveryWarnings } from './redelivery-warnings.js';
 import type { ShareConsumerSettings } from './share-consumer-options.js';
 import type { SharePartition } from './share-session.js';
-import { ShareSource, type SourceOwner } from './share-source.js';
+import { ShareSource, type RunState, type SourceOwner } from './share-source.js';
 
 /** A broker that does not respond delays the fetches from the others by this much. */
 const LONGEST_TURN_MS = 500;
@@ -53,6 +53,8 @@ export class ShareFetcher {
   lockTimeoutMs: number | null = null;
   /** The last reader was `run`, which needs other advice if its locks expire. */
   isOfRun = false;
+  /** Returns what the last `run` adds to each fetch. */
+  runState: () => RunState | null = () => null;
   readonly #client: NetworkClient;
   readonly #settings: ShareConsumerSettings;
   readonly #owner: SourceOwner;
@@ -83,6 +85,7 @@ export class ShareFetcher {
     this.#owner = {
       memberId,
       refreshMetadata,
+      runState: () => (this.isOfRun ? this.runState() : null),
       onRecords: (acquired, bytes, source) => {
         onFetched(acquired.offsetCount, bytes.length);
         this.#tried.clear();
@@ -182,6 +185,11 @@ export class ShareFetcher {
       this.#buffer.shift();
     }
     return undefined;
+  }
+
+  /** The broker of this job. Undefined if the job is lost, or its broker does not support the state of a run. */
+  extendedSourceOf({ acquired }: Job): ShareSource | undefined {
+    return acquired.isLost ? undefined : [...this.#sources.values()].find(({ held, hasExtensions }) => hasExtensions && held.has(acquired));
   }
 
   /** Has `next` throw this error. */

@@ -7,6 +7,7 @@ import { SlowCalls, type WatchedCall } from '../run/slow-calls.js';
 import type { AcknowledgeType } from './acquired-records.js';
 import { deadLetterRoute, type DeadLetterRoute, type JobFailure, type RouteParts } from './dead-letter-routes.js';
 import { JobIntake } from './job-intake.js';
+import { LoneWait } from './lone-wait.js';
 import { RetryLog } from './retry-log.js';
 import type { Job, ShareFetcher } from './share-fetcher.js';
 import { stuckJobs } from './share-health.js';
@@ -44,6 +45,7 @@ export class ShareRunner {
   readonly route: DeadLetterRoute;
   readonly intake: JobIntake;
   readonly #turns: Turns;
+  readonly #loneWait: LoneWait;
   readonly #slowCalls: SlowCalls;
   readonly #retryLog: RetryLog;
   readonly #parts: ShareRunParts;
@@ -62,6 +64,8 @@ export class ShareRunner {
     this.#parts = parts;
     this.#slowCalls = new SlowCalls({ timers, logger, limitMs: parts.maxPollIntervalMs, calls: () => this.#running });
     this.#turns = new Turns({ ...parts, clock });
+    this.#loneWait = new LoneWait(platform, () => (this.freeSlots > 0 ? this.#turns.loneJob : undefined));
+    fetcher.runState = () => this.#turns.runState;
     this.#retryLog = new RetryLog(platform);
   }
 
@@ -83,16 +87,14 @@ export class ShareRunner {
   }
 
   get problems(): HealthProblem[] {
-    return stuckJobs(
-      this.intake.waiting,
-      Array.from(this.#running, ({ job }) => job),
-    );
+    const running = Array.from(this.#running, ({ job }) => job);
+    return [this.#loneWait.problem, ...stuckJobs(this.intake.waiting, running)].filter((problem) => problem !== null);
   }
 
   /** Fills the free slots. A handler can pause its worker, so `mustYield` is asked before each job. @throws as `ShareFetcher.next` does */
   startDue(mustYield: () => boolean): void {
     const turns = this.#turns;
-    this.#takeRedelivered(turns.aloneFrom);
+    this.#takeRedelivered(turns.suspectFrom);
     while (this.freeSlots > 0 && !this.isEnding && !mustYield()) {
       const { isShared } = turns;
       const job = isShared ? this.intake.next(this.freeSlots) : turns.next(this.#running);
@@ -101,6 +103,7 @@ export class ShareRunner {
       else if (!job.acquired.isLost) this.#start(job);
       else job.acquired.giveBack(job.record.offset);
     }
+    this.#loneWait.check();
   }
 
   /** Waits for the calls in progress, at most `stopTimeoutMs`, and gives all unfinished jobs back. */
@@ -180,6 +183,7 @@ export class ShareRunner {
     };
     this.#running.add(call);
     this.#turns.onBegin(call);
+    if (!this.#turns.runsAlone(job)) this.#loneWait.end();
     void this.#parts.calls.run(call, () => this.#process(call)).then((outcome) => this.#end(call, outcome));
   }
 

@@ -12,8 +12,10 @@ import {
   KafkaError,
   recordLocksOf,
   refusedRecordsOf,
+  runStateTag,
   shareWorkerTags,
   type Decoded,
+  type ShareRunState,
 } from '@millrace/protocol/internal';
 import {
   shareAcknowledgeApi,
@@ -28,8 +30,15 @@ import { AcquiredRecords } from './acquired-records.js';
 import type { ShareConsumerSettings } from './share-consumer-options.js';
 import { ShareSession, type SharePartition } from './share-session.js';
 
+export interface RunState extends ShareRunState {
+  /** The state may change after this time, and a fetch that waits at the broker would delay the next one. */
+  readonly maxWaitMs: number;
+}
+
 export interface SourceOwner {
   readonly memberId: string;
+  /** Null unless `run` reads. */
+  runState(): RunState | null;
   onRecords(acquired: AcquiredRecords, bytes: Uint8Array, source: ShareSource): void;
   onLockTimeout(lockTimeoutMs: number): void;
   /** `isLate`: the locks had expired when the acknowledgements were sent. */
@@ -150,6 +159,13 @@ export class ShareSource {
     return results;
   }
 
+  /** Sends the state of the run without a fetch for records. Never rejects. */
+  sendRunState(): Promise<void> {
+    return this.#enqueue(async () => {
+      if (this.#session.isOpen) await this.#fetchNothing();
+    });
+  }
+
   /** Extends the locks of all records that are held. Never rejects. */
   renewHeld(): Promise<void> {
     return this.#enqueue(async () => {
@@ -199,7 +215,8 @@ export class ShareSource {
     const { clock } = this.#client.platform;
     const sentMs = clock.monotonic();
     const collects = limits.mayCollect === true && sentMs < this.#collectsUntilMs && this.#hasFewNews;
-    const maxWaitMs = collects ? Math.min(limits.maxWaitMs, COLLECT_MS) : limits.maxWaitMs;
+    const runState = this.#owner.runState();
+    const maxWaitMs = Math.min(limits.maxWaitMs, collects ? COLLECT_MS : Infinity, runState?.maxWaitMs ?? Infinity);
     const sent = collects ? [] : this.#takeAcknowledgements(isForFetch);
     if (sent.length > 0) this.#collectsUntilMs = sentMs + COLLECT_MS;
     const shareSessionEpoch = this.#session.epoch;
@@ -219,7 +236,7 @@ export class ShareSource {
         topicId,
         partitions: partitions.map(({ partitionIndex }) => partitionIndex),
       })),
-      unknownTags: shareWorkerTags(),
+      unknownTags: fetchTags(runState),
     };
     const response = await this.#timeouts
       .count(this.#client, connection.where, connection.send(shareFetchApi, request, { maxWaitMs }))
@@ -301,11 +318,16 @@ export class ShareSource {
   }
 
   /** A fetch for records could get the finished jobs again, and the request that opens a session must not have acknowledgements. */
-  async #openEmptySession(): Promise<void> {
+  #openEmptySession(): Promise<void> {
+    this.#session.change(new Map());
+    return this.#fetchNothing();
+  }
+
+  async #fetchNothing(): Promise<void> {
     const limits = { maxWaitMs: 0, minBytes: 0, maxBytes: 0, maxRecords: 0, batchSize: 0 };
     const member = { groupId: this.#settings.groupId, memberId: this.#owner.memberId, shareSessionEpoch: this.#session.epoch };
-    const request: ShareFetchRequest = { ...member, ...limits, topics: [], forgottenTopicsData: [], unknownTags: shareWorkerTags() };
-    this.#session.change(new Map());
+    const unknownTags = fetchTags(this.#owner.runState());
+    const request: ShareFetchRequest = { ...member, ...limits, topics: [], forgottenTopicsData: [], unknownTags };
     await this.#client.send(this.nodeId, shareFetchApi, request, { channel: CHANNEL }).then(
       (response) => this.#continues(response),
       (error: Error) => this.#loseAll([], error),
@@ -439,4 +461,8 @@ export class ShareSource {
     if (results.length > 0) this.#settings.acknowledgementCommitCallback(results);
     return results;
   }
+}
+
+function fetchTags(runState: RunState | null): ShareFetchRequest['unknownTags'] {
+  return runState === null ? shareWorkerTags() : [...shareWorkerTags(), runStateTag(runState)];
 }

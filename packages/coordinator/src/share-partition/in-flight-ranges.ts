@@ -80,8 +80,8 @@ export class InFlightRanges {
     return this.unfinishedCount + this.#finishedRanges;
   }
 
-  /** Returns up to `limit` ranges with this state that no change is being written for. */
-  settled(state: RecordState, limit: number): InFlightRange[] {
+  /** Returns up to `limit` ranges with this state that no change is being written for, and that have had fewer than `deliveries`. */
+  settled(state: RecordState, limit: number, deliveries: number = Infinity): InFlightRange[] {
     const found: InFlightRange[] = [];
     let seen = 0;
     for (let index = this.#indexOf(this.#searchFrom[state]!); seen < this.count(state) && found.length < limit; index++) {
@@ -89,7 +89,7 @@ export class InFlightRanges {
       if (range.state !== state) continue;
       if (seen === 0) this.#searchFrom[state] = range.firstOffset;
       seen += sizeOf(range);
-      if (range.next === null) found.push(range);
+      if (range.next === null && range.deliveryCount < deliveries) found.push(range);
     }
     return found;
   }

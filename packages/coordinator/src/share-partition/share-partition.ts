@@ -45,7 +45,12 @@ export interface Acquisition {
   readonly batchSize: number;
   /** Never acquires more than `maxRecords`. Otherwise a batch of the log is acquired whole. */
   readonly isStrict: boolean;
+  /** Set for a member that keeps redelivered records apart. It gets those one at a time, and none with a higher delivery count than this. */
+  readonly maxDeliveryCount?: number | undefined;
 }
+
+/** Whether a member has lost these records through no fault of theirs, so that their delivery does not count. */
+export type IsSpared = (range: Readonly<Pick<InFlightRange, 'firstOffset' | 'lastOffset' | 'deliveryCount' | 'memberId'>>) => boolean;
 
 export interface AcquiredRecords {
   readonly firstOffset: number;
@@ -105,8 +110,8 @@ export class SharePartition {
   }
 
   /** Returns where to read records that can be acquired. Null while the group has too many unfinished ones. */
-  nextFetchOffset(limits: SharePartitionLimits): number | null {
-    const [available] = this.#ranges.settled(RecordState.AVAILABLE, 1);
+  nextFetchOffset(limits: SharePartitionLimits, maxDeliveryCount: number = Infinity): number | null {
+    const [available] = this.#ranges.settled(RecordState.AVAILABLE, 1, maxDeliveryCount);
     if (available !== undefined) return available.firstOffset;
     return this.#freeLocks(limits) > 0 ? this.#nextOffset : null;
   }
@@ -118,7 +123,8 @@ export class SharePartition {
 
   /** Delivers records to a member, and locks them. */
   acquire(request: Acquisition, limits: SharePartitionLimits, nowMs: number): AcquiredRecords[] {
-    const { batches, fetchOffset, maxRecords, isStrict } = request;
+    const { batches, fetchOffset, maxRecords, isStrict, maxDeliveryCount } = request;
+    const loneDelivery = isStrict || maxDeliveryCount !== undefined ? firstLoneDelivery(limits.deliveryCount) : Infinity;
     const [firstBatch, lastBatch] = [batches[0], batches.at(-1)];
     if (firstBatch === undefined || lastBatch === undefined || lastBatch.lastOffset < this.#startOffset) return [];
     // Compaction has removed the records that should have been here.
@@ -137,8 +143,8 @@ export class SharePartition {
     let isAlone = false;
     for (const range of this.#ranges.cut(firstBatch.firstOffset, lastBatch.lastOffset)) {
       if (count >= maxRecords || isAlone) break;
-      if (!isAvailable(range)) continue;
-      const most = isStrict && range.deliveryCount + 1 >= firstLoneDelivery(limits.deliveryCount) ? 1 : mostAtOnce(range, limits);
+      if (!isAvailable(range) || range.deliveryCount >= (maxDeliveryCount ?? Infinity)) continue;
+      const most = range.deliveryCount + 1 >= loneDelivery ? 1 : mostAtOnce(range, limits);
       // Records that failed often can be the reason why a member fails, so they do not take others with them.
       isAlone = most < Infinity;
       if (isAlone && count > 0) break;
@@ -221,18 +227,16 @@ export class SharePartition {
   }
 
   /** The member has left. Its records are available again when the change is written, or at once if their delivery does not count. */
-  release(memberId: string, limits: SharePartitionLimits, isUncounted: boolean = false): StateChange | null {
+  release(memberId: string, limits: SharePartitionLimits, isSpared?: IsSpared): StateChange | null {
     this.#overtaken.delete(memberId);
     const held = this.#ranges.all().filter((range) => isLocked(range) && range.memberId === memberId);
-    if (!isUncounted) return this.#releaseAll(held, limits);
-    for (const range of held) this.#undoDelivery(range);
-    return null;
+    return this.#releaseAll(held, limits, isSpared);
   }
 
   /** The records whose lock has expired are available at once. The change should be written, but nothing waits for it. */
-  releaseExpired(limits: SharePartitionLimits, nowMs: number): StateChange | null {
+  releaseExpired(limits: SharePartitionLimits, nowMs: number, isSpared?: IsSpared): StateChange | null {
     const expired = this.#ranges.all().filter((range) => isLocked(range) && range.lockedUntilMs <= nowMs);
-    const released = this.#releaseAll(expired, limits);
+    const released = this.#releaseAll(expired, limits, isSpared);
     if (released !== null) this.complete(released, true);
     return released;
   }
@@ -410,10 +414,14 @@ export class SharePartition {
     range.memberId = null;
   }
 
-  #releaseAll(ranges: readonly InFlightRange[], limits: SharePartitionLimits): StateChange | null {
+  #releaseAll(ranges: readonly InFlightRange[], limits: SharePartitionLimits, isSpared: IsSpared | undefined): StateChange | null {
     const change = this.#newChange();
-    for (const range of ranges) this.#begin(change, range, AcknowledgeType.RELEASE, limits);
-    return this.#finish(change, ranges);
+    const changed: InFlightRange[] = [];
+    for (const range of ranges) {
+      if (isSpared?.(range) === true) this.#undoDelivery(range);
+      else changed.push(this.#begin(change, range, AcknowledgeType.RELEASE, limits));
+    }
+    return this.#finish(change, changed);
   }
 
   #finish(change: MutableChange, changed: readonly InFlightRange[]): StateChange | null {

@@ -244,7 +244,7 @@ class World {
     const writing = new Set(this.#writes.flatMap(({ records }) => records));
     const held = [...this.#records].filter(([offset, { owner }]) => owner === memberId && !writing.has(offset)).map(([offset]) => offset);
     const isUncounted = isWorker(memberId) && this.#random.occurs(0.5);
-    const change = this.#partition.release(memberId, this.#limits, isUncounted);
+    const change = this.#partition.release(memberId, this.#limits, () => isUncounted);
     if (isUncounted) for (const offset of held) this.#undoDelivery(offset);
     if (change !== null) this.#writes.push({ change, records: held, types: held.map(() => RELEASE) });
     for (const record of this.#records.values()) if (record.overtaken === memberId) record.overtaken = null;

@@ -263,7 +263,7 @@ test('gives back the delivery of an uncounted release, even the last one', () =>
   const release = [{ firstOffset: 0, lastOffset: 1, acknowledgeTypes: [RELEASE] }];
   const result = partition.acknowledgeSeparately('a', release, [{ firstOffset: 1, lastOffset: 2 }], two, 0);
   expect(result).toMatchObject({ change: { changed: [{ firstOffset: 0, lastOffset: 0, deliveryState: 4 }] }, refused: [] });
-  expect(partition.release('a', two, true)).toBeNull();
+  expect(partition.release('a', two, () => true)).toBeNull();
   expect(partition.acquire(fetched('b', batches(0, 3)), two, 0)).toEqual([
     { firstOffset: 1, lastOffset: 1, deliveryCount: 2 },
     { firstOffset: 2, lastOffset: 2, deliveryCount: 2 },
@@ -293,4 +293,30 @@ test('allows a late accept, except of a dead letter, and then any acknowledgemen
   for (const type of [RENEW, RELEASE, REJECT, ACCEPT]) expect(acknowledge(partition, 'b', 1, 2, [type])).toBeNull();
   expect(acknowledge(partition, 'c', 1, 2, [ACCEPT])).toMatchObject({ errorCode: ErrorCode.INVALID_RECORD_STATE });
   expect([partition.inFlightCount, partition.nextFetchOffset(withTopic)]).toEqual([1, 4]);
+});
+
+/** Offsets 0 to 2 have had this many deliveries. */
+function redelivered(deliveryCount: number): SharePartition {
+  return new SharePartition(0, [{ firstOffset: 0, lastOffset: 2, deliveryState: 0, deliveryCount }]);
+}
+
+test('delivers the records after those that exceed the highest delivery count of a member', () => {
+  const partition = redelivered(2);
+  const log = batches(0, 10);
+  expect(partition.acquire(fetched('a', log, { maxDeliveryCount: Infinity }), limits, 0)).toEqual([
+    { firstOffset: 0, lastOffset: 0, deliveryCount: 3 },
+  ]);
+  expect([partition.nextFetchOffset(limits), partition.nextFetchOffset(limits, 2)]).toEqual([1, 3]);
+  expect(partition.acquire(fetched('a', log, { fetchOffset: 3, maxDeliveryCount: 2 }), limits, 0)).toEqual([
+    { firstOffset: 3, lastOffset: 9, deliveryCount: 1 },
+  ]);
+});
+
+test('counts an expired lock only for the records that are not spared', () => {
+  const partition = redelivered(3);
+  const acquire = (): number[] =>
+    [0, 1].map(() => partition.acquire(fetched('a', batches(0, 3), { isStrict: true }), limits, 0)[0]!.deliveryCount);
+  expect(acquire()).toEqual([4, 4]);
+  partition.releaseExpired(limits, 30_000, ({ firstOffset }) => firstOffset === 0);
+  expect(acquire()).toEqual([4, 5]);
 });

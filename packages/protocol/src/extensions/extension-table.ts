@@ -31,6 +31,7 @@ export type TagName =
   | 'refusedRecords'
   | 'windowFull'
   | 'skipsFinished'
+  | 'runState'
   | 'reconnects'
   | 'nextHeartbeat';
 
@@ -83,7 +84,7 @@ export const tagExtensions: Readonly<Record<TagName, TagExtension>> = {
     place: 'ShareFetch and ShareAcknowledge request, ShareFetch response',
     bytes: 'Request: empty. Response: int32 `share.partition.max.record.locks`',
     meaning:
-      'The broker handles each acknowledged record separately, and allows an accept after the lock has expired. Its response shows that it supports the tags up to 19816.',
+      'The broker handles each acknowledged record separately, and allows an accept after the lock has expired. Its response shows that it supports the tags up to 19816, and 19818.',
   },
   uncountedReleases: {
     tag: 19_812,
@@ -120,6 +121,14 @@ export const tagExtensions: Readonly<Record<TagName, TagExtension>> = {
     place: 'Partition of a ReadShareGroupStateSummary request',
     bytes: 'Empty',
     meaning: 'The response has the first unfinished offset as its start offset, and counts only the finished records after it.',
+  },
+  runState: {
+    tag: 19_818,
+    place: 'ShareFetch request',
+    bytes:
+      'int32 highest delivery count, int32 lone delivery count (0: none). Optionally one record: UUID topic ID, int32 partition, int64 offset',
+    meaning:
+      'The member gets no record above the highest count. Until its next ShareFetch, a lost session or an expired lock uses up a delivery with the lone count only for the named record.',
   },
   reconnects: {
     tag: 19_820,
