@@ -225,15 +225,17 @@ test.each([
   }),
 );
 
-test('a job that succeeds after its connection was lost is not run again', () =>
+test.each([1, 10])('a job that succeeds after its connection was lost is not run again in %i slots', (slots) =>
   inQueue({}, async (queue) => {
+    queue.runOptions = { recordsConcurrentlyProcessed: slots };
     const [job] = await queue.add(1, () => ({ durationMs: 20_000 }));
     queue.start();
     while (job!.attempts.length === 0) await queue.wait(100);
     queue.simulation.network.reset('workers', 'n1');
     await queue.wait(60_000);
     expect([job!.attempts.length, job!.successes]).toEqual([1, 1]);
-  }));
+  }),
+);
 
 test('releases a failed job before its lock expires if the group allows no renewals', () =>
   inQueue({ groupConfigs: { 'share.renew.acknowledge.enable': 'false' } }, async (queue) => {

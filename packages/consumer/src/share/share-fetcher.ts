@@ -37,7 +37,8 @@ interface Buffered {
 export interface Job {
   /** It is replaced by a copy when the job waits for its first retry. */
   record: ConsumerRecord;
-  readonly acquired: AcquiredRecords;
+  /** It is replaced if the record is redelivered to this worker while the call of a lost session still runs. */
+  acquired: AcquiredRecords;
   /** The attempts that have failed in this delivery. */
   failures: number;
 }

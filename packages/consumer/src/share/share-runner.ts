@@ -100,8 +100,8 @@ export class ShareRunner {
       const job = isShared ? this.intake.next(this.freeSlots) : turns.next(this.#running);
       if (job === undefined) break;
       if (isShared && turns.runsAlone(job)) turns.add([job]);
-      else if (!job.acquired.isLost) this.#start(job);
-      else job.acquired.giveBack(job.record.offset);
+      else if (job.acquired.isLost) job.acquired.giveBack(job.record.offset);
+      else if (!this.#passToRunningCall(job)) this.#start(job);
     }
     this.#loneWait.check();
   }
@@ -169,6 +169,21 @@ export class ShareRunner {
         this.#fail(error);
       }
     }
+  }
+
+  /** After a lost session, the broker redelivers the records that still run here. A second call would do their work twice. */
+  #passToRunningCall({ record, acquired }: Job): boolean {
+    // A suspect needs a turn of its own.
+    if (record.deliveryCount! >= this.#turns.suspectFrom) return false;
+    for (const { job } of this.#running) {
+      if (!job.acquired.isLost || job.acquired.key !== acquired.key || job.record.offset !== record.offset) continue;
+      // A log that has lost its end can have another record at this offset.
+      if (job.record.leaderEpoch !== record.leaderEpoch || job.record.exactTimestamp !== record.exactTimestamp) continue;
+      job.acquired.giveBack(record.offset);
+      job.acquired = acquired;
+      return true;
+    }
+    return false;
   }
 
   #start(job: Job): void {
