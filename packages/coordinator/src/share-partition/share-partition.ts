@@ -124,7 +124,10 @@ export class SharePartition {
   /** Delivers records to a member, and locks them. */
   acquire(request: Acquisition, limits: SharePartitionLimits, nowMs: number): AcquiredRecords[] {
     const { batches, fetchOffset, maxRecords, isStrict, maxDeliveryCount } = request;
-    const loneDelivery = isStrict || maxDeliveryCount !== undefined ? firstLoneDelivery(limits.deliveryCount) : Infinity;
+    // A member with `maxDeliveryCount` calls no handler at the last delivery, so those records need not be kept apart.
+    const comesAlone = (delivery: number): boolean =>
+      delivery >= firstLoneDelivery(limits.deliveryCount) &&
+      (isStrict || (maxDeliveryCount !== undefined && delivery < limits.deliveryCount));
     const [firstBatch, lastBatch] = [batches[0], batches.at(-1)];
     if (firstBatch === undefined || lastBatch === undefined || lastBatch.lastOffset < this.#startOffset) return [];
     // Compaction has removed the records that should have been here.
@@ -144,7 +147,7 @@ export class SharePartition {
     for (const range of this.#ranges.cut(firstBatch.firstOffset, lastBatch.lastOffset)) {
       if (count >= maxRecords || isAlone) break;
       if (!isAvailable(range) || range.deliveryCount >= (maxDeliveryCount ?? Infinity)) continue;
-      const most = range.deliveryCount + 1 >= loneDelivery ? 1 : mostAtOnce(range, limits);
+      const most = comesAlone(range.deliveryCount + 1) ? 1 : mostAtOnce(range, limits);
       // Records that failed often can be the reason why a member fails, so they do not take others with them.
       isAlone = most < Infinity;
       if (isAlone && count > 0) break;
