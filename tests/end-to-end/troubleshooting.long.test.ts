@@ -102,6 +102,7 @@ test('every text of the page is what the code prints', async () => {
   const slow = kafka.consumer({ groupId: 'b', autoOffsetReset: 'earliest', maxPollIntervalMs: 500 });
   slow.subscribe('orders');
   while ((await slow.poll()).isEmpty);
+  seen.push(await failure(() => slow.poll()));
   seen.push(await log.line('no poll within'));
   await slow.close();
 
