@@ -2,7 +2,7 @@ import { ErrorCode, KafkaError } from '@millrace/client';
 import { expect, test } from 'vitest';
 import { importReport } from '../src/import-report.js';
 
-const text = 'a\nb\nc\nd\ne\nf\n';
+const TEXT = 'a\nb\nc\nd\ne\nf\n';
 const neighbour = Object.assign(new KafkaError(ErrorCode.INVALID_RECORD, 'of the batch'), { isBadRecord: false });
 const invalid = new KafkaError(ErrorCode.INVALID_RECORD, 'invalid');
 const timeout = new KafkaError(ErrorCode.REQUEST_TIMED_OUT, 'late');
@@ -16,5 +16,5 @@ test.each([
   ],
 ])('tells written, refused and unknown lines apart after the errors %j', (errors, report) => {
   const failed = errors.map((error, at) => ({ index: 2 * (at + 1), error }));
-  expect(importReport(text, { total: 6, written: 4 - errors.length, lastIndex: 6, failed })).toBe(report);
+  expect(importReport(TEXT, { total: 6, written: 4 - errors.length, lastIndex: 6, failed })).toBe(report);
 });

@@ -26,7 +26,7 @@ const LOG = { topic: '_schemas', partition: 0 };
 const JOBS = { topic: 'jobs', partition: 0 };
 const TIMEOUT_MS = 60_000;
 const EAGER_COMPACTION = { 'min.compaction.lag.ms': '0', 'segment.ms': '1', 'min.cleanable.dirty.ratio': '0' };
-const EXPORTER_PROGRESS = [
+const exporterProgress = [
   { keytype: 'MILLRACE_EXPORTER_STATUS', name: 'copy', value: null },
   { keytype: 'MILLRACE_EXPORTER_DELETION', name: 'copy', subject: 'gone', version: 1, id: 1, guid: 'guid', value: null },
 ];
@@ -117,7 +117,7 @@ test.each(seeds({ short: 20, full: 200 }))('schemas keep their IDs, whenever the
     const subjects: string[] = [];
     for (let starts = 1 + random.below(4); starts > 0; starts--) {
       const source = await old.startRegistry();
-      await write(source, oneIn(3) ? EXPORTER_PROGRESS : []);
+      await write(source, oneIn(3) ? exporterProgress : []);
       for (let count = random.below(3); count > 0; count--) {
         subjects.push(`R${subjects.length}`);
         await register(source, subjects.at(-1)!);
@@ -144,7 +144,7 @@ test.each(seeds({ short: 20, full: 200 }))('schemas keep their IDs, whenever the
       for (let rounds = random.below(100); rounds > 0; rounds--) {
         await wait(random.below(pauseMs));
         if (isRestored) break;
-        if (oneIn(4)) await write(store, EXPORTER_PROGRESS);
+        if (oneIn(4)) await write(store, exporterProgress);
         else store.lead();
       }
       return store;

@@ -12,7 +12,7 @@ import type { Transfer } from './transfer.js';
 type Offset = TopicPartition & { readonly offset: number };
 
 /** Brokers before 2.6 list no state. They still refuse the positions of a group that has members. */
-const WITHOUT_MEMBERS = /^(?:Empty|Dead|)$/i;
+const statesWithoutMembers = /^(?:Empty|Dead|)$/i;
 
 /**
  * Members would get the records as they are written, before their group has its positions.
@@ -27,7 +27,7 @@ export async function requireStoppedReaders(
   const topics = new Set(unwritten.map(({ file }) => file.topic));
   const readers = new Set(positions.filter(({ topic }) => topics.has(topic)).map(({ group }) => group));
   if (readers.size === 0) return;
-  const active = (await admin.listGroups()).filter(({ groupId, state }) => readers.has(groupId) && !WITHOUT_MEMBERS.test(state));
+  const active = (await admin.listGroups()).filter(({ groupId, state }) => readers.has(groupId) && !statesWithoutMembers.test(state));
   if (active.length === 0) return;
   throw new ToolError(
     `These groups have members, which would repeat finished work: ${named(active.map(({ groupId }) => groupId))}. Stop the members, and run the command again. A group that does not read the restored topics can be left out with --groups.`,

@@ -37,7 +37,7 @@ interface Shift {
 
 const NOOP_KEY = Buffer.from('{"keytype":"NOOP","magic":0}');
 /** The keys that a registry writes without a request. */
-const BOOKKEEPING = /^[^{]*\{"keytype":"(?:NOOP|MILLRACE_EXPORTER_STATUS|MILLRACE_EXPORTER_DELETION)"[,}]/;
+const bookkeepingKey = /^[^{]*\{"keytype":"(?:NOOP|MILLRACE_EXPORTER_STATUS|MILLRACE_EXPORTER_DELETION)"[,}]/;
 const WITHOUT_SCHEMAS = `--include '(?!${SCHEMAS_TOPIC}$).*'`;
 const decoder = new TextDecoder();
 
@@ -157,7 +157,7 @@ function unsigned({ key, value, timestamp, headers }: Content, isVoid: boolean):
 }
 
 function isBookkeeping({ key }: Content): boolean {
-  return key !== null && BOOKKEEPING.test(decoder.decode(key));
+  return key !== null && bookkeepingKey.test(decoder.decode(key));
 }
 
 function otherSchemas(offset: number): ToolError {
