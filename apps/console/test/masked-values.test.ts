@@ -15,7 +15,12 @@ async function seen(rules, value, headers = {}) {
     value: Buffer.from(JSON.stringify(value)),
     headers: Object.entries(headers).map(([key, text]) => ({ key, value: Buffer.from(text) })),
   };
-  const decoded = await new RecordDecoder(null, nodeClock()).decode(record, { key: 'auto', value: 'auto', hidesSecrets: false, masks });
+  const decoded = await new RecordDecoder(null, nodeClock()).decode(record, {
+    key: 'auto',
+    value: 'auto',
+    hidesSecrets: false,
+    masksOf: () => masks,
+  });
   return { key: decoded.key.text, value: JSON.parse(decoded.value.text), headers: decoded.headers.map(([, { text }]) => text) };
 }
 
