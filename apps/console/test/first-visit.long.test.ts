@@ -60,22 +60,20 @@ test('a topic is created, written to, searched and changed', async ({ skip }) =>
   const firstNames = async () => (await page.locator('.row-button').allTextContents()).slice(0, 4);
   await expect.poll(firstNames).toEqual(['delete.retention.ms', 'retention.ms', 'retention.bytes', 'cleanup.policy']);
 
-  const acceptLoss = async (name: string) => {
-    await page.getByRole('button', { name, exact: true }).click();
-    await page.getByLabel('I accept this loss').check();
-    await page.getByRole('button', { name, exact: true }).click();
-  };
   const retention = page.getByRole('row').filter({ has: page.getByRole('button', { name: 'Edit retention.ms' }) });
   await retention.getByRole('button', { name: 'Edit' }).click();
   await page.getByLabel('Value', { exact: true }).fill('3d');
   const command = `millrace topics alter greetings --bootstrap-server ${broker.bootstrapServers}`;
   await expect.poll(() => page.getByLabel('Command').textContent()).toBe(`${command} --config retention.ms=259200000`);
-  await acceptLoss('Save');
+  await page.getByRole('button', { name: 'Save', exact: true }).click();
+  await page.getByLabel('I accept this loss').check();
+  await page.getByRole('button', { name: 'Save', exact: true }).click();
   await retention.getByText('259200000').waitFor();
   await retention.getByRole('button', { name: 'Edit' }).click();
   await page.getByLabel('Reset to default').check();
   await expect.poll(() => page.getByLabel('Command').textContent()).toBe(`${command} --delete-config retention.ms`);
-  await acceptLoss('Reset');
+  // The default is longer, so nothing can be lost.
+  await page.getByRole('button', { name: 'Reset', exact: true }).click();
   await retention.getByText('604800000').waitFor();
   expect(problems).toEqual([]);
 });
