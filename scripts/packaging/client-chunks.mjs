@@ -16,6 +16,7 @@ const parts = {
   // These are loaded on demand. Without chunks of their own, they would load those of the consumer or the admin client.
   codecs: ['protocol/src/compression/index.ts'],
   sasl: ['network-client/src/sasl-login.ts'],
+  telemetry: ['network-client/src/telemetry.ts'],
   'describe-configs': ['protocol/src/generated/describe-configs.ts'],
   transactions: ['producer/src/transaction-messages.ts'],
   schedule: ['producer/src/ensure-schedule-topic.ts'],
