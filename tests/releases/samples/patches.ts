@@ -14,4 +14,16 @@ export const patches: readonly Patch[] = [
     file: 'examples/metrics-gathering/index.ts',
     edits: { 'total -= records.count;': 'reader.processed(records);\n  total -= records.count;' },
   },
+  {
+    step: 'A program settles each poll',
+    file: 'packages/serde/README.md',
+    edits: {
+      'consumer.subscribe(payments.name);\nfor (const record of await consumer.poll({ timeoutMs: 5000 })) {':
+        'consumer.subscribe(payments.name);\nconst records = await consumer.poll({ timeoutMs: 5000 });\nfor (const record of records) {',
+      '// customer-1 42 EUR\n}\n': '// customer-1 42 EUR\n}\nconsumer.processed(records);\n',
+      'consumer.subscribe(invoices.name);\nfor (const record of await consumer.poll({ timeoutMs: 5000 })) {':
+        'consumer.subscribe(invoices.name);\nconst records = await consumer.poll({ timeoutMs: 5000 });\nfor (const record of records) {',
+      '42.00 1970-01-01T00:00:00.000Z\n}\n': '42.00 1970-01-01T00:00:00.000Z\n}\nconsumer.processed(records);\n',
+    },
+  },
 ];
