@@ -63,7 +63,8 @@ export class ConnectorSecrets {
 
 /** Keeps the hidden parameters of a URL in which others were edited. Another address must not get them. */
 function withStoredParameters(sent: string, shown: string, stored: string): string {
-  const [edited, before] = [urlParts(sent), urlParts(stored)];
+  const edited = urlParts(sent);
+  const before = urlParts(stored);
   if (edited === null || before === null || edited.base !== urlParts(shown)?.base) return sent;
   const parameters = edited.parameters.map((parameter) => {
     const matching = before.parameters.filter((one) => parameterWithoutValue(one) === parameter);

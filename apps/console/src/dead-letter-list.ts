@@ -21,9 +21,11 @@ export async function deadLetterList(
 ): Promise<DeadLetterList> {
   const described = await letterTopic(session, source);
   if (described === null) return nothing;
-  const [groups, origins] = [new Set<string>(), new Set<string>()];
+  const groups = new Set<string>();
+  const origins = new Set<string>();
   const ends: Record<number, number> = {};
-  let [count, bytes] = [0, 0];
+  let count = 0;
+  let bytes = 0;
   let kept: ParsedLetter[] = [];
   const isOrdinary = (): boolean => groupId === undefined && count > 0 && origins.size === 0;
   for await (const parsed of waitingIn(session, described, groupId)) {

@@ -40,7 +40,8 @@ export function importReport(text: string, { total, written, lastIndex, failed }
 
 /** @param indexes in ascending order */
 export function lineNumbersAt(text: string, indexes: readonly number[]): number[] {
-  let [number, at] = [1, 0];
+  let number = 1;
+  let at = 0;
   return indexes.map((index) => {
     for (; at < index; at++) if (text[at] === '\n' || (text[at] === '\r' && text[at + 1] !== '\n')) number++;
     return number;

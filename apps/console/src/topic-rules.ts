@@ -12,7 +12,8 @@ export async function topicRules(admin: Admin, topic: string, nowMs: number): Pr
   const isCompacted = setting('cleanup.policy')?.includes('compact') === true;
   const hasOwnTimes = setting('message.timestamp.type') === 'LogAppendTime';
   const maxBytes = limit('max.message.bytes');
-  const [earliestMs, latestMs] = [nowMs - limit('message.timestamp.before.max.ms'), nowMs + limit('message.timestamp.after.max.ms')];
+  const earliestMs = nowMs - limit('message.timestamp.before.max.ms');
+  const latestMs = nowMs + limit('message.timestamp.after.max.ms');
   return (record) => {
     if (isCompacted && record.key === null) throw new RangeError(`the record has no key, and ${topic} is compacted`);
     const bytes = batchBytes(record);

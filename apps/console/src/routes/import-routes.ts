@@ -93,7 +93,8 @@ export function addImportRoutes(server: FastifyInstance, services: Services): vo
   }
 
   async function importer(topic: string, partitions: number, query: OfTopic['Querystring']): Promise<LineReader> {
-    const [keepsPartitions, keepsTimes] = [flag(query, 'partitions', true), flag(query, 'timestamps', true)];
+    const keepsPartitions = flag(query, 'partitions', true);
+    const keepsTimes = flag(query, 'timestamps', true);
     const checkSchemas = flag(query, 'plain', false) ? null : await writer.schemaCheck(topic);
     const checkRules = await topicRules(admin, topic, clock.now());
     return async (line) => {
