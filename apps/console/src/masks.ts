@@ -2,6 +2,7 @@
  * Hides fields of records from some roles. Masking follows decoding and precedes all else, so that lists, searches and exports never
  * have the value.
  */
+import { isScheduleTopic, targetOf } from '@millrace/config/schedule-topics';
 import { parseJsonFile, writeJson } from '@millrace/text';
 import { roles, type Role } from './api.js';
 import { fieldPaths } from './field-paths.js';
@@ -18,6 +19,10 @@ interface Rule {
   readonly fields: Paths;
   readonly show: Paths | null;
 }
+
+/** A scheduler keeps its pending records in the topic that has the name of its schedule topic and this suffix. */
+const PENDING_SUFFIX = '-pending-changelog';
+const wholePart: PartMasks = { hidden: [], shown: [[]] };
 
 export class Masks {
   readonly #rules: readonly Rule[];
@@ -37,12 +42,15 @@ export class Masks {
 
   /** Null if the role may see everything. @param origins further topics whose rules apply */
   of(topic: string, role: Role, origins: readonly string[] = []): TopicMasks | null {
+    const names = [topic, ...origins].flatMap(withScheduleTarget);
     // A slip in the letter case must not uncover a topic.
-    const matches = (pattern: string): boolean => [topic, ...origins].some((one) => isMatch(pattern.toLowerCase(), one.toLowerCase()));
+    const matches = (pattern: string): boolean => names.some((one) => isMatch(pattern.toLowerCase(), one.toLowerCase()));
     const rules = this.#rules.filter((rule) => rule.roles.includes(role) && rule.topics.some(matches));
-    return rules.length === 0
-      ? null
-      : { key: partMasks(rules, 'key'), value: partMasks(rules, 'value'), headers: partMasks(rules, 'headers') };
+    if (rules.length === 0) return null;
+    const headers = partMasks(rules, 'headers');
+    // A pending record has its key, its value and its headers in one binary value.
+    if (names.some(isPendingTopic)) return { key: wholePart, value: wholePart, headers };
+    return { key: partMasks(rules, 'key'), value: partMasks(rules, 'value'), headers };
   }
 
   /** A message for each pattern that matches none of these topics, and so may be misspelt. */
@@ -53,6 +61,16 @@ export class Masks {
         .map((pattern) => `Mask rule ${index + 1}: '${pattern}' matches no topic, so it hides nothing. Check the spelling.`),
     );
   }
+}
+
+/** Scheduled records wait in other topics than the one that they are for. */
+function withScheduleTarget(topic: string): string[] {
+  const requests = isPendingTopic(topic) ? topic.slice(0, -PENDING_SUFFIX.length) : topic;
+  return isScheduleTopic(requests) ? [topic, targetOf(requests)] : [topic];
+}
+
+function isPendingTopic(topic: string): boolean {
+  return topic.endsWith(PENDING_SUFFIX) && isScheduleTopic(topic.slice(0, -PENDING_SUFFIX.length));
 }
 
 function partMasks(rules: readonly Rule[], part: keyof TopicMasks): PartMasks | null {

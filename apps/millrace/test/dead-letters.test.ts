@@ -106,6 +106,21 @@ test('gives another group a record again only if the user says so', async () => 
   expect(await recordsOf('orders')).toHaveLength(2);
 });
 
+test('names the first topic of a record in its copies, until it is back in that topic', async () => {
+  await create('first');
+  await create('second');
+  await producer.send({ topic: 'first', partition: 0, value: 'a', headers: { own: 'b' } });
+  await fail('first');
+  await kafka.replayDeadLetters('first.dead', { to: 'second' });
+  await fail('second');
+  await kafka.replayDeadLetters('second.dead');
+  expect((await recordsOf('second')).at(-1)).toEqual([0, null, 'a', 'own=b', 'millrace.origin=first']);
+  await fail('second');
+  await kafka.replayDeadLetters('second.dead', { to: 'first', allowOtherGroups: true });
+  const origins = (await recordsOf('first')).at(-1).filter((part) => String(part).startsWith('millrace.origin'));
+  expect(origins).toEqual(['millrace.origin=second']);
+});
+
 test('replaces a newer value of a compacted topic only if the user names that topic', async () => {
   await create('prices', { 'cleanup.policy': 'compact' });
   await producer.send({ topic: 'prices', key: 'k', value: '1' });

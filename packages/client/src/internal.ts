@@ -1,4 +1,5 @@
 /** What only the packages of Millrace use. It can change with every release. */
+export { ORIGIN_HEADER } from '@millrace/consumer/internal';
 export { DELETED_OFFSET, originOf, type ParsedLetter, withOrigin } from './dead-letters/dead-letter.js';
 export { type LetterSource, letterTopic } from './dead-letters/letter-topic.js';
 export type { Session } from './dead-letters/read-to-end.js';

@@ -16,3 +16,4 @@ export { consumerOptionTable } from './consumer-options.js';
 export { shareConsumerOptionTable } from './share/share-consumer-options.js';
 export { shareRunOptionTable } from './share/share-run-options.js';
 export { runOptionTable } from './run/run-options.js';
+export { ORIGIN_HEADER, withoutFailureHeaders } from '@millrace/protocol/internal';

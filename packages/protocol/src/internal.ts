@@ -14,6 +14,7 @@ export * from './extensions/share-group-rules.js';
 export * from './extensions/share-tags.js';
 export * from './extensions/tagged-fields.js';
 export * from './external-records.js';
+export * from './failure-headers.js';
 export * from './frame.js';
 export * from './generated/headers.js';
 export * from './hashes.js';

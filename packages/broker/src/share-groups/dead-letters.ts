@@ -10,6 +10,7 @@ import {
   RecordBatchBuilder,
   type RecordHeader,
   RecordReader,
+  withoutFailureHeaders,
 } from '@millrace/protocol/internal';
 import { produceApi } from '@millrace/protocol/messages/produce';
 import { readChunks } from '../log-records.js';
@@ -85,7 +86,7 @@ export async function writeDeadLetters(
     const { offset } = original;
     while (ranges[index]!.lastOffset < offset) index++;
     const { key, value, headers, isMissing } = settings.copiesRecords ? original : withoutContent(offset);
-    const own = headers.filter((header) => !header.key.startsWith(HEADER_PREFIX));
+    const own = withoutFailureHeaders(headers, [HEADER_PREFIX], source.topic);
     const append = (failure: HandlerFailure | undefined): boolean =>
       builder.append(now, key, value, [...own, ...headersOf(letters, ranges[index]!, offset, isMissing !== true, failure)]) >= 0;
     // An error can quote the content, so it goes only where the content goes.

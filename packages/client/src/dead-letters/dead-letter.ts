@@ -1,5 +1,6 @@
 /** Reads the headers that a consumer or a broker (KIP-1191) has added to a failed record. */
 import type { ConsumerRecord } from '@millrace/consumer';
+import { withoutFailureHeaders } from '@millrace/consumer/internal';
 
 type RecordHeader = ConsumerRecord['headers'][number];
 
@@ -76,6 +77,12 @@ export function withOrigin(headers: readonly RecordHeader[], topic: string, offs
 
 export function ownHeaders(headers: readonly RecordHeader[]): RecordHeader[] {
   return headers.filter((header) => !describesFailure(header));
+}
+
+/** The headers for the copy that a replay writes to `target`. @param content the dead letter itself, or its original */
+export function replayedHeaders({ record }: ParsedLetter, content: ConsumerRecord, target: string): RecordHeader[] {
+  const failures = record.headers.filter(describesFailure);
+  return withoutFailureHeaders([...content.headers, ...failures], [CONSUMER_PREFIX, BROKER_PREFIX], target);
 }
 
 /** Each writer appends its headers, so the last of them belongs to the latest failure. A restore can add another header after them. */

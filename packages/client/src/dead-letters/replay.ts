@@ -1,6 +1,6 @@
 /** Lists the dead letters that wait for a replay, and writes them back to their topics. */
 import type { TopicDescription } from '@millrace/admin';
-import { CONSUMER_PREFIX, type DeadLetter, ownHeaders, type ParsedLetter, parseLetter } from './dead-letter.js';
+import { CONSUMER_PREFIX, type DeadLetter, ownHeaders, type ParsedLetter, parseLetter, replayedHeaders } from './dead-letter.js';
 import { type LetterSource, letterTopic } from './letter-topic.js';
 import { Originals } from './originals.js';
 import { partitionsOf, readToEnd, requiredTopic, type Session } from './read-to-end.js';
@@ -144,11 +144,12 @@ class Replay {
     const topic = this.#options.to ?? origin?.topic;
     if (topic === undefined) throw this.#refusal(letter, 'does not name the topic of its original. Name a target with `to` (--to)');
     const { partitions } = await this.#targetOf(topic, letter.groupId);
-    const content = parsed.isWhole ? letter : await this.#originals.of(parsed);
+    const content = parsed.isWhole ? parsed.record : await this.#originals.of(parsed);
     if (content === null) throw this.#refusal(letter, 'may lack parts of its original, which has been deleted. Write the record yourself');
     const { key, value } = content;
-    const headers = ownHeaders(content.headers);
-    if (key === null && value === null && headers.length === 0) throw this.#refusal(letter, 'is empty. Write the record yourself');
+    if (key === null && value === null && ownHeaders(content.headers).length === 0)
+      throw this.#refusal(letter, 'is empty. Write the record yourself');
+    const headers = replayedHeaders(parsed, content, topic);
     // The copy gets the present time, because retention would soon delete a record with the time of its original.
     if (origin === null) return { topic, key, value, headers };
     if (origin.topic === topic)

@@ -3,6 +3,7 @@ import { valueText } from '@millrace/config/options';
 import { isError, type LogFields, type Logger, type Platform } from '@millrace/platform';
 import { warn } from '@millrace/platform/warnings';
 import type { RecordHeader } from '@millrace/protocol';
+import { withoutFailureHeaders } from '@millrace/protocol/internal';
 import { DAY_MS } from '@millrace/text/time-units';
 import type { ConsumerRecord } from '../consumer-record.js';
 import type { FailureMetrics } from '../consumer-metrics.js';
@@ -137,7 +138,7 @@ export async function moveFailedRecord(route: FailureRoute, failed: FailedRecord
   const history = failed.history ?? { origin: record, timestamp: record.exactTimestamp, attempts: 0, headers: record.headers };
   const context = failureContext({ ...history, attempts: history.attempts + failures }, route.groupId, error);
   // A record that a program has copied from a dead-letter topic still has the headers of its earlier failure.
-  const headers = history.headers.filter(({ key }) => !key.startsWith(HEADER_PREFIX) && !key.startsWith(BROKER_HEADER_PREFIX));
+  const headers = withoutFailureHeaders(history.headers, [HEADER_PREFIX, BROKER_HEADER_PREFIX], history.origin.topic);
   const letter = { key: record.key, value: record.value, headers, prefix: HEADER_PREFIX, ...context };
   const sendTo = (topic: string) => (parts: LetterParts) => {
     // The delay of a retry and the retention count from now. With the time of its original, an old record would be deleted at once.

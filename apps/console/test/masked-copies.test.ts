@@ -1,0 +1,88 @@
+/** Masks follow a record into the topics to which Millrace itself copies it. */
+import { Kafka } from '@millrace/client';
+import { Scheduler } from '@millrace/streams';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { HIDDEN } from '../src/api.js';
+import { type Fixture, startFixture } from './record-fixture.js';
+
+const masks = JSON.stringify([
+  { topics: ['*.cards'], fields: ['value.card'] },
+  { topics: ['by-key'], fields: ['key'] },
+  { topics: ['by-header'], fields: ['headers.token'] },
+]);
+const value = '{"card":"hunter2"}';
+/** As text, and as base64 at each alignment. */
+const secret = /hunter|aHVudGVy|h1bnRlc|odW50ZX/;
+
+let fixture: Fixture;
+let kafka: Kafka;
+
+beforeAll(async () => {
+  fixture = await startFixture({ users: 'vera: pw, viewer\nada: pw, admin', masks });
+  kafka = new Kafka({ bootstrapServers: fixture.bootstrapServers, logLevel: 'silent' });
+});
+afterAll(() => fixture.stop());
+
+const exported = async (topic: string, user: string): Promise<string> => (await fixture.request(`${topic}/export`, { user })).text();
+
+/** Waits until this many records of the topic have the secret. */
+async function expectMasked(topic: string, count: number): Promise<void> {
+  await expect.poll(async () => (await exported(topic, 'ada')).split('\n').filter((line) => secret.test(line))).toHaveLength(count);
+  const shown = await exported(topic, 'vera');
+  expect(shown, topic).toContain(HIDDEN);
+  expect(shown, topic).not.toMatch(secret);
+}
+
+/** Rejects all records of a topic, with an error that quotes them. Its dead letters go to `dlq.<groupId>`. */
+function startFailing(type: 'share' | 'consumer', groupId: string, topic: string): void {
+  const eachMessage = (): never => {
+    throw Object.assign(new Error(`cannot handle ${value}`), { retriable: false });
+  };
+  if (type === 'share') {
+    const worker = kafka.shareConsumer({ groupId, fetchMaxWaitMs: 20 });
+    worker.subscribe(topic);
+    void worker.run({ eachMessage });
+    return onTestFinished(() => worker.close());
+  }
+  const consumer = kafka.consumer({ groupId, fetchMaxWaitMs: 20 });
+  consumer.subscribe(topic);
+  void consumer.run({ eachMessage, deadLetter: { topic: `dlq.${groupId}`, producer: fixture.producer } });
+  onTestFinished(() => consumer.close());
+}
+
+test.each([
+  ['share', 'share'],
+  ['share', 'consumer'],
+  ['consumer', 'share'],
+  ['consumer', 'consumer'],
+] as const)('a dead letter of a %s group keeps its masks through the failures and replays of a %s group', async (first, second) => {
+  const name = `${first}-${second}`;
+  const topic = await fixture.create(`${name}.cards`);
+  const slow = await fixture.create(`${name}.slow`);
+  await fixture.producer.send({ topic, value });
+  startFailing(first, name, topic);
+  startFailing(second, `${name}-slow`, slow);
+  await expectMasked(`dlq.${name}`, 1);
+
+  startFailing(second, `${name}-alerts`, `dlq.${name}`);
+  await expectMasked(`dlq.${name}-alerts`, 1);
+
+  await kafka.replayDeadLetters(`dlq.${name}`, { to: slow, allowOtherGroups: true });
+  await expectMasked(`dlq.${name}-slow`, 1);
+  await kafka.replayDeadLetters(`dlq.${name}-slow`);
+  await expectMasked(slow, 2);
+  await expectMasked(`dlq.${name}-slow`, 2);
+});
+
+test.each([
+  ['later.cards', { value }],
+  ['by-key', { key: 'hunter2', value: 'a' }],
+  ['by-header', { value: 'a', headers: { token: 'hunter2' } }],
+])('a record that is scheduled for %s has the masks of that topic while it waits', async (topic, record) => {
+  await fixture.create(topic);
+  await fixture.producer.schedule({ topic, ...record }, { delayMs: 3_600_000 });
+  await expectMasked(`${topic}-millrace-schedule`, 1);
+  await using scheduler = new Scheduler({ topic, bootstrapServers: fixture.bootstrapServers, logLevel: 'silent' });
+  await scheduler.start();
+  await expectMasked(`${topic}-millrace-schedule-pending-changelog`, 1);
+});
