@@ -100,6 +100,8 @@ test('an import is stopped, and says which lines it has written', async () => {
   const { length } = await valuesOf(kafka, 'stopped');
   expect(length).toBeLessThan(3_000);
   await see(`${length} of 3000 records were written: all up to line ${length}.`);
+  await expect.poll(() => page().locator('[type=file]').inputValue()).toBe('');
+  await press('Close');
 });
 
 test('an import into a frozen broker calls the outcome of its last lines unknown, wherever the user has gone', async () => {

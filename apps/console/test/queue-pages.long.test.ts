@@ -32,6 +32,8 @@ test('a queue shows its workers, waiting jobs and dead letters, and replays thos
   await expect.poll(figures).toEqual(['Waiting jobs0 including running ones', 'Workers1', 'Dead letters3', 'Topics1']);
   await page().getByText('<i>no mailbox</i> for user-2').click();
   await page().locator('aside').getByText('user-2', { exact: true }).waitFor();
+  const sections = await page().locator('aside h3').allTextContents();
+  expect(sections.map((title) => title.split(' ')[0])).toEqual(['Error', 'Key', 'Value', 'Headers']);
   await press('Close the record');
   await press('Replay');
   await see('Replay 3 dead letters?');
@@ -70,7 +72,9 @@ test('the page of a dead-letter topic replays one group, with the options that a
   await submit();
   await see('Other groups read orders, and would get the records twice: audit.');
   await dialog().getByLabel('Other groups may get these records twice').check();
-  await submit({ 'Give up (--skip)': '0:0' });
+  await dialog().getByLabel('Give up (--skip)').fill('0:0');
+  await see('Those that you give up leave it without being written.');
+  await submit();
   await see('Replayed 1 dead letter, and gave up 1.');
   await closed();
   await see('0 dead letters wait');

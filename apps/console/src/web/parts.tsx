@@ -292,6 +292,7 @@ export function FormEnd({
   change,
   isDangerous = false,
   isDisabled = false,
+  isPartlyDone = false,
   stop,
   onClose,
 }: {
@@ -299,6 +300,8 @@ export function FormEnd({
   change: ChangeState;
   isDangerous?: boolean;
   isDisabled?: boolean;
+  /** The change has ended early, and closing the form takes nothing back. */
+  isPartlyDone?: boolean;
   /** A button for a change that can be stopped after it was sent. */
   stop?: ReactNode;
   onClose: () => void;
@@ -326,7 +329,7 @@ export function FormEnd({
       )}
       <div className="buttons">
         <button type="button" className="button" onClick={onClose}>
-          {isSent ? 'Close' : 'Cancel'}
+          {isSent || isPartlyDone ? 'Close' : 'Cancel'}
         </button>
         {isSent && stop}
         {/* A disabled button would lose the focus of the keyboard. */}

@@ -1,5 +1,5 @@
 /** Writes the records of an exported file to a topic. */
-import { useState } from 'react';
+import { useEffect, useRef, useState } from 'react';
 import { IMPORT_TOO_LARGE, MAX_IMPORT_BYTES } from '../../api.js';
 import { call, newRequestId, path, RequestError, useChange } from '../api-client.js';
 import { plural } from '../format.js';
@@ -21,6 +21,12 @@ export function ImportDialog({ topic, onClose }: { topic: string; onClose: () =>
     },
     (_, { records }) => `Imported ${plural(records, 'record')}.`,
   );
+  // The same file would begin at its first line again, and write those records twice.
+  const hasEndedEarly = send.error?.code === 'IMPORT_STOPPED';
+  const fileInput = useRef<HTMLInputElement>(null);
+  useEffect(() => {
+    if (hasEndedEarly && fileInput.current !== null) fileInput.current.value = '';
+  }, [hasEndedEarly]);
   const stop = (): void => {
     setRunning({ ...running, isStopping: true });
     call('DELETE', `/api${path('imports', running.id)}`).catch((failure: RequestError) => {
@@ -39,7 +45,7 @@ export function ImportDialog({ topic, onClose }: { topic: string; onClose: () =>
         }}
       >
         <Field label="File" hint="As Export writes it, up to 32 MiB. Keys, values and headers get the bytes that they had.">
-          <input name="file" type="file" required />
+          <input name="file" type="file" required ref={fileInput} />
         </Field>
         <label>
           <input name="partitions" type="checkbox" defaultChecked /> Keep the partitions
@@ -55,6 +61,7 @@ export function ImportDialog({ topic, onClose }: { topic: string; onClose: () =>
         <FormEnd
           action="Import"
           change={send}
+          isPartlyDone={hasEndedEarly}
           stop={
             <button type="button" className="button danger" onClick={stop}>
               {running.isStopping ? 'Stopping …' : 'Stop'}

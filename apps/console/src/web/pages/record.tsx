@@ -107,35 +107,13 @@ export function RecordPanel({
           <Searched.Provider value={wanted.key}>
             <ContentSection title="Key" content={record.key} />
           </Searched.Provider>
-          {record.headers.length > 0 && (
-            <section>
-              <header>
-                <h3>Headers</h3>
-              </header>
-              <dl className="content">
-                {record.headers.map(([name, content], index) => (
-                  <div key={index}>
-                    <dt className="muted" style={{ display: 'inline' }}>
-                      <Marks pieces={splitAtMatches(name, wanted.headers)} />:{' '}
-                    </dt>
-                    <dd style={{ display: 'inline' }}>
-                      {content.format === 'binary' ? (
-                        `0x${content.text}`
-                      ) : content.format === 'null' ? (
-                        <span className="muted">null</span>
-                      ) : (
-                        <Marks pieces={splitAtMatches(content.text, wanted.headers)} />
-                      )}
-                    </dd>
-                  </div>
-                ))}
-              </dl>
-            </section>
-          )}
+          {failure === undefined && <HeaderSection headers={record.headers} wanted={wanted.headers} />}
           <Searched.Provider value={wanted.value}>
             {/* A topic that was deleted and created again has other bytes at this offset. */}
             <ContentSection title="Value" content={record.value} valueAddress={`${address}/value?topicId=${topic.topicId}`} />
           </Searched.Provider>
+          {/* The stack trace in the headers of a dead letter would push its value off the screen. */}
+          {failure !== undefined && <HeaderSection headers={record.headers} wanted={wanted.headers} />}
           {dialog === 'edit' && (
             <ProduceDialog
               topic={topic.name}
@@ -149,6 +127,35 @@ export function RecordPanel({
         </>
       )}
     </aside>
+  );
+}
+
+function HeaderSection({ headers, wanted }: { headers: RecordRow['headers']; wanted: string }) {
+  if (headers.length === 0) return null;
+  return (
+    <section>
+      <header>
+        <h3>Headers</h3>
+      </header>
+      <dl className="content">
+        {headers.map(([name, content], index) => (
+          <div key={index}>
+            <dt className="muted" style={{ display: 'inline' }}>
+              <Marks pieces={splitAtMatches(name, wanted)} />:{' '}
+            </dt>
+            <dd style={{ display: 'inline' }}>
+              {content.format === 'binary' ? (
+                `0x${content.text}`
+              ) : content.format === 'null' ? (
+                <span className="muted">null</span>
+              ) : (
+                <Marks pieces={splitAtMatches(content.text, wanted)} />
+              )}
+            </dd>
+          </div>
+        ))}
+      </dl>
+    </section>
   );
 }
 

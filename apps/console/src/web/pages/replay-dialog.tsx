@@ -45,8 +45,9 @@ export function ReplayDialog({
         }}
       >
         <p>
-          Each is written once more to {request.to ?? (list.origins.join(' or ') || 'its topic')}, and leaves this list. Dead letters that
-          arrive after this count stay.
+          Each is written once more to {request.to ?? (list.origins.join(' or ') || 'its topic')}, and leaves this list.{' '}
+          {request.skip?.length !== 0 && 'Those that you give up leave it without being written. '}
+          Dead letters that arrive after this count stay.
         </p>
         {showsOptions ? (
           <>
