@@ -576,7 +576,7 @@ test('a connector is restarted, paused, resumed, stopped, changed and deleted', 
   await topic.fill('');
   await press('Save');
   await page.locator('[aria-invalid=true]').waitFor();
-  // With slow checks, the form still shows the error when it is submitted, and a form with the saved settings replaces it too early.
+  // With slow checks, the form still shows the error when it is submitted, and must close without waiting for them.
   let endChecks = (): void => {};
   const checksEnd = new Promise<void>((resolve) => (endChecks = resolve));
   await page.route('**/validation', (route) => checksEnd.then(() => route.continue()));

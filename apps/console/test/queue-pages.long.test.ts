@@ -74,9 +74,14 @@ test('the page of a dead-letter topic replays one group, with the options that a
   await dialog().getByLabel('Other groups may get these records twice').check();
   await dialog().getByLabel('Give up (--skip)').fill('0:0');
   await see('Those that you give up leave it without being written.');
+  // A count of a large topic takes minutes, and the dialog must not wait for it.
+  let endCounts = (): void => {};
+  const countsEnd = new Promise<void>((resolve) => (endCounts = resolve));
+  await page().route('**/dead-letters?group=billing', (route) => countsEnd.then(() => route.continue()));
   await submit();
   await see('Replayed 1 dead letter, and gave up 1.');
   await closed();
+  endCounts();
   await see('0 dead letters wait');
   expect(await valuesOf(kafka, 'orders')).toEqual(['b']);
 });

@@ -120,6 +120,9 @@ interface Form {
   isPending: boolean;
 }
 
+/** The `meta` of a query that can take minutes. A form whose change is done closes without waiting for it. */
+export const slowQuery = { isSlow: true } as const;
+
 let openForms = 0;
 let runningChanges = 0;
 
@@ -149,7 +152,8 @@ export function useChange<Input, Result = unknown>(
     let error: RequestError | null = null;
     try {
       toast(note(input, await sent(() => change(input))));
-      await queries.invalidateQueries();
+      void queries.invalidateQueries({ predicate: ({ meta }) => meta?.['isSlow'] === true });
+      await queries.invalidateQueries({ predicate: ({ meta }) => meta?.['isSlow'] !== true });
       // The new values may have removed the form.
       if (location.pathname === page && (shown.current === form || openForms === 0)) onDone();
     } catch (failure) {

@@ -7,7 +7,7 @@ import { saveConnector } from '../../commands.js';
 import { settingWithoutSecrets } from '../../secrets.js';
 import { settingLines, settingsOf } from '../../setting-lines.js';
 import { useAddressState } from '../address.js';
-import { call, path, useApi, useChange, usePaused, useSettings, type RequestError } from '../api-client.js';
+import { call, path, slowQuery, useApi, useChange, usePaused, useSettings, type RequestError } from '../api-client.js';
 import { plural } from '../format.js';
 import { WithCode } from '../marks.js';
 import { Field, FormEnd, Loaded, Page, SameInShell } from '../parts.js';
@@ -89,6 +89,7 @@ export function ConnectorForm({
   const check = useQuery<ConnectorSetting[], RequestError>({
     queryKey: ['validation', className, checked],
     queryFn: () => call<ConnectorSetting[]>('POST', `/api${path('connector-plugins', className, 'validation')}`, JSON.parse(checked)),
+    meta: slowQuery,
     enabled: !isReadOnly,
     refetchInterval: false,
     staleTime: Infinity,

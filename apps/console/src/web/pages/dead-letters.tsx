@@ -3,7 +3,7 @@ import { type ReactNode, useState } from 'react';
 import { Link } from 'wouter';
 import { type DeadLetterList, type DeadLetterRow, HIDDEN, type TopicDetails } from '../../api.js';
 import { closeRecord, openRecord, useAddressState } from '../address.js';
-import { call, path, type Polled, usePolled, useSettings } from '../api-client.js';
+import { call, path, type Polled, slowQuery, usePolled, useSettings } from '../api-client.js';
 import { type Column, DataTable } from '../data-table.js';
 import { count, plural, time } from '../format.js';
 import { Loaded, Name, State } from '../parts.js';
@@ -23,6 +23,7 @@ export function useDeadLetters(address: string): Polled<DeadLetterList> {
       const startMs = performance.now();
       return { ...(await call<DeadLetterList>('GET', address)), tookMs: performance.now() - startMs };
     },
+    meta: slowQuery,
     refetchInterval: ({ state }) => Math.max(MIN_PAUSE_MS, PAUSE_FACTOR * (state.data?.tookMs ?? 0)),
   });
 }
