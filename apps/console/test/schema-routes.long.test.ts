@@ -22,7 +22,10 @@ test.each([
   const register = (path, schema) => post(`${schemaType}-${path}`, { schemaType, schema });
   const created = await register('key', first);
   expect(created.status).toBe(200);
-  expect(await register('key/versions', JSON.stringify(JSON.parse(first), null, 2))).toEqual(created);
+  expect(await register('key/versions', JSON.stringify(JSON.parse(first), null, 2))).toMatchObject({
+    status: 409,
+    message: 'No version was added, because version 1 has this schema.',
+  });
   expect(await register('key/versions', commented)).toMatchObject({ status: 409, message: expect.stringContaining('would move keys') });
   expect(await (await fetch(`${fixture.registryUrl}/subjects/${schemaType}-key/versions`)).json()).toEqual([1]);
   expect(await register('key/versions', '{')).toMatchObject({ code: 'REGISTRY' });
