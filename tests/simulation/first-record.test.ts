@@ -7,7 +7,7 @@ import { bootstrapServers, withBroker } from './recipes/deployment.js';
 
 const ROUND_TRIP_MS = 400;
 
-test('a producer needs six round trips, and a consumer twelve, or ten with the consumer protocol', () =>
+test('a producer needs four round trips, and a consumer twelve, or ten with the consumer protocol', () =>
   withBroker(1, async (simulation) => {
     const optionsOf = (host) => {
       const { platform } = simulation.node(host);
@@ -30,5 +30,5 @@ test('a producer needs six round trips, and a consumer twelve, or ten with the c
     };
     await write('near');
     await read('near');
-    expect([await write('producer'), await read('classic'), await read('modern', { groupProtocol: 'consumer' })]).toEqual([6, 12, 10]);
+    expect([await write('producer'), await read('classic'), await read('modern', { groupProtocol: 'consumer' })]).toEqual([4, 12, 10]);
   }));

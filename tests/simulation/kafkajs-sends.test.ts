@@ -3,6 +3,7 @@ import { Admin } from '@millrace/admin';
 import { Kafka } from '@millrace/kafkajs';
 import { expect, test } from 'vitest';
 import { seeds } from '../settings/seeds.js';
+import { BROKER_HOST } from './broker-host.js';
 import { bootstrapServers, withBroker } from './recipes/deployment.js';
 
 const retry = { retries: 20, initialRetryTime: 50, multiplier: 1.5, maxRetryTime: 1_000, factor: 0.2 };
@@ -92,4 +93,28 @@ test('a deleted topic comes back only with a message for it', () =>
     expect(await topics()).toEqual(['own-second']);
     await send('c', -1, 'own-first');
     expect(await topics()).toEqual(['own-first', 'own-second']);
+  }));
+
+test.each([
+  [{}, 4],
+  [{ idempotent: false }, 4],
+  [{ idempotent: true }, 5],
+])('with %j, connects and writes its first message in %i round trips', (options, expected) =>
+  withBroker(1, async (simulation) => {
+    await (await connect(simulation)).send('creates the topic');
+    simulation.network.setDistance('app', BROKER_HOST, 200);
+    const begunMs = simulation.timeMs;
+    await (await connect(simulation, options)).send('a');
+    // A simulated connection opens in half a round trip.
+    expect(Math.floor((simulation.timeMs - begunMs + 200) / 400)).toBe(expected);
+  }),
+);
+
+test('learns the brokers after connect, even without a message', () =>
+  withBroker(1, async (simulation) => {
+    const { producer } = await connect(simulation);
+    const apis = [];
+    producer.on(producer.events.REQUEST, ({ payload }) => apis.push(payload.apiName));
+    await wait(simulation, 100);
+    expect(apis).toEqual(['Metadata']);
   }));

@@ -10,16 +10,20 @@ export { createProducer } from './producer/producer.js';
 /** The place in kafkajs's `cluster` at which tracers read the cluster ID. */
 interface TracedCluster {
   readonly brokerPool: { readonly metadata: { readonly clusterId: string | null } | null };
+  /** A tracer awaits it if a producer has no metadata yet. */
+  refreshMetadataIfNecessary(): Promise<unknown>;
 }
 
-/** For one producer or consumer. The metadata are null while it is not connected. */
+/** For one producer or consumer. The metadata are null while it is not connected, and until a broker has sent them. */
 export function clientParts(kafka: object): { shared: Shared; cluster: TracedCluster } {
   let link: { readonly client: NetworkClient | null } | undefined;
   const shared = { ...sharedOf(kafka), onLink: (created: typeof link): void => void (link = created) };
   const brokerPool = {
     get metadata(): TracedCluster['brokerPool']['metadata'] {
-      return link?.client ? { clusterId: link.client.metadata.view.clusterId } : null;
+      const metadata = link?.client?.metadata;
+      return metadata !== undefined && metadata.ageMs < Infinity ? { clusterId: metadata.view.clusterId } : null;
     },
   };
-  return { shared, cluster: { brokerPool } };
+  const refreshMetadataIfNecessary = async (): Promise<unknown> => link?.client?.metadata.first();
+  return { shared, cluster: { brokerPool, refreshMetadataIfNecessary } };
 }

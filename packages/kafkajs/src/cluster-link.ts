@@ -101,11 +101,11 @@ export class ClusterLink {
     return this.#outage;
   }
 
-  /** Resolves when a broker has responded. */
-  async connect(): Promise<NetworkClient> {
+  /** Resolves when a broker has responded. A producer saves a round trip without `awaitsMetadata`, because only `send` names its topic. */
+  async connect({ awaitsMetadata = true }: { readonly awaitsMetadata?: boolean } = {}): Promise<NetworkClient> {
     if (this.#closing !== null) await this.#closing;
     if (this.#client !== null) return this.#client;
-    this.#opening ??= this.track(this.#open()).finally(() => (this.#opening = null));
+    this.#opening ??= this.track(this.#open(awaitsMetadata)).finally(() => (this.#opening = null));
     return this.#opening;
   }
 
@@ -165,14 +165,14 @@ export class ClusterLink {
     this.#client = null;
   }
 
-  async #open(): Promise<NetworkClient> {
+  async #open(awaitsMetadata: boolean): Promise<NetworkClient> {
     const settings = { ...this.#settings };
     const client = (this.#newest = new NetworkClient(settings, this.maxInFlightRequests));
     settings.bootstrap = await this.#addresses();
     try {
       await this.#retrying(client, async (retryCount) => {
         if (retryCount > 0) settings.bootstrap = await this.#addresses();
-        await client.metadata.refresh();
+        await (awaitsMetadata ? client.metadata.refresh() : client.metadata.connect());
       });
     } catch (error) {
       client.close();
@@ -185,7 +185,7 @@ export class ClusterLink {
   }
 
   #watchConnections(client: NetworkClient): void {
-    // The first refresh has opened one.
+    // `#open` has opened one.
     let open = 1;
     this.#outage = null;
     client.events.on('connect', () => {

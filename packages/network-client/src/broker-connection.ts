@@ -210,6 +210,11 @@ export class BrokerConnection {
     this.#supported = supported;
   }
 
+  /** @internal Counts the further traffic of a bootstrap connection for this broker. */
+  assignTo(nodeId: number): void {
+    this.#traffic?.assignTo(nodeId);
+  }
+
   /** Runs `run` once when the connection ends, or now if it has ended. */
   onClose(run: (error: Error) => void): void {
     if (this.#closed !== null) run(this.#closed);

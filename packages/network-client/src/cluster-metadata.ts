@@ -108,6 +108,21 @@ export class ClusterMetadata {
     return this.isStale ? this.refresh() : this.#view;
   }
 
+  /** @internal The view, once there has been a response. Concurrent calls share their request. @throws NetworkError, KafkaError */
+  first(): Promise<ClusterView> {
+    return this.ageMs < Infinity ? Promise.resolve(this.#view) : (this.#refreshing ?? this.#start());
+  }
+
+  /**
+   * @internal Resolves when a connection is open. The first view is requested at the end of that turn, so that a caller can still name its
+   * topics. @throws NetworkError, KafkaError
+   */
+  async connect(): Promise<void> {
+    await this.#fromAny(() => Promise.resolve());
+    // Without a view, the client would depend on its bootstrap addresses. The next caller reports a failure.
+    this.#settings.platform.timers.soon(() => void this.first().catch(() => {}));
+  }
+
   /** A view that was requested after this call. @throws NetworkError, KafkaError */
   refresh(): Promise<ClusterView> {
     if (this.#refreshing === null) return this.#start();
@@ -136,23 +151,28 @@ export class ClusterMetadata {
     );
   }
 
-  async #ask(topics: MetadataRequest['topics'], allowAutoTopicCreation: boolean): Promise<Decoded<MetadataResponse>> {
+  #ask(topics: MetadataRequest['topics'], allowAutoTopicCreation: boolean): Promise<Decoded<MetadataResponse>> {
     const request: MetadataRequest = {
       topics,
       allowAutoTopicCreation,
       includeTopicAuthorizedOperations: false,
       includeClusterAuthorizedOperations: false,
     };
+    return this.#fromAny(async (connection) => {
+      const response = this.#settings.usesControllers ? await controllersOf(connection) : await connection.send(metadataApi, request);
+      if (response.errorCode !== ErrorCode.NONE) throw new KafkaError(response.errorCode, `Metadata from ${connection.where}`);
+      this.#responses++;
+      return response;
+    });
+  }
+
+  async #fromAny<Result>(use: (connection: BrokerConnection) => Promise<Result>): Promise<Result> {
     let failure: Error | null = null;
     let refusal: KafkaError | null = null;
     const left = this.#candidates();
     for (let node = left.shift(); node !== undefined; node = left.shift()) {
       try {
-        const connection = await this.#pool.connection(node);
-        const response = this.#settings.usesControllers ? await controllersOf(connection) : await connection.send(metadataApi, request);
-        if (response.errorCode !== ErrorCode.NONE) throw new KafkaError(response.errorCode, `Metadata from ${connection.where}`);
-        this.#responses++;
-        return response;
+        return await use(await this.#pool.connection(node));
       } catch (error) {
         if (!(error instanceof NetworkError || error instanceof KafkaError)) throw error;
         failure = error;

@@ -39,8 +39,8 @@ const FIRST_RESPONSE_MS = 2_000;
 const STARTUP_MS = 5_000;
 
 interface Entry {
-  readonly node: BrokerNode;
-  readonly channel: string;
+  node: BrokerNode;
+  channel: string;
   readonly address: string;
   connection: BrokerConnection | null;
   opening: Promise<BrokerConnection> | null;
@@ -72,7 +72,7 @@ export class ConnectionPool {
   readonly #reached = new Set<string>();
   #firstAttemptMs: number | null = null;
   #hasConnected = false;
-  #first: { readonly connection: BrokerConnection; readonly untilMs: number } | null = null;
+  #first: { readonly entry: Entry; readonly connection: BrokerConnection; readonly untilMs: number } | null = null;
   /** From the connection that knew the latest features of the cluster. */
   #newest: SupportedVersions | null = null;
   #maxIdleMs: number | null = null;
@@ -90,7 +90,7 @@ export class ConnectionPool {
   /** The open connection, or one being opened; waits out the backoff first. @throws NetworkError, KafkaError. */
   async connection(node: BrokerNode, channel: string = ''): Promise<BrokerConnection> {
     if (this.#closed) throw closedError(node);
-    const key = `${node.nodeId} ${addressText(node)} ${channel}`;
+    const key = keyOf(node, channel);
     let entry = this.#entries.get(key);
     if (entry === undefined) {
       entry = {
@@ -117,7 +117,7 @@ export class ConnectionPool {
 
   /** The open connection, without opening one. */
   openedConnection(node: BrokerNode, channel: string = ''): BrokerConnection | null {
-    return this.#entries.get(`${node.nodeId} ${addressText(node)} ${channel}`)?.connection ?? null;
+    return this.#entries.get(keyOf(node, channel))?.connection ?? null;
   }
 
   /** @internal Opens a connection that will be needed soon. A failure is left to the request that needs it. */
@@ -137,6 +137,24 @@ export class ConnectionPool {
     if (this.#first === null || this.#settings.platform.clock.monotonic() >= this.#first.untilMs) return null;
     const { connection } = this.#first;
     return connection.isOpen && connection.throttledMs === 0 ? connection : null;
+  }
+
+  /**
+   * @internal Gives the idle bootstrap connection to a channel that has never had one, which saves the handshakes of another. The node must
+   * announce the very same address: any other may be that of a load balancer, or of a tunnel to another broker.
+   */
+  takeOver(node: BrokerNode, channel: string): BrokerConnection | null {
+    const connection = this.bootstrapConnection;
+    const key = keyOf(node, channel);
+    if (connection?.where !== addressText(node) || connection.inFlightCount > 0 || this.#entries.has(key)) return null;
+    const { entry } = this.#first!;
+    this.#first = null;
+    this.#entries.delete(keyOf(entry.node, entry.channel));
+    entry.node = node;
+    entry.channel = channel;
+    this.#entries.set(key, entry);
+    connection.assignTo(node.nodeId);
+    return connection;
   }
 
   /** How often connections to this address ended or could not be opened, since one has opened. The next attempt waits longer with each failure. */
@@ -248,7 +266,7 @@ export class ConnectionPool {
       if (this.#maxIdleMs !== null) connection.limitIdleTime(this.#maxIdleMs);
       if (connection.supported.finalizedFeaturesEpoch >= (this.#newest?.finalizedFeaturesEpoch ?? -1)) this.#newest = connection.supported;
       const isFirst = !this.#hasConnected;
-      if (isFirst) this.#first = { connection, untilMs: clock.monotonic() + STARTUP_MS };
+      if (isFirst) this.#first = { entry, connection, untilMs: clock.monotonic() + STARTUP_MS };
       this.#onConnected(connection.where);
       if (isFirst) this.onReady?.(connection.supported);
       connection.onClose((error) => {
@@ -360,6 +378,10 @@ export class ConnectionPool {
     entry.failures++;
     entry.notBeforeMs = this.#settings.platform.clock.monotonic() + this.#backoff.afterFailures(entry.failures);
   }
+}
+
+function keyOf(node: BrokerNode, channel: string): string {
+  return `${node.nodeId} ${addressText(node)} ${channel}`;
 }
 
 function closedError(node: BrokerNode): NetworkError {

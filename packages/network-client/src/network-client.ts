@@ -177,11 +177,12 @@ export class NetworkClient {
     return connection === null ? this.sendToAny(api, message, options) : connection.send(api, message, options);
   }
 
-  /** Resolves as soon as a connection has opened, so that a request can follow the first Metadata without waiting for its response. */
+  /** Resolves as soon as a connection is open, so that a request can follow the first Metadata without waiting for its response. */
   #bootstrap(): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const stopListening = this.events.on('connect', resolve);
       this.metadata.refresh().finally(stopListening).then(resolve, reject);
+      if (this.pool.bootstrapConnection !== null) resolve(null);
     });
   }
 

@@ -65,6 +65,8 @@ export interface ConnectionTraffic {
   loginFailed(isRenewal: boolean): void;
   /** The client did not log in again in time. */
   sessionExpired(): void;
+  /** A bootstrap connection has turned out to lead to this broker, for which it counts from here on. */
+  assignTo(nodeId: number): void;
   closed(): void;
 }
 
@@ -123,7 +125,7 @@ export class Traffic {
   /** @param nodeId the broker at the other end; null on a server */
   open(nodeId: number | null): ConnectionTraffic {
     const all = this.#all;
-    const node = nodeId === null ? null : this.#node(nodeId);
+    let node = nodeId === null ? null : this.#node(nodeId);
     let isOpen = true;
     this.openConnections++;
     this.#opened.record(1);
@@ -144,6 +146,9 @@ export class Traffic {
       loginFailed: (isRenewal) => (isRenewal ? this.#failedRenewals : this.#failedLogins).record(1),
       sessionExpired: () => {
         this.expiredSessions++;
+      },
+      assignTo: (id) => {
+        node = this.#node(id);
       },
       closed: () => {
         if (!isOpen) return;

@@ -13,6 +13,9 @@ const REFUSAL_MS = 300_000;
 /** Version 6 is for two-phase commit and not stable yet. */
 export const INIT_PRODUCER_ID_MAX_VERSION = 5;
 
+const idRequest = { transactionalId: null, transactionTimeoutMs: 0x7fff_ffff };
+const idOptions = { maxVersion: INIT_PRODUCER_ID_MAX_VERSION };
+
 export class ProducerIdentity {
   readonly #client: NetworkClient;
   readonly isTransactional: boolean;
@@ -25,6 +28,7 @@ export class ProducerIdentity {
   #request: Promise<void> | null = null;
   readonly #isOptional: boolean;
   #refusedUntilMs = -Infinity;
+  #hasRequestedAhead = false;
 
   /** @param isOptional whether batches are sent without sequences if the broker refuses an ID */
   constructor(client: NetworkClient, isTransactional: boolean = false, isOptional: boolean = false) {
@@ -51,6 +55,30 @@ export class ProducerIdentity {
     return this.#request;
   }
 
+  /**
+   * Call it before a record waits for metadata. The first call makes one attempt on the bootstrap connection, in the round trip of that
+   * metadata. It reports no failure, because `obtain` tries again for the first batch.
+   */
+  requestAhead(): void {
+    if (this.#hasRequestedAhead || this.isTransactional) return;
+    this.#hasRequestedAhead = true;
+    const { pool, events } = this.#client;
+    const attempt = (): void => void this.#attemptAhead().catch(() => {});
+    if (pool.bootstrapConnection !== null) return attempt();
+    const stopListening = events.on('connect', () => {
+      stopListening();
+      attempt();
+    });
+  }
+
+  async #attemptAhead(): Promise<void> {
+    const isWanted = (): boolean => !this.isKnown && this.#request === null;
+    const connection = this.#client.pool.bootstrapConnection;
+    if (connection === null || !isWanted()) return;
+    const { errorCode, producerId, producerEpoch } = await connection.send(initProducerIdApi, idRequest, idOptions);
+    if (errorCode === ErrorCode.NONE && isWanted()) this.assign(producerId, producerEpoch);
+  }
+
   /** Partitions that adopt the new epoch start at sequence 0. After the last epoch a new id must be requested. */
   raiseEpoch(): void {
     if (this.isTransactional) {
@@ -67,7 +95,7 @@ export class ProducerIdentity {
     this.epoch = -1;
   }
 
-  /** Takes what a transaction coordinator has assigned. */
+  /** Takes what a broker has assigned. */
   assign(producerId: number, epoch: number): void {
     this.producerId = producerId;
     this.epoch = epoch;
@@ -77,8 +105,7 @@ export class ProducerIdentity {
   async #requestId(timeoutMs: number): Promise<void> {
     let refusal: KafkaError | null = null;
     const attempt = async (): Promise<void> => {
-      const message = { transactionalId: null, transactionTimeoutMs: 0x7fff_ffff };
-      const response = await this.#client.sendSoon(initProducerIdApi, message, { maxVersion: INIT_PRODUCER_ID_MAX_VERSION });
+      const response = await this.#client.sendSoon(initProducerIdApi, idRequest, idOptions);
       if (response.errorCode !== ErrorCode.NONE) throw (refusal = idFailure(response.errorCode));
       this.producerId = response.producerId;
       this.epoch = response.producerEpoch;

@@ -432,6 +432,7 @@ export class Producer<K = Data, V = Data> {
   ): WaitingRecord {
     const sent = captured(record);
     const kept = written instanceof Promise ? written : written === record ? sent : captured(written);
+    this.#core.identity?.requestAhead();
     const appended = this.#blocked.add(record, kept, (one) => this.#append(one), signal);
     if (traced !== null) {
       appended.then(

@@ -66,7 +66,7 @@ export function createProducer(shared: Shared, config: ProducerConfig): Producer
   };
 
   const join = async (): Promise<Connected> => {
-    const client = await link.connect();
+    const client = await link.connect({ awaitsMetadata: false });
     if (connected?.client !== client) {
       connected = { link, client, partitioner, core: coreOf(client, null) };
       link.retry.outage = new SilentOutage(client, link.retry.retries);

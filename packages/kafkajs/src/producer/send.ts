@@ -50,6 +50,7 @@ export function checkedBatch(
 
 export async function send(parts: SendParts, call: CheckedBatch): Promise<RecordMetadata[]> {
   const encodeNow = (): Batch[] | null => (call.codec === CompressionTypes.None ? encode(parts, call, false) : null);
+  if (call.acks === -1) parts.core.identity?.requestAhead();
   const batches = await parts.core
     .addCall([...call.topics.keys()], encodeNow, () => encodeLater(parts, call))
     .catch((thrown: unknown) => {
