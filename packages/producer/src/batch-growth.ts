@@ -6,7 +6,9 @@
 export interface GrowthLimits {
   readonly minBatchBytes: number;
   readonly maxBatchBytes: number;
-  /** The most records in a batch that is larger than `minBatchBytes`. */
+  /** Replaces `maxBatchBytes` for a share of one `sendBatch` that exceeds `maxBatchRecords`, so that it can be one batch. */
+  readonly maxBulkBytes: number;
+  /** The most records in a batch that is larger than `minBatchBytes`, unless all are from one `sendBatch`. */
   readonly maxBatchRecords: number;
   /** Requests of this size fill a distant link, however small their batches are. */
   readonly maxRequestBytes: number;
@@ -24,19 +26,22 @@ export interface BatchResponse {
   readonly transferMs: number;
   /** The partition's batches that are not sent yet. The last one is still being filled. */
   readonly waitingBatches: number;
+  /** The partition's share of the `sendBatch` that its newest record is from; 0 for a record from `send`. */
+  readonly bulkShare: number;
 }
 
 export function batchSizeAfterResponse(sizeBytes: number, response: BatchResponse, limits: GrowthLimits): number {
-  const { batchBytes, batchRecords, requestBytes, transferMs, waitingBatches } = response;
+  const { batchBytes, batchRecords, requestBytes, transferMs, waitingBatches, bulkShare } = response;
+  const maxBytes = bulkShare > limits.maxBatchRecords ? limits.maxBulkBytes : limits.maxBatchBytes;
   const hasBacklog = waitingBatches > 1;
   // A batch reserves its whole size of `bufferMemory`, so a size that its records cannot fill would make `send` block early.
-  const usableBytes = (batchBytes / batchRecords) * limits.maxBatchRecords;
+  const usableBytes = (batchBytes / batchRecords) * Math.max(limits.maxBatchRecords, bulkShare);
   const isUnderused = usableBytes <= sizeBytes / 2 || (!hasBacklog && batchBytes < sizeBytes / 4);
-  if (isUnderused || transferMs > limits.maxTransferMs) return Math.max(limits.minBatchBytes, sizeBytes / 2);
+  if (isUnderused || sizeBytes > maxBytes || transferMs > limits.maxTransferMs) return Math.max(limits.minBatchBytes, sizeBytes / 2);
   const doubled = 2 * sizeBytes;
   // A batch is sent long after its size was chosen, so the limits apply to the request that batches of the new size would make.
   const factor = doubled / batchBytes;
   const isWithinLimits =
-    doubled <= limits.maxBatchBytes && factor * requestBytes <= limits.maxRequestBytes && factor * transferMs <= limits.maxTransferMs;
+    doubled <= maxBytes && doubled * (requestBytes / batchBytes) <= limits.maxRequestBytes && factor * transferMs <= limits.maxTransferMs;
   return hasBacklog && usableBytes > sizeBytes && isWithinLimits ? doubled : sizeBytes;
 }

@@ -3,7 +3,7 @@ import type { Clock } from '@millrace/platform';
 import { batchSizeAfterResponse, type GrowthLimits } from './batch-growth.js';
 import type { PartitionQueue } from './partition-queue.js';
 import { REQUEST_OVERHEAD_BYTES } from './produce-request.js';
-import type { BatchFormat, ProducerBatch } from './producer-batch.js';
+import type { BatchFormat, Bulk, ProducerBatch } from './producer-batch.js';
 import type { ProducerSettings } from './producer-options.js';
 
 export type SizeSettings = Pick<ProducerSettings, 'batchSize' | 'growsBatches' | 'bufferMemory' | 'maxRequestSize' | 'requestTimeoutMs'>;
@@ -19,6 +19,7 @@ const MAX_BATCH_BYTES = 256 * 1024;
 /**
  * The default of `max.poll.records`. A broker never divides a batch, so it is also the least that a reader gets or locks at once.
  * With more records, the locks of a share consumer expire, and the handler of a kafkajs consumer takes longer than its session.
+ * Only the application can exceed it, with the size of one `sendBatch`.
  */
 const MAX_BATCH_RECORDS = 500;
 /** Even if the link drops to 500 kbit/s, such requests to three brokers arrive within the default timeout. */
@@ -46,27 +47,30 @@ export class BatchSizes {
     this.#clock = clock;
     this.#growsBatches = growsBatches;
     this.recordLimit = { records: MAX_BATCH_RECORDS, aboveBytes: batchSize };
+    const ceilingBytes = Math.min(bufferMemory * MAX_SHARE, maxRequestSize - 2 * REQUEST_OVERHEAD_BYTES);
     this.#limits = {
       minBatchBytes: batchSize,
-      maxBatchBytes: Math.min(MAX_BATCH_BYTES, bufferMemory * MAX_SHARE, maxRequestSize - 2 * REQUEST_OVERHEAD_BYTES),
+      maxBatchBytes: Math.min(MAX_BATCH_BYTES, ceilingBytes),
+      maxBulkBytes: Math.min(MAX_REQUEST_BYTES, ceilingBytes),
       maxBatchRecords: MAX_BATCH_RECORDS,
       maxRequestBytes: Math.min(MAX_REQUEST_BYTES, maxRequestSize),
       maxTransferMs: Math.min(MAX_TRANSFER_MS, requestTimeoutMs * MAX_SHARE),
     };
   }
 
-  /** The size of the partition's next batch. */
-  of(queue: PartitionQueue): number {
+  /** The size of the partition's next batch, whose first record is from `bulk`. */
+  of(queue: PartitionQueue, bulk: Bulk | null): number {
     const grown = this.#grown.get(queue);
     if (grown !== undefined && queue.isIdle && this.#clock.monotonic() > grown.untilMs) this.#grown.delete(queue);
-    return this.#current(queue);
+    const bytes = this.#current(queue);
+    return this.#growsBatches && (bulk?.records ?? 0) <= MAX_BATCH_RECORDS ? Math.min(bytes, MAX_BATCH_BYTES) : bytes;
   }
 
   onAcknowledged(queue: PartitionQueue, batch: ProducerBatch, requestBytes: number, { responseMs, roundTripMs }: ResponseTimes): void {
     if (!this.#growsBatches) return;
     const transferMs = responseMs - roundTripMs;
     const { sizeInBytes: batchBytes, recordCount: batchRecords } = batch;
-    const response = { batchBytes, batchRecords, requestBytes, transferMs, waitingBatches: queue.waiting.length };
+    const response = { batchBytes, batchRecords, requestBytes, transferMs, waitingBatches: queue.waiting.length, bulkShare: queue.bulkShare };
     const bytes = batchSizeAfterResponse(this.#current(queue), response, this.#limits);
     const untilMs = this.#clock.monotonic() + Math.min(PAUSE_ROUND_TRIPS * roundTripMs, MAX_PAUSE_MS);
     if (bytes > this.#limits.minBatchBytes) this.#grown.set(queue, { bytes, untilMs });

@@ -4,7 +4,7 @@
  * decides which batch may be sent next; the sender sends it.
  */
 import { incrementSequence } from '@millrace/protocol/internal';
-import type { ProducerBatch } from './producer-batch.js';
+import type { Bulk, ProducerBatch } from './producer-batch.js';
 import type { ProducerIdentity } from './producer-identity.js';
 
 /** How many batches of a producer a broker remembers in each partition. It recognizes a duplicate only among these. */
@@ -21,6 +21,9 @@ export class PartitionQueue {
   notBeforeMs = 0;
   /** Whether the last failure may mean that another broker leads by now. */
   seeksLeader = false;
+  /** How many records the newest call of `sendBatch` has given this partition. 0 if `send` has added one since. */
+  bulkShare = 0;
+  #bulk: Bulk | null = null;
   readonly #identity: ProducerIdentity | null;
   #producerId = -1;
   #epoch = -1;
@@ -56,6 +59,13 @@ export class PartitionQueue {
   get open(): ProducerBatch | undefined {
     const last = this.waiting.at(-1);
     return last === undefined || last.isClosed ? undefined : last;
+  }
+
+  /** Call it for each record that was added to a batch. */
+  countRecord(bulk: Bulk | null): void {
+    if (bulk !== this.#bulk) this.bulkShare = 0;
+    this.#bulk = bulk;
+    if (bulk !== null) this.bulkShare++;
   }
 
   /** A call with other acks than -1 shares the queue, so that it keeps its order, but it is not idempotent. */

@@ -20,10 +20,16 @@ export interface BatchFormat {
   readonly isTransactional: boolean;
   /** Records are added up to this size. The first record is always accepted. */
   readonly maxBytes: number;
-  /** A batch that is larger than `aboveBytes` has at most this many records. */
+  /** A batch that is larger than `aboveBytes` has at most this many records, unless all are from one `Bulk`. */
   readonly recordLimit?: { readonly records: number; readonly aboveBytes: number } | undefined;
   /** Set if the batch is one call's share of a partition: it is never split, and its request has these fields. */
   readonly call?: { readonly acks: number; readonly timeoutMs: number };
+}
+
+/** Stands for one call of `sendBatch`. */
+export interface Bulk {
+  /** For all partitions together. */
+  readonly records: number;
 }
 
 /** One half of a batch that was too large for the broker. */
@@ -75,6 +81,8 @@ export class ProducerBatch {
   readonly #builderOptions: RecordBatchOptions & { maxBytes: number };
   readonly #buffer: Uint8Array;
   #bytes: Uint8Array | null = null;
+  /** The call that all records so far are from. */
+  #bulk: Bulk | null = null;
   /** How often it was split. It keeps the orders of halves apart. */
   #depth = 0;
   #producerId = -1;
@@ -136,11 +144,12 @@ export class ProducerBatch {
   }
 
   /** Returns the record's index, or -1 when the batch is full or closed. */
-  append(timestamp: number, key: Uint8Array | null, value: Uint8Array | null, headers: readonly RecordHeader[]): number {
+  append(timestamp: number, key: Uint8Array | null, value: Uint8Array | null, headers: readonly RecordHeader[], bulk: Bulk | null = null): number {
     if (this.isClosed) return -1;
     const index = this.#builder.recordCount;
     const { recordLimit } = this.format;
-    if (index === recordLimit?.records) this.#builderOptions.maxBytes = recordLimit.aboveBytes;
+    if (bulk !== this.#bulk) this.#bulk = index === 0 ? bulk : null;
+    if (recordLimit !== undefined && index >= recordLimit.records && this.#bulk === null) this.#builderOptions.maxBytes = recordLimit.aboveBytes;
     const before = this.#builder.estimatedSize;
     if (this.#builder.append(timestamp, key, value, headers) < 0) return -1;
     const bytes = this.#builder.estimatedSize - before;

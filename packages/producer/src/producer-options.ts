@@ -17,7 +17,7 @@ export interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
   enableIdempotence?: boolean | undefined;
   /** How long a batch waits for more records. By default at most 5, and only while waiting gains records. */
   lingerMs?: number | undefined;
-  /** The size of a batch before compression, in bytes. By default 16384, and with idempotence up to 262144 while round trips are the limit. */
+  /** The size of a batch before compression, in bytes. By default 16384, and with idempotence up to 262144, or 524288 for a large `sendBatch`, while round trips are the limit. */
   batchSize?: number | undefined;
   /** The largest request, and so the largest record, in bytes. Default 1048576. */
   maxRequestSize?: number | undefined;
@@ -84,7 +84,7 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
     default: 16_384,
     isAutomatic: true,
     about:
-      'The size of a batch before compression, in bytes. A larger record gets a batch of its own. If you leave the option out, batches have 16384, and those of an idempotent producer grow up to 262144 bytes or 500 records when network latency limits throughput. A number that you give always applies.',
+      'The size of a batch before compression, in bytes. A larger record gets a batch of its own. If you leave the option out, batches have 16384, and those of an idempotent producer grow up to 262144 bytes or 500 records when network latency limits throughput. The records of one `sendBatch` can exceed both, up to 524288 bytes. A number that you give always applies.',
   },
   maxRequestSize: {
     type: 'number',

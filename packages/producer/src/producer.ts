@@ -18,7 +18,7 @@ import type { BlockedRecords } from './blocked-records.js';
 import { FailureTopics } from './failure-topics.js';
 import type { OpenTransaction } from './open-transaction.js';
 import type { Partitioner } from './partitioner.js';
-import type { ProducerBatch } from './producer-batch.js';
+import type { Bulk, ProducerBatch } from './producer-batch.js';
 import { ProducerCore } from './producer-core.js';
 import { ProducerMetrics } from './producer-metrics.js';
 import { compressionLevelWarning, producerSettings, type ProducerOptions, type ProducerSettings } from './producer-options.js';
@@ -303,6 +303,7 @@ export class Producer<K = Data, V = Data> {
     const now = this.#client.platform.clock.now();
     const { length } = records;
     const sent = new SentRecords(length, now);
+    const bulk: Bulk = { records: length };
     // One object serves all records. Whatever keeps a record copies it, except for a tracer.
     const reused: ProducerRecord<K, V> = { topic, partition: undefined, key: undefined, value: null, headers: undefined, timestamp: now };
     for (let at = 0; at < length; at++) {
@@ -312,7 +313,7 @@ export class Producer<K = Data, V = Data> {
       reused.value = value;
       reused.headers = headers;
       reused.timestamp = timestamp ?? now;
-      sent.add(this.#take(isTraced(this.#client.settings) ? { ...reused } : reused, transaction, signal));
+      sent.add(this.#take(isTraced(this.#client.settings) ? { ...reused } : reused, transaction, signal, bulk));
     }
     // If nobody awaits the result, nobody awaits the records either, and each failure is reported.
     return new PromiseOnDemand(() => abortable(signal, sent.outcome()));
@@ -351,7 +352,7 @@ export class Producer<K = Data, V = Data> {
   ): Promise<Result> {
     if (transaction === null && this.#core.requests !== null) throw this.#needsTransaction(caller);
     const signal = signalOf(caller, options);
-    const sent = abortableOutcome(signal, this.#take(request, transaction, signal, this.#requests));
+    const sent = abortableOutcome(signal, this.#take(request, transaction, signal, null, this.#requests));
     return new PromiseOnDemand(() => sent.then(() => result));
   }
 
@@ -384,15 +385,16 @@ export class Producer<K = Data, V = Data> {
     record: ProducerRecord<unknown, unknown>,
     transaction: OpenTransaction | null,
     signal: AbortSignal | undefined,
+    bulk: Bulk | null = null,
     serializer: Pick<RecordSerializer, 'serialize'> = this.#serializer,
   ): Taken {
     const traced = traceSend(record, this.#client.settings);
-    if (traced === null || traced.headers.length === 0) return this.#takeTraced(record, transaction, traced, signal, serializer);
+    if (traced === null || traced.headers.length === 0) return this.#takeTraced(record, transaction, traced, signal, bulk, serializer);
     const headers = withTraceHeaders(record.headers ?? [], traced);
     // A spread would lose the key and value of a consumed record, which are getters.
     const { topic, partition, key, value, timestamp } = record;
     const copy = { topic, partition, key, value, headers, timestamp, ...(serialized in record && { [serialized]: true }) };
-    return this.#takeTraced(copy, transaction, traced, signal, serializer);
+    return this.#takeTraced(copy, transaction, traced, signal, bulk, serializer);
   }
 
   #takeTraced(
@@ -400,6 +402,7 @@ export class Producer<K = Data, V = Data> {
     transaction: OpenTransaction | null,
     traced: TracedRecord | null,
     signal: AbortSignal | undefined,
+    bulk: Bulk | null,
     serializer: Pick<RecordSerializer, 'serialize'>,
   ): Taken {
     const refusal =
@@ -412,8 +415,8 @@ export class Producer<K = Data, V = Data> {
       // A tracer may have added headers.
       if (traced !== null) ensureRecord(record);
       const written = serializer.serialize(record);
-      const batch = written instanceof Promise || this.#blocked.hasBefore(written) ? null : this.#append(written);
-      if (batch === null) return this.#block(record, written, transaction, traced, signal);
+      const batch = written instanceof Promise || this.#blocked.hasBefore(written) ? null : this.#append(written, bulk);
+      if (batch === null) return this.#block(record, written, transaction, traced, signal, bulk);
       if (traced !== null) PendingRecord.lastOf(batch).observe(traced);
       return batch;
     } catch (error) {
@@ -429,11 +432,12 @@ export class Producer<K = Data, V = Data> {
     transaction: OpenTransaction | null,
     traced: TracedRecord | null,
     signal: AbortSignal | undefined,
+    bulk: Bulk | null,
   ): WaitingRecord {
     const sent = captured(record);
     const kept = written instanceof Promise ? written : written === record ? sent : captured(written);
     this.#core.identity?.requestAhead();
-    const appended = this.#blocked.add(record, kept, (one) => this.#append(one), signal);
+    const appended = this.#blocked.add(record, kept, (one) => this.#append(one, bulk), signal);
     if (traced !== null) {
       appended.then(
         (place) => PendingRecord.at(place).observe(traced),
@@ -447,7 +451,7 @@ export class Producer<K = Data, V = Data> {
    * Returns the batch of the record, or null while the topic or partition is not known, or memory is short.
    * @throws KafkaError for a record that is too large
    */
-  #append(record: ProducerRecord): ProducerBatch | null {
+  #append(record: ProducerRecord, bulk: Bulk | null): ProducerBatch | null {
     const topic = this.#core.topicQueues(record.topic);
     if (topic === undefined || (record.partition !== undefined && record.partition >= topic.partitionCount)) return null;
     const { clock } = this.#client.platform;
@@ -467,11 +471,11 @@ export class Producer<K = Data, V = Data> {
       );
     }
     // A partitioner that sends a record itself, such as a line of a log, has overwritten the bytes of this one.
-    if (encodingCount() !== encodings) return this.#append({ ...captured(record), partition });
+    if (encodingCount() !== encodings) return this.#append({ ...captured(record), partition }, bulk);
     const batches = queue.waiting.length;
     const nowMs = clock.now();
     this.#accumulator.lastRecordMs = nowMs;
-    const batch = this.#accumulator.append(queue, record.timestamp ?? nowMs, key, value, headers);
+    const batch = this.#accumulator.append(queue, record.timestamp ?? nowMs, key, value, headers, bulk);
     if (batch === null) this.#sender.wake();
     else if (queue.waiting.length !== batches) {
       topic.lastUsedMs = clock.monotonic();

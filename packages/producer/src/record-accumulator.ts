@@ -4,7 +4,7 @@ import { BATCH_HEADER_BYTES, encodeRecordSize, type RecordHeader } from '@millra
 import { BatchSizes, type SizeSettings } from './batch-sizes.js';
 import { PartitionQueue } from './partition-queue.js';
 import { StickyPartition } from './partitioner.js';
-import { ProducerBatch, type BatchFormat } from './producer-batch.js';
+import { ProducerBatch, type BatchFormat, type Bulk } from './producer-batch.js';
 import type { ProducerIdentity } from './producer-identity.js';
 
 export interface AccumulatorSettings extends SizeSettings {
@@ -36,7 +36,7 @@ export class RecordAccumulator {
   readonly #random: Random;
   readonly #clock: Clock;
   readonly #topics = new Map<string, TopicQueues>();
-  /** By the sizes that batches have had, of which there are at most five. */
+  /** By the sizes that batches have had, of which there are at most six. */
   readonly #spare = new Map<number, Uint8Array[]>();
   #spareBytes = 0;
   readonly sizes: BatchSizes;
@@ -102,18 +102,20 @@ export class RecordAccumulator {
     key: Uint8Array | null,
     value: Uint8Array | null,
     headers: readonly RecordHeader[],
+    bulk: Bulk | null,
   ): ProducerBatch | null {
     const open = queue.open;
-    if (open !== undefined) {
-      const index = open.append(timestamp, key, value, headers);
-      if (index >= 0) return open;
+    if (open !== undefined && open.append(timestamp, key, value, headers, bulk) >= 0) {
+      queue.countRecord(bulk);
+      return open;
     }
-    const maxBytes = this.sizes.of(queue);
+    const maxBytes = this.sizes.of(queue, bulk);
     const size = Math.max(maxBytes, BATCH_HEADER_BYTES + encodeRecordSize(key, value, headers));
     // One batch is always allowed, or a record larger than `bufferMemory` could never be sent.
     if (this.#usedBytes > 0 && this.#usedBytes + size > this.#settings.bufferMemory) return null;
     const batch = this.#newBatch(queue, size === maxBytes ? this.#buffer(size) : new Uint8Array(size), maxBytes);
-    batch.append(timestamp, key, value, headers);
+    batch.append(timestamp, key, value, headers, bulk);
+    queue.countRecord(bulk);
     return batch;
   }
 

@@ -5,7 +5,7 @@ import { batchSizeAfterResponse } from '../src/batch-growth.js';
 import { ProducerWorld } from './producer-world.js';
 
 const KIB = 1024;
-const limits = { minBatchBytes: 16 * KIB, maxBatchBytes: 256 * KIB, maxBatchRecords: 500, maxRequestBytes: 512 * KIB, maxTransferMs: 500 };
+const limits = { minBatchBytes: 16 * KIB, maxBatchBytes: 256 * KIB, maxBulkBytes: 512 * KIB, maxBatchRecords: 500, maxRequestBytes: 512 * KIB, maxTransferMs: 500 };
 
 test.each([
   // size, batch, request, transferMs, waiting, next size
@@ -23,7 +23,7 @@ test.each([
   ['a small batch with a backlog behind it does not', 256, 1, 16, 1, 2, 256],
   ['the size has a minimum', 16, 1, 1, 900, 0, 16],
 ])('%s', (_case, size, batch, request, transferMs, waitingBatches, expected) => {
-  const response = { batchBytes: batch * KIB, batchRecords: batch, requestBytes: request * KIB, transferMs, waitingBatches };
+  const response = { batchBytes: batch * KIB, batchRecords: batch, requestBytes: request * KIB, transferMs, waitingBatches, bulkShare: 0 };
   expect(batchSizeAfterResponse(size * KIB, response, limits) / KIB).toBe(expected);
 });
 
@@ -34,7 +34,19 @@ test.each([
   ['the size stays at its minimum for tiny records', 16, 16, 1_500, 16],
   ['the size shrinks if 500 records fit into half of it', 256, 128, 500, 128],
 ])('during a backlog, %s', (_case, size, batch, batchRecords, expected) => {
-  const response = { batchBytes: batch * KIB, batchRecords, requestBytes: batch * KIB, transferMs: 1, waitingBatches: 9 };
+  const response = { batchBytes: batch * KIB, batchRecords, requestBytes: batch * KIB, transferMs: 1, waitingBatches: 9, bulkShare: 0 };
+  expect(batchSizeAfterResponse(size * KIB, response, limits) / KIB).toBe(expected);
+});
+
+test.each([
+  // size, share, next size
+  ['a share of 500 records changes nothing', 256, 500, 256],
+  ['the size grows until the share fits', 256, 1_000, 512],
+  ['the size stays once the share fits', 256, 800, 256],
+  ['the size has a maximum', 512, 100_000, 512],
+  ['the size shrinks after the large calls', 512, 0, 256],
+])('with sendBatch and records of 300 bytes, %s', (_case, size, bulkShare, expected) => {
+  const response = { batchBytes: 150_000, batchRecords: 500, requestBytes: 150_000, transferMs: 1, waitingBatches: 9, bulkShare };
   expect(batchSizeAfterResponse(size * KIB, response, limits) / KIB).toBe(expected);
 });
 
@@ -62,13 +74,13 @@ function distant(options = {}, partitions = 1, seed = 1) {
         value: `${scene.sent}${' '.repeat(scene.paddingOf(scene.sent++))}`,
       })),
     );
-  /** Five callers that each await their records. */
-  const backlog = (total, partitionOf) => {
+  /** Callers that each await their records. */
+  const backlog = (total, partitionOf, callers = 5) => {
     const until = scene.sent + total;
     const caller = async () => {
       while (scene.sent < until) await burst(scene.callRecords, partitionOf);
     };
-    return Promise.all(Array.from({ length: 5 }, caller));
+    return Promise.all(Array.from({ length: callers }, caller));
   };
   const wait = (ms) => new Promise((resolve) => simulation.after(ms, resolve));
   const numbers = (partition = 0) => world.logs[partition].values.map((value) => Number.parseInt(value));
@@ -125,8 +137,8 @@ describe('a backlog with high latency', () => {
 
 describe('a backlog of small records', () => {
   async function written(options, paddingOf, records) {
-    const scene = Object.assign(distant(options), { paddingOf, callRecords: 1_000 });
-    await scene.world.run(() => scene.backlog(records));
+    const scene = Object.assign(distant(options), { paddingOf, callRecords: 500 });
+    await scene.world.run(() => scene.backlog(records, undefined, 10));
     expect(scene.isInOrder()).toBe(true);
     return scene;
   }
@@ -150,6 +162,33 @@ describe('a backlog of small records', () => {
     // A record has at most 14 bytes, so no further one would fit into the first batches.
     expect(crowded.slice(0, 3).map((size) => size > 16 * KIB - 14)).toEqual([true, true, true]);
     expect(Math.max(...crowded)).toBeLessThanOrEqual(16 * KIB);
+  });
+});
+
+describe('a backlog of calls with 1,000 records of 300 bytes', () => {
+  const large = (partitions = 1) => Object.assign(distant({}, partitions), { paddingOf: () => 300, callRecords: 1_000 });
+
+  test('sends each call to one partition as one batch', async () => {
+    const scene = large();
+    await scene.world.run(() => scene.backlog(25_000));
+    expect([scene.counts.slice(-5), Math.max(...scene.counts), scene.isInOrder()]).toEqual([Array(5).fill(1_000), 1_000, true]);
+  });
+
+  test('keeps the limit of 500 records where each partition gets fewer of a call', async () => {
+    const scene = Object.assign(large(3), { paddingOf: () => 60 });
+    await scene.world.run(() => scene.backlog(40_000, (number) => number % 3, 15));
+    expect(Math.max(...scene.counts)).toBe(500);
+  });
+
+  test('does not raise the limits of the records that send adds afterwards', async () => {
+    const scene = large();
+    const send = (bytes) => scene.producer.send({ topic: 't', value: 'x'.repeat(bytes) });
+    await scene.world.run(async () => {
+      await scene.backlog(20_000);
+      scene.counts.length = scene.sizes.length = 0;
+      await Promise.all([scene.burst(600), ...Array.from({ length: 1_100 }, (_, at) => send(at < 500 ? 300 : 1_000))]);
+    });
+    expect([scene.counts.slice(0, 2), scene.largestKib()]).toEqual([[600, 500], 256]);
   });
 });
 
@@ -232,14 +271,14 @@ test('writes every record once and in order while batches grow, split and fail',
     const { random, network } = scene.world.simulation;
     network.setBandwidth('client', [Infinity, 5e6, 500_000][seed % 3]);
     const hasSmallRecords = seed % 4 === 3;
-    if (hasSmallRecords) Object.assign(scene, { paddingOf: (number) => [100, 0, 30][(number >> 11) % 3], callRecords: 800 });
+    if (hasSmallRecords) Object.assign(scene, { paddingOf: (number) => [100, 0, 30][(number >> 11) % 3], callRecords: seed % 8 === 3 ? 800 : 500 });
     const maxRecords = (10 + random.below(120)) * (hasSmallRecords ? 20 : 1);
     scene.refuse = (bytes) => {
       if (batchRecordCount(bytes, 0) > maxRecords) return ErrorCode.MESSAGE_TOO_LARGE;
       return random.float() < 0.04 ? faults[random.below(faults.length)] : undefined;
     };
     await scene.world.run(() => scene.backlog(hasSmallRecords ? 12_000 : 1_500));
-    const crowded = scene.sizes.filter((size, at) => size > 16 * KIB && scene.counts[at] > 500);
+    const crowded = scene.sizes.filter((size, at) => size > 16 * KIB && scene.counts[at] > Math.max(500, scene.callRecords));
     expect([scene.isInOrder(), scene.producer.bufferedBytes, crowded], `seed ${seed}`).toEqual([true, 0, []]);
     expect(scene.mostBuffered, `seed ${seed}`).toBeLessThanOrEqual(seed % 2 === 0 ? 1 << 20 : 1 << 25);
   }
