@@ -16,6 +16,11 @@ test.each([
   expect(lingerAfterRequest({ skips, nextSkips }, { waitedMs, idleMs }, 5)).toEqual({ skips: expected[0], nextSkips: expected[1] });
 });
 
+test('a request that follows a response uses up a sixteenth of a skip', () => {
+  const outcome = { waitedMs: 0, idleMs: 0, followsResponse: true };
+  expect(lingerAfterRequest({ skips: 3, nextSkips: 8 }, outcome, 5)).toEqual({ skips: 3 - 1 / 16, nextSkips: 8 });
+});
+
 /** Runs `load` on a connected producer, and returns its virtual duration and its requests. Each partition must be in order. */
 async function measure(load, { lingerMs, roundTripMs = 0.2, brokers = 1 } = {}) {
   const world = new ProducerWorld(1, 4);
@@ -70,9 +75,9 @@ const arrivals =
   };
 
 describe('without lingerMs', () => {
-  test.each([1, 2])('sends 500 awaited records to %i brokers with only four waits', async (brokers) => {
-    const { ms } = await measure(callers(1, 500), { brokers });
-    expect(ms).toBeCloseTo(500 * 0.2 + 4 * 5, 0);
+  test.each([1, 2])('sends 1,000 awaited records to %i brokers with only one wait', async (brokers) => {
+    const { ms } = await measure(callers(1, 1_000), { brokers });
+    expect(ms).toBeCloseTo(1_000 * 0.2 + 5, 0);
   });
 
   test('serves callers that each await a record at least three times as fast as a linger of 5 ms does', async () => {
