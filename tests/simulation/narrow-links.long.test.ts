@@ -1,7 +1,6 @@
 /** Clients with default options behind a narrow and distant link, against a real broker. */
 import { Kafka } from '@millrace/client';
 import { expect, test } from 'vitest';
-import { knownBug } from '../settings/known-bug.js';
 import { seeds } from '../settings/seeds.js';
 import { BROKER_HOST } from './broker-host.js';
 import { bootstrapServers, withBroker } from './recipes/deployment.js';
@@ -99,9 +98,14 @@ test('a consumer whose fetches keep timing out warns once', () =>
     expect(simulation.node('far').logger.lines.filter((line) => line.includes('MLR_FETCH_TIMEOUTS'))).toHaveLength(1);
   }));
 
-knownBug('a record is written although its upload takes longer than requestTimeoutMs', 'A slow upload causes this', () =>
-  withBroker(1, async (simulation) => {
-    const { far } = clientsOf(simulation, 20_000);
-    await far.producer().send({ topic: 't', value: new Uint8Array(900_000) });
-  }),
+test.each(seeds({ ci: 2, short: 6, full: 60 }))(
+  'a record is written although its upload takes longer than requestTimeoutMs: seed %i',
+  (seed) =>
+    withBroker(seed, async (simulation, broker) => {
+      const { far, timeouts, watched } = clientsOf(simulation, [20_000, 5_000][seed % 2]);
+      const producer = watched(far.producer(seed % 3 === 0 ? { transactionalId: 'writer', transactionTimeoutMs: 300_000 } : {}));
+      const write = (target) => target.send({ topic: 't', value: new Uint8Array(900_000) });
+      await (seed % 3 === 0 ? producer.transaction(write) : write(producer));
+      expect([(await broker.readRecords({ topic: 't' })).length, timeouts.filter((api) => api === 'Produce')]).toEqual([1, []]);
+    }),
 );

@@ -17,7 +17,7 @@ import type { ConnectionTraffic, Traffic } from './traffic.js';
 
 /**
  * What `requestTimeoutMs` limits.
- * - `idle`: the silence of the connection. A large response on a slow link takes as long as it needs.
+ * - `idle`: the silence of the connection. A large request or response on a slow link takes as long as it needs.
  * - `total`: the whole response. Nodes rely on that to replace a slow peer, and kafkajs promises it.
  */
 export type TimeoutPolicy = 'idle' | 'total';
@@ -85,12 +85,14 @@ interface Call {
   /** Without a timeout of its own, the time behind requests that get their responses does not count. */
   readonly usesRequestTimeout: boolean;
   readonly maxWaitMs: number | undefined;
-  /** It would have timed out, but the broker keeps sending. */
+  /** It would have timed out, but bytes keep arriving or leaving. */
   isOverdue: boolean;
   readonly memory: SendOptions['memory'];
   correlationId: number;
   /** The size of the request; 0 until it is written. */
   bytes: number;
+  /** Where the request ends among all bytes that the connection has written. */
+  endByte: number;
   readonly resolve: (response: unknown) => void;
   readonly reject: (error: Error) => void;
 }
@@ -110,6 +112,10 @@ export class BrokerConnection {
   readonly #onDrain: (() => void)[] = [];
   readonly #traffic: ConnectionTraffic | undefined;
   #lastReadMs = -Infinity;
+  #lastUploadMs = -Infinity;
+  #writtenBytes = 0;
+  /** How many of the written bytes the system had taken at the last look. */
+  #passedBytes = 0;
   #roundTripMs = Infinity;
   #supported: SupportedVersions | null = null;
   #correlationId = 0;
@@ -150,6 +156,7 @@ export class BrokerConnection {
       onBytes: (view) => this.#onBytes(view),
       nextMemory: () => this.#frames.unfilled,
       onDrain: () => this.#drain(),
+      onProgress: settings.timeoutPolicy === 'idle' ? () => this.#onProgress() : undefined,
       onEnd: () => this.onPeerEnd?.(),
       onClose: (error) => this.#end(error ?? new NetworkError('ECONNRESET', `${this.where} closed the connection`)),
     });
@@ -184,6 +191,11 @@ export class BrokerConnection {
     return this.#lastReadMs;
   }
 
+  /** @internal When the oldest request in flight last made progress in a large upload. */
+  get lastUploadMs(): number {
+    return this.#lastUploadMs;
+  }
+
   /** @internal When the broker could have begun the next response at the latest; Infinity if it owes none. */
   get responseDueMs(): number {
     const [call] = this.#inFlight;
@@ -195,7 +207,7 @@ export class BrokerConnection {
     return this.#roundTripMs;
   }
 
-  /** @internal Whether a request has outlasted its timeout, because bytes keep arriving. Fetches belong to no call, and do not count. */
+  /** @internal Whether a request has outlasted its timeout, because bytes keep arriving or leaving. Fetches belong to no call, and do not count. */
   get isOverdue(): boolean {
     return this.#inFlight.some((call) => call.isOverdue && call.maxWaitMs === undefined);
   }
@@ -252,6 +264,7 @@ export class BrokerConnection {
         memory: options.memory,
         correlationId: -1,
         bytes: 0,
+        endByte: 0,
         resolve: resolve as (response: unknown) => void,
         reject,
       };
@@ -277,9 +290,10 @@ export class BrokerConnection {
     const version = this.supported.pick(api as Api<unknown, unknown>, this.where, options.maxVersion);
     const frame = requestFrame(api.request, versioned(message, version), version, this.#nextCorrelationId(), this.#settings.clientId);
     this.#hasSentOneWay = true;
-    const hasRoom = this.#socket.writeAll(frame);
+    const bytes = sizeOf(frame);
+    const hasRoom = this.#writeFrame(frame, bytes);
     this.#lastUsedMs = this.#settings.platform.clock.monotonic();
-    this.#traffic?.sent(sizeOf(frame));
+    this.#traffic?.sent(bytes);
     return hasRoom ? Promise.resolve() : new Promise((resolve) => this.#onDrain.push(resolve));
   }
 
@@ -379,11 +393,29 @@ export class BrokerConnection {
     }
     this.#inFlight.push(call);
     call.bytes = sizeOf(frame);
-    this.#socket.writeAll(frame);
+    this.#writeFrame(frame, call.bytes);
+    call.endByte = this.#writtenBytes;
     this.#traffic?.sent(call.bytes);
     this.#watch(call.deadlineMs);
     this.#settings.onOwed?.();
     hooksOf(this.#settings)?.onSent(this, call);
+  }
+
+  #writeFrame(frame: readonly Uint8Array[], bytes: number): boolean {
+    const hasRoom = this.#socket.writeAll(frame);
+    this.#writtenBytes += bytes;
+    this.#passedBytes = this.#writtenBytes - this.#socket.bufferedBytes;
+    return hasRoom;
+  }
+
+  /** Only the oldest request counts. The system also takes the bytes of later ones while the broker is unreachable, until its buffer is full. */
+  #onProgress(): void {
+    if (this.#passedBytes < (this.#inFlight[0]?.endByte ?? 0)) this.#lastUploadMs = this.#settings.platform.clock.monotonic();
+    this.#passedBytes = this.#writtenBytes - this.#socket.bufferedBytes;
+  }
+
+  get #lastTransferMs(): number {
+    return Math.max(this.#lastReadMs, this.#lastUploadMs);
   }
 
   /** Loops because a request that cannot be encoded fails without taking a place: the next one must not wait for a response. */
@@ -395,7 +427,7 @@ export class BrokerConnection {
   }
 
   #extended(call: Call): Call {
-    const progressMs = this.#settings.timeoutPolicy === 'idle' ? Math.max(this.#lastUsedMs, this.#lastReadMs) : this.#lastUsedMs;
+    const progressMs = this.#settings.timeoutPolicy === 'idle' ? Math.max(this.#lastUsedMs, this.#lastTransferMs) : this.#lastUsedMs;
     if (call.usesRequestTimeout)
       call.deadlineMs = Math.max(call.deadlineMs, Math.max(progressMs, this.#throttledUntilMs) + this.#settings.requestTimeoutMs);
     return call;
@@ -501,9 +533,9 @@ export class BrokerConnection {
     const nowMs = this.#settings.platform.clock.monotonic();
     let earliestMs = Infinity;
     for (const call of this.#inFlight) {
-      // Behind a narrow link, a large response would otherwise be cut off and requested again for ever.
+      // Behind a narrow link, a large request or response would otherwise be cut off and repeated for ever.
       if (call.deadlineMs <= nowMs && call.usesRequestTimeout && this.#settings.timeoutPolicy === 'idle') {
-        call.deadlineMs = this.#lastReadMs + this.#settings.requestTimeoutMs;
+        call.deadlineMs = this.#lastTransferMs + this.#settings.requestTimeoutMs;
         call.isOverdue = true;
       }
       if (call.deadlineMs > nowMs) earliestMs = Math.min(earliestMs, call.deadlineMs);
@@ -524,7 +556,7 @@ export class BrokerConnection {
     this.close(new NetworkError('ETIMEDOUT', `no response to ${late.api.name} v${late.version} in time${this.#uploadAdvice(late, nowMs)}`));
   }
 
-  /** The system takes megabytes into its buffers without sending them, so the client cannot tell a slow upload from a silent broker. */
+  /** Once the system or a proxy has all bytes in its buffers, the client cannot tell a slow upload from a silent broker. */
   #uploadAdvice(late: Call, nowMs: number): string {
     const bytes = this.#inFlight.slice(0, this.#inFlight.indexOf(late) + 1).reduce((sum, call) => sum + call.bytes, 0);
     if (bytes < LARGE_UPLOAD_BYTES) return '';

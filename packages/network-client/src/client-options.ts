@@ -146,7 +146,8 @@ export const clientOptionTable: OptionTable<ClientOptions> = {
     type: 'number',
     default: 30_000,
     min: 1,
-    about: 'How long a broker may be silent while it owes a response. A response whose bytes keep arriving does not time out.',
+    about:
+      'How long a broker may be silent while it owes a response. A request does not time out while its bytes keep leaving, or those of its response keep arriving.',
   },
   connectTimeoutMs: {
     type: 'number',

@@ -91,6 +91,8 @@ export interface ConnectionHandler {
   nextMemory?(): Uint8Array | null;
   /** Called after `write` returned false, when the buffer has room again. */
   onDrain(): void;
+  /** Called when `bufferedBytes` has fallen during a large write. It costs a real connection some speed, so leave it out if possible. */
+  onProgress?: (() => void) | undefined;
   /** The last call, made exactly once. `error` is null after an orderly close. */
   onClose(error: Error | null): void;
   /**

@@ -13,7 +13,7 @@ export interface Ear {
   has(bytes: number): Promise<Buffer>;
 }
 
-export function listenOn(connection: Connection): Ear {
+export function listenOn(connection: Connection, onProgress?: () => void): Ear {
   const waiting: { bytes: number; resolve: (all: Buffer) => void }[] = [];
   let close: (error: Error | null) => void;
   let drain: () => void;
@@ -43,6 +43,7 @@ export function listenOn(connection: Connection): Ear {
       receiver.drains++;
       drain();
     },
+    onProgress,
     onEnd: () => receiver.ends++,
     onClose: (error) => close(error),
   });
@@ -126,6 +127,25 @@ export function networkContract(name: string, make: () => Hosts, perform: (story
         near.write(all.subarray(-10));
         expect((await farEar.has(all.length)).equals(all)).toBe(true);
         near.end();
+        await nearEar.closed;
+        await stop();
+      }));
+
+    test('reports the progress of a large write, and keeps the order of the writes behind it', () =>
+      perform(async () => {
+        const { near, far, stop } = await pair(make());
+        const buffered: number[] = [];
+        const nearEar = listenOn(near, () => buffered.push(near.bufferedBytes));
+        const farEar = listenOn(far);
+        const all = new Uint8Array(2_000_000).map((_, index) => index % 253);
+        expect(near.writeAll([all.subarray(0, 10), all.subarray(10, 1_000_000)])).toBe(false);
+        near.write(all.subarray(1_000_000, 1_000_010));
+        await nearEar.drained;
+        expect([near.bufferedBytes, nearEar.drains, buffered.at(-1)]).toEqual([0, 1, 0]);
+        expect(new Set(buffered).size).toBeGreaterThan(2);
+        near.write(all.subarray(1_000_010));
+        near.end();
+        expect((await farEar.has(all.length)).equals(all)).toBe(true);
         await nearEar.closed;
         await stop();
       }));

@@ -70,7 +70,14 @@ export class BatchSizes {
     if (!this.#growsBatches) return;
     const transferMs = responseMs - roundTripMs;
     const { sizeInBytes: batchBytes, recordCount: batchRecords } = batch;
-    const response = { batchBytes, batchRecords, requestBytes, transferMs, waitingBatches: queue.waiting.length, bulkShare: queue.bulkShare };
+    const response = {
+      batchBytes,
+      batchRecords,
+      requestBytes,
+      transferMs,
+      waitingBatches: queue.waiting.length,
+      bulkShare: queue.bulkShare,
+    };
     const bytes = batchSizeAfterResponse(this.#current(queue), response, this.#limits);
     const untilMs = this.#clock.monotonic() + Math.min(PAUSE_ROUND_TRIPS * roundTripMs, MAX_PAUSE_MS);
     if (bytes > this.#limits.minBatchBytes) this.#grown.set(queue, { bytes, untilMs });

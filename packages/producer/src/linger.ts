@@ -35,7 +35,11 @@ export const firstLingerState: LingerState = { skips: 32, nextSkips: 64 };
 const lingering: LingerState = { skips: 0, nextSkips: MIN_SKIPS };
 
 /** A wait is useful if a record arrives in its second half. Callers that share a response all return in the first half. */
-export function lingerAfterRequest(state: LingerState, { waitedMs, idleMs, followsResponse }: LingerOutcome, lingerMs: number): LingerState {
+export function lingerAfterRequest(
+  state: LingerState,
+  { waitedMs, idleMs, followsResponse }: LingerOutcome,
+  lingerMs: number,
+): LingerState {
   const { skips, nextSkips } = state;
   const hasWaited = waitedMs >= lingerMs;
   if (hasWaited && idleMs < lingerMs / 2) return lingering;

@@ -58,6 +58,8 @@ export class ProducerBatch {
   failures = 0;
   /** The leader epoch that the batch was last sent in. A later leader is tried at once, without waiting for the backoff. */
   sentLeaderEpoch = -1;
+  /** The connection of the attempt that awaits its response. */
+  connection: { readonly lastUploadMs: number } | null = null;
   /** Why the last attempt failed. */
   lastFailure: Error | null = null;
   /** When the first attempt failed. */
@@ -144,12 +146,19 @@ export class ProducerBatch {
   }
 
   /** Returns the record's index, or -1 when the batch is full or closed. */
-  append(timestamp: number, key: Uint8Array | null, value: Uint8Array | null, headers: readonly RecordHeader[], bulk: Bulk | null = null): number {
+  append(
+    timestamp: number,
+    key: Uint8Array | null,
+    value: Uint8Array | null,
+    headers: readonly RecordHeader[],
+    bulk: Bulk | null = null,
+  ): number {
     if (this.isClosed) return -1;
     const index = this.#builder.recordCount;
     const { recordLimit } = this.format;
     if (bulk !== this.#bulk) this.#bulk = index === 0 ? bulk : null;
-    if (recordLimit !== undefined && index >= recordLimit.records && this.#bulk === null) this.#builderOptions.maxBytes = recordLimit.aboveBytes;
+    if (recordLimit !== undefined && index >= recordLimit.records && this.#bulk === null)
+      this.#builderOptions.maxBytes = recordLimit.aboveBytes;
     const before = this.#builder.estimatedSize;
     if (this.#builder.append(timestamp, key, value, headers) < 0) return -1;
     const bytes = this.#builder.estimatedSize - before;

@@ -25,7 +25,7 @@ export interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
   compression?: CodecName | undefined;
   /** For gzip, lz4 and zstd. Default: the codec's own. */
   compressionLevel?: number | undefined;
-  /** The timeout of a batch from its creation, retries included. Waits under `maxBlockMs` come before it. Default 120000. */
+  /** The timeout of a batch from its creation, retries included. Waits under `maxBlockMs` come before it. By default 120000, and longer while its upload makes progress. */
   deliveryTimeoutMs?: number | undefined;
   /** How often a batch is sent again. Default: until `deliveryTimeoutMs` is over. */
   retries?: number | undefined;
@@ -109,7 +109,7 @@ export const producerOptionTable: OptionTable<ProducerOptions> = {
     isAutomatic: true,
     min: 1,
     about:
-      'The timeout of a batch from its creation, retries included. Waits under `maxBlockMs` come before it. At least `lingerMs` + `requestTimeoutMs`. If you leave the option out, it is two minutes, or that sum if it is larger.',
+      'The timeout of a batch from its creation, retries included. Waits under `maxBlockMs` come before it. At least `lingerMs` + `requestTimeoutMs`. If you leave the option out, it is two minutes, or that sum if it is larger, and it does not end an upload that makes progress. A number that you give always applies.',
   },
   retries: { type: 'number', default: 0x7fff_ffff, about: 'The maximum number of retries of a batch, within `deliveryTimeoutMs`.' },
   maxInFlightRequestsPerConnection: {
@@ -198,6 +198,8 @@ export interface ProducerSettings {
   compression: CodecName;
   compressionLevel: number | undefined;
   deliveryTimeoutMs: number;
+  /** `deliveryTimeoutMs` is not given, so it does not end an upload that makes progress. */
+  finishesUploads: boolean;
   retries: number;
   maxInFlightRequests: number;
   bufferMemory: number;
@@ -256,6 +258,7 @@ export function producerSettings<K, V>(given: ProducerOptions<K, V>): ProducerSe
     isLingerAdaptive: (options.lingerMs ?? null) === null,
     requestTimeoutMs,
     deliveryTimeoutMs,
+    finishesUploads: (options.deliveryTimeoutMs ?? null) === null,
     batchSize: number('batchSize'),
     growsBatches: isIdempotent && (options.batchSize ?? null) === null,
     maxRequestSize: number('maxRequestSize'),

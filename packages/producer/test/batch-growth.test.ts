@@ -5,7 +5,14 @@ import { batchSizeAfterResponse } from '../src/batch-growth.js';
 import { ProducerWorld } from './producer-world.js';
 
 const KIB = 1024;
-const limits = { minBatchBytes: 16 * KIB, maxBatchBytes: 256 * KIB, maxBulkBytes: 512 * KIB, maxBatchRecords: 500, maxRequestBytes: 512 * KIB, maxTransferMs: 500 };
+const limits = {
+  minBatchBytes: 16 * KIB,
+  maxBatchBytes: 256 * KIB,
+  maxBulkBytes: 512 * KIB,
+  maxBatchRecords: 500,
+  maxRequestBytes: 512 * KIB,
+  maxTransferMs: 500,
+};
 
 test.each([
   // size, batch, request, transferMs, waiting, next size
@@ -271,7 +278,8 @@ test('writes every record once and in order while batches grow, split and fail',
     const { random, network } = scene.world.simulation;
     network.setBandwidth('client', [Infinity, 5e6, 500_000][seed % 3]);
     const hasSmallRecords = seed % 4 === 3;
-    if (hasSmallRecords) Object.assign(scene, { paddingOf: (number) => [100, 0, 30][(number >> 11) % 3], callRecords: seed % 8 === 3 ? 800 : 500 });
+    if (hasSmallRecords)
+      Object.assign(scene, { paddingOf: (number) => [100, 0, 30][(number >> 11) % 3], callRecords: seed % 8 === 3 ? 800 : 500 });
     const maxRecords = (10 + random.below(120)) * (hasSmallRecords ? 20 : 1);
     scene.refuse = (bytes) => {
       if (batchRecordCount(bytes, 0) > maxRecords) return ErrorCode.MESSAGE_TOO_LARGE;

@@ -3,8 +3,8 @@ import { expect, test } from 'vitest';
 import { ProducerWorld } from './producer-world.js';
 
 /** Sends records that each fill a batch, and returns the messages of their errors. */
-async function failuresOf(world, count, bytes) {
-  const producer = world.producer({ maxInFlightRequestsPerConnection: 1 });
+async function failuresOf(world, count, bytes, options = {}) {
+  const producer = world.producer({ maxInFlightRequestsPerConnection: 1, ...options });
   const send = () => producer.send({ topic: 't', value: new Uint8Array(bytes) });
   const results = await world.run(() => Promise.allSettled(Array.from({ length: count }, send)));
   return results.flatMap(({ reason }) => reason?.message ?? []);
@@ -16,14 +16,37 @@ function slowLink(bytesPerSecond) {
   return world;
 }
 
-test('names a slow upload that cuts off each request, also for the batches behind it', async () => {
+test('writes a record whose upload takes longer than the default timeouts, in one request', async () => {
+  const world = slowLink(5_000);
+  expect([await failuresOf(world, 1, 900_000), world.requests, Math.round(world.simulation.timeMs / 1000)]).toEqual([[], 1, 180]);
+});
+
+test('ends such an upload at a deliveryTimeoutMs that is given', async () => {
+  const world = slowLink(5_000);
+  const failures = await failuresOf(world, 1, 900_000, { deliveryTimeoutMs: 120_000 });
+  expect([failures, Math.round(world.simulation.timeMs / 1000)]).toEqual([[expect.stringContaining('within 120000 ms')], 120]);
+});
+
+test.each([
+  [20, 120],
+  [140, 170],
+])('if the broker becomes unreachable after %i s of an upload, fails the record after %i s', async (cutSeconds, endSeconds) => {
+  const world = slowLink(5_000);
+  Object.assign(world.simulation.network.faults, { pieceBytes: 1_500, windowBytes: 3_000 });
+  world.simulation.after(cutSeconds * 1000, () => world.simulation.network.partition('client', 'broker'));
+  expect([(await failuresOf(world, 1, 900_000)).length, Math.round(world.simulation.timeMs / 1000)]).toEqual([1, endSeconds]);
+});
+
+test('names a slow upload whose progress a large buffer hides, also for the batches behind it', async () => {
+  const world = slowLink(20_000);
+  world.simulation.network.faults.windowBytes = 1 << 22;
   const advice = /within 120000 ms.*no response to Produce.*A slow upload causes this if its 900 kB get less than 241 kbit\/s/;
-  expect(await failuresOf(slowLink(20_000), 3, 900_000)).toEqual(Array(3).fill(expect.stringMatching(advice)));
+  expect(await failuresOf(world, 3, 900_000)).toEqual(Array(3).fill(expect.stringMatching(advice)));
 });
 
 test('names a slow upload that does not carry the backlog in time', async () => {
   const cause = /within 120000 ms.*the last request to broker 1 took 10\d{3} ms for 101 kB, so a slow upload or a slow broker/;
-  expect(await failuresOf(slowLink(10_000), 15, 100_000)).toEqual(Array(4).fill(expect.stringMatching(cause)));
+  expect(await failuresOf(slowLink(10_000), 15, 100_000)).toEqual(Array(3).fill(expect.stringMatching(cause)));
 });
 
 test('names a quota', async () => {

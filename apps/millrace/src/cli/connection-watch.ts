@@ -178,6 +178,7 @@ export class ConnectionWatch {
       start({
         ...(handler.onEnd !== undefined && { onEnd: () => handler.onEnd?.() }),
         onDrain: () => handler.onDrain(),
+        onProgress: handler.onProgress,
         onBytes: (view) => {
           if (isSilent) this.#responded(address, view[0] ?? 0);
           heard();

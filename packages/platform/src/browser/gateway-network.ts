@@ -24,6 +24,8 @@ export const GATEWAY_BOOTSTRAP: { readonly host: string; readonly port: number }
 
 /** A WebSocket has no event for a drained buffer. */
 const DRAIN_CHECK_MS = 10;
+/** Nor does it have one for the progress of an upload. */
+const PROGRESS_CHECK_MS = 250;
 const NORMAL_CLOSURE = 1000;
 
 /** The part of the standard WebSocket that is used here. */
@@ -98,6 +100,7 @@ class GatewayConnection implements Connection {
   #handler: ConnectionHandler | null = null;
   #isPaused = false;
   #drainCheck: Timer | null = null;
+  #progressCheck: Timer | null = null;
   #closed: { readonly error: Error | null } | null = null;
   #isCloseReported = false;
 
@@ -137,6 +140,7 @@ class GatewayConnection implements Connection {
       at += bytes.length;
     }
     for (at = 0; at < all.length; at += GATEWAY_MESSAGE_BYTES) this.#socket.send(all.subarray(at, at + GATEWAY_MESSAGE_BYTES));
+    this.#watchProgress();
     if (this.bufferedBytes <= WRITE_HIGH_WATER_BYTES) return true;
     this.#watchDrain();
     return false;
@@ -173,10 +177,23 @@ class GatewayConnection implements Connection {
     });
   }
 
+  #watchProgress(): void {
+    const onProgress = this.#handler?.onProgress;
+    const before = this.bufferedBytes;
+    if (onProgress === undefined || before === 0) return;
+    const check = (): void => {
+      this.#progressCheck = null;
+      if (this.bufferedBytes < before) onProgress();
+      this.#watchProgress();
+    };
+    this.#progressCheck ??= this.#timers.schedule(PROGRESS_CHECK_MS, check, { keepAlive: false });
+  }
+
   #close(error: Error | null): void {
     this.#closed ??= { error };
     this.#socket.onmessage = this.#socket.onclose = null;
     this.#drainCheck?.cancel();
+    this.#progressCheck?.cancel();
     queueMicrotask(() => this.#deliver());
   }
 

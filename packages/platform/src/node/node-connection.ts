@@ -4,9 +4,10 @@
  */
 import type net from 'node:net';
 import type { File } from '../files.js';
-import { NetworkError, type Connection, type ConnectionHandler } from '../network.js';
+import { NetworkError, WRITE_HIGH_WATER_BYTES, type Connection, type ConnectionHandler } from '../network.js';
 import { networkFailure } from './failures.js';
 import { NodeFile } from './node-file.js';
+import { PiecewiseWriter } from './piecewise-writer.js';
 import { loadSendfile } from './sendfile.js';
 
 /** Copying this much takes less time than passing several buffers through the stream. */
@@ -44,6 +45,10 @@ export class NodeConnection implements Connection {
   readonly #descriptor: number;
   #isClosedHere = false;
   #isCorked = false;
+  /** Only for a handler with `onProgress`. */
+  #pieces: PiecewiseWriter | null = null;
+  /** With `#pieces`: whether a write has returned false since the last `onDrain`. */
+  #isFull = false;
 
   constructor(wire: Wire) {
     const { socket } = wire;
@@ -79,12 +84,28 @@ export class NodeConnection implements Connection {
       queueMicrotask(() => handler.onClose(this.#error));
       return;
     }
-    socket.on('drain', () => handler.onDrain());
+    if (handler.onProgress === undefined) socket.on('drain', () => handler.onDrain());
+    else this.#writeInPieces(handler);
     socket.on('end', () => handler.onEnd?.());
     this.#wire.deliver = (view) => handler.onBytes(view);
     this.#wire.handler = handler;
     if (!this.#wire.reusesBuffer) socket.on('data', (bytes: Uint8Array) => handler.onBytes(bytes));
     socket.resume();
+  }
+
+  #writeInPieces(handler: ConnectionHandler): void {
+    // The socket drains after each piece, while the rest still waits.
+    const drain = (): void => {
+      if (!this.#isFull || pieces.isBusy) return;
+      this.#isFull = false;
+      handler.onDrain();
+    };
+    const pieces = new PiecewiseWriter(this.#wire.socket, () => {
+      handler.onProgress?.();
+      drain();
+    });
+    this.#pieces = pieces;
+    this.#wire.socket.on('drain', drain);
   }
 
   write(bytes: Uint8Array): boolean {
@@ -93,6 +114,7 @@ export class NodeConnection implements Connection {
 
   writeAll(buffers: readonly Uint8Array[]): boolean {
     const hasRoom = this.#write(buffers);
+    this.#isFull ||= !hasRoom;
     // The descriptor of a closed socket may belong to another one.
     if (this.#isCorked && !this.#wire.socket.destroyed) loadSendfile()!.cork(this.#descriptor, false);
     this.#isCorked = false;
@@ -113,7 +135,7 @@ export class NodeConnection implements Connection {
   /** Whether bytes can go to the system directly, without passing any that wait in the stream. */
   #isIdle(): boolean {
     const { socket } = this.#wire;
-    return this.#descriptor >= 0 && socket.writable && socket.writableLength === 0;
+    return this.#descriptor >= 0 && socket.writable && this.bufferedBytes === 0;
   }
 
   #write(buffers: readonly Uint8Array[]): boolean {
@@ -122,6 +144,7 @@ export class NodeConnection implements Connection {
     if (!socket.writable || buffers.length === 0) return true;
     let length = 0;
     for (const bytes of buffers) length += bytes.length;
+    if (this.#pieces?.take(buffers, length) === true) return this.bufferedBytes < WRITE_HIGH_WATER_BYTES;
     const isJoined = this.#wire.isForeign === true || (buffers.length > 1 && length <= MAX_JOINED_BYTES);
     const pieces = isJoined ? [Buffer.concat(buffers, length)] : buffers;
     if (pieces.length === 1) return socket.write(pieces[0]!);
@@ -133,7 +156,7 @@ export class NodeConnection implements Connection {
   }
 
   get bufferedBytes(): number {
-    return this.#wire.socket.writableLength;
+    return this.#wire.socket.writableLength + (this.#pieces?.queuedBytes ?? 0);
   }
 
   pause(): void {
@@ -146,6 +169,7 @@ export class NodeConnection implements Connection {
 
   end(): void {
     this.#isClosedHere = true;
+    this.#pieces?.flush();
     this.#wire.socket.end();
   }
 

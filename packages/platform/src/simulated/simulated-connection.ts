@@ -148,7 +148,10 @@ export class SimulatedConnection implements Connection {
 
   acknowledge(bytes: number): void {
     this.#unacknowledged -= bytes;
-    if (!this.#closed && this.life.alive) this.#send();
+    if (this.#closed || !this.life.alive) return;
+    const before = this.bufferedBytes;
+    this.#send();
+    if (this.bufferedBytes < before) this.#handler?.onProgress?.();
   }
 
   #read(): void {

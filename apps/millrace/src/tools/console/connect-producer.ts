@@ -37,7 +37,7 @@ export function producerOptions(settings: ProducerSettings): ProducerOptions {
     ...(settings.isGiven('enable.idempotence') && { enableIdempotence: settings.boolean('enable.idempotence') }),
     compression: codec,
     ...(level !== null && settings.isGiven(level) && { compressionLevel: settings.int(level) }),
-    deliveryTimeoutMs: Math.max(deliveryTimeoutMs, lingerMs + requestTimeoutMs),
+    ...(settings.isGiven('delivery.timeout.ms') && { deliveryTimeoutMs }),
     metadataMaxIdleMs: timerMs(settings.long('metadata.max.idle.ms')),
     partitionerAvailabilityTimeoutMs: timerMs(settings.long('partitioner.availability.timeout.ms')),
     ...partitioning(settings),
