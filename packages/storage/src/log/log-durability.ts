@@ -5,16 +5,33 @@
  * - While a write must be durable, because of `syncsWrites` or of a waiter, it goes to the journal or starts a flush.
  * - Each waiter is called once: when its offset is synced, or when the log fails, closes, loses that offset or finds its disk full.
  */
+import type { Clock } from '@millrace/platform';
 import type { Journal } from '../journal/journal.js';
-import { LogJournal } from '../journal/log-journal.js';
+import type { LogJournal } from '../journal/log-journal.js';
 import type { LogSegment } from '../segment/log-segment.js';
-import { LogFlusher } from './log-flusher.js';
-import { ownOffsets } from './log-offsets.js';
-import type { Log } from './log.js';
+import type { LogConfig } from './log-config.js';
+import type { LogFlusher } from './log-flusher.js';
+import { type LogOffsets, ownOffsets } from './log-offsets.js';
 import { OffsetWaiters, whenReached } from './offset-waiters.js';
 
+/** What the decision to sync needs of a log. */
+export interface DurableLog {
+  readonly logEndOffset: number;
+  readonly writtenOffset: number;
+  readonly durableOffset: number;
+  readonly flushedOffset: number;
+  readonly failure: Error | null;
+  readonly isClosed: boolean;
+  readonly config: Pick<LogConfig, 'flushMessages' | 'flushMs'>;
+  readonly segments: { readonly active: LogSegment };
+  readonly environment: { readonly clock: Clock };
+  readonly [ownOffsets]: Pick<LogOffsets, 'noteFlushed' | 'noteDurable'>;
+  /** Called after `durableOffset` or `flushedOffset` may have risen. */
+  noteSynced(): void;
+}
+
 export class LogDurability {
-  readonly #log: Log;
+  readonly #log: DurableLog;
   readonly #flusher: LogFlusher;
   readonly #journal: LogJournal;
   readonly #flushedWaiters = new OffsetWaiters<Error | null>(null);
@@ -22,10 +39,10 @@ export class LogDurability {
   #syncsEveryWrite = false;
   #lastFlushMs: number;
 
-  constructor(log: Log) {
+  constructor(log: DurableLog, flusher: LogFlusher, journal: LogJournal) {
     this.#log = log;
-    this.#journal = new LogJournal(log);
-    this.#flusher = new LogFlusher(log, this.#journal);
+    this.#flusher = flusher;
+    this.#journal = journal;
     this.#lastFlushMs = log.environment.clock.now();
   }
 
@@ -129,7 +146,7 @@ export class LogDurability {
     const log = this.#log;
     if (log.failure === null && !log.isClosed) log[ownOffsets].noteDurable(this.#journal.takeDurable());
     this.#durableWaiters.reached(log.durableOffset);
-    log.onWritten?.(log);
+    log.noteSynced();
   }
 
   /** See `LogJournal.beforeCut`. */

@@ -9,6 +9,7 @@
 import { ensureCodec, ErrorCode, ZSTD } from '@millrace/protocol/internal';
 import type { Files, Steps } from '@millrace/platform';
 import type { DiskSpace } from '../directory/disk-space.js';
+import { LogJournal } from '../journal/log-journal.js';
 import { activeProducersOf, type ActiveProducer } from '../producer-state/active-producers.js';
 import type { ProducerState } from '../producer-state/producer-state.js';
 import { LogSegment, type RollLimits } from '../segment/log-segment.js';
@@ -21,6 +22,7 @@ import { appendAsFollower, appendAsLeader } from './log-appender.js';
 import type { LogConfig, LogEnvironment } from './log-config.js';
 import { LogDamage } from './log-damage.js';
 import { LogDurability } from './log-durability.js';
+import { LogFlusher } from './log-flusher.js';
 import { LogOffsets, ownOffsets, type LoadedOffsets } from './log-offsets.js';
 import { collectAborted, failedRead, readLog, type LogRead, type ReadOptions } from './log-reader.js';
 import { LogRemovals } from './log-removals.js';
@@ -120,7 +122,8 @@ export class Log {
     this.producerState = loaded.producerState;
     this[ownOffsets] = new LogOffsets(`${loaded.topic}-${loaded.partition}`, loaded);
     this.producerState.transactions.onHighWatermark(loaded.highWatermark);
-    this.durability = new LogDurability(this);
+    const journal = new LogJournal(this);
+    this.durability = new LogDurability(this, new LogFlusher(this, journal), journal);
     this.summary = new LogSummary(this, loaded.names ?? []);
     this.removals = new LogRemovals(this, loaded.names ?? []);
     this.damage = new LogDamage(this, loaded.names ?? []);
@@ -303,6 +306,11 @@ export class Log {
     this[ownOffsets].noteWritten(endOffset);
     this.#writtenWaiters.reached(endOffset);
     this.durability.onWritten(needsFlush);
+    this.onWritten?.(this);
+  }
+
+  /** @internal See `DurableLog`. */
+  noteSynced(): void {
     this.onWritten?.(this);
   }
 
