@@ -174,8 +174,9 @@ class DelayedFetch implements DataWaiter {
   readonly #context: RequestContext;
   readonly #fetchRuleCount: number;
   #resolve: ((response: FetchResponse | null) => void) | null = null;
-  #deadline: Timer | null = null;
-  #offsetsDeadline: Timer | null = null;
+  /** Ends the wait after `maxWaitMs`, or earlier if the follower lacks a high watermark. */
+  #timer: Timer | null = null;
+  #dueMs = Infinity;
   /** Null if the session watches the partitions. */
   readonly #watched: Set<Partition> | null;
   #readScheduled = false;
@@ -203,7 +204,7 @@ class DelayedFetch implements DataWaiter {
       this.#node.delayed.begin('Fetch');
       if (this.#quiet !== null) this.#quiet.waiter = this;
       this.#watch(reads, nowMs);
-      this.#deadline = this.#node.platform.timers.schedule(maxWaitMs, () => this.#readAgain('maxWait'), unreferenced);
+      this.#endAt(nowMs + maxWaitMs, nowMs, 'maxWait');
     });
   }
 
@@ -217,17 +218,21 @@ class DelayedFetch implements DataWaiter {
   }
 
   #watch(reads: readonly PartitionRead[], nowMs: number): void {
-    if (this.#offsetsDeadline === null && this.#quiet !== null) {
-      const delayMs = Math.max(0, this.#quiet.owedSinceMs + OFFSETS_DELAY_MS - nowMs);
-      if (delayMs < Infinity)
-        this.#offsetsDeadline = this.#node.platform.timers.schedule(delayMs, () => this.#readAgain('offsets'), unreferenced);
-    }
+    if (this.#quiet !== null) this.#endAt(this.#quiet.owedSinceMs + OFFSETS_DELAY_MS, nowMs, 'offsets');
     if (this.#watched === null) return;
     for (const { source } of reads) {
       if (source === null) continue;
       this.#watched.add(source);
       source.watchData(this);
     }
+  }
+
+  /** Does nothing if the wait ends by then anyway. */
+  #endAt(dueMs: number, nowMs: number, cause: 'offsets' | 'maxWait'): void {
+    if (dueMs >= this.#dueMs) return;
+    this.#dueMs = dueMs;
+    this.#timer?.cancel();
+    this.#timer = this.#node.platform.timers.schedule(Math.max(0, dueMs - nowMs), () => this.#readAgain(cause), unreferenced);
   }
 
   #readAgain(cause: 'data' | 'offsets' | 'maxWait'): void {
@@ -255,8 +260,7 @@ class DelayedFetch implements DataWaiter {
     this.#done = true;
     this.#node.delayed.end('Fetch');
     this.#context.connection.whenClosed = null;
-    this.#deadline?.cancel();
-    this.#offsetsDeadline?.cancel();
+    this.#timer?.cancel();
     if (this.#quiet?.waiter === this) this.#quiet.waiter = null;
     if (this.#watched !== null) for (const source of this.#watched) source.unwatchData(this);
   }

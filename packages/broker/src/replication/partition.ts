@@ -437,11 +437,10 @@ export class Partition {
   }
 
   /** Resolves when this replica would keep its records after a restart. Only then may its leader count on them. */
-  async whenStored(): Promise<void> {
+  whenStored(): Promise<void> {
     const { log } = this;
     const end = log.logEndOffset;
-    if (this.storedOffset < end)
-      await (this.#sync.isRequired || log.config.flushMessages === 1 ? log.durability.whenDurable(end) : log.whenWritten(end));
+    return this.#sync.isRequired || log.config.flushMessages === 1 ? log.durability.whenDurable(end) : log.whenWritten(end);
   }
 
   /** Truncates this log to its common part with the leader's, whose records of `epoch` end at `endOffset` (KIP-101, KIP-279). */

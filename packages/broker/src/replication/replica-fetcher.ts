@@ -301,6 +301,7 @@ class ReplicaFetcher {
         await this.#fetch(this.#wanted, changed);
         this.#failures = 0;
       } catch (error) {
+        this.#isWaiting = false;
         if (this.#stopped) return;
         this.#startNewSession();
         const level = this.#failures++ === 0 ? 'warn' : 'debug';
@@ -417,14 +418,13 @@ class ReplicaFetcher {
     this.#meters?.requests.mark();
     this.#isWaiting = true;
     const dueMs = this.#platform.clock.monotonic() + waitMs;
-    const response = await connection
-      .send(fetchApi, (version) => this.#message(request, version, waitMs), {
-        maxVersion: this.#cluster.maxFetchVersion,
-        timeoutMs: this.#settings.socketTimeoutMs,
-        maxWaitMs: waitMs,
-        memory: this.#memory.take,
-      })
-      .finally(() => (this.#isWaiting = false));
+    const response = await connection.send(fetchApi, (version) => this.#message(request, version, waitMs), {
+      maxVersion: this.#cluster.maxFetchVersion,
+      timeoutMs: this.#settings.socketTimeoutMs,
+      maxWaitMs: waitMs,
+      memory: this.#memory.take,
+    });
+    this.#isWaiting = false;
     this.#silence.noteResponse(connection.lastReadMs - dueMs);
     if (!this.#session.onResponse(response.errorCode, response.sessionId)) return;
     const outOfRange = this.#takeAll(response, wanted);
