@@ -99,7 +99,7 @@ function activityOf(requested: FetchPartition, follower: ReadLimits['follower'])
   if (lastLogStartOffset !== log.logStartOffset || (lastFetchedEpoch >= 0 && lastFetchedEpoch !== log.latestEpoch)) return 'awake';
   const hasHighWatermark = lastHighWatermark === log.highWatermark;
   if (follower === null) return hasHighWatermark && fetchOffset === log.highWatermark ? 'quiet' : 'awake';
-  if (fetchOffset !== log.logEndOffset || !replicas.isr.includes(follower.id)) return 'awake';
+  if (fetchOffset !== log.logEndOffset || !replicas.hasInSyncFollower(follower.id)) return 'awake';
   if (source.isFormerProcess(follower.id, follower.brokerEpoch)) return 'awake';
   if (hasHighWatermark) return 'quiet';
   return source.isHighWatermarkUrgent ? 'awake' : 'deferred';
@@ -134,7 +134,7 @@ function isAtEnd({ requested, followerId, source }: PartitionRead): boolean {
   if (source === null) return false;
   const { log, replicas } = source;
   if (followerId === null) return requested.fetchOffset >= log.highWatermark;
-  return requested.fetchOffset === log.logEndOffset && replicas?.isr.includes(followerId) === true;
+  return requested.fetchOffset === log.logEndOffset && replicas?.hasInSyncFollower(followerId) === true;
 }
 
 /** Checks all topics of the session, because an incremental request names only those that have changed. */

@@ -15,11 +15,22 @@ export interface FollowerProgress {
   lastCaughtUpMs: number;
   /** The leader's log end at the time of the last fetch. */
   leaderEndOffset: number;
+  /** The offset of the last response with records; -1 before the first. */
+  sentOffset: number;
   /** -1 if the request did not have it. */
   brokerEpoch: number;
   /** Fit until the follower reports otherwise, which one of Apache Kafka never does. */
   health: ReplicaHealth;
 }
+
+interface Follower extends FollowerProgress {
+  readonly id: number;
+  /** Whether it is in the committed in-sync set. */
+  isInSync: boolean;
+}
+
+/** Partitions without followers share this array, so that it stays in the processor's cache. */
+const noFollowers: readonly Follower[] = [];
 
 /** The state of a partition in the metadata. */
 export interface ReplicaAssignment {
@@ -31,8 +42,12 @@ export interface ReplicaAssignment {
 
 export class InSyncReplicas {
   readonly #nodeId: number;
-  readonly #followers = new Map<number, FollowerProgress>();
   #assignment: ReplicaAssignment;
+  /** `#track` derives these four from the assignment. Each batch reads them, and the assignment's arrays would cost it several cache misses. */
+  #followers = noFollowers;
+  #inSyncCount = 0;
+  #count = 0;
+  #partitionEpoch = -1;
   /** The requested in-sync set, as long as the controller may still apply it. */
   #pending: readonly number[] | null = null;
   #hasUnfitFollower = false;
@@ -54,8 +69,18 @@ export class InSyncReplicas {
     return this.#assignment.replicas;
   }
 
+  /** The length of `isr`. */
+  get inSyncCount(): number {
+    return this.#inSyncCount;
+  }
+
+  /** The length of `all`. */
+  get count(): number {
+    return this.#count;
+  }
+
   get partitionEpoch(): number {
-    return this.#assignment.partitionEpoch;
+    return this.#partitionEpoch;
   }
 
   /** The in-sync set that the controller may apply at any moment; null if no change is pending. */
@@ -72,7 +97,12 @@ export class InSyncReplicas {
   }
 
   follower(id: number): FollowerProgress | undefined {
-    return this.#followers.get(id);
+    return this.#find(id);
+  }
+
+  /** Whether this broker is a follower in the committed in-sync set. */
+  hasInSyncFollower(id: number): boolean {
+    return this.#find(id)?.isInSync === true;
   }
 
   /** Applies the metadata, unless this leader already got something newer from the controller. A newer state ends a requested change. */
@@ -86,9 +116,9 @@ export class InSyncReplicas {
 
   /** Records that a follower has all records before `fetchOffset`. Returns false if it is not a replica of this partition. */
   recordFetch(id: number, brokerEpoch: number, fetchOffset: number, logStartOffset: number, leaderEndOffset: number, now: number): boolean {
-    const progress = this.#followers.get(id);
+    const progress = this.#find(id);
     if (progress === undefined) return false;
-    if (brokerEpoch !== progress.brokerEpoch && !this.#assignment.isr.includes(id)) this.#forgetPace(id);
+    if (brokerEpoch !== progress.brokerEpoch && !progress.isInSync) this.#forgetPace(id);
     if (fetchOffset >= leaderEndOffset) progress.lastCaughtUpMs = now;
     // It now has all that the leader had at the last fetch, so it was caught up at that time.
     else if (progress.lastFetchMs >= 0 && fetchOffset >= progress.leaderEndOffset) {
@@ -108,7 +138,7 @@ export class InSyncReplicas {
    */
   highWatermark(ownOffset: number): number {
     let lowest = ownOffset;
-    for (const id of this.#assignment.isr) lowest = Math.min(lowest, this.#offsetOf(id, ownOffset));
+    for (const { isInSync, logEndOffset } of this.#followers) if (isInSync) lowest = Math.min(lowest, logEndOffset);
     if (this.#pending !== null) for (const id of this.#pending) lowest = Math.min(lowest, this.#offsetOf(id, ownOffset));
     return lowest;
   }
@@ -119,8 +149,8 @@ export class InSyncReplicas {
    */
   lowestJoining(maxLagMs: number, now: number, isEligible: (id: number, brokerEpoch: number) => boolean): number {
     let lowest = Infinity;
-    for (const [id, { lastCaughtUpMs, brokerEpoch, logEndOffset }] of this.#followers) {
-      if (this.#assignment.isr.includes(id) || now - lastCaughtUpMs > maxLagMs) continue;
+    for (const { id, isInSync, lastCaughtUpMs, brokerEpoch, logEndOffset } of this.#followers) {
+      if (isInSync || now - lastCaughtUpMs > maxLagMs) continue;
       if (isEligible(id, brokerEpoch)) lowest = Math.min(lowest, logEndOffset);
     }
     return lowest;
@@ -128,8 +158,8 @@ export class InSyncReplicas {
 
   /** Returns the in-sync set with this follower added, or null if it cannot join now. */
   withJoining(id: number, highWatermark: number, epochStartOffset: number): readonly number[] | null {
-    const progress = this.#followers.get(id);
-    if (progress === undefined || this.#pending !== null || this.#assignment.isr.includes(id)) return null;
+    const progress = this.#find(id);
+    if (progress === undefined || this.#pending !== null || progress.isInSync) return null;
     if (progress.logEndOffset < Math.max(highWatermark, epochStartOffset)) return null;
     return [...this.#assignment.isr, id];
   }
@@ -138,7 +168,7 @@ export class InSyncReplicas {
   withoutLagging(leaderEndOffset: number, maxLagMs: number, now: number): readonly number[] | null {
     if (this.#pending !== null) return null;
     const keep = this.#assignment.isr.filter((id) => {
-      const progress = this.#followers.get(id);
+      const progress = this.#find(id);
       return progress === undefined || progress.logEndOffset === leaderEndOffset || now - progress.lastCaughtUpMs <= maxLagMs;
     });
     return keep.length === this.#assignment.isr.length ? null : keep;
@@ -146,10 +176,10 @@ export class InSyncReplicas {
 
   /** Call this with each fetch of a follower. */
   recordHealth(id: number, health: ReplicaHealth): void {
-    const progress = this.#followers.get(id);
+    const progress = this.#find(id);
     if (progress === undefined || progress.health === health) return;
     progress.health = health;
-    this.#hasUnfitFollower = [...this.#followers.values()].some((follower) => follower.health !== 'fit');
+    this.#hasUnfitFollower = this.#followers.some((follower) => follower.health !== 'fit');
   }
 
   /** Whether at least `minIsr` healthier replicas are in sync. Such a replica must not be, because it would only delay the others. */
@@ -180,34 +210,53 @@ export class InSyncReplicas {
 
   /** A follower that was away or has restarted may be far behind. Until it has caught up again, producers must not wait for it. */
   #forgetPace(id: number): void {
-    const progress = this.#followers.get(id);
+    const progress = this.#find(id);
     if (progress === undefined) return;
     progress.lastCaughtUpMs = -Infinity;
     progress.lastFetchMs = -1;
   }
 
+  #find(id: number): Follower | undefined {
+    for (const follower of this.#followers) if (follower.id === id) return follower;
+    return undefined;
+  }
+
   #healthOf(id: number, ownHealth: ReplicaHealth): ReplicaHealth {
-    return id === this.#nodeId ? ownHealth : (this.#followers.get(id)?.health ?? 'fit');
+    return id === this.#nodeId ? ownHealth : (this.#find(id)?.health ?? 'fit');
   }
 
   #offsetOf(id: number, ownOffset: number): number {
-    return id === this.#nodeId ? ownOffset : (this.#followers.get(id)?.logEndOffset ?? -1);
+    return id === this.#nodeId ? ownOffset : (this.#find(id)?.logEndOffset ?? -1);
   }
 
   #track(now: number): void {
-    const { replicas, isr } = this.#assignment;
-    for (const id of replicas) {
-      if (id === this.#nodeId || this.#followers.has(id)) continue;
-      this.#followers.set(id, {
-        logEndOffset: -1,
-        logStartOffset: -1,
-        lastFetchMs: -1,
-        lastCaughtUpMs: isr.includes(id) ? now : -Infinity,
-        leaderEndOffset: -1,
-        brokerEpoch: -1,
-        health: 'fit',
-      });
-    }
-    for (const id of this.#followers.keys()) if (!replicas.includes(id)) this.#followers.delete(id);
+    const { replicas, isr, partitionEpoch } = this.#assignment;
+    // The high watermark would not wait for another member.
+    assert(
+      isr.every((id) => replicas.includes(id)),
+      'an in-sync set must consist of replicas',
+    );
+    const ids = replicas.filter((id) => id !== this.#nodeId);
+    const followers = ids.map((id) => this.#find(id) ?? newFollower(id, isr.includes(id) ? now : -Infinity));
+    for (const follower of followers) follower.isInSync = isr.includes(follower.id);
+    this.#followers = followers.length === 0 ? noFollowers : followers;
+    this.#inSyncCount = isr.length;
+    this.#count = replicas.length;
+    this.#partitionEpoch = partitionEpoch;
   }
+}
+
+function newFollower(id: number, lastCaughtUpMs: number): Follower {
+  return {
+    id,
+    isInSync: false,
+    logEndOffset: -1,
+    logStartOffset: -1,
+    lastFetchMs: -1,
+    lastCaughtUpMs,
+    leaderEndOffset: -1,
+    sentOffset: -1,
+    brokerEpoch: -1,
+    health: 'fit',
+  };
 }

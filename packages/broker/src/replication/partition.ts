@@ -50,6 +50,8 @@ export interface ReplicaNode {
 const failedLog = refused(ErrorCode.KAFKA_STORAGE_ERROR, 'The log directory is offline.');
 const resigning = refused(ErrorCode.KAFKA_STORAGE_ERROR, 'The replica is damaged and hands over its leadership.');
 const NO_LEADER = -1;
+/** Partitions without a reassignment share this array, so that it stays in the processor's cache. */
+const noReplicas: readonly number[] = [];
 /** Tombstones stay for this long after another replica has read from this one to repair itself. */
 const REPAIR_HOLD_MS = 30_000;
 /** Twice the default of replica.fetch.wait.max.ms. */
@@ -69,8 +71,8 @@ export class Partition {
   undecidedTransactions: readonly OffsetRange[] = [];
   readonly #node: ReplicaNode;
   readonly #copies = new FollowerCopies((id) => this.#replicas?.follower(id) !== undefined && this.#node.activeBrokerEpoch(id) !== null);
-  /** The offset of the last response with records, for each follower and for all consumers together. */
-  readonly #sentOffsets = new Map<number | null, number>();
+  /** The offset of the last response with records to any consumer. */
+  #sentOffset = -1;
   #repairHold: LogCopy | null = null;
   readonly #resignation: Resignation;
   readonly #sync: UnreplicatedSync;
@@ -82,7 +84,7 @@ export class Partition {
   #replicas: InSyncReplicas | null = null;
   /** The first offset of this leader's epoch. A follower must have reached it to join the in-sync set. */
   #epochStartOffset = 0;
-  #addingReplicas: readonly number[] = [];
+  #addingReplicas = noReplicas;
   /** The last partition epoch that is known to have no eligible leader replicas, whose records the high watermark must not pass. */
   #epochWithoutEligible = -1;
   /** Whether a reassignment removes this replica. */
@@ -179,7 +181,7 @@ export class Partition {
     const hasChanged = leaderEpoch !== this.#leaderEpoch || leader !== this.#leaderId;
     if (leaderEpoch < this.#leaderEpoch) return false;
     assert(leaderEpoch > this.#leaderEpoch || leader === this.#leaderId, `${this.name} has two leaders in epoch ${leaderEpoch}`);
-    this.#addingReplicas = registration.addingReplicas;
+    this.#addingReplicas = registration.addingReplicas.length === 0 ? noReplicas : registration.addingReplicas;
     if (registration.eligibleLeaderReplicas.length + registration.lastKnownElr.length === 0)
       this.#epochWithoutEligible = registration.partitionEpoch;
     this.#isLeaving = registration.removingReplicas.includes(this.#node.nodeId);
@@ -209,17 +211,17 @@ export class Partition {
 
   /** Whether fewer replicas are in sync than min.insync.replicas, or than there are replicas if that is less. */
   get isUnderMinIsr(): boolean {
-    return this.#replicas !== null && this.#replicas.isr.length < this.#minIsr(this.#replicas);
+    return this.#replicas !== null && this.#replicas.inSyncCount < this.#minIsr(this.#replicas);
   }
 
   get isAtMinIsr(): boolean {
-    return this.#replicas !== null && this.#replicas.isr.length === this.#minIsr(this.#replicas);
+    return this.#replicas !== null && this.#replicas.inSyncCount === this.#minIsr(this.#replicas);
   }
 
   /** Whether followers need each high watermark at once: one is about to lead, or could commit nothing if this leader failed. */
   get isHighWatermarkUrgent(): boolean {
     const replicas = this.#replicas;
-    return replicas === null || replicas.isr.length <= this.#minIsr(replicas) || this.writes.isHandingOver;
+    return replicas === null || replicas.inSyncCount <= this.#minIsr(replicas) || this.writes.isHandingOver;
   }
 
   /** See `WriteFacts`. */
@@ -227,7 +229,7 @@ export class Partition {
     const replicas = this.#replicas;
     if (replicas === null) return Infinity;
     const inSync = replicas.highWatermark(Infinity);
-    return replicas.isr.length < replicas.all.length ? Math.min(inSync, this.#lowestJoining(replicas)) : inSync;
+    return replicas.inSyncCount < replicas.count ? Math.min(inSync, this.#lowestJoining(replicas)) : inSync;
   }
 
   /** Whether a reassignment adds a replica on this broker. */
@@ -237,7 +239,7 @@ export class Partition {
 
   /** Whether this leader has a replica that is not in sync. */
   get isUnderReplicated(): boolean {
-    return this.#replicas !== null && this.#replicas.isr.length < this.#replicas.all.length;
+    return this.#replicas !== null && this.#replicas.inSyncCount < this.#replicas.count;
   }
 
   /** See `Log.checkAhead`. */
@@ -258,7 +260,7 @@ export class Partition {
       leaderEpoch: this.#leaderEpoch,
       origin,
       now,
-      isReplicated: this.#replicas !== null && this.#replicas.isr.length > 1,
+      isReplicated: this.#replicas !== null && this.#replicas.inSyncCount > 1,
       checked: more?.checked,
       onStored: more?.onStored,
     });
@@ -312,10 +314,12 @@ export class Partition {
 
   /** Call it for each response with records. @param followerId null for a consumer */
   noteSent(followerId: number | null, offset: number, bytes: number): void {
+    const follower = followerId === null ? undefined : this.#replicas?.follower(followerId);
     // A follower refuses a whole response. A consumer stops at the damaged batch, and several consumers often read the same offset.
-    const suspected = followerId === null ? Math.min(bytes, MAX_SUSPECTED_BYTES) : bytes;
-    if (this.#sentOffsets.get(followerId) === offset) this.#node.repairs?.suspect(this, offset, suspected);
-    this.#sentOffsets.set(followerId, offset);
+    const suspected = follower === undefined ? Math.min(bytes, MAX_SUSPECTED_BYTES) : bytes;
+    if ((follower?.sentOffset ?? this.#sentOffset) === offset) this.#node.repairs?.suspect(this, offset, suspected);
+    if (follower === undefined) this.#sentOffset = offset;
+    else follower.sentOffset = offset;
   }
 
   /** See `LogDamage.checkAt`. A failed read takes the log offline. */
@@ -573,14 +577,14 @@ export class Partition {
    */
   #minIsr(replicas: InSyncReplicas): number {
     const added = this.#epochWithoutEligible === replicas.partitionEpoch ? this.#addingReplicas.length : 0;
-    return Math.min(this.log.config.minInSyncReplicas, replicas.all.length - added);
+    return Math.min(this.log.config.minInSyncReplicas, replicas.count - added);
   }
 
   #written(): void {
     if (this.#isClosed || this.#replicas === null) return;
     this.writes.advance();
     // Followers read up to the end of the log, not only what is committed.
-    if (this.#replicas.all.length > 1) this.notifyData('written');
+    if (this.#replicas.count > 1) this.notifyData('written');
   }
 
   /** Producers get the error at once. Coordinators wait for room: an error would close them, and their requests have a time-out. */
