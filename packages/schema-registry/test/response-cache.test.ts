@@ -1,7 +1,15 @@
 import { describe, expect, test } from 'vitest';
+import { RegistryState } from '../src/core/registry-state.js';
+import { ResponseCache } from '../src/http/response-cache.js';
 import { TestServer } from './test-server.js';
 
 const avro = (name: string) => ({ schema: JSON.stringify({ type: 'record', name, fields: [] }) });
+
+function stateWithOneRecord(): RegistryState {
+  const state = new RegistryState();
+  state.replay({ keytype: 'NOOP' }, 0);
+  return state;
+}
 
 describe('cached responses', () => {
   test('change with the state', async () => {
@@ -21,6 +29,26 @@ describe('cached responses', () => {
     await server.request('PUT', '/config/a', { alias: 'b' });
     expect(await latest()).toMatchObject({ subject: 'b', version: 1 });
     await server.stop();
+  });
+
+  function cacheWithResponse(): { cache: ResponseCache; state: RegistryState } {
+    const cache = new ResponseCache();
+    const state = stateWithOneRecord();
+    expect(cache.get('/schemas/ids/1', state)).toBeUndefined();
+    cache.set('/schemas/ids/1', Buffer.from('one'));
+    return { cache, state };
+  }
+
+  test('are returned while the state is unchanged', () => {
+    const { cache, state } = cacheWithResponse();
+    expect(cache.get('/schemas/ids/1', state)?.toString()).toBe('one');
+  });
+
+  test('are dropped if a recreated topic has as many records as the old one', () => {
+    const { cache, state } = cacheWithResponse();
+    const recreated = stateWithOneRecord();
+    expect(recreated.revision).toBe(state.revision);
+    expect(cache.get('/schemas/ids/1', recreated)).toBeUndefined();
   });
 
   test('differ by URL and content type', async () => {
