@@ -1,9 +1,9 @@
-/** Protobuf schemas that differ only in JSON names. */
+/** Schemas that differ from a stored one only in their spelling. */
 import { parseSchema } from '@millrace/schema';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { lookupSchema } from '../src/core/lookup-schema.js';
 import { registeredAlready, schemaRecord } from '../src/core/register-schema.js';
-import { refusal, RegistryStory } from './registry-story.js';
+import { avroRecord, refusal, RegistryStory } from './registry-story.js';
 
 const named = `syntax = "proto2"; package shop;
 message Order {
@@ -68,4 +68,20 @@ test('prefers the version with exactly the text, wherever it is', () => {
   const elsewhere = storyWith(['s', named]);
   elsewhere.register(':.other:s', proto(plain));
   expect(lookupSchema(elsewhere.registry, 's', proto(plain)).subject).toBe(':.other:s');
+});
+
+test('finds a version that is not stored in canonical form, each time', () => {
+  const story = new RegistryStory();
+  const schema = avroRecord('A', ['a']);
+  const content = { schemaType: 'AVRO', schema: JSON.stringify(JSON.parse(schema), null, 2), references: [] };
+  story.apply({ records: [schemaRecord('s', 1, 7, content as never)], response: null });
+  expect([1, 2, 3].map(() => lookupSchema(story.registry, 's', { schema }).id)).toEqual([7, 7, 7]);
+});
+
+test('parses only the latest version to register another one', () => {
+  const story = new RegistryStory();
+  for (let version = 1; version <= 20; version++) story.register('s', avroRecord('A', [], [`a${version}`]));
+  const parses = vi.spyOn(story.registry.parsed, 'ofStored');
+  expect(story.register('s', avroRecord('A', [], ['last'])).version).toBe(21);
+  expect(new Set(parses.mock.calls.map(([{ version }]) => version))).toEqual(new Set([20]));
 });

@@ -78,7 +78,7 @@ export function lookupDraft(
 export function meansTheSame(registry: Registry, { parsed, content }: CanonicalSchema, stored: StoredVersion): boolean {
   if (!hasSameTypeAndContract(content, stored)) return false;
   if (hasSameReferences(parsed, stored)) {
-    return stored.content.schema === content.schema || registry.parsed.ofStored(stored).canonicalString === content.schema;
+    return stored.content.schema === content.schema || registry.parsed.canonicalTextOf(stored) === content.schema;
   }
   return parsed.references.length === 0 && stored.content.references.length > 0 && isResolved(parsed, registry.parsed.ofStored(stored));
 }

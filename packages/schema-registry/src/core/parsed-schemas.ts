@@ -8,7 +8,7 @@ import { invalidSchema, RegistryError } from './registry-error.js';
 import type { RegistryState } from './registry-state.js';
 import { SchemaCache } from './schema-cache.js';
 import { LATEST_VERSION, type SchemaDraft } from './schema-request.js';
-import type { StoredVersion } from './stored-version.js';
+import type { SchemaContent, StoredVersion } from './stored-version.js';
 
 export interface ParseOptions {
   /** References without a context are looked up in the context of this subject. */
@@ -23,6 +23,8 @@ export class ParsedSchemas {
   readonly guids: KnownGuids;
   readonly #state: RegistryState;
   readonly #cache: SchemaCache;
+  /** The stored schemas whose text is known to be in canonical form. */
+  readonly #canonical: WeakSet<SchemaContent>;
   readonly #mayRead: MayRead;
 
   /** @param source how many schemas the cache keeps, or the instance whose caches this one shares */
@@ -30,6 +32,7 @@ export class ParsedSchemas {
     this.guids = typeof source === 'number' ? new KnownGuids(state) : source.guids;
     this.#state = state;
     this.#cache = typeof source === 'number' ? new SchemaCache(state, source) : source.#cache;
+    this.#canonical = typeof source === 'number' ? new WeakSet() : source.#canonical;
     this.#mayRead = mayRead;
   }
 
@@ -61,6 +64,18 @@ export class ParsedSchemas {
   /** Parses a stored schema. @throws RegistryError 42201 */
   ofStored({ subject, content }: StoredVersion): AnySchema {
     return this.#ofAnySize(content, { subject, isNew: false });
+  }
+
+  /**
+   * Each new schema is compared with all versions of its subject, which need not fit into the cache. So a version is parsed for this only
+   * once, unless it has references, which may lead to another schema later. @throws RegistryError 42201
+   */
+  canonicalTextOf(stored: StoredVersion): string {
+    const { content } = stored;
+    if (this.#canonical.has(content)) return content.schema;
+    const { canonicalString } = this.ofStored(stored);
+    if (canonicalString === content.schema && content.references.length === 0) this.#canonical.add(content);
+    return canonicalString;
   }
 
   #parse(draft: SchemaDraft, { subject, isNew }: ParseOptions, kind: string): AnySchema {
