@@ -1,4 +1,5 @@
 /** Compares numbers of JSON by their digits, because different numbers may have the same nearest double. Any exponent is cheap here. */
+import { isCloseToDouble } from './close-to-double.js';
 
 /** A decimal digit has fewer bits, so it adds fewer factors 2 or 5 to a number. */
 const BITS_PER_DIGIT = 4;
@@ -32,7 +33,7 @@ export function isExactNumber(text: string): boolean {
 
 /** Whether reading the text as a double loses something that its writer had. */
 export function isRounded(text: string): boolean {
-  return !isExactNumber(text) && !isPrintedDouble(text);
+  return !isCloseToDouble(text) && !isExactNumber(text) && !isPrintedDouble(text);
 }
 
 /** The most digits that `toPrecision` prints. */
