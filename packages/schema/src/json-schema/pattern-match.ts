@@ -1,13 +1,21 @@
 import { MAX_PATTERN_LENGTH, PatternCache, patternSize, patternSizeProblem } from '@millrace/config/patterns';
 import { RE2JS } from 're2js';
+import { matchesGreedily, type CharacterRuns } from './character-runs.js';
 import { translatedPattern } from './translate-pattern.js';
 
-const patterns = new PatternCache((pattern) => {
+interface Prepared {
+  readonly compiled: RE2JS | undefined;
+  readonly size: number;
+  readonly runs?: CharacterRuns | undefined;
+}
+
+const patterns = new PatternCache((pattern): Prepared => {
   // The estimate knows RE2's syntax, in which `\u{2000}` would be a count.
   const estimated = pattern.replaceAll(/\\(?:u\{[\da-fA-F]+\}|.)/gs, (escape) => escape.slice(0, 2));
   if (patternSizeProblem(estimated) !== null) return { compiled: undefined, size: Infinity };
   const translated = translatedPattern(pattern);
-  if (translated !== undefined) return { compiled: compile(translated.source), size: Math.max(translated.size, patternSize(estimated)) };
+  if (translated !== undefined)
+    return { compiled: compile(translated.source), size: Math.max(translated.size, patternSize(estimated)), runs: translated.runs };
   // RE2 would read a back reference as another escape.
   if (pattern.match(/\\./gs)?.some((escape) => /[1-9k]/.test(escape)) === true)
     return { compiled: undefined, size: patternSize(estimated) };
@@ -20,7 +28,9 @@ const patterns = new PatternCache((pattern) => {
  * (look-around, back references) or that is too large: a registry stores such patterns, but they are not run here.
  */
 export function patternFinds(pattern: string, text: string): boolean | undefined {
-  return pattern.length > MAX_PATTERN_LENGTH ? undefined : patterns.get(pattern).compiled?.matcher(text).find();
+  if (pattern.length > MAX_PATTERN_LENGTH) return undefined;
+  const { compiled, runs } = patterns.get(pattern);
+  return compiled && ((runs !== undefined && matchesGreedily(runs, text)) || compiled.matcher(text).find());
 }
 
 /** The steps that each character of a text can cost. Infinity for a pattern that is too large to run. */

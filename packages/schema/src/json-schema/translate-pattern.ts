@@ -4,6 +4,7 @@
  */
 import { RegExpParser, type AST } from '@eslint-community/regexpp';
 import { MAX_PATTERN_SIZE } from '@millrace/config/patterns';
+import { characterRuns, type CharacterRuns } from './character-runs.js';
 
 export interface Translated {
   readonly source: string;
@@ -28,14 +29,14 @@ const EVERYTHING = String.raw`\x{0}-\x{10ffff}`;
 const foreignSyntax = /\\[pPaAzQ]|(?<!\\)\[\^?\][^[]*\]|\\x\{|\[:\^?[a-z]+:\]|[\u{10000}-\u{10ffff}]/u;
 
 /** Returns undefined if the pattern is not one of ECMAScript, is too large, or has look-around or back references. */
-export function translatedPattern(pattern: string): Translated | undefined {
+export function translatedPattern(pattern: string): (Translated & { readonly runs: CharacterRuns | undefined }) | undefined {
   // Many schemas escape punctuation such as `\-`, which the flag u forbids.
   const strict = pattern.replaceAll(/\\(.)/gs, (escape, letter: string) =>
     /[ -/:-@_`~]/.test(letter) ? `\\x${letter.charCodeAt(0).toString(16)}` : escape,
   );
   const tree = parsed(strict, true) ?? (foreignSyntax.test(pattern) ? undefined : parsed(pattern, false));
   try {
-    return tree === undefined ? undefined : new Translator().pattern(tree);
+    return tree === undefined ? undefined : { ...new Translator().pattern(tree), runs: characterRuns(tree) };
   } catch (error) {
     if (error instanceof RangeError) return undefined;
     throw error;

@@ -14,7 +14,7 @@ const dialects = {
 } as const;
 
 const values: readonly unknown[] = [
-  null, true, false, 0, 1, -1, 1.5, 0.3, 3, 10, '', 'a', 'abc', 'abcdef', '𝒳𝒴', [], [1], ['a'], ['a', 1], ['a', 'a'], [1, 1.0], [{ a: 1, b: 2 }, { b: 2, a: 1 }],
+  null, true, false, 0, 1, -1, 1.5, 0.3, 3, 10, '', 'a', 'abc', 'abcdef', '𝒳𝒴', '𝒳', '𝒳𝒴𝒳', '𝒳𝒴ab', '1', [], [1], ['a'], ['a', 1], ['a', 'a'], [1, 1.0], [{ a: 1, b: 2 }, { b: 2, a: 1 }],
   {}, { a: 1 }, { a: 'x' }, { a: 'x', b: 2 }, { a: 'x', b: 'y', c: 3 }, { b: 1 }, { x1: 1 }, { x1: 'z', y: 1 }, { a: { a: { a: 'x' } } }, { kind: 'b', b: 1 }, { kind: 'a', a: 's' },
 ];
 

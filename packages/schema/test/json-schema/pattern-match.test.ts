@@ -26,6 +26,18 @@ test('matches what RegExp matches', () => {
   fc.assert(property, { seed: firstSeed(), numRuns: caseCount({ short: 200, full: 20_000 }) });
 });
 
+test('matches what RegExp matches for a sequence of repeated sets', () => {
+  const atom = fc.constantFrom(...String.raw`a 1 - . \$ \d \D \w \W \s \S [a-c] [^a\d] [^\S] [\d\-é] [^] [] [^\p{L}]`.split(' '));
+  const run = fc.tuple(atom, fc.constantFrom('', '', '*', '+', '?', '+?', '{2}', '{0}', '{1,2}')).map((parts) => parts.join(''));
+  const pattern = fc.tuple(fc.constantFrom('', '^'), fc.array(run, { maxLength: 3 }), fc.constantFrom('', '$'));
+  const code = fc.string({ unit: fc.constantFrom(...Array.from('aad11-$ \n\r\x7f\x80é😀')), maxLength: 4 });
+  const property = fc.property(pattern, fc.array(code, { minLength: 50, maxLength: 50 }), (parts, texts) => {
+    const source = parts.flat().join('');
+    expect(texts.map((one) => patternFinds(source, one))).toEqual(texts.map((one) => new RegExp(source, 'u').test(one)));
+  });
+  fc.assert(property, { seed: firstSeed(), numRuns: caseCount({ short: 300, full: 20_000 }) });
+});
+
 test.each(['^a{1,2000}$', '^a{1001}$', '^a{1500,}$', '^(?:a{50}){20,40}$', '^(?:a{1001}){0,2}$'])(
   'counts beyond 1,000 in %s',
   (pattern) => {

@@ -14,17 +14,31 @@ function typeChecks(json: JsonObject): Check[] {
   const type = json.get('type');
   const words = typeof type === 'string' ? [type] : isJsonArray(type) ? type.filter((word) => typeof word === 'string') : undefined;
   if (words === undefined) return [];
-  const [only] = words;
-  if (words.length === 1 && only !== undefined)
-    return [(value) => (isOfType(value, only) ? undefined : problem(`expected ${only}, got ${typeOf(value)}`))];
-  return [
-    (value) => (words.some((word) => isOfType(value, word)) ? undefined : problem(`expected ${words.join(' or ')}, got ${typeOf(value)}`)),
-  ];
+  const allowed = words.reduce((bits, word) => bits | (typeBits.get(word) ?? 0), 0);
+  const expected = `expected ${words.join(' or ')}, got `;
+  return [(value) => ((typeBitsOf(value) & allowed) !== 0 ? undefined : problem(expected + typeOf(value)))];
 }
 
-function isOfType(value: unknown, word: string): boolean {
-  if (word !== 'integer') return typeOf(value) === word;
-  return Number.isInteger(value) || (value instanceof JsonNumber && isWholeNumber(value.text));
+const STRING = 1;
+const NUMBER = 2;
+const INTEGER = 4;
+const BOOLEAN = 8;
+const NULL = 16;
+const ARRAY = 32;
+const OBJECT = 64;
+const typeBits: ReadonlyMap<string, number> = new Map(
+  Object.entries({ string: STRING, number: NUMBER, integer: INTEGER, boolean: BOOLEAN, null: NULL, array: ARRAY, object: OBJECT }),
+);
+
+/** All types that a value has. This runs for every part of every record, and bits are faster to compare than words. */
+function typeBitsOf(value: unknown): number {
+  if (typeof value === 'string') return STRING;
+  if (typeof value === 'number') return Number.isInteger(value) ? NUMBER | INTEGER : Number.isFinite(value) ? NUMBER : 0;
+  if (typeof value !== 'object') return typeof value === 'boolean' ? BOOLEAN : 0;
+  if (value === null) return NULL;
+  if (Array.isArray(value)) return ARRAY;
+  if (!(value instanceof JsonNumber)) return OBJECT;
+  return isWholeNumber(value.text) ? NUMBER | INTEGER : NUMBER;
 }
 
 function typeOf(value: unknown): string {
@@ -40,7 +54,9 @@ function valueChecks(json: JsonObject, dialect: Dialect): Check[] {
   if (isJsonArray(values)) {
     const keys = new Set(values.flatMap(keysOf));
     const allowed = excerpt([...new Set(values.map((value) => keysOf(value)[0]))].join(', '));
+    const strings = new Set<unknown>(values.filter((value) => typeof value === 'string'));
     checks.push((value) => {
+      if (strings.has(value)) return undefined;
       const key = valueKey(value);
       return keys.has(key) ? undefined : problem(`expected one of ${allowed}, got ${excerpt(key)}`);
     });
@@ -49,6 +65,7 @@ function valueChecks(json: JsonObject, dialect: Dialect): Check[] {
   if (constant !== undefined && dialect !== 'draft-04') {
     const [expected, rounded] = keysOf(constant);
     checks.push((value) => {
+      if (value === constant) return undefined;
       const key = valueKey(value);
       return key === expected || key === rounded ? undefined : problem(`expected ${excerpt(expected)}, got ${excerpt(key)}`);
     });
@@ -75,17 +92,21 @@ function textChecks({ json, finds, checksFormats }: CheckMaker, dialect: Dialect
     checks.push((value) =>
       typeof value === 'string' && isWrong(value) ? problem(`expected ${expected}, got ${shownText(value)}`) : undefined,
     );
-  if (minimum !== undefined) add((value) => lengthOf(value) < minimum, `at least ${minimum} characters`);
-  if (maximum !== undefined) add((value) => lengthOf(value) > maximum, `at most ${maximum} characters`);
+  // A code point takes one or two units, so most strings need no counting.
+  if (minimum !== undefined) add((value) => value.length < 2 * minimum && lengthOf(value) < minimum, `at least ${minimum} characters`);
+  if (maximum !== undefined) add((value) => value.length > maximum && lengthOf(value) > maximum, `at most ${maximum} characters`);
   if (typeof pattern === 'string') add((value) => finds(pattern, value) === false, `a match of the pattern ${pattern}`);
   if (checksFormats && typeof format === 'string' && !isModern(dialect))
     add((value) => !matchesFormat(format, value), `the format ${format}`);
   return checks;
 }
 
+const highSurrogate = /[\ud800-\udbff]/;
+
 /** In code points, as the specification counts. */
 function lengthOf(text: string): number {
   let { length } = text;
+  if (!highSurrogate.test(text)) return length;
   for (let index = 0; index < text.length; index++) if ((text.codePointAt(index) ?? 0) > 0xffff) length--;
   return length;
 }
