@@ -3,6 +3,7 @@
  * a consumer received, so the topic, the part and the types cannot be mixed up.
  */
 import { checkOptionNames, valueText } from '@millrace/config/options';
+import { isPromise } from '@millrace/platform/value-kinds';
 import {
   json,
   SerdeError,
@@ -135,7 +136,7 @@ export class Topic<K, V, ReadKey = K, ReadValue = V> {
     if (problem !== null) throw new TypeError(`topic ${this.name}: ${problem}`);
     // A copy, because serializers may add the schema ID to the headers.
     const written = headers === undefined ? receivedHeaders(this.name, given.record) : pairsOf(this.name, headers);
-    const [keyBytes, valueBytes] = await both(
+    const parts = both(
       () => {
         const serializer: KeySerializer<K> = this.#key.serializer;
         serializer.checkKey?.(this.name, key);
@@ -143,6 +144,7 @@ export class Topic<K, V, ReadKey = K, ReadValue = V> {
       },
       () => this.#value.serializer.serialize(this.name, value, written),
     );
+    const [keyBytes, valueBytes] = Array.isArray(parts) ? parts : await parts;
     return { ...rest, topic: this.name, key: keyBytes, value: valueBytes, headers: written };
   }
 
@@ -156,10 +158,12 @@ export class Topic<K, V, ReadKey = K, ReadValue = V> {
       throw new TypeError(
         `topic ${this.name} cannot decode a record of topic ${record.topic}. To decode it anyway, pass only its key, value and headers`,
       );
-    const [key, value] = await both(
-      () => this.#key.deserializer.deserialize(this.name, record.key, record.headers),
-      () => this.#value.deserializer.deserialize(this.name, record.value, record.headers),
+    const { headers } = record;
+    const parts = both(
+      () => this.#key.deserializer.deserialize(this.name, record.key, headers),
+      () => this.#value.deserializer.deserialize(this.name, record.value, headers),
     );
+    const [key, value] = Array.isArray(parts) ? parts : await parts;
     // A deserializer has the type of its serializer, which `AsRead` narrows to what it returns.
     return { key: key as AsRead<ReadKey> | null, value: value as AsRead<ReadValue> | null, record };
   }
@@ -214,6 +218,7 @@ function pairsOf(topic: string, headers: RecordHeaders): EncodedTopicRecord['hea
 
 /** The schema IDs describe the received bytes. A reader would apply them to the new ones. */
 function receivedHeaders(topic: string, record: RecordToDecode | undefined): EncodedTopicRecord['headers'] {
+  if (record === undefined) return [];
   return pairsOf(topic, (record?.headers ?? []) as RecordHeaders).filter(([name]) => !isSchemaIdHeader(name));
 }
 
@@ -257,17 +262,33 @@ function checkSerde(caller: string, part: Part, serde: unknown): asserts serde i
   if (own !== part) throw new TypeError(`${place}: the serializer would use the subject of the ${own}s. Create it with part: '${part}'`);
 }
 
-/** Starts both before it waits, because the caller may change the record as soon as the call returns. The key's error comes first. */
-async function both<K, V>(ofKey: () => K | Promise<K>, ofValue: () => V | Promise<V>): Promise<[K, V]> {
-  const [key, value] = [ofPart('key', ofKey), ofPart('value', ofValue)];
+/**
+ * Starts both before it waits, because the caller may change the record as soon as the call returns. The key's error comes first. It
+ * returns a promise only if a part fails or needs one, because promises cost more than the serialization of a small record.
+ */
+function both<K, V>(ofKey: () => K | Promise<K>, ofValue: () => V | Promise<V>): [K, V] | Promise<[K, V]> {
+  const key = started(ofKey);
+  const value = started(ofValue);
+  return isPromise(key) || isPromise(value) ? bothAwaited(ofPart('key', key), ofPart('value', value)) : [key as K, value as V];
+}
+
+function started<T>(run: () => T | Promise<T>): T | Promise<T> {
+  try {
+    return run();
+  } catch (error) {
+    return Promise.reject(error);
+  }
+}
+
+async function bothAwaited<K, V>(key: Promise<K>, value: Promise<V>): Promise<[K, V]> {
   value.catch(() => {});
   return [await key, await value];
 }
 
 /** Adds the part to errors of serdes that do not know it. */
-async function ofPart<T>(part: Part, run: () => T | Promise<T>): Promise<T> {
+async function ofPart<T>(part: Part, result: T | Promise<T>): Promise<T> {
   try {
-    return await run();
+    return await result;
   } catch (error) {
     if (!(error instanceof SerdeError) || error.part !== undefined) throw error;
     throw new SerdeError(error.reason, error.detail, { topic: error.topic, part, isBadRecord: error.isBadRecord }, error.cause);

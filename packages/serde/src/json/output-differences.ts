@@ -2,6 +2,7 @@
 import { hasMembers } from '@millrace/serialization';
 
 export type Path = readonly (string | number)[];
+type Members = Readonly<Record<string, unknown>>;
 
 /** Also ends the walk through a value that contains itself. */
 export const MAX_DEPTH = 500;
@@ -19,8 +20,28 @@ export function isSameJson(one: unknown, other: unknown, depth: number = 0): boo
     return one === other && typeof one !== 'bigint';
   if (depth > MAX_DEPTH || Array.isArray(one) !== Array.isArray(other)) return false;
   if (!Array.isArray(one) && !isPlainObject(one)) return false;
-  const isShared = (name: string): boolean => isSameJson(Reflect.get(one, name), Reflect.get(other, name), depth + 1);
-  return Object.keys(one).every(isShared) && Object.keys(other).every((name) => Object.hasOwn(one, name) || isShared(name));
+  return isPlainList(one) && isPlainList(other) ? hasSameItems(one, other, depth + 1) : hasSameMembers(one, other, depth + 1);
+}
+
+/** Whether an array has neither holes nor named members, so that its indexes need not become strings. */
+function isPlainList(value: object): value is readonly unknown[] {
+  return Array.isArray(value) && !value.includes(undefined) && Object.values(value).length === value.length;
+}
+
+function hasSameItems(one: readonly unknown[], other: readonly unknown[], depth: number): boolean {
+  if (one.length !== other.length) return false;
+  for (let index = 0; index < one.length; index++) if (!isSameJson(one[index], other[index], depth)) return false;
+  return true;
+}
+
+function hasSameMembers(one: object, other: object, depth: number): boolean {
+  const [members, otherMembers] = [one, other] as [Members, Members];
+  const names = Object.keys(one);
+  for (const name of names) if (!isSameJson(members[name], otherMembers[name], depth)) return false;
+  if (one === other) return true;
+  return Object.keys(other).every(
+    (name, index) => name === names[index] || Object.hasOwn(one, name) || isSameJson(members[name], otherMembers[name], depth),
+  );
 }
 
 /** The places at which two outputs differ. An object whose content cannot be seen, or that contains itself, differs from every other one. */
@@ -43,7 +64,7 @@ function compared(one: unknown, other: unknown, path: (string | number)[], found
   if (steps === undefined && !hasSameJson(one, other)) found.push([...path]);
   for (const step of steps ?? []) {
     path.push(step);
-    const hasEnded = compared(Reflect.get(one as object, step), Reflect.get(other as object, step), path, found);
+    const hasEnded = compared((one as Members)[step], (other as Members)[step], path, found);
     path.pop();
     if (!hasEnded) return false;
   }
@@ -64,7 +85,7 @@ function hasSameJson(one: unknown, other: unknown): boolean {
 }
 
 export function hasToJson(value: unknown): value is { toJSON(): unknown } {
-  return typeof value === 'object' && value !== null && typeof Reflect.get(value, 'toJSON') === 'function';
+  return typeof value === 'object' && value !== null && typeof (value as Members)['toJSON'] === 'function';
 }
 
 function isCollection(value: unknown): value is Iterable<unknown> {

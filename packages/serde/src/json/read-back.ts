@@ -6,6 +6,7 @@ import { isPromise } from '@millrace/platform/value-kinds';
 import { ValueError } from '../serde-error.js';
 import type { Warn } from '../warnings.js';
 import { differences, isSameJson, type Path } from './output-differences.js';
+import { plainCopy } from './plain-copy.js';
 import { pathOf, type StandardResult } from './standard-result.js';
 
 export interface RecordRules {
@@ -29,7 +30,7 @@ export interface Failures {
 /** The places at which a reader would reject the record, or not get the output. */
 export function* failuresOf(record: unknown, output: unknown, { validate, throughJson }: RecordRules): Steps<Failures> {
   try {
-    const { value, issues } = yield validate(throughJson(record));
+    const { value, issues } = yield validate(plainCopy(record) ?? throughJson(record));
     if (!issues) return { places: differences(value, output), isRejected: false };
     return { places: issues.length === 0 ? [[]] : issues.map(pathOf), isRejected: true };
   } catch (error) {
