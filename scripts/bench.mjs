@@ -25,7 +25,7 @@ try {
   else if (!has('--source') && !(name === 'broker' && has('--bootstrap-server')) && name !== 'report') {
     if (onBuiltLibraries.includes(name)) await buildPackages(['@millrace/benchmarks']);
     await buildProgram('millrace-broker');
-    if (name === 'registry') await buildProgram('millrace-schema-registry');
+    if (name === 'registry' || name === 'serde') await buildProgram('millrace-schema-registry');
     if (name === 'mysql' || name === 'mongodb') await buildProgram('millrace-connect');
   }
 } catch (error) {

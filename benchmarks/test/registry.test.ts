@@ -19,6 +19,12 @@ describe('the registry benchmark', () => {
     expect(JSON.parse(logRecord(7).value)).toMatchObject({ id: 7, version: 1, schema: schemaText(7) });
   });
 
+  test('sends new versions to the first hundred subjects', () => {
+    const [one, other] = [205, 305].map((from) => String(requestsOf('version', { from, count: 1 })[0]).split('\r\n'));
+    expect([one[0], other[0]]).toEqual(Array(2).fill('POST /subjects/events.number-6-value/versions HTTP/1.1'));
+    expect(one.at(-1)).not.toBe(other.at(-1));
+  });
+
   test('sends valid HTTP/1.1 requests', () => {
     const [request] = requestsOf('known', { from: 3, count: 1 });
     const [head = '', body = ''] = (request?.toString() ?? '').split('\r\n\r\n');

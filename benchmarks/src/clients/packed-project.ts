@@ -20,8 +20,11 @@ export function packedService(): string {
     mkdirSync(join(directory, target), { recursive: true });
     execFileSync('tar', ['-xzf', tarball, '-C', target, '--strip-components=1'], { cwd: directory });
   }
-  const outfile = join(directory, 'service.mjs');
-  const entryPoints = [join(import.meta.dirname, 'service-process.ts')];
-  buildSync({ entryPoints, outfile, bundle: true, packages: 'external', format: 'esm', platform: 'node' });
+  return compiledProgram(join(import.meta.dirname, 'service-process.ts'), join(directory, 'service.mjs'));
+}
+
+/** Returns `outfile`, which runs without a loader of TypeScript, and imports the packages that it finds from its directory. */
+export function compiledProgram(source: string, outfile: string): string {
+  buildSync({ entryPoints: [source], outfile, bundle: true, packages: 'external', format: 'esm', platform: 'node' });
   return outfile;
 }

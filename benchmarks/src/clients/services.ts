@@ -109,7 +109,7 @@ export async function measureServices(
   return results;
 }
 
-async function withTopic<T>(address: Address, use: (topic: string) => Promise<T>, partitions: number = PARTITIONS): Promise<T> {
+export async function withTopic<T>(address: Address, use: (topic: string) => Promise<T>, partitions: number = PARTITIONS): Promise<T> {
   const topic = `bench-${crypto.randomUUID()}`;
   await createTopic(address, topic, partitions);
   try {

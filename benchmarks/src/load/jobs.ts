@@ -67,7 +67,7 @@ export interface RegistryJob extends Job {
 }
 
 /** See registry/requests.ts. */
-export type RegistryWork = 'by-id' | 'latest' | 'lookup' | 'known' | 'new';
+export type RegistryWork = 'by-id' | 'latest' | 'lookup' | 'known' | 'version' | 'new';
 
 export type LoadJob = ProduceJob | FetchJob | RateJob | StreamJob | RegistryJob;
 

@@ -1,7 +1,7 @@
 /** Runs all measurements of the schema registry. */
 import { Producer } from '@millrace/producer';
 import { addressText } from '@millrace/text/address';
-import type { Address } from '../arguments.js';
+import { ArgumentError, type Address } from '../arguments.js';
 import { measureBareNode, type BareNode } from '../limits/bare-node.js';
 import type { RegistryJob, RegistryWork } from '../load/jobs.js';
 import { LoadGenerator } from '../load/load-generator.js';
@@ -64,8 +64,10 @@ const loads: readonly Load[] = [
   { name: 'read the latest version', work: 'latest', server: 'fastify' },
   { name: 'look up a known schema', work: 'lookup', server: 'fastify' },
   { name: 'register a known schema', work: 'known', server: 'fastify' },
+  { name: 'register a new version', work: 'version', server: 'fastify' },
   { name: 'register a new schema', work: 'new', server: 'fastify' },
 ];
+const writes: ReadonlySet<RegistryWork> = new Set(['version', 'new']);
 const bareNames: Readonly<Record<BareServer, string>> = { socket: 'bare socket', node: 'bare node:http', fastify: 'bare Fastify' };
 /** New schemas that are registered in advance for each second of load. */
 const NEW_PER_SECOND = 10_000;
@@ -77,6 +79,7 @@ export async function measureRegistry(
   directory: string,
   progress: (text: string) => void,
 ): Promise<RegistryResults> {
+  const chosen = chosenLoads(options);
   const bareNode = await measureBareNode();
   // Otherwise the start would mostly consist of waiting for more group members.
   const broker = await startMillrace(brokerCommand(options.source), directory, ['group.initial.rebalance.delay.ms=0']);
@@ -97,7 +100,7 @@ export async function measureRegistry(
       const readingMs = (await metric(registry, 'schema_registry_start_read_seconds')) * 1000;
       starts.push({ responseMs, readyMs, readingMs, cpuMs: processorMs(pid), memory: residentBytes(pid) });
     }
-    const rates = await measureRates(registry, options, progress);
+    const rates = await measureRates(registry, chosen, options, progress);
     return { registry: command.from, options, rates, costs: costsOf(starts, memoryEmpty, residentBytes(registry.pid), bareNode) };
   } finally {
     await registry.stop();
@@ -136,8 +139,22 @@ async function fill({ host, port }: Address, schemas: number): Promise<void> {
   await Promise.all(Array.from({ length: schemas }, (_, index) => producer.send({ topic: TOPIC, partition: 0, ...logRecord(index + 1) })));
 }
 
+function nameOf({ name, server }: Load): string {
+  return `${name}, ${bareNames[server]}`;
+}
+
+/** @throws ArgumentError */
+function chosenLoads({ pipelining, job }: RegistryBenchOptions): Load[] {
+  const pipelined: readonly Load[] =
+    pipelining > 1 ? [{ name: `read by id, pipelined ${pipelining}`, work: 'by-id', server: 'fastify', inFlight: pipelining }] : [];
+  const chosen = [...pipelined, ...loads].filter((load) => nameOf(load).includes(job));
+  if (chosen.length === 0) throw new ArgumentError(`--job ${job}: no row has this text in its name`);
+  return chosen;
+}
+
 async function measureRates(
   registry: RunningRegistry,
+  chosen: readonly Load[],
   options: RegistryBenchOptions,
   progress: (text: string) => void,
 ): Promise<RateRow[]> {
@@ -145,12 +162,9 @@ async function measureRates(
   const bare = await BareServers.start(await responsesOf(registry.url));
   try {
     const rater = new Rater(options, generator, registry, bare);
-    const { pipelining } = options;
-    const pipelined: readonly Load[] =
-      pipelining > 1 ? [{ name: `read by id, pipelined ${pipelining}`, work: 'by-id', server: 'fastify', inFlight: pipelining }] : [];
     const rows: RateRow[] = [];
-    for (const load of [...pipelined, ...loads]) {
-      progress(`${load.name}, ${bareNames[load.server]}`);
+    for (const load of chosen) {
+      progress(nameOf(load));
       rows.push(await rater.row(load));
     }
     return rows;
@@ -193,7 +207,7 @@ class Rater {
   async row(load: Load): Promise<RateRow> {
     const registry: Rate[] = [];
     const bare: Rate[] = [];
-    const responses = load.work === 'new' ? NEW_TO_WARM_UP : this.#options.warmupRequests;
+    const responses = writes.has(load.work) ? NEW_TO_WARM_UP : this.#options.warmupRequests;
     for (const port of [this.#registry.port, this.#bare.ports[load.server]])
       await this.#generator.run({ ...this.#job(port, load), durationMs: LONGEST_WARM_UP_MS, responses });
     for (let round = 0; round < this.#options.rounds; round++) {
@@ -238,7 +252,7 @@ class Rater {
       from: 1,
       count: schemas,
     } as const;
-    if (work !== 'new') return job;
+    if (!writes.has(work)) return job;
     const count = Math.ceil((NEW_PER_SECOND * durationMs) / 1000);
     this.#nextNew += count;
     return { ...job, from: this.#nextNew - count, count };

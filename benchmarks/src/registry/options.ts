@@ -11,6 +11,8 @@ export interface RegistryBenchOptions {
   /** Requests in flight per connection in the measurements with pipelining. 1 skips them. */
   readonly pipelining: number;
   readonly schemas: number;
+  /** Only the rows whose name contains this text are measured. */
+  readonly job: string;
   readonly rounds: number;
   /** Requests before the first round, so that the code is compiled and every schema was read once. Fewer for writes. */
   readonly warmupRequests: number;
@@ -24,6 +26,7 @@ export const REGISTRY_USAGE = `npm run bench -- registry [options]
   --connections N   kept open, one request at a time on each (default 16)
   --pipelining N    measure reads with N requests on the way on each connection too
   --schemas N       in the registry, each the only one of its subject (default 10,000)
+  --job TEXT        only the rows whose name or limit contains this text, such as 'register' or 'Fastify'
   --json FILE       write the results as JSON too
   --directory DIR   for the files of the broker
   --source          run broker and registry from sources even if they are built
@@ -35,6 +38,7 @@ const flags = {
   connections: { type: 'string' },
   pipelining: { type: 'string' },
   schemas: { type: 'string' },
+  job: { type: 'string' },
   json: { type: 'string' },
   directory: { type: 'string' },
   source: { type: 'boolean' },
@@ -56,6 +60,7 @@ export function parseRegistryOptions(args: readonly string[]): RegistryBenchOpti
     connections: whole('--connections', values.connections, 16),
     pipelining: whole('--pipelining', values.pipelining, 1),
     schemas: whole('--schemas', values.schemas, 10_000),
+    job: values.job ?? '',
     ...profile,
   };
 }

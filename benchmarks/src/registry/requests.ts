@@ -1,7 +1,9 @@
-/** Schemas and requests about them as bytes. Each subject has one schema. */
+/** Schemas and requests about them as bytes. Each subject begins with one schema. */
 import type { RegistryWork } from '../load/jobs.js';
 
 const FIELDS = 10;
+/** New versions go to this many subjects in turn, whatever the size of the registry. */
+const VERSIONED_SUBJECTS = 100;
 const JSON_TYPE = 'application/vnd.schemaregistry.v1+json';
 
 /** About 800 bytes of Avro in the form that a registry stores. */
@@ -12,6 +14,13 @@ export function schemaText(n: number): string {
     doc: `what number ${index} says`,
   }));
   return JSON.stringify({ type: 'record', name: `Event${n}`, namespace: 'com.example.events', fields });
+}
+
+/** Schema n with an optional field that no other version has, so that it is compatible with each of them. */
+function versionText(n: number, unique: number): string {
+  const schema = JSON.parse(schemaText(n)) as { fields: object[] };
+  schema.fields.push({ name: `added_${unique}`, type: ['null', 'string'], default: null });
+  return JSON.stringify(schema);
 }
 
 export function subjectOf(n: number): string {
@@ -40,6 +49,10 @@ function requestText(work: RegistryWork, n: number): string {
       return get(`/subjects/${subjectOf(n)}/versions/latest`);
     case 'lookup':
       return post(`/subjects/${subjectOf(n)}`, { schema: schemaText(n) });
+    case 'version': {
+      const versioned = 1 + (n % VERSIONED_SUBJECTS);
+      return post(`/subjects/${subjectOf(versioned)}/versions`, { schema: versionText(versioned, n) });
+    }
     case 'known':
     case 'new':
       return post(`/subjects/${subjectOf(n)}/versions`, { schema: schemaText(n) });
