@@ -28,7 +28,7 @@ test.each([
   });
   expect(await register('key/versions', commented)).toMatchObject({ status: 409, message: expect.stringContaining('would move keys') });
   expect(await (await fetch(`${fixture.registryUrl}/subjects/${schemaType}-key/versions`)).json()).toEqual([1]);
-  expect(await register('key/versions', '{')).toMatchObject({ code: 'REGISTRY' });
+  expect(await register('key/versions', '{')).toMatchObject({ code: 'INVALID_SCHEMA' });
   expect((await register('key/versions', changed)).status).toBe(200);
 
   expect((await register('value', first)).status).toBe(200);
