@@ -107,7 +107,9 @@ public class JavaApplication {
         if (!assigned.contains(Thread.currentThread()) && !consumer.assignment().isEmpty()) assigned.add(Thread.currentThread());
         for (var record : records) {
           long due = ByteBuffer.wrap(record.key()).getLong();
-          if (job.rate > 0 && due >= measuredFrom) latencies.add((now - due) / 1e6);
+          // At peak throughput, a list of all latencies would take CPU time from the brokers.
+          boolean isSampled = job.rate > 0 || record.offset() % 16 == 0;
+          if (isSampled && due >= measuredFrom) latencies.add((now - due) / 1e6);
         }
         read.addAndGet(records.count());
       }
@@ -142,6 +144,6 @@ public class JavaApplication {
   }
 
   double percentile(double fraction) {
-    return job.rate == 0 ? 0 : latencies.get((int) Math.ceil(fraction * latencies.size()) - 1);
+    return job.rate == 0 && latencies.isEmpty() ? 0 : latencies.get((int) Math.ceil(fraction * latencies.size()) - 1);
   }
 }

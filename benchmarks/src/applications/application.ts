@@ -40,7 +40,7 @@ export interface JobResult {
   readonly elapsedMs: number;
   /** Of the whole job. */
   readonly acknowledged: number;
-  /** From the time when a record was due until it was read, in milliseconds. Only at a fixed rate. */
+  /** Milliseconds until a record was read, from the time when it was due, or at peak throughput from the call that sent it. */
   readonly p50: number;
   readonly p99: number;
 }

@@ -60,16 +60,16 @@ const sustainedLoad: Load = {
 /** Runs the load only at peak throughput. The consumers must keep up, or the CPU time would include records that do not count. */
 export function runPeak(application: Application, brokers: Brokers, load: Load, timing: Timing): Promise<Record<string, number>> {
   return onNewTopic(brokers, load, timing, async (job) => {
-    const { megabytes, processor } = await measured(application, brokers, { ...job, maxUnread: MAX_UNREAD });
-    return { megabytes, processor };
+    const { megabytes, processor, p50, p99 } = await measured(application, brokers, { ...job, maxUnread: MAX_UNREAD });
+    return { megabytes, processor, p50, p99 };
   });
 }
 
 /** Runs at peak throughput while segments roll and retention deletes them, so that the page cache stops growing. */
 export function runSustained(application: Application, brokers: Brokers, timing: Timing): Promise<Record<string, number>> {
   return onNewTopic(brokers, sustainedLoad, timing, async (job, admin) => {
-    const { megabytes, processor } = await measured(application, brokers, { ...job, maxUnread: MAX_UNREAD });
-    return { megabytes, processor, deleted: ((await deletedRecords(admin, job.topic)) * RECORD_BYTES) / 1e6 };
+    const { megabytes, processor, p50, p99 } = await measured(application, brokers, { ...job, maxUnread: MAX_UNREAD });
+    return { megabytes, processor, p50, p99, deleted: ((await deletedRecords(admin, job.topic)) * RECORD_BYTES) / 1e6 };
   });
 }
 

@@ -34,6 +34,7 @@ const MEGABYTE = 1e6;
 const MAX_ROUND_WARMUP_MS = 3000;
 /** In this time, retention deletes the whole topic many times. */
 const SUSTAINED_MS = 20_000;
+const LATENCY_NOTE = 'Read each CPU time with the latency below it: a broker that falls behind gets larger batches, which cost less.';
 
 type OneNodeLoad = Exclude<LoadName, 'syncs' | 'three-nodes'>;
 
@@ -41,7 +42,8 @@ export async function measureApplications(run: BrokersRun): Promise<BrokersTable
   const programs = (formatArguments: readonly string[]): ClusterProgram[] =>
     [millraceProgram(run.command), run.options.quick ? null : apacheProgram(HEAP, formatArguments)].filter((program) => program !== null);
   const targets = programs([]).map(({ name }) => name);
-  const ours = new NodeApplication(compiled('node-application', run.directory));
+  // In a comparison, the consumers get a process of their own. Otherwise our client also runs the sustained load, which needs one process.
+  const ours = new NodeApplication(compiled('node-application', run.directory), targets.length > 1 ? 2 : 1);
   // The first one runs every load, and the other only the usual one.
   const applications = [...(targets.length > 1 ? [javaApplication(apacheJars())] : []), ours];
   try {
@@ -60,6 +62,7 @@ export async function measureApplications(run: BrokersRun): Promise<BrokersTable
       rows.push(...(await onThreeNodes(run, programs([]), applications[0]!)));
       notes.push(CLUSTER_NOTE);
     }
+    if (targets.length > 1) notes.push(LATENCY_NOTE);
     return { targets, rows, guarantees: notes.join('\n') };
   } finally {
     for (const application of applications) application.stop();
@@ -164,7 +167,15 @@ async function measureSustained(run: BrokersRun, application: Application, all: 
 function peakRows(name: string, outcomes: readonly Outcome[]): Row[] {
   return [
     row('applications', `${name}: peak throughput`, 'MB/s', null, outcomes, 'megabytes'),
-    row('applications', `${name}: CPU time per record at peak throughput`, 'µs', null, outcomes, 'processor'),
+    ...costRows(name, 'at peak throughput', outcomes),
+  ];
+}
+
+/** A broker that falls behind gets larger batches and looks cheaper, so the CPU time comes with the latency of the same rounds. */
+function costRows(name: string, pace: string, outcomes: readonly Outcome[]): Row[] {
+  return [
+    row('applications', `${name}: CPU time per record ${pace}`, 'µs', null, outcomes, 'processor'),
+    ...['p50', 'p99'].map((value) => row('applications', `${name}: end-to-end ${value} ${pace}`, 'ms', null, outcomes, value)),
   ];
 }
 
@@ -201,8 +212,7 @@ async function measureLoad(run: BrokersRun, application: Application, all: reado
   const limit = load.codec === 'none' ? rateLimit(run.limits, all[0]!.nodes.length) : null;
   return [
     row('applications', `${name}: peak throughput`, 'MB/s', limit, outcomes, 'megabytes'),
-    row('applications', `${name}: CPU time per record ${fixed}`, 'µs', null, outcomes, 'processor'),
-    ...['p50', 'p99'].map((value) => row('applications', `${name}: end-to-end ${value} ${fixed}`, 'ms', null, outcomes, value)),
+    ...costRows(name, fixed, outcomes),
   ];
 }
 

@@ -57,7 +57,7 @@ class Run {
 
   async execute(command: Command): Promise<Status> {
     if (command.kind === 'produce') for (const producer of this.#producers) this.#produce(producer).catch(this.#fail);
-    if (command.kind === 'measure' && this.#share.job.rate > 0) this.#measuredFromMs = command.fromMs;
+    if (command.kind === 'measure') this.#measuredFromMs = command.fromMs;
     if (command.kind === 'drain') this.#isProducing = false;
     if (command.kind === 'close') await this.#close();
     const { user, system } = process.cpuUsage();

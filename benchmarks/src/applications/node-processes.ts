@@ -5,6 +5,7 @@ import { ChildModule } from '../load/child-process.js';
 import { type Application, type Job, type JobResult, RECORD_BYTES } from './application.js';
 import type { Properties } from './connection.js';
 import { type Percentiles, percentilesOf } from './latencies.js';
+import { placeClients } from './placement.js';
 import { ensureAllArrived, sharedNowMs, type Tally, totalOf } from './stamps.js';
 
 const POLL_MS = 10;
@@ -142,13 +143,9 @@ export class NodeApplication implements Application {
 
   async #open(job: Share['job']): Promise<void> {
     const common = { job, groupId: groupOf(job), openedMs: sharedNowMs() };
-    // Producers and then consumers are dealt to the processes in turn.
-    const dealt = (clients: number, index: number): number => Math.ceil((clients - index) / this.#children.length);
-    const opening = this.#children.map((child, index) => {
-      const producers = dealt(job.producers, index);
-      const consumers = dealt(job.producers + job.consumers, index) - producers;
-      return child.request({ kind: 'open', share: { ...common, producers, consumers } } satisfies Command);
-    });
+    const opening = placeClients(job, this.#children.length).map((clients, index) =>
+      this.#children[index]!.request({ kind: 'open', share: { ...common, ...clients } } satisfies Command),
+    );
     await Promise.all(opening);
     // A later rebalance would deliver records twice, so the assignment must be the final, even one.
     await this.#until('the consumers have no partitions', ({ assigned }) =>
@@ -261,7 +258,7 @@ function resultOf(job: Share['job'], samples: readonly Sample[], drained: Sample
     timeline: samples
       .slice(1)
       .map((sample, index) => ({ seconds: (sample.atMs - first.atMs) / 1000, ...ratesBetween(samples[index]!, sample) })),
-    latency: { produce, endToEnd },
+    latency: { produce, endToEnd: job.rate > 0 ? endToEnd : null },
     clientCores: last.processes.map(({ cpuMs }, index) => (cpuMs - first.processes[index]!.cpuMs) / elapsedMs),
     throttleMs: drained.throttleMs,
     storedRatio: drained.read === 0 ? 1 : drained.fetchedBytes / (drained.read * job.recordBytes),

@@ -134,7 +134,9 @@ func (r *run) consume() {
 		now := time.Now().UnixNano()
 		r.lock.Lock()
 		fetches.EachRecord(func(record *kgo.Record) {
-			if due := int64(binary.BigEndian.Uint64(record.Key)); r.Rate > 0 && due >= r.measuredFrom.Load() {
+			// At peak throughput, a list of all latencies would take CPU time from the brokers.
+			isSampled := r.Rate > 0 || record.Offset%16 == 0
+			if due := int64(binary.BigEndian.Uint64(record.Key)); isSampled && due >= r.measuredFrom.Load() {
 				r.latencies = append(r.latencies, float64(now-due)/1e6)
 			}
 		})
