@@ -2,6 +2,8 @@
 import { parseArgs, type ParseArgsConfig } from 'node:util';
 import { remoteAddressOf } from '@millrace/text/address';
 import { STAMP_BYTES } from './applications/stamps.js';
+import type { Target } from './sizing/model.js';
+import { defaultTarget, targetProblem } from './sizing/target.js';
 
 export const allParts = [
   'limits',
@@ -93,6 +95,9 @@ export interface BenchOptions {
   recordBytes: number | null;
   partitions: number | null;
   compression: Codec | null;
+  /** The load for the sizing estimate. */
+  target: Target;
+  isOnlySizing: boolean;
   clientProcesses: number | null;
   /** Directory for report.json and report.html. */
   report: string | null;
@@ -105,7 +110,7 @@ export class ArgumentError extends Error {
 
 export const usage = `npm run bench -- [options]
 
-  --quick                 the overview, in about a minute: throughput, latency, limits and the broker processes for a load;
+  --quick                 the overview, in about a minute: throughput, latency, limits and the hardware for a load;
                           with --only, --json, --loads, --compare, --broker or --warm-pages: one short round of each table
   --only a,b              all, or of ${allParts.join(', ')}
   --cluster               measure clusters of three nodes instead, of Millrace and of Apache Kafka if its jars are in
@@ -134,7 +139,15 @@ Your own cluster, of Millrace or any other Kafka:
   --replication-factor N         default 3, or the number of brokers if there are fewer
   --max-gigabytes N              end a round when it has written about N GB, replicas included; default with --rate max: 50
 
-For the overview and your own cluster:
+The hardware for a load (npm run bench -- sizing, or the end of the overview):
+  --throughput MB                the MB/s of values to size for; default ${defaultTarget.megabytes}; without --quick and --only, it runs only the sizing
+  --replication-factor N         default ${defaultTarget.replicas}
+  --readers N                    consumer groups that each read all records; default ${defaultTarget.readers}
+  --producers N                  the producers that share the load; default ${defaultTarget.producers}
+  --linger-ms MS                 their linger; default ${defaultTarget.lingerMs}
+  --machines N                   the machines of the brokers; default ${defaultTarget.machines}
+
+For the sizing, the overview and your own cluster:
   --record-size BYTES            the size of a value, from ${STAMP_BYTES} to ${MAX_RECORD_BYTES}; default 1024
   --partitions N                 the partitions of the topic, in place of the workload's
   --compression CODEC            one of ${codecs.join(', ')}; default none
@@ -144,7 +157,8 @@ For the overview and your own cluster:
 
 /** @throws ArgumentError */
 export function parseArguments(argv: readonly string[]): BenchOptions {
-  const given = flagsOf(argv);
+  const isNamedSizing = argv[0] === 'sizing';
+  const given = flagsOf(argv.slice(isNamedSizing ? 1 : 0));
   const flags = [...given.keys()];
   const text = (flag: string): string | null => given.get(flag) ?? null;
   const parsed = <T>(flag: string, parse: (flag: string, text: string) => T): T | null =>
@@ -171,14 +185,31 @@ export function parseArguments(argv: readonly string[]): BenchOptions {
     workloads: parsed('--workload', (flag, names) => parseParts(names, allWorkloads, flag)),
     rate: parsed('--rate', parseRate),
     replicationFactor: parsed('--replication-factor', parseCount),
-    maxGigabytes: parsed('--max-gigabytes', parseGigabytes),
+    maxGigabytes: parsed('--max-gigabytes', parsePositive),
     recordBytes: parsed('--record-size', parseRecordSize),
     partitions: parsed('--partitions', parseCount),
     compression: parsed('--compression', parseCodec),
+    target: {
+      megabytes: parsed('--throughput', parsePositive) ?? defaultTarget.megabytes,
+      recordBytes: parsed('--record-size', parseRecordSize) ?? defaultTarget.recordBytes,
+      partitions: parsed('--partitions', parseCount) ?? defaultTarget.partitions,
+      replicas: parsed('--replication-factor', parseCount) ?? defaultTarget.replicas,
+      readers: parsed('--readers', parseCount) ?? defaultTarget.readers,
+      producers: parsed('--producers', parseCount) ?? defaultTarget.producers,
+      lingerMs: parsed('--linger-ms', parseLinger) ?? defaultTarget.lingerMs,
+      machines: parsed('--machines', parseCount) ?? defaultTarget.machines,
+    },
+    isOnlySizing: isNamedSizing || (given.has('--throughput') && !given.has('--quick') && !given.has('--only')),
     clientProcesses: parsed('--client-processes', parseCount),
     report: text('--report'),
   };
   const only = text('--only');
+  if (options.isOnlySizing) {
+    const other = flags.find((flag) => [...forTables, '--bootstrap-server'].includes(flag));
+    if (other !== undefined)
+      throw new ArgumentError(`${other} cannot be used with sizing, which starts its own brokers and writes a report`);
+    options.only = ['overview'];
+  }
   if (options.quick && !flags.some((flag) => forTables.includes(flag))) options.only = ['overview'];
   if (only !== null && options.cluster === null) options.only = parseParts(only, allParts);
   if (only !== null && options.cluster !== null) options.cluster = parseParts(only, clusterParts);
@@ -197,8 +228,9 @@ export function parseArguments(argv: readonly string[]): BenchOptions {
 }
 
 const forTables = ['--only', '--cluster', '--json', '--loads', '--compare', '--broker', '--warm-pages'];
-const forUsersCluster = ['--bootstrap-server', '--command-config', '--workload', '--rate', '--replication-factor', '--max-gigabytes'];
-const forLoad = ['--record-size', '--partitions', '--compression'];
+const forUsersCluster = ['--bootstrap-server', '--command-config', '--workload', '--rate', '--max-gigabytes'];
+const forTarget = ['--throughput', '--readers', '--producers', '--linger-ms', '--machines'];
+const forLoad = ['--record-size', '--partitions', '--compression', '--replication-factor'];
 const forReports = ['--client-processes', '--report'];
 
 function checkWorkloadFlags(options: BenchOptions, flags: readonly string[]): void {
@@ -211,11 +243,14 @@ function checkWorkloadFlags(options: BenchOptions, flags: readonly string[]): vo
   if (isOnlyOverview || options.bootstrapServer !== null)
     refuse(['--json'], 'is for the tables: this run writes report.json to --report DIR');
   if (options.bootstrapServer === null) refuse(forUsersCluster, 'needs --bootstrap-server');
-  else refuse([...forTables, '--directory', '--source'], 'cannot be used with --bootstrap-server');
+  else refuse([...forTables, ...forTarget, '--directory', '--source'], 'cannot be used with --bootstrap-server');
   if (isOnlyOverview) refuse(['--warm-pages'], 'does not apply to the overview');
-  if (!isOnlyOverview && options.bootstrapServer === null) refuse(forLoad, 'needs --quick, --only overview or --bootstrap-server');
+  if (!isOnlyOverview && options.bootstrapServer === null) refuse(forLoad, 'needs sizing, --quick, --only overview or --bootstrap-server');
+  if (!isOnlyOverview) refuse(forTarget, 'needs sizing, --quick or --only overview');
   if (!hasOverview) refuse(forReports, 'needs the part overview or --bootstrap-server');
   if ((options.clientProcesses ?? 0) > MAX_CLIENT_PROCESSES) refuse(['--client-processes'], `can be at most ${MAX_CLIENT_PROCESSES}`);
+  const problem = options.bootstrapServer === null ? targetProblem(options.target) : null;
+  if (problem !== null) throw new ArgumentError(problem);
 }
 
 const switches = ['--quick', '--help', '--cluster', '--source', '--warm-pages'];
@@ -224,7 +259,7 @@ const others = ['--rounds', '--seconds', '--chart', '--directory', '--compare-pi
 /** The value of each given flag, by its name with the dashes. */
 function flagsOf(argv: readonly string[]): Map<string, string> {
   const options: ParseArgsConfig['options'] = {};
-  for (const flag of [...switches, ...others, ...forTables, ...forUsersCluster, ...forLoad, ...forReports])
+  for (const flag of [...switches, ...others, ...forTables, ...forUsersCluster, ...forTarget, ...forLoad, ...forReports])
     options[flag.slice(2)] = { type: switches.includes(flag) ? 'boolean' : 'string' };
   try {
     const entries = Object.entries(parseArgs({ args: [...argv], options }).values);
@@ -259,7 +294,11 @@ function parseRate(flag: string, text: string): number {
   return text === 'max' ? 0 : parseCount(flag, text, 'a number of records per second, or max');
 }
 
-function parseGigabytes(flag: string, text: string): number {
+function parseLinger(flag: string, text: string): number {
+  return text === '0' ? 0 : parseCount(flag, text, 'a whole number of milliseconds');
+}
+
+function parsePositive(flag: string, text: string): number {
   if (!(Number(text) > 0 && Number.isFinite(Number(text))))
     throw new ArgumentError(`${flag}: ${JSON.stringify(text)} is not a number above 0`);
   return Number(text);

@@ -1,6 +1,7 @@
 /** Shows what will be measured and how long it takes. */
 import type { Part } from './arguments.js';
 import { connectionCounts, fetchSizes, produceSizes, type Profile } from './profile.js';
+import { sizingMsOf } from './sizing/measure-sizing.js';
 
 /** Time to create and delete a topic and to connect. */
 const PER_RUN_MS = 150;
@@ -47,7 +48,10 @@ function planned(part: Part, profile: Profile, targets: number, loads: number): 
     case 'counts':
       return { what: 'system calls, copies and requests of three nodes', estimatedMs: profile.countedRequests * PER_COUNTED_MS };
     case 'overview':
-      return { what: 'one node, three nodes and the sizing estimate', estimatedMs: rounds * OVERVIEW_FACTOR * profile.overviewMs };
+      return {
+        what: 'one node, three nodes and the sizing estimate',
+        estimatedMs: rounds * OVERVIEW_FACTOR * profile.overviewMs + sizingMsOf({ rounds, durationMs: profile.sizingMs }),
+      };
     case 'micro':
       return { what: 'codec and batches in one process', estimatedMs: MICRO_TASKS * profile.microMs * 2 };
     case 'produce': {

@@ -42,6 +42,8 @@ export interface Profile {
   applicationMs: number;
   /** The same in the overview. */
   overviewMs: number;
+  /** The same for each load of the sizing estimate. */
+  sizingMs: number;
   /** Warm-up before anything counts, so that the code is compiled. */
   brokerWarmupMs: number;
   /** Requests per second of the latency measurements. */
@@ -74,6 +76,7 @@ export const full: Profile = {
   durationMs: 1200,
   applicationMs: 2500,
   overviewMs: 10_000,
+  sizingMs: 4000,
   brokerWarmupMs: 5000,
   rates: [500, 3000, 10_000],
   latencyMs: 4000,
@@ -113,6 +116,7 @@ export const quick: Profile = {
   durationMs: 600,
   applicationMs: 1000,
   overviewMs: 6000,
+  sizingMs: 2000,
   brokerWarmupMs: 1500,
   rates: [500, 3000],
   latencyMs: 1500,

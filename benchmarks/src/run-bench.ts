@@ -17,7 +17,7 @@ import { compared, full, type Profile, quick } from './profile.js';
 import { brokersTable, failures, ratios, limitsTable, microTable, type Results } from './report.js';
 import { summaryTable } from './summary.js';
 import { workDirectory } from './work-directory.js';
-import { runOverview } from './workloads/overview.js';
+import { runOverview, runSizing } from './workloads/overview.js';
 
 const NOTE = `Medians of the rounds, lowest–highest in brackets. MB is 10^6 bytes of record batches. "of limit" is the result divided by
 the limit in its row. Absolute numbers vary between machines and from minute
@@ -26,6 +26,7 @@ to minute, by a factor of two on shared ones: trust ratios of one run.`;
 /** Returns the exit code: 1 if something failed. */
 export async function runBench(options: BenchOptions, print: (line: string) => void, status: (text: string) => void): Promise<number> {
   const profile = profileOf(options);
+  if (options.isOnlySizing) return runSizing(options, profile);
   const isOnlyOverview = options.only.every((part) => part === 'overview');
   const machine = describeMachine();
   await ensureAnswering('--broker', options.broker);
@@ -110,7 +111,7 @@ function profileOf({ quick: isQuick, compare, rounds, durationMs }: BenchOptions
   return {
     ...(isQuick ? quick : compare === null ? full : compared),
     ...(rounds !== null && { rounds, latencyRounds: rounds }),
-    ...(durationMs !== null && { durationMs, applicationMs: durationMs, overviewMs: durationMs }),
+    ...(durationMs !== null && { durationMs, applicationMs: durationMs, overviewMs: durationMs, sizingMs: durationMs }),
   };
 }
 

@@ -29,3 +29,7 @@ export function formatPercent(share: number): string {
 export function formatMegabytes(bytesPerSecond: number): string {
   return `${formatNumber(bytesPerSecond / 1e6)} MB/s`;
 }
+
+export function counted(count: number, one: string, many: string = `${one}s`): string {
+  return `${count} ${count === 1 ? one : many}`;
+}

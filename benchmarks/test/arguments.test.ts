@@ -44,6 +44,18 @@ describe('the command line', () => {
     expect(options).toMatchObject({ bootstrapServer: 'a:1,b:2', rate: 0, workloads: ['keys'], clientProcesses: 8 });
   });
 
+  test('takes a target for the sizing, alone or in the overview', () => {
+    const flags = '--record-size=200 --partitions=12 --replication-factor=2 --readers=3 --producers=40 --linger-ms=0 --machines=5';
+    const target = { megabytes: 2.5, recordBytes: 200, partitions: 12, replicas: 2, readers: 3, producers: 40, lingerMs: 0, machines: 5 };
+    expect(parseArguments(['--throughput=2.5', ...flags.split(' ')])).toMatchObject({ isOnlySizing: true, target });
+    expect(parseArguments(['sizing', '--rounds=2', '--seconds=5'])).toMatchObject({ isOnlySizing: true, target: { megabytes: 50 } });
+    expect(parseArguments(['--quick', '--throughput=9'])).toMatchObject({ isOnlySizing: false, target: { megabytes: 9 } });
+  });
+
+  test("the limits of a target do not apply to the user's cluster", () => {
+    expect(refusal('--bootstrap-server=a:1', '--replication-factor=5', '--partitions=20000')).toBe('accepted');
+  });
+
   test('accepts an IPv6 address in brackets', () => {
     expect(parseArguments(['--broker', '[::1]:9092']).broker).toEqual({ host: '::1', port: 9092 });
   });
@@ -86,9 +98,25 @@ describe('the command line', () => {
     [['--quick', '--record-size=7'], '--record-size: "7" is not a number of bytes from 8 to 1000000'],
     [['--quick', '--record-size=1k'], '--record-size: "1k" is not a number of bytes from 8 to 1000000'],
     [['--quick', '--compression=zip'], '--compression: "zip" is not one of none, gzip, snappy, lz4, zstd'],
-    [['--partitions=3'], '--partitions needs --quick, --only overview or --bootstrap-server'],
+    [['--partitions=3'], '--partitions needs sizing, --quick, --only overview or --bootstrap-server'],
     [['--quick', '--max-gigabytes=1'], '--max-gigabytes needs --bootstrap-server'],
     [['--bootstrap-server=a:1', '--max-gigabytes=0'], '--max-gigabytes: "0" is not a number above 0'],
+    [['--throughput=50MB'], '--throughput: "50MB" is not a number above 0'],
+    [['--throughput=0'], '--throughput: "0" is not a number above 0'],
+    [['--throughput=50000000'], '--throughput 50000000: expected at most 100000; the unit is MB/s'],
+    [['--throughput=0.001'], '--throughput 0.001: this is less than one record of 1024 bytes per second'],
+    [['sizing', '--replication-factor=4'], '--replication-factor 4: expected at most 3, because sizing runs three nodes'],
+    [['sizing', '--machines=2'], '--machines 2: 3 replicas need 3 machines; or lower --replication-factor'],
+    [['sizing', '--readers=0'], '--readers: "0" is not a number from 1'],
+    [['sizing', '--readers=21'], '--readers 21: expected at most 20; count consumer groups, not their members'],
+    [['sizing', '--partitions=10001'], '--partitions 10001: expected at most 10000'],
+    [['sizing', '--linger-ms=0.5'], '--linger-ms: "0.5" is not a whole number of milliseconds'],
+    [
+      ['sizing', '--bootstrap-server=a:1'],
+      '--bootstrap-server cannot be used with sizing, which starts its own brokers and writes a report',
+    ],
+    [['--readers=2'], '--readers needs sizing, --quick or --only overview'],
+    [['--readers=2', '--bootstrap-server=a:1'], '--readers cannot be used with --bootstrap-server'],
     [['--client-processes=257'], '--client-processes can be at most 256'],
   ])('refuses %j in one line', (argv, message) => {
     expect(refusal(...argv)).toBe(message);

@@ -40,6 +40,7 @@ export function round({
     elapsedMs: 2000,
     throttleMs: { producers: 0, consumers: 0 },
     storedRatio: 1,
+    recordsPer: { batch: 10, request: 100 },
     endedBy: 'time',
     cores: { total: 4, used: [...brokers, ...clients].reduce((sum, cores) => sum + cores, others), brokers, clients },
   };
@@ -54,6 +55,7 @@ export function reportOf(...rounds: Measurement[]): RunReport {
     hardware,
     idleShare: 0,
     workloads: rounds.map((one) => [one]),
+    sizing: null,
     failure: null,
   };
 }

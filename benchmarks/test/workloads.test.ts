@@ -127,6 +127,13 @@ test('reads a report from its directory', () => {
   expect(readReport(directory).report).toEqual(reportOf(round()));
 });
 
+test('reads a report of release 0.10, which has no loads for the sizing', () => {
+  const directory = mkdtempSync(join(tmpdir(), 'millrace-report-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  writeFileSync(join(directory, 'report.json'), JSON.stringify({ ...reportOf(round()), sizing: undefined }));
+  expect(reportPage([readReport(directory)])).not.toContain('Sizing estimate');
+});
+
 test('the page keeps the text of a report as text', () => {
   const text = '"><img src=x>';
   const page = reportPage([{ name: text, report: { ...reportOf(round()), cluster: text, failure: text } }]);

@@ -228,10 +228,20 @@ test.skipIf(missingKafka !== null)(titled('runs on Apache Kafka', missingKafka),
   await expect.poll(() => namesIn(admin)).toEqual([]);
 });
 
+test('sizes the hardware for a target that this machine cannot reach, with several readers and client processes', async () => {
+  const target = '--throughput 5000 --record-size 300 --partitions 30 --replication-factor 2 --readers 2 --compression lz4 --machines 9';
+  const output = await succeeding(`${target} --client-processes 2 --rounds 1 --seconds 0.5 --report sized`);
+  expect(output).toMatch(/^check: the target's batches .* %$[^]*^Sizing for 5000 MB\/s on 9 machines[^]*reached .* of the target/m);
+  const { fitted } = reportIn('sized').sizing;
+  expect(fitted.requests).toMatchObject({ replicas: 2, workload: { groups: 2 } });
+  expect(fitted.requests.recordsPer.request).toBeCloseTo(1, 1);
+  expect(fitted.batches.recordsPer.batch).toBeCloseTo(1, 1);
+});
+
 describe('the overview', () => {
   const disk = join(home, 'disk');
 
-  test('fits on a screen, and gives the broker processes for 50 MB/s', async () => {
+  test('fits on a screen, and gives the hardware for 50 MB/s', async () => {
     const output = await succeeding(`--quick --seconds 1 --directory ${disk} --report whole`);
     expect(output.split('\n').length).toBeLessThan(55);
     expect(output).toMatch(/records\/s +MB\/s +p50[^]*CPU +disk +network +the limit was[^]*for 50 MB\/s/);

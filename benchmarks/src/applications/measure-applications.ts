@@ -210,10 +210,7 @@ async function measureLoad(run: BrokersRun, application: Application, all: reado
   const fixed = `at ${FIXED_RATE.toLocaleString('en-US')} per second`;
   // The limits count bytes as they are sent, and the rate counts them uncompressed.
   const limit = load.codec === 'none' ? rateLimit(run.limits, all[0]!.nodes.length) : null;
-  return [
-    row('applications', `${name}: peak throughput`, 'MB/s', limit, outcomes, 'megabytes'),
-    ...costRows(name, fixed, outcomes),
-  ];
+  return [row('applications', `${name}: peak throughput`, 'MB/s', limit, outcomes, 'megabytes'), ...costRows(name, fixed, outcomes)];
 }
 
 async function measureCatchUp(run: BrokersRun, application: Application, all: readonly Brokers[]): Promise<Row[]> {

@@ -1,10 +1,12 @@
 /** One process of the application with our clients, which node-processes.ts directs. JavaApplication.java has the same default settings. */
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { Consumer } from '@millrace/consumer';
+import { shareMetrics } from '@millrace/platform';
 import { Producer } from '@millrace/producer';
 import { fromBeginning } from '../consumer-options.js';
 import { ignoreOutputErrors } from '../interruption.js';
 import { eventText, RECORD_BYTES } from './application.js';
+import { batchingOf } from './batching.js';
 import { connectionOptions } from './connection.js';
 import { addLatency, newBuckets } from './latencies.js';
 import type { Command, Share, Status, Throttling } from './node-processes.js';
@@ -16,6 +18,7 @@ const MAX_UNACKNOWLEDGED_BYTES = MAX_UNACKNOWLEDGED * RECORD_BYTES;
 const DISTINCT_BYTES = 512 * 1024;
 /** Each batch reserves its whole size, so large batches on many partitions need more than the default. */
 const BUFFER_BYTES = 256 * 1024 * 1024;
+const metrics = shareMetrics();
 
 class Run {
   readonly #share: Share;
@@ -37,14 +40,14 @@ class Run {
 
   constructor(share: Share) {
     this.#share = share;
-    const { job, groupId } = share;
+    const { job, groupIds } = share;
     this.#values = Array.from({ length: Math.ceil(DISTINCT_BYTES / job.recordBytes) }, () => Buffer.from(eventText(job.recordBytes)));
     const tls = job.truststore === '' ? {} : { securityProtocol: 'SSL' as const, ssl: { truststoreLocation: job.truststore } };
     const common = { ...connectionOptions(job.broker, job.properties), ...tls };
-    const group = { groupId, heartbeatIntervalMs: 100, ...fromBeginning } as const;
+    const group = { heartbeatIntervalMs: 100, ...fromBeginning } as const;
     const batching = { compression: job.codec, lingerMs: job.lingerMs, batchSize: job.batchBytes, bufferMemory: BUFFER_BYTES };
     this.#producers = Array.from({ length: share.producers }, () => new Producer({ ...common, ...batching }));
-    this.#consumers = Array.from({ length: share.consumers }, () => new Consumer({ ...common, ...group }));
+    this.#consumers = groupIds.map((groupId) => new Consumer({ ...common, ...group, groupId }));
     for (const producer of this.#producers) producer.on('throttle', (event) => this.#throttled('producers', event.throttleTimeMs));
     for (const consumer of this.#consumers) {
       consumer.on('throttle', (event) => this.#throttled('consumers', event.throttleTimeMs));
@@ -66,10 +69,11 @@ class Run {
       cpuMs: (user + system) / 1000,
       assigned: this.#consumers.map((consumer) => consumer.assignment().length),
       acknowledged: this.#acknowledged,
-      read: this.#read,
+      read: this.#read / this.#share.job.groups,
       sent: this.#sent,
       arrived: this.#arrived,
       latencies: command.kind === 'latencies' ? this.#latencies : null,
+      batching: command.kind === 'latencies' ? batchingOf(metrics.snapshot()) : null,
       fetchedBytes: this.#fetchedBytes,
       throttleMs: this.#throttleMs,
       failure: this.#failure,
@@ -90,7 +94,7 @@ class Run {
   async #produce(producer: Producer): Promise<void> {
     const { topic, rate, producers, backlog, maxUnread, hasKeys, recordBytes } = this.#share.job;
     const values = this.#values;
-    const maxUnacknowledged = Math.min(MAX_UNACKNOWLEDGED, MAX_UNACKNOWLEDGED_BYTES / recordBytes);
+    const maxUnacknowledged = Math.min(this.#share.job.maxUnacknowledged, MAX_UNACKNOWLEDGED, MAX_UNACKNOWLEDGED_BYTES / recordBytes);
     const intervalMs = (producers * 1000) / rate;
     const beganMs = sharedNowMs();
     let sent = 0;

@@ -1,8 +1,9 @@
-/** The application with our clients. Its producers and the consumers of its one group are spread over any number of processes. */
+/** The application with our clients. Its producers and consumers are spread over any number of processes. */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { interruption, unlessInterrupted } from '../interruption.js';
 import { ChildModule } from '../load/child-process.js';
 import { type Application, type Job, type JobResult, RECORD_BYTES } from './application.js';
+import type { Batching } from './batching.js';
 import type { Properties } from './connection.js';
 import { type Percentiles, percentilesOf } from './latencies.js';
 import { placeClients } from './placement.js';
@@ -26,6 +27,10 @@ export interface NodeSettings {
   readonly batchBytes: number;
   /** The job ends early at about this many records, so that it cannot fill a disk. */
   readonly maxRecords: number;
+  /** Consumer groups. Each has the job's number of consumers, and reads all records. */
+  readonly groups: number;
+  /** A producer waits while this many of its records are not acknowledged. */
+  readonly maxUnacknowledged: number;
 }
 
 export const usualBatching = { hasKeys: true, recordBytes: RECORD_BYTES, lingerMs: 5, batchBytes: 131_072 } as const;
@@ -33,11 +38,11 @@ export const usualBatching = { hasKeys: true, recordBytes: RECORD_BYTES, lingerM
 /** The clients of one process. */
 export interface Share {
   readonly job: Job & NodeSettings;
-  readonly groupId: string;
   /** Older records are the backlog. */
   readonly openedMs: number;
   readonly producers: number;
-  readonly consumers: number;
+  /** The group of each consumer. */
+  readonly groupIds: readonly string[];
 }
 
 export type Command =
@@ -55,18 +60,20 @@ export interface Status {
   /** The number of partitions of each consumer. */
   readonly assigned: readonly number[];
   readonly acknowledged: number;
-  /** Unlike `arrived`, this includes the backlog. */
+  /** The average of the groups. Unlike `arrived`, this includes the backlog. */
   readonly read: number;
   readonly sent: Tally;
   readonly arrived: Tally;
   readonly latencies: Readonly<Record<'produce' | 'endToEnd', number[]>> | null;
+  /** Null unless the command asks for the latencies. */
+  readonly batching: Batching | null;
   readonly fetchedBytes: number;
   readonly throttleMs: Throttling;
   readonly failure: string | null;
 }
 
 /** The sum of all processes. */
-interface Sample extends Omit<Status, 'cpuMs' | 'latencies' | 'failure'> {
+interface Sample extends Omit<Status, 'cpuMs' | 'latencies' | 'batching' | 'failure'> {
   readonly processes: readonly Status[];
 }
 
@@ -95,6 +102,8 @@ export interface NodeResult extends JobResult {
   readonly throttleMs: Throttling;
   /** The fetched bytes over the bytes of the values. Compression lowers it, and keys and the framing of batches raise it. */
   readonly storedRatio: number;
+  /** The average records in a batch and in a Produce request. */
+  readonly recordsPer: Readonly<Record<'batch' | 'request', number>>;
   /** After Ctrl-C, nothing waits for the records in flight or checks that all have arrived. */
   readonly endedBy: 'time' | 'size' | 'interruption';
 }
@@ -115,7 +124,8 @@ export class NodeApplication implements Application {
   }
 
   async run(given: Job & Partial<NodeSettings>, onEdge: () => void): Promise<NodeResult> {
-    const job = { ...usualBatching, properties: null, maxRecords: Number.MAX_SAFE_INTEGER, ...given };
+    const unlimited = { maxRecords: Number.MAX_SAFE_INTEGER, maxUnacknowledged: Number.MAX_SAFE_INTEGER };
+    const job = { ...usualBatching, ...unlimited, properties: null, groups: 1, ...given };
     try {
       await this.#open(job);
       const samples = await this.#measure(job, onEdge);
@@ -142,10 +152,14 @@ export class NodeApplication implements Application {
   }
 
   async #open(job: Share['job']): Promise<void> {
-    const common = { job, groupId: groupOf(job), openedMs: sharedNowMs() };
-    const opening = placeClients(job, this.#children.length).map((clients, index) =>
-      this.#children[index]!.request({ kind: 'open', share: { ...common, ...clients } } satisfies Command),
-    );
+    const openedMs = sharedNowMs();
+    const groups = Array.from({ length: job.groups }, (_, index) => groupOf(job) + (index === 0 ? '' : `-${index}`));
+    const groupIds = groups.flatMap((groupId) => Array.from({ length: job.consumers }, () => groupId));
+    const placed = placeClients({ producers: job.producers, consumers: groupIds.length }, this.#children.length);
+    const opening = placed.map(({ producers, consumers }, index) => {
+      const share = { job, openedMs, producers, groupIds: groupIds.splice(0, consumers) };
+      return this.#children[index]!.request({ kind: 'open', share } satisfies Command);
+    });
     await Promise.all(opening);
     // A later rebalance would deliver records twice, so the assignment must be the final, even one.
     await this.#until('the consumers have no partitions', ({ assigned }) =>
@@ -169,12 +183,12 @@ export class NodeApplication implements Application {
     return [first, ...samples];
   }
 
-  async #drain(job: Job): Promise<Sample> {
+  async #drain(job: Share['job']): Promise<Sample> {
     await this.#send({ kind: 'drain' });
     await this.#until('records are not acknowledged', ({ acknowledged, sent }) => acknowledged === sent.records);
     if (job.consumers > 0) {
-      const last = await this.#until('records are missing', ({ arrived, sent }) => arrived.records >= sent.records);
-      ensureAllArrived(last.sent, last.arrived);
+      const last = await this.#until('records are missing', ({ arrived, sent }) => arrived.records >= job.groups * sent.records);
+      ensureAllArrived(totalOf(Array.from({ length: job.groups }, () => last.sent)), last.arrived);
     }
     return this.#send({ kind: 'latencies' });
   }
@@ -248,6 +262,8 @@ function resultOf(job: Share['job'], samples: readonly Sample[], drained: Sample
   const elapsedMs = last.atMs - first.atMs;
   const produce = percentilesOf(drained.processes.map(({ latencies }) => latencies!.produce));
   const endToEnd = percentilesOf(drained.processes.map(({ latencies }) => latencies!.endToEnd));
+  const recordsPer = (kind: keyof Batching): number =>
+    drained.sent.records / drained.processes.reduce((total, { batching }) => total + batching![kind], 0);
   return {
     records: recordsBetween(job, first, last),
     elapsedMs,
@@ -261,7 +277,8 @@ function resultOf(job: Share['job'], samples: readonly Sample[], drained: Sample
     latency: { produce, endToEnd: job.rate > 0 ? endToEnd : null },
     clientCores: last.processes.map(({ cpuMs }, index) => (cpuMs - first.processes[index]!.cpuMs) / elapsedMs),
     throttleMs: drained.throttleMs,
-    storedRatio: drained.read === 0 ? 1 : drained.fetchedBytes / (drained.read * job.recordBytes),
+    storedRatio: drained.read === 0 ? 1 : drained.fetchedBytes / (drained.read * job.groups * job.recordBytes),
+    recordsPer: { batch: recordsPer('batches'), request: recordsPer('requests') },
     endedBy,
   };
 }

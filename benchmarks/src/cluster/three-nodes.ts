@@ -6,9 +6,11 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { Admin } from '@millrace/admin';
 import { addressText } from '@millrace/text/address';
+import { interruption } from '../interruption.js';
 import { type BrokerCommand, freePorts, HOST, propertyPath, type RunningBroker, startBroker } from '../macro/millrace-process.js';
 import { processorMs } from '../macro/resident-memory.js';
 import { WITHOUT_SYNCS } from '../macro/syncs.js';
+import { until } from './cluster-topic.js';
 
 export const NODES = 3;
 const CLUSTER_ID = 'MkU3OEVBNTcwNTJENDM2Qg';
@@ -108,6 +110,13 @@ export async function startCluster(program: ClusterProgram, directory: string, s
     adminWithout: connect,
     stop,
   };
+}
+
+export function untilRegistered({ admin }: RunningCluster, brokers: number): Promise<void> {
+  return until(
+    `${brokers} brokers have registered`,
+    async () => (await admin.describeCluster({ signal: interruption })).brokers.length === brokers,
+  );
 }
 
 function properties(id: number, port: number, controllerPort: number, voters: string, directory: string): string {

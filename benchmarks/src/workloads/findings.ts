@@ -1,5 +1,6 @@
 /** What the figures of a run mean: which resource was the limit, and whether they count. */
 import type { Throttling } from '../applications/node-processes.js';
+import { roundsOf } from '../sizing/measure-sizing.js';
 import { formatCount, formatNumber, formatPercent } from '../table.js';
 import type { Hardware } from './hardware.js';
 import { type Measurement, medianRound, recordsPerSecond, sum } from './measure-workload.js';
@@ -51,20 +52,20 @@ export function throttledSides(throttleMs: Throttling): string | null {
 }
 
 /** Null if other programs left the machine to the benchmark, before the run and in each round. */
-export function busyWarning(idleShare: number, rounds: readonly Measurement[]): string | null {
+function busyWarning(idleShare: number, rounds: readonly Measurement[]): string | null {
   const inRounds = rounds.map(({ cores }) => (cores.used - sum(cores.brokers) - sum(cores.clients)) / cores.total);
   const share = Math.min(1, Math.max(idleShare, ...inRounds));
   if (share <= BUSY_SHARE) return null;
   return `This machine was too busy for the figures to count: other programs used up to ${formatPercent(share)} of its CPU.`;
 }
 
-export function warningsOf({ idleShare, workloads, hardware, failure }: RunReport): string[] {
+export function warningsOf({ idleShare, workloads, hardware, sizing, failure }: RunReport): string[] {
   const warnings: string[] = [];
   for (const round of workloads.map(medianRound))
     warnings.push(...roundWarnings(round, hardware).map((warning) => `${round.workload.name}: ${warning}`));
   if (hardware?.isInMemory)
     warnings.push(`${hardware.directory} is in memory, so no disk was measured. Pass --directory with a path on your data disk.`);
-  const busy = busyWarning(idleShare, workloads.flat());
+  const busy = busyWarning(idleShare, [...workloads.flat(), ...(sizing === null ? [] : roundsOf(sizing))]);
   if (busy !== null) warnings.push(`${busy}\nRun it again on an idle machine${hardware === null ? ' that runs none of the brokers' : ''}.`);
   if (failure !== null) warnings.push(`The run is incomplete: ${failure}`);
   return warnings;
@@ -86,6 +87,6 @@ function roundWarnings(round: Measurement, hardware: Hardware | null): string[] 
   return warnings;
 }
 
-function isBehind(measurement: Measurement): boolean {
+export function isBehind(measurement: Measurement): boolean {
   return recordsPerSecond(measurement) < RATE_REACHED * measurement.workload.rate;
 }

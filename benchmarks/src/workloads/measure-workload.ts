@@ -10,6 +10,8 @@ import { machineCpuMs } from './hardware.js';
 import type { Workload } from './workloads.js';
 
 const MAX_WARMUP_MS = 10_000;
+/** For the topic and the processes. */
+const PER_ROUND_MS = 2000;
 
 export interface Cluster extends Destination {
   readonly replicas: number;
@@ -21,7 +23,7 @@ export interface Cluster extends Destination {
 
 export interface Measurement extends Pick<
   NodeResult,
-  'rates' | 'timeline' | 'latency' | 'acknowledged' | 'elapsedMs' | 'throttleMs' | 'storedRatio' | 'endedBy'
+  'rates' | 'timeline' | 'latency' | 'acknowledged' | 'elapsedMs' | 'throttleMs' | 'storedRatio' | 'recordsPer' | 'endedBy'
 > {
   readonly workload: Workload;
   readonly replicas: number;
@@ -50,6 +52,11 @@ export function warmupMsOf(durationMs: number): number {
   return Math.min(MAX_WARMUP_MS, 0.6 * durationMs);
 }
 
+/** About how long a round takes in all. */
+export function roundMsOf(durationMs: number): number {
+  return warmupMsOf(durationMs) + durationMs + PER_ROUND_MS;
+}
+
 export function measureRound(application: NodeApplication, cluster: Cluster, workload: Workload, durationMs: number): Promise<Measurement> {
   const { bootstrapServers, properties, replicas, pids, maxBytes } = cluster;
   const { partitions, rate, recordBytes } = workload;
@@ -63,14 +70,14 @@ export function measureRound(application: NodeApplication, cluster: Cluster, wor
     const result = await application.run(job, () => {
       edges.push({ atMs: performance.now(), cpuMs: [machineCpuMs(), ...pids.map((pid) => processorMs(pid) ?? NaN)] });
     });
-    const { rates, timeline, latency, acknowledged, elapsedMs, throttleMs, storedRatio, endedBy, clientCores } = result;
+    const { rates, timeline, latency, acknowledged, elapsedMs, throttleMs, storedRatio, recordsPer, endedBy, clientCores } = result;
     const from = edges[0]!;
     const to = edges[1]!;
     const [used = 0, ...measured] = to.cpuMs.map((ms, index) => (ms - from.cpuMs[index]!) / (to.atMs - from.atMs));
     // Without /proc, the brokers are charged with all that the clients did not use, which errs towards more machines.
     const brokers = measured.map((cores) => (Number.isNaN(cores) ? Math.max(0, used - sum(clientCores)) / pids.length : cores));
     const cores = { total: cpus().length, used, brokers, clients: clientCores };
-    return { workload, replicas, rates, timeline, latency, acknowledged, elapsedMs, throttleMs, storedRatio, endedBy, cores };
+    return { workload, replicas, rates, timeline, latency, acknowledged, elapsedMs, throttleMs, storedRatio, recordsPer, endedBy, cores };
   });
 }
 

@@ -1,65 +1,82 @@
-/** What Millrace does on this machine, on one screen: one node, and three saturated nodes for the sizing estimate. */
+/** What Millrace does on this machine, on one screen: one node, three nodes, and the hardware that a target needs. */
 import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join, resolve } from 'node:path';
 import { brokerSettings } from '../applications/loads.js';
 import type { BenchOptions } from '../arguments.js';
-import { until } from '../cluster/cluster-topic.js';
-import { millraceProgram, type RunningCluster, startCluster } from '../cluster/three-nodes.js';
 import { interruption } from '../interruption.js';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 import { WITH_SYNCS } from '../macro/syncs.js';
 import type { Profile } from '../profile.js';
+import { measureSizing, measureSizingAlone, onThreeNodes, sizingMsOf, type SizingSetup } from '../sizing/measure-sizing.js';
 import { measureHardware } from './hardware.js';
 import { localCluster } from './measure-workload.js';
-import { reportedRun } from './reported-run.js';
-import { fittedTo, forSizing, onOneNode } from './workloads.js';
+import { reportedRun, type RunPlan } from './reported-run.js';
+import { fittedTo, onOneNode, withThreeReplicas } from './workloads.js';
 
 const MAX_LIMIT_MS = 2000;
 const CLUSTER = 'Millrace and its clients on this machine. As by default, 1 node syncs before it acknowledges, and 3 nodes do not';
+const SIZING_CLUSTER = 'three nodes of Millrace without syncs, and their clients, on this machine';
 
-/** The clients get half of the cores, and at most one each. */
-export function localClientProcesses(): number {
-  return Math.min(4, Math.ceil(availableParallelism() / 2));
-}
+type Timing = Pick<Profile, 'rounds' | 'overviewMs' | 'sizingMs'>;
 
 /** Returns the exit code. */
-export function runOverview(options: BenchOptions, { rounds, overviewMs }: Pick<Profile, 'rounds' | 'overviewMs'>): Promise<number> {
-  const command = brokerCommand(options.source);
-  const processes = options.clientProcesses ?? localClientProcesses();
+export function runOverview(options: BenchOptions, timing: Timing): Promise<number> {
+  const { rounds, overviewMs, sizingMs } = timing;
+  const afterMs = sizingMsOf({ rounds, durationMs: sizingMs });
   return reportedRun(options, {
-    workloads: onOneNode.length + forSizing.length,
+    workloads: onOneNode.length + withThreeReplicas.length,
     rounds,
     durationMs: overviewMs,
-    async describe(directory) {
-      console.error('Measuring the disk and the network …');
-      const hardware = await measureHardware(resolve(directory), Math.min(MAX_LIMIT_MS, overviewMs));
-      return { cluster: CLUSTER, hardware };
-    },
-    async run(measure, directory) {
+    afterMs,
+    describe: (directory) => describe(CLUSTER, directory, overviewMs),
+    async run(measure, directory, script) {
+      const setup = setupOf(options, timing, directory, script);
+      const processes = setup.clientProcesses;
       interruption.throwIfAborted();
-      const node = await startMillrace(command, join(directory, 'one'), [...brokerSettings, WITH_SYNCS]);
+      const node = await startMillrace(setup.command, join(directory, 'one'), [...brokerSettings, WITH_SYNCS]);
       try {
         for (const workload of onOneNode) await measure(localCluster([node], directory), fittedTo(options, workload), processes);
       } finally {
         await node.kill();
       }
       rmSync(join(directory, 'one'), { recursive: true });
-      const three = await startCluster(millraceProgram(command), join(directory, 'three'), brokerSettings);
-      try {
-        await untilRegistered(three, 3);
-        const nodes = [1, 2, 3].map((id) => three.node(id));
-        for (const workload of forSizing) await measure(localCluster(nodes, directory), fittedTo(options, workload), processes);
-      } finally {
-        await three.stop();
-      }
+      return onThreeNodes(setup, 1, async (cluster) => {
+        for (const workload of withThreeReplicas) await measure(cluster, fittedTo(options, workload), processes);
+        console.error(`[about ${Math.round(afterMs / 1000)} s left] the loads of the sizing estimate`);
+        return measureSizing(setup, cluster);
+      });
     },
   });
 }
 
-export function untilRegistered({ admin }: RunningCluster, brokers: number): Promise<void> {
-  return until(
-    `${brokers} brokers have registered`,
-    async () => (await admin.describeCluster({ signal: interruption })).brokers.length === brokers,
-  );
+/** Only the sizing estimate, with a longer check. Returns the exit code. */
+export function runSizing(options: BenchOptions, timing: Timing): Promise<number> {
+  return reportedRun(options, {
+    workloads: 0,
+    rounds: timing.rounds,
+    durationMs: timing.sizingMs,
+    afterMs: 0,
+    describe: (directory) => describe(SIZING_CLUSTER, directory, timing.sizingMs),
+    run: (_, directory, script) => measureSizingAlone(setupOf(options, timing, directory, script)),
+  });
+}
+
+async function describe(cluster: string, directory: string, durationMs: number): ReturnType<RunPlan['describe']> {
+  console.error('Measuring the disk and the network …');
+  return { cluster, hardware: await measureHardware(resolve(directory), Math.min(MAX_LIMIT_MS, durationMs)) };
+}
+
+function setupOf(options: BenchOptions, { rounds, sizingMs }: Timing, directory: string, script: string): SizingSetup {
+  return {
+    target: options.target,
+    codec: options.compression ?? 'none',
+    rounds,
+    durationMs: sizingMs,
+    command: brokerCommand(options.source),
+    directory,
+    script,
+    // The clients get half of the cores, and at most one each.
+    clientProcesses: options.clientProcesses ?? Math.min(4, Math.ceil(availableParallelism() / 2)),
+  };
 }

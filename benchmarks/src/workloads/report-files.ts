@@ -38,7 +38,8 @@ export function readReport(given: string): NamedReport {
     const report = JSON.parse(readFileSync(file, 'utf8')) as RunReport | null;
     if (report?.format !== FORMAT) throw new Error('expected the report.json of a benchmark');
     const name = basename(file) === 'report.json' ? basename(dirname(file)) : basename(file, '.json');
-    return { name, report };
+    // The reports of release 0.10 have no such field.
+    return { name, report: { ...report, sizing: report.sizing ?? null } };
   } catch (error) {
     throw new ArgumentError(`${given}: ${(error as Error).message}`);
   }

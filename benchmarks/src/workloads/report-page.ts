@@ -2,21 +2,13 @@
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { Percentiles } from '../applications/latencies.js';
-import { formatCount, formatMegabytes, formatNumber, formatPercent } from '../table.js';
+import { estimateOf, evidenceOf } from '../sizing/estimate.js';
+import { counted, formatCount, formatMegabytes, formatNumber, formatPercent } from '../table.js';
 import { type Ratios, ratiosOf } from './ratios.js';
 import { limitOf, sharesOf, warningsOf } from './findings.js';
 import type { Hardware } from './hardware.js';
 import { bytesPerSecond, type Measurement, medianRound } from './measure-workload.js';
-import {
-  arrivalText,
-  counted,
-  factsOf,
-  LATENCY_NOTE,
-  type NamedReport,
-  type RunReport,
-  sizingOfReport,
-  workloadText,
-} from './run-report.js';
+import { arrivalText, factsOf, LATENCY_NOTE, type NamedReport, type RunReport, workloadText } from './run-report.js';
 
 /** What report-charts.js draws. The charts of one kind in a section share their scales. */
 interface Chart {
@@ -51,7 +43,7 @@ export function reportPage(runs: readonly NamedReport[]): string {
 ${tag('title', `Millrace benchmark: ${runs.map(({ name }) => name).join(' and ')}`)}
 <style>${fileText('uplot/dist/uPlot.min.css')}${fileText('./report-page.css')}</style>
 <h1>Millrace benchmark</h1>
-${tag('p', `Idempotent producers with acks=all, and one consumer group. ${LATENCY_NOTE}`)}
+${tag('p', `Idempotent producers with acks=all. ${LATENCY_NOTE}`)}
 ${ratiosHtml(ratiosOf(runs))}
 ${section('Hardware', hardwareHtml)}
 ${section('Sizing estimate', sizingHtml)}
@@ -72,9 +64,11 @@ function hardwareHtml(report: RunReport): string {
   return `${warnings.join('')}<dl>${facts.join('')}</dl>`;
 }
 
-function sizingHtml(report: RunReport): string | null {
-  const sizing = sizingOfReport(report);
-  return sizing === null ? null : tag('p', sizing.introduction) + table(sizing.header, sizing.lines) + tag('p', sizing.notes);
+function sizingHtml({ sizing }: RunReport): string | null {
+  if (sizing === null) return null;
+  return [estimateOf(sizing), evidenceOf(sizing)]
+    .map(({ above, header, lines, below }) => tag('p', above.join(' ')) + table(header, lines) + tag('p', below.join(' ')))
+    .join('');
 }
 
 function workloadHtml(rounds: readonly Measurement[], hardware: Hardware | null): string {

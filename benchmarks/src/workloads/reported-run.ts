@@ -5,25 +5,30 @@ import { NodeApplication, type Progress } from '../applications/node-processes.j
 import type { BenchOptions } from '../arguments.js';
 import { interruptibly, interruption } from '../interruption.js';
 import { describeMachine } from '../machine.js';
+import type { SizingRun } from '../sizing/measure-sizing.js';
 import { formatCount } from '../table.js';
 import { workDirectory } from '../work-directory.js';
 import { throttledSides } from './findings.js';
 import { measureIdleShare } from './hardware.js';
-import { type Cluster, type Measurement, measureRound, warmupMsOf } from './measure-workload.js';
+import { type Cluster, type Measurement, measureRound, roundMsOf } from './measure-workload.js';
 import { reportDirectory, writeReport } from './report-files.js';
 import { FORMAT, reportText, type RunReport } from './run-report.js';
 import { spreadOver, type Workload } from './workloads.js';
-
-/** For the topic and the processes. */
-const PER_ROUND_MS = 3000;
 
 export interface RunPlan {
   readonly workloads: number;
   readonly rounds: number;
   readonly durationMs: number;
+  /** About how long `run` takes after its last workload. */
+  readonly afterMs: number;
   /** Runs first. `directory` is deleted at the end. */
   describe(directory: string): Promise<Pick<RunReport, 'cluster' | 'hardware'>>;
-  run(measure: (cluster: Cluster, workload: Workload, processes: number) => Promise<void>, directory: string): Promise<void>;
+  /** `script` is the compiled node-application.ts. Returns the loads of the sizing estimate, if it has any. */
+  run(
+    measure: (cluster: Cluster, workload: Workload, processes: number) => Promise<void>,
+    directory: string,
+    script: string,
+  ): Promise<SizingRun | null>;
 }
 
 /** Returns the exit code. A run that fails or is interrupted still reports what it has measured. */
@@ -33,7 +38,8 @@ export function reportedRun(options: BenchOptions, plan: RunPlan): Promise<numbe
   return interruptibly(async () => {
     try {
       const report = await measureAll(plan, directory);
-      if (report.workloads.length > 0) console.log(`\n${reportText(report)}\n\nReport: ${writeReport(output, report)}`);
+      if (report.workloads.length > 0 || report.sizing !== null)
+        console.log(`\n${reportText(report)}\n\nReport: ${writeReport(output, report)}`);
       else console.error(interruption.aborted ? 'Nothing was measured yet.' : `bench: ${report.failure}`);
       return report.failure === null ? 0 : 1;
     } finally {
@@ -58,7 +64,7 @@ async function measureAll(plan: RunPlan, directory: string): Promise<RunReport> 
     try {
       while (measured.length < rounds) {
         const done = workloads.length * rounds + measured.length;
-        const leftMs = (steps - done) * (warmupMsOf(durationMs) + durationMs + PER_ROUND_MS);
+        const leftMs = (steps - done) * roundMsOf(durationMs) + plan.afterMs;
         console.error(`[${done + 1}/${steps}, about ${Math.round(leftMs / 1000)} s left] ${workload.name}`);
         const round = await measureRound(application, cluster, spreadOver(workload, processes), durationMs);
         // A part of a round would distort the median of whole ones.
@@ -70,11 +76,11 @@ async function measureAll(plan: RunPlan, directory: string): Promise<RunReport> 
       if (measured.length > 0) workloads.push(measured);
     }
   };
-  const failure = await plan.run(measure, directory).then(
-    () => null,
-    (error: Error) => (interruption.aborted ? 'it was interrupted' : error.message),
+  const outcome = await plan.run(measure, directory, script).then(
+    (sizing) => ({ sizing, failure: null }),
+    (error: Error) => ({ sizing: null, failure: interruption.aborted ? 'it was interrupted' : error.message }),
   );
-  return { format: FORMAT, takenAt, ...description, machine: describeMachine(), idleShare, workloads, failure };
+  return { format: FORMAT, takenAt, ...description, machine: describeMachine(), idleShare, workloads, ...outcome };
 }
 
 function progressText({ isWarmup, elapsedMs, durationMs, rates, throttleMs }: Progress): string {

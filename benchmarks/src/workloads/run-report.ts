@@ -2,8 +2,9 @@
 import type { Percentiles } from '../applications/latencies.js';
 import { type Machine, machineLine } from '../machine.js';
 import { sizeName } from '../profile.js';
-import { type Sizing, sizingOf } from '../sizing.js';
-import { formatCount, formatMegabytes, formatNumber, formatPercent, formatTable } from '../table.js';
+import { estimateOf, evidenceOf, type Passage } from '../sizing/estimate.js';
+import type { SizingRun } from '../sizing/measure-sizing.js';
+import { counted, formatCount, formatMegabytes, formatNumber, formatPercent, formatTable } from '../table.js';
 import { limitOf, sharesOf, warningsOf } from './findings.js';
 import type { Hardware } from './hardware.js';
 import { bytesPerSecond, type Measurement, medianRound, recordsPerSecond, sum } from './measure-workload.js';
@@ -24,6 +25,8 @@ export interface RunReport {
   readonly idleShare: number;
   /** The rounds of each workload. */
   readonly workloads: readonly (readonly Measurement[])[];
+  /** Null for the user's cluster, and if the run ended early. */
+  readonly sizing: SizingRun | null;
   /** Why the run ended before its last round. */
   readonly failure: string | null;
 }
@@ -34,7 +37,27 @@ export interface NamedReport {
 }
 
 export function reportText(report: RunReport): string {
-  const { hardware, workloads } = report;
+  const { workloads, sizing } = report;
+  const hasWorkloads = workloads.length > 0;
+  const paragraphs = [
+    Object.entries(factsOf(report)).map(([name, text]) => `${name}: ${text}`),
+    ...(hasWorkloads ? workloadParagraphs(report) : []),
+    // The overview must fit on a screen, so only its page has this table.
+    sizing === null || hasWorkloads ? [] : passageLines(evidenceOf(sizing)),
+    sizing === null ? [] : passageLines(estimateOf(sizing)),
+    [...(hasWorkloads ? [summaryOf(medianRound(workloads[0]!))] : []), ...warningsOf(report).map((warning) => `WARNING: ${warning}`)],
+  ];
+  return paragraphs
+    .filter((lines) => lines.length > 0)
+    .map((lines) => lines.join('\n'))
+    .join('\n\n');
+}
+
+function passageLines({ above, header, lines, below }: Passage): string[] {
+  return [...above, formatTable(header, lines), ...below];
+}
+
+function workloadParagraphs({ hardware, workloads }: RunReport): string[][] {
   const medians = workloads.map(medianRound);
   const rounds = workloads[0]!.length;
   const rates = medians.flatMap((one) => [
@@ -46,22 +69,14 @@ export function reportText(report: RunReport): string {
     ...Object.values(sharesOf(one, hardware)).map(formatPercent),
     limitOf(one, hardware),
   ]);
-  const sizing = sizingOfReport(report);
-  const paragraphs = [
-    Object.entries(factsOf(report)).map(([name, text]) => `${name}: ${text}`),
+  return [
     [
       formatTable([rounds > 1 ? `median of ${rounds} rounds` : '', 'records/s', 'MB/s', 'p50', 'p99', 'p99.9'], rates),
       `${arrivalText(workloads.flat())} (${recordText(medians[0]!.workload)}, acks=all). Latency is measured only at a steady rate.`,
       LATENCY_NOTE,
     ],
     [formatTable(['share of this machine', ...Object.keys(sharesOf(medians[0]!, hardware)), 'the limit was'], shares)],
-    sizing === null ? [] : [sizing.introduction, formatTable(sizing.header, sizing.lines), sizing.notes],
-    [summaryOf(medians[0]!), ...warningsOf(report).map((warning) => `WARNING: ${warning}`)],
   ];
-  return paragraphs
-    .filter((lines) => lines.length > 0)
-    .map((lines) => lines.join('\n'))
-    .join('\n\n');
 }
 
 /** In a small terminal, the first table has scrolled away by the end. */
@@ -89,10 +104,6 @@ export function factsOf({ machine, cluster, hardware }: RunReport): Record<strin
   };
 }
 
-export function sizingOfReport({ workloads, hardware }: RunReport): Sizing | null {
-  return hardware === null ? null : sizingOf(workloads.map(medianRound), hardware.disk);
-}
-
 export function workloadText(workload: Workload, processes: number): string {
   const { rate, hasKeys, partitions, producers, consumers, batchBytes } = workload;
   return [
@@ -102,10 +113,6 @@ export function workloadText(workload: Workload, processes: number): string {
     `batches up to ${sizeName(batchBytes)}`,
     `${counted(producers, 'producer')} and ${counted(consumers, 'consumer')} in ${counted(processes, 'process', 'processes')}`,
   ].join(', ');
-}
-
-export function counted(count: number, one: string, many: string = `${one}s`): string {
-  return `${count} ${count === 1 ? one : many}`;
 }
 
 function rateCells({ recordBytes }: Workload, records: number, latency: Percentiles | null): string[] {

@@ -9,11 +9,11 @@ import { decodeText, type TextKind } from '@millrace/text/decode-text';
 import { connectionOptions, type Properties } from '../applications/connection.js';
 import { PREFIX } from '../applications/own-topic.js';
 import { ArgumentError, type BenchOptions } from '../arguments.js';
-import { formatNumber } from '../table.js';
+import { counted, formatNumber } from '../table.js';
 import { warmupMsOf } from './measure-workload.js';
 import { userDirectory } from './report-files.js';
 import { reportedRun } from './reported-run.js';
-import { counted, workloadText } from './run-report.js';
+import { workloadText } from './run-report.js';
 import { fittedTo, namedWorkloads, spreadOver } from './workloads.js';
 
 const CONNECT_LIMIT_MS = 15_000;
@@ -41,6 +41,7 @@ export async function runOnUsersCluster(options: BenchOptions, bootstrapServers:
       workloads: names.length,
       rounds: options.rounds ?? 1,
       durationMs,
+      afterMs: 0,
       describe: () => Promise.resolve({ cluster: description, hardware: null }),
       async run(measure) {
         for (const name of names) {
@@ -53,6 +54,7 @@ export async function runOnUsersCluster(options: BenchOptions, bootstrapServers:
           console.error(`A round writes ${amount}, ${counting}, to a new topic ${PREFIX}…, and then deletes it.`);
           await measure(cluster, workload, processes);
         }
+        return null;
       },
     },
   );

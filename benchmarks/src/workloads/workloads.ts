@@ -1,11 +1,14 @@
-/** The workloads of reports. All have idempotent producers with acks=all, and one consumer group. */
+/** The workloads of reports. All have idempotent producers with acks=all. */
 import { RECORD_BYTES } from '../applications/application.js';
 import { FIXED_RATE, usualLoad } from '../applications/loads.js';
 import { type NodeSettings, usualBatching } from '../applications/node-processes.js';
 import type { BenchOptions, Codec, WorkloadName } from '../arguments.js';
 import { KIB } from '../profile.js';
 
-export interface Workload extends Pick<NodeSettings, 'hasKeys' | 'recordBytes' | 'lingerMs' | 'batchBytes'> {
+export interface Workload
+  extends
+    Pick<NodeSettings, 'hasKeys' | 'recordBytes' | 'lingerMs' | 'batchBytes'>,
+    Partial<Pick<NodeSettings, 'groups' | 'maxUnacknowledged'>> {
   readonly name: string;
   readonly codec: Codec;
   readonly partitions: number;
@@ -29,8 +32,8 @@ export const onOneNode: readonly Workload[] = [
   { ...usual, name: '1 node, steady rate', rate: FIXED_RATE },
 ];
 
-/** The size of the batches decides what a byte costs a broker, so the estimate has the producer's default size and the smallest one. */
-export const forSizing: readonly Workload[] = [
+/** The size of the batches decides what a byte costs a broker, so these have the producer's default size and the smallest one. */
+export const withThreeReplicas: readonly Workload[] = [
   { ...usual, name: '3 nodes, 16 KiB batches', batchBytes: 16 * KIB },
   { ...usual, name: '3 nodes, 1 KiB batches', batchBytes: KIB },
 ];
