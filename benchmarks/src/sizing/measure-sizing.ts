@@ -69,7 +69,7 @@ export async function measureSizing(setup: SizingSetup, cluster: Cluster): Promi
 }
 
 /** Starts its own brokers. On Linux, it also checks the model on twice as many processes as it was fitted to. */
-export async function measureSizingAlone(setup: SizingSetup): Promise<SizingRun> {
+export async function measureSizingAlone(setup: SizingSetup, keep: (run: SizingRun) => void): Promise<void> {
   const { fitted, targetBatches } = sizingLoads(setup.target, setup.codec);
   const warmUp = async (cluster: Cluster, loads: readonly Workload[]): Promise<void> => {
     await measureLoads({ ...setup, rounds: 1, durationMs: WARMUP_FACTOR * setup.durationMs }, cluster, loads);
@@ -80,13 +80,15 @@ export async function measureSizingAlone(setup: SizingSetup): Promise<SizingRun>
     console.error(`Measuring ${LOADS} loads, for about ${Math.round(sizingMsOf(setup) / 1000)} s …`);
     return measureSizing(setup, cluster);
   });
-  if (process.platform !== 'linux') return run;
+  // The estimate does not depend on the last check, so it survives Ctrl-C or a failure there.
+  keep(run);
+  if (process.platform !== 'linux') return;
   console.error('Checking the model with two processes on each node …');
   const onSix = await onThreeNodes(setup, 2, async (cluster) => {
     await warmUp(cluster, [fitted.requests, targetBatches]);
     return measureLoads(setup, cluster, [{ ...targetBatches, name: 'six processes' }]);
   });
-  return { ...run, checks: [...run.checks, ...onSix] };
+  keep({ ...run, checks: [...run.checks, ...onSix] });
 }
 
 /** Three nodes of this machine, each with this number of broker processes. More than one needs Linux. */

@@ -30,7 +30,7 @@ export function runOverview(options: BenchOptions, timing: Timing): Promise<numb
     durationMs: overviewMs,
     afterMs,
     describe: (directory) => describe(CLUSTER, directory, overviewMs),
-    async run(measure, directory, script) {
+    async run({ measure, directory, script, keepSizing }) {
       const setup = setupOf(options, timing, directory, script);
       const processes = setup.clientProcesses;
       interruption.throwIfAborted();
@@ -41,10 +41,10 @@ export function runOverview(options: BenchOptions, timing: Timing): Promise<numb
         await node.kill();
       }
       rmSync(join(directory, 'one'), { recursive: true });
-      return onThreeNodes(setup, 1, async (cluster) => {
+      await onThreeNodes(setup, 1, async (cluster) => {
         for (const workload of withThreeReplicas) await measure(cluster, fittedTo(options, workload), processes);
         console.error(`[about ${Math.round(afterMs / 1000)} s left] the loads of the sizing estimate`);
-        return measureSizing(setup, cluster);
+        keepSizing(await measureSizing(setup, cluster));
       });
     },
   });
@@ -58,7 +58,7 @@ export function runSizing(options: BenchOptions, timing: Timing): Promise<number
     durationMs: timing.sizingMs,
     afterMs: 0,
     describe: (directory) => describe(SIZING_CLUSTER, directory, timing.sizingMs),
-    run: (_, directory, script) => measureSizingAlone(setupOf(options, timing, directory, script)),
+    run: ({ directory, script, keepSizing }) => measureSizingAlone(setupOf(options, timing, directory, script), keepSizing),
   });
 }
 

@@ -23,12 +23,16 @@ export interface RunPlan {
   readonly afterMs: number;
   /** Runs first. `directory` is deleted at the end. */
   describe(directory: string): Promise<Pick<RunReport, 'cluster' | 'hardware'>>;
-  /** `script` is the compiled node-application.ts. Returns the loads of the sizing estimate, if it has any. */
-  run(
-    measure: (cluster: Cluster, workload: Workload, processes: number) => Promise<void>,
-    directory: string,
-    script: string,
-  ): Promise<SizingRun | null>;
+  run(steps: RunSteps): Promise<void>;
+}
+
+export interface RunSteps {
+  readonly directory: string;
+  /** The compiled node-application.ts. */
+  readonly script: string;
+  readonly measure: (cluster: Cluster, workload: Workload, processes: number) => Promise<void>;
+  /** The report has the last one, also if the run then fails. */
+  readonly keepSizing: (run: SizingRun) => void;
 }
 
 /** Returns the exit code. A run that fails or is interrupted still reports what it has measured. */
@@ -76,11 +80,12 @@ async function measureAll(plan: RunPlan, directory: string): Promise<RunReport> 
       if (measured.length > 0) workloads.push(measured);
     }
   };
-  const outcome = await plan.run(measure, directory, script).then(
-    (sizing) => ({ sizing, failure: null }),
-    (error: Error) => ({ sizing: null, failure: interruption.aborted ? 'it was interrupted' : error.message }),
+  let sizing: SizingRun | null = null;
+  const failure = await plan.run({ directory, script, measure, keepSizing: (run) => void (sizing = run) }).then(
+    () => null,
+    (error: Error) => (interruption.aborted ? 'it was interrupted' : error.message),
   );
-  return { format: FORMAT, takenAt, ...description, machine: describeMachine(), idleShare, workloads, ...outcome };
+  return { format: FORMAT, takenAt, ...description, machine: describeMachine(), idleShare, workloads, sizing, failure };
 }
 
 function progressText({ isWarmup, elapsedMs, durationMs, rates, throttleMs }: Progress): string {

@@ -43,7 +43,7 @@ export async function runOnUsersCluster(options: BenchOptions, bootstrapServers:
       durationMs,
       afterMs: 0,
       describe: () => Promise.resolve({ cluster: description, hardware: null }),
-      async run(measure) {
+      async run({ measure }) {
         for (const name of names) {
           const workload = fittedTo(options, namedWorkloads[name]);
           const processes = options.clientProcesses ?? Math.min(availableParallelism(), workload.producers + workload.consumers);
@@ -54,7 +54,6 @@ export async function runOnUsersCluster(options: BenchOptions, bootstrapServers:
           console.error(`A round writes ${amount}, ${counting}, to a new topic ${PREFIX}…, and then deletes it.`);
           await measure(cluster, workload, processes);
         }
-        return null;
       },
     },
   );
