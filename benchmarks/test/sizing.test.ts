@@ -101,6 +101,7 @@ describe('the estimate', () => {
   }
   const run = {
     target: { ...target, partitions: 12, lingerMs: 0, megabytes: 15 },
+    rounds: 3,
     fitted: { requests: measured(5, 1, 1), batches: measured(15, 1, 30), bytes: measured(60, 15, 240) },
     checks: [measured(20, 2, 50, { factor: 1.25 }), measured(30, 5, 20, { factor: 0.8 })],
     atTarget: measured(15, 3, 30, { rate: 15_000 }),
@@ -115,7 +116,8 @@ describe('the estimate', () => {
     ]);
     expect(below).toEqual([
       'Each machine needs 3 cores (--processes 2, and one core for the system), and 54.0 GB of disk per hour of retention.',
-      'No process then needs over 70 % of its core. The cluster gets 15,000 requests/s with 15,000 batches/s. With a linger of 20 ms, 2 cores are enough.',
+      'No process then needs over 70 % of its core, with 15,000 requests/s and 15,000 batches/s in the cluster.',
+      'Larger batches need less: 2 cores with a linger of 20 ms.',
       "Assumed: cores like this machine's, even keys, batches up to 16 KiB, readers that keep up, no TLS, no syncs.",
       "On 2 peak loads that it was not fitted to, the model's CPU time was off by -20 %, +25 % (minus: too low).",
       'On this machine, the brokers carried the target with 0.450 cores in all, at a p50 of 2.00 ms and 3.00 records per batch.',

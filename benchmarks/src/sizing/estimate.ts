@@ -20,7 +20,7 @@ import {
 } from './model.js';
 
 const GIGABIT = 125e6;
-const LONGER_LINGER_MS = 20;
+const longerLingersMs = [20, 50];
 
 /** A table with the sentences above and below it. */
 export interface Passage {
@@ -52,7 +52,7 @@ export function estimateOf(run: SizingRun): Passage {
       ...adviceLines(target, costs, processes, demands[0]!),
       `Assumed: cores like this machine's, even keys, batches up to ${sizeName(BATCH_BYTES)}, readers that keep up, no TLS, ${syncsText(target)}.`,
       `On ${checks.length} peak loads that it was not fitted to, the model's CPU time was off by ${errors.map(errorText).join(', ')} (minus: too low).`,
-      atTargetText(atTarget),
+      atTargetText(atTarget) + (run.rounds === 1 ? ' One round overstates the cores, because new brokers are slower.' : ''),
     ],
   };
 }
@@ -123,12 +123,22 @@ function adviceLines(target: Target, costs: Costs, processes: number | null, { d
     ];
   }
   const { requests, batches } = trafficOf(target, processes * target.machines);
-  const lingering = processesFor({ ...target, lingerMs: Math.max(target.lingerMs, LONGER_LINGER_MS) }, costs) ?? processes;
-  const saving = lingering < processes ? ` With a linger of ${LONGER_LINGER_MS} ms, ${lingering + 1} cores are enough.` : '';
   return [
     `Each machine needs ${processes + 1} cores (--processes ${processes}, and one core for the system), and ${space}.`,
-    `No process then needs over ${limit}. The cluster gets ${formatCount(requests)} requests/s with ${formatCount(batches)} batches/s.${saving}`,
+    `No process then needs over ${limit}, with ${formatCount(requests)} requests/s and ${formatCount(batches)} batches/s in the cluster.`,
+    ...savingLines(target, costs, processes),
   ];
+}
+
+function savingLines(target: Target, costs: Costs, processes: number): string[] {
+  const savings: string[] = [];
+  let fewest = processes;
+  for (const lingerMs of longerLingersMs) {
+    const needed = processesFor({ ...target, lingerMs }, costs) ?? fewest;
+    if (needed < fewest) savings.push(`${needed + 1} cores with a linger of ${lingerMs} ms`);
+    fewest = Math.min(fewest, needed);
+  }
+  return savings.length === 0 ? [] : [`Larger batches need less: ${savings.join(', and ')}.`];
 }
 
 function syncsText({ replicas }: Target): string {

@@ -25,9 +25,10 @@ const LOADS = 6;
 /** A new broker spends much of its CPU time in V8's compiler. Each load of the warm-up takes this many times as long as a round. */
 const WARMUP_FACTOR = 2;
 
-/** The median round of each load. */
+/** The round of each load with the least CPU time per record, because V8's compiler and other programs can only add to it. */
 export interface SizingRun {
   readonly target: Target;
+  readonly rounds: number;
   readonly fitted: Readonly<Record<CostKind, Measurement>>;
   /** The first one has the target's batches. */
   readonly checks: readonly Measurement[];
@@ -58,13 +59,14 @@ export function sizingMsOf({ rounds, durationMs }: Pick<SizingSetup, 'rounds' | 
 export async function measureSizing(setup: SizingSetup, cluster: Cluster): Promise<SizingRun> {
   const { fitted, targetBatches, fewPartitions, target } = sizingLoads(setup.target, setup.codec);
   const loads = [fitted.bytes, fitted.batches, targetBatches, fewPartitions, fitted.requests, target];
-  const medians = await measureLoads(setup, cluster, loads);
-  const medianOf = (load: Workload): Measurement => medians[loads.indexOf(load)]!;
+  const results = await measureLoads(setup, cluster, loads);
+  const resultOf = (load: Workload): Measurement => results[loads.indexOf(load)]!;
   return {
     target: setup.target,
-    fitted: { requests: medianOf(fitted.requests), batches: medianOf(fitted.batches), bytes: medianOf(fitted.bytes) },
-    checks: [targetBatches, fewPartitions].map(medianOf),
-    atTarget: medianOf(target),
+    rounds: setup.rounds,
+    fitted: { requests: resultOf(fitted.requests), batches: resultOf(fitted.batches), bytes: resultOf(fitted.bytes) },
+    checks: [targetBatches, fewPartitions].map(resultOf),
+    atTarget: resultOf(target),
   };
 }
 
@@ -136,7 +138,7 @@ async function measureLoads(setup: SizingSetup, cluster: Cluster, loads: readonl
     stop();
   }
   const cost = (round: Measurement): number => sum(round.cores.brokers) / recordsPerSecond(round);
-  return results.map((all) => all.toSorted((one, other) => cost(one) - cost(other))[rounds >> 1]!);
+  return results.map((all) => all.toSorted((one, other) => cost(one) - cost(other))[0]!);
 }
 
 function childrenOf(pid: number): number[] {
