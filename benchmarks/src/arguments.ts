@@ -110,7 +110,7 @@ export class ArgumentError extends Error {
 
 export const usage = `npm run bench -- [options]
 
-  --quick                 the overview, in about a minute: throughput, latency, limits and the hardware for a load;
+  --quick                 the overview, in under two minutes: throughput, latency, limits and the hardware for a load;
                           with --only, --json, --loads, --compare, --broker or --warm-pages: one short round of each table
   --only a,b              all, or of ${allParts.join(', ')}
   --cluster               measure clusters of three nodes instead, of Millrace and of Apache Kafka if its jars are in
