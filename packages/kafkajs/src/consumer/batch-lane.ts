@@ -1,4 +1,4 @@
-/** The lane of kafkajs: passes all that was fetched for a partition to `eachMessage` or `eachBatch`, and commits afterwards. */
+/** The lane of kafkajs: passes all that was fetched for a partition to `eachMessage` or `eachBatch`, and commits after the last batch of a response. */
 import {
   batchInDoubt,
   batchOutcome,
@@ -105,9 +105,11 @@ export class BatchLane extends Lane {
     const { commits, link, retries } = this.#parts;
     const errors: Error[] = [];
     await taken.then((batch) => this.#handle(batch)).catch((error: Error) => errors.push(error));
+    const isFinished = errors.length === 0 && this.#mayGoOn && this.firstUnprocessed!.offset === this.#end;
     // The messages after the resolved offset are fetched again.
     if (!this.isMoved) this.#settleAt(this.firstUnprocessed!.offset, this.#end);
     this.firstUnprocessed = undefined;
+    if (isFinished && commits.defer(this.state)) return;
     await commits.autoCommit().catch((error: Error) => errors.push(error));
     const error = errors[0]!;
     if (errors.length === 0 || (isRebalanceError(error) && (this.isStopping || this.#isLost))) return;
@@ -118,7 +120,8 @@ export class BatchLane extends Lane {
   }
 
   async #handle(batch: FetchedBatch | null): Promise<void> {
-    if (!this.#parts.core.permit.isHeld) await this.#awaitTurn();
+    // No commit separates the batches of a response, so they could keep the heartbeats from being sent.
+    if (!this.#parts.core.permit.mayGoOn) await this.#awaitTurn();
     if (batch === null || !this.#mayGoOn) return;
     const { events, run, link, commits } = this.#parts;
     const { clock } = link.platform;

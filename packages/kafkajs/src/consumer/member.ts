@@ -101,7 +101,8 @@ export class Member implements RunStrategy {
     link.keepTopics(client);
     commits.isInUse = run.rules.isAutomatic;
     this.#group = new GroupEvents(groupId, events, logger, platform.clock);
-    this.commits = new CommitPolicy(groupId, run.rules, this.#core, events, platform.clock);
+    this.commits = new CommitPolicy(groupId, run.rules, this.#core, events, platform);
+    this.commits.onDeferredFailure = (error) => this.#warnOfCommit(error);
     // With KIP-848, a member without topics has nothing to join.
     if (this.#topics.length === 0 && settings.groupProtocol === 'consumer') this.#firstJoinMs = 0;
     this.#laneParts = {

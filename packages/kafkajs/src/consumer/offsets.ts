@@ -1,7 +1,7 @@
 /** When and what kafkajs commits. The runner of our consumer knows how far the handlers have got, and its queue sends the commits. */
 import type { ConsumerCore, PartitionState } from '@millrace/consumer/internal';
 import { byTopic, type Committer, partitionKey } from '@millrace/network-client';
-import type { Clock } from '@millrace/platform';
+import type { Clock, Platform, Timer, Timers } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol/internal';
 import { checkList, checkName, checkText, offsetNumber, wholeNumber } from '../arguments.js';
 import type { Events } from '../events.js';
@@ -40,7 +40,12 @@ const rebalanceCodes: ReadonlySet<unknown> = new Set([
   ErrorCode.FENCED_MEMBER_EPOCH,
 ]);
 
+/** The longest time for which a finished batch waits for the handlers of the other batches of its response. */
+const LONGEST_DEFERRAL_MS = 100;
+
 export class CommitPolicy {
+  /** Gets the failure of a deferred commit. The next automatic commit includes its offsets. */
+  onDeferredFailure: (error: Error) => void = () => {};
   /** The partitions whose last seek is neither committed nor has reached a handler. */
   readonly sought: Set<PartitionState> = new Set();
   readonly #last = new WeakMap<PartitionState, LastCommit>();
@@ -49,14 +54,18 @@ export class CommitPolicy {
   readonly #core: ConsumerCore;
   readonly #events: Events;
   readonly #clock: Clock;
+  readonly #timers: Timers;
   #lastCommitMs: number;
+  /** The ends of the finished batches that wait for the commit of a later batch, by the keys of their partitions. */
+  #deferred: { readonly ends: Map<string, number>; readonly timer: Timer } | null = null;
 
-  constructor(groupId: string, rules: CommitRules, core: ConsumerCore, events: Events, clock: Clock) {
+  constructor(groupId: string, rules: CommitRules, core: ConsumerCore, events: Events, { clock, timers }: Platform) {
     this.#groupId = groupId;
     this.#rules = rules;
     this.#core = core;
     this.#events = events;
     this.#clock = clock;
+    this.#timers = timers;
     this.#lastCommitMs = clock.monotonic();
   }
 
@@ -142,9 +151,31 @@ export class CommitPolicy {
   /** Commits if that is automatic. A rebalance is no failure: the next owner processes the messages again. */
   async autoCommit(): Promise<void> {
     if (!this.#rules.isAutomatic) return;
-    await this.commitResolved().catch((error: Error) => {
-      if (!isRebalanceError(error)) throw error;
-    });
+    this.#deferred?.timer.cancel();
+    this.#deferred = null;
+    await this.commitResolved().catch(ignoreRebalance);
+  }
+
+  /**
+   * Leaves the commit of a finished batch to the next batch, if that came in the same response. So a response costs one request, and a crash
+   * repeats no more than that response. Returns false if the caller must commit.
+   */
+  defer(state: PartitionState): boolean {
+    const [next] = this.#core.assigned.ready;
+    if (!this.#rules.isAutomatic || next?.fetchedIn !== state.polledFrom || this.isDue) return false;
+    this.#deferred ??= { ends: new Map(), timer: this.#timers.schedule(LONGEST_DEFERRAL_MS, () => this.#commitDeferred()) };
+    this.#deferred.ends.set(state.key, state.position);
+    return true;
+  }
+
+  /** The next batch is slow, or was paused before it began. Its own offsets are left out: a handler may resolve them before it stores its results. */
+  #commitDeferred(): void {
+    const { ends } = this.#deferred!;
+    this.#deferred = null;
+    const isDeferred = ({ topic, partition, offset }: NumberedOffset): boolean => ends.get(partitionKey(topic, partition)) === offset;
+    this.#commit(() => this.#uncommitted(true).filter(isDeferred), String)
+      .catch(ignoreRebalance)
+      .catch(this.onDeferredFailure);
   }
 
   noteCommitted(offsets: readonly NumberedOffset[]): void {
@@ -204,6 +235,10 @@ export class CommitPolicy {
 
 export function isRebalanceError(error: unknown): boolean {
   return causesOf(error).some((cause) => cause.name === 'KafkaJSProtocolError' && rebalanceCodes.has((cause as { code?: unknown }).code));
+}
+
+function ignoreRebalance(error: Error): void {
+  if (!isRebalanceError(error)) throw error;
 }
 
 /** With a `min` of -2, an offset may stand for the end or the start of its partition. */
