@@ -75,6 +75,8 @@ async function compare(backlogs, story, { bytesPerSecond = 100 * MIB, handlerMs 
   return results;
 }
 
+const longestPauseMs = ({ records }) => Math.max(...records.slice(1).map(({ atMs }, index) => atMs - records[index].atMs));
+
 const reading =
   (size) =>
   ({ start, read }) => {
@@ -103,14 +105,58 @@ test('a slow handler that gets a whole response in one poll gets at most twice a
 });
 
 test('fetches shrink without a timeout when the link drops to 4 Mbit/s', async () => {
-  const { grown } = await compare([40], async ({ host, network, start, read }) => {
+  const { grown } = await compare([40], async ({ host, network, seen, start, read }) => {
     start();
     await read(12);
     network.setBandwidth(host, 500_000);
     await read(36);
+    return [...seen.failures];
   });
-  expect(grown.largest).toBeGreaterThan(15);
+  // The response of 16 MiB is given up.
+  expect([Math.round(grown.largest), grown.outcome]).toEqual([8, ['ECONNABORTED']]);
   expect(grown.responses.at(-1)).toBeLessThan(1.01 * MIB);
+});
+
+/** TCP shrinks its window with the bandwidth. The simulated link drops nothing, and would carry a large window also for a closed connection. */
+function setLink(network, host, bytesPerSecond) {
+  network.setBandwidth(host, bytesPerSecond);
+  network.faults.windowBytes = Math.min(8 * MIB, bytesPerSecond);
+}
+
+test.each([[[64]], [[24, 24, 24]], [Array(12).fill(8)]])(
+  'records keep coming when the link drops to 4 Mbit/s, and fetches grow again afterwards: backlogs of %j MiB',
+  async (backlogs) => {
+    const total = backlogs.reduce((sum, size) => sum + size);
+    const { grown } = await compare(backlogs, async ({ host, network, seen, start, wait, read }) => {
+      setLink(network, host, 100 * MIB);
+      start();
+      await read(12);
+      setLink(network, host, 500_000);
+      await wait(30_000);
+      setLink(network, host, 100 * MIB);
+      const responses = seen.responses.length;
+      await read(total);
+      return { failures: [...seen.failures], largest: Math.max(...seen.responses.slice(responses)) / MIB };
+    });
+    expect(grown.outcome.failures).toEqual(['ECONNABORTED']);
+    expect(longestPauseMs(grown)).toBeLessThan(6_000);
+    expect(grown.outcome.largest).toBeGreaterThan(7);
+    for (const [index, size] of backlogs.entries())
+      expect(grown.records.filter(({ partition }) => partition === index).map(({ offset }) => offset)).toEqual(numbers(0, size * PER_MIB));
+  },
+);
+
+test('a grown fetch is not given up if the link drops only to 60 Mbit/s, or while the broker holds it', async () => {
+  const story = async ({ host, network, start, wait, read }) => {
+    setLink(network, host, 100 * MIB);
+    start();
+    await read(12);
+    setLink(network, host, 7_500_000);
+    await read(31);
+    await wait(20_000);
+  };
+  const { grown } = await compare([31], story, { options: { fetchMaxWaitMs: 10_000 } });
+  expect([Math.round(grown.largest), grown.failures]).toEqual([16, []]);
 });
 
 test('a consumer with a quota is as fast, and pauses no longer', async () => {
@@ -119,7 +165,6 @@ test('a consumer with a quota is as fast, and pauses no longer', async () => {
     start();
     await read(48);
   });
-  const longestPauseMs = ({ records }) => Math.max(...records.slice(1).map(({ atMs }, index) => atMs - records[index].atMs));
   // The broker grants the quota in bursts, so the end depends on where the last burst falls.
   expect(grown.readMs).toBeLessThan(fixed.readMs + longestPauseMs(fixed) / 2);
   expect(longestPauseMs(grown)).toBeLessThan(1.05 * longestPauseMs(fixed));

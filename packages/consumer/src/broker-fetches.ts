@@ -7,6 +7,8 @@ interface Target extends FetchTarget {
   readonly turn: number;
   /** Whether the consumer has had a response with the high watermark since the partition was assigned. */
   readonly isEndKnown: boolean;
+  /** Whether `maxBytes` is above the first size. */
+  readonly isGrown: boolean;
 }
 
 export class BrokerFetches {
@@ -17,10 +19,13 @@ export class BrokerFetches {
   isBusy = false;
   /** If memory is short, the broker that has waited longest comes first. */
   sentAtMs: number = -Number.MAX_VALUE;
+  /** It is finite after a response was given up. See `slow-downloads.ts`. */
+  maxResponseBytes: number = Infinity;
   /** By their IDs, at least for the topics of the last request. */
   readonly topicNames: Map<string, string> = new Map();
   readonly #targets = new Map<string, Target>();
   readonly #changed = new Set<string>();
+  readonly #grown = new Set<string>();
   #hasNewTopic = false;
 
   constructor(node: BrokerNode) {
@@ -32,13 +37,20 @@ export class BrokerFetches {
     return this.#targets;
   }
 
+  get hasGrownTarget(): boolean {
+    return this.#grown.size > 0;
+  }
+
   set(key: string, target: Target): void {
+    if (target.isGrown) this.#grown.add(key);
+    else this.#grown.delete(key);
     this.#targets.set(key, target);
     this.#changed.add(key);
     this.#hasNewTopic ||= !this.topicNames.has(target.topicId);
   }
 
   delete(key: string): void {
+    this.#grown.delete(key);
     if (this.#targets.delete(key)) this.#changed.add(key);
   }
 

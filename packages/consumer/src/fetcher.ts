@@ -6,6 +6,7 @@ import {
   partitionKey,
   partitionText,
   ZERO_TOPIC_ID,
+  type BrokerConnection,
   type BrokerNode,
   type ClientMetrics,
   type ClusterView,
@@ -13,6 +14,7 @@ import {
   type NetworkClient,
 } from '@millrace/network-client';
 import { type ChangeSignal, pacedRefresh } from '@millrace/network-client';
+import { NetworkError } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { ErrorCode, errorMessage, KafkaError, type Decoded } from '@millrace/protocol/internal';
 import { fetchApi, type FetchResponse } from '@millrace/protocol/messages/fetch';
@@ -27,6 +29,7 @@ import { FetchSizes, type ResponseTimes } from './fetch-sizes.js';
 import { FetchedRecords } from './fetched-records.js';
 import { UNKNOWN_END, type FetchedResponse, type PartitionState } from './partition-state.js';
 import { PositionValidator } from './position-validator.js';
+import { responseLimitAfter, watchDownload } from './slow-downloads.js';
 
 type PartitionResponse = Decoded<FetchResponse>['responses'][number]['partitions'][number];
 
@@ -167,13 +170,15 @@ export class Fetcher {
     state.fetchingFrom = broker;
     if (broker === null) return;
     this.#placedUntilMs = Math.min(this.#placedUntilMs, state.readReplica?.untilMs ?? Infinity);
+    const maxBytes = this.#sizes.of(state);
     broker.set(state.key, {
       topic: state.topic,
       topicId: this.#topicId(state.topic),
       partition: state.partition,
       fetchOffset: state.position,
       leaderEpoch: this.#client.metadata.view.partition(state.topic, state.partition)?.leaderEpoch ?? -1,
-      maxBytes: this.#sizes.of(state),
+      maxBytes,
+      isGrown: maxBytes > this.#settings.maxPartitionFetchBytes,
       turn: state.turn,
       isEndKnown: state.highWatermark >= 0,
     });
@@ -263,9 +268,10 @@ export class Fetcher {
     return view.leader(state.topic, state.partition);
   }
 
-  async #fetchFrom(broker: BrokerFetches, maxBytes: number): Promise<void> {
+  async #fetchFrom(broker: BrokerFetches, reservedBytes: number): Promise<void> {
     const { node, session } = broker;
     const { clock } = this.#client.platform;
+    let endWatch: (() => void) | undefined;
     broker.isBusy = true;
     try {
       const connection = await this.#client.connection(node, CHANNEL);
@@ -276,6 +282,8 @@ export class Fetcher {
       if (broker.targets.size === 0) return;
       const request = broker.nextRequest();
       const hasIds = !broker.topicNames.has(ZERO_TOPIC_ID);
+      const maxBytes = Math.min(reservedBytes, broker.maxResponseBytes);
+      if (broker.hasGrownTarget) endWatch = this.#watchDownload(broker, connection);
       const fetching = connection.send(fetchApi, fetchRequestOf(request, this.#settings, this.#maxWaitMs(), maxBytes), {
         maxWaitMs: this.#settings.fetchMaxWaitMs,
         ...(hasIds ? {} : { maxVersion: LAST_VERSION_BY_NAME }),
@@ -284,6 +292,7 @@ export class Fetcher {
       const arrivedMs = clock.monotonic();
       const { roundTripMs } = connection;
       const times = { arrivedMs, roundTripMs, transferMs: arrivedMs - startedMs - roundTripMs };
+      broker.maxResponseBytes = responseLimitAfter(broker.maxResponseBytes, times.transferMs, this.#settings.fetchMaxBytes);
       if (response.throttleTimeMs > 0) this.#onThrottled(arrivedMs + response.throttleTimeMs, broker);
       if (session.onResponse(response.errorCode, response.sessionId)) this.#take(response, broker, times);
       else this.#onSessionOver(response.errorCode, this.#statesAt(broker));
@@ -293,10 +302,20 @@ export class Fetcher {
       this.#sizes.keepSmall(clock.monotonic());
       this.#onRequestFailure(error as Error, this.#statesAt(broker));
     } finally {
+      endWatch?.();
       broker.isBusy = false;
       this.memory.release(node.nodeId);
       this.#changed.raise();
     }
+  }
+
+  /** Only the end of its connection stops a response. The fetch then fails, and is repeated with the first size. */
+  #watchDownload(broker: BrokerFetches, connection: BrokerConnection): () => void {
+    const { maxPartitionFetchBytes } = this.#settings;
+    return watchDownload(this.#client.platform.timers, connection, maxPartitionFetchBytes, () => {
+      broker.maxResponseBytes = maxPartitionFetchBytes;
+      connection.close(new NetworkError('ECONNABORTED', 'the response arrives too slowly, so the consumer requests a smaller one'));
+    });
   }
 
   /**

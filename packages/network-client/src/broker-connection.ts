@@ -196,6 +196,11 @@ export class BrokerConnection {
     return this.#lastUploadMs;
   }
 
+  /** @internal How much of the response that is arriving has yet to come; 0 between responses. */
+  get missingBytes(): number {
+    return this.#frames.unfilled?.length ?? 0;
+  }
+
   /** @internal When the broker could have begun the next response at the latest; Infinity if it owes none. */
   get responseDueMs(): number {
     const [call] = this.#inFlight;
