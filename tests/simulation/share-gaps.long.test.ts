@@ -1,7 +1,6 @@
 /** What a share worker's small fetches cost if the log has offsets without records, or large batches. */
 import type { ShareConsumer } from '@millrace/client';
 import { expect, test } from 'vitest';
-import { knownBug } from '../settings/known-bug.js';
 import { inScene, numbers, type Scene } from './run-scene.js';
 
 const readCommitted = { 'share.isolation.level': 'read_committed' };
@@ -85,9 +84,13 @@ test.each(['markers', 'an idle time after gaps', 'failed fetches'])('a worker wi
   }),
 );
 
-knownBug('a share worker downloads a batch of slow jobs about once', 'bytes of the fetch responses', () =>
+test.each(['none', 'gzip'] as const)('a share worker downloads a batch of slow jobs about once, with the compression %s', (compression) =>
   inScene({}, async (scene) => {
-    await scene.kafka.producer({ batchSize: 1_000_000 }).sendBatch('out', jobs(30, 'x'.repeat(1_000)));
+    const text = () => String.fromCodePoint(...numbers(0, 1_000).map(() => 48 + scene.simulation.random.below(64)));
+    await scene.kafka.producer({ batchSize: 1_000_000, compression }).sendBatch(
+      'out',
+      numbers(0, 30).map(() => ({ value: text() })),
+    );
     const worker = await scene.worker({}, 'out');
     let bytes = 0;
     worker.on('request', ({ api, responseBytes }) => void (api === 'ShareFetch' && (bytes += responseBytes)));

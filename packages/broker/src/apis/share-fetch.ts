@@ -137,6 +137,7 @@ async function fetchRecords(
     maxRecords: request.maxRecords,
     batchSize: request.batchSize,
     isStrict: request.shareAcquireMode === STRICT,
+    takesBatchParts: hasTag(request, 'shareWorker'),
     maxDeliveryCount: session.runState?.maxDeliveryCount,
   };
   const fetch = new ShareFetch(node, session, allowed, options);

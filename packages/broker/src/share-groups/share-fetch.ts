@@ -22,6 +22,8 @@ export interface ShareFetchOptions {
   readonly maxRecords: number;
   readonly batchSize: number;
   readonly isStrict: boolean;
+  /** The client is one of Millrace. Others get whole batches, as from Apache Kafka. */
+  readonly takesBatchParts: boolean;
   /** As in `Acquisition`. */
   readonly maxDeliveryCount: number | undefined;
 }
@@ -208,7 +210,10 @@ export class ShareFetch implements DataWaiter {
     const acquired = shared.acquire(request, settings);
     const { topicId, index: partition } = shared.partition;
     const wanted = acquired.length === 0 ? noRecords : recordsOf(records, batches, acquired);
-    return { topicId, partition, errorCode: ErrorCode.NONE, records: wanted, acquired };
+    const sent = this.#options.takesBatchParts
+      ? this.#node.shareGroups.batchParts.cut(`${topicId}:${partition}`, wanted, acquired)
+      : wanted;
+    return { topicId, partition, errorCode: ErrorCode.NONE, records: sent, acquired };
   }
 }
 

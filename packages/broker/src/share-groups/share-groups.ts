@@ -6,6 +6,7 @@ import { type AcknowledgementDetails, ErrorCode, errorMessage, featureExtensions
 import type { GroupSettings } from '../coordinators/group-environment.js';
 import type { ShareMetrics } from '../metrics/share-metrics.js';
 import { findPartitionById } from '../replication/find-partition.js';
+import { BatchParts } from './batch-parts.js';
 import { COPY_RECORD, deadLetterSettings, type DeadLetterSettings, TOPIC_NAME } from './dead-letter-topic.js';
 import { type FailureRoom, MAX_FAILURE_BYTES } from './handler-failures.js';
 import { type AcknowledgeOutcome, LedSharePartition, type SharePartitionParts } from './led-share-partition.js';
@@ -56,6 +57,7 @@ export function supportsShareGroups({ image }: { readonly image: MetadataImage }
 
 export class ShareGroups {
   readonly sessions: ShareSessions;
+  readonly batchParts: BatchParts = new BatchParts();
   readonly failureRoom: FailureRoom = { freeBytes: MAX_FAILURE_BYTES };
   readonly #environment: ShareGroupsEnvironment;
   /** By group, topic ID and partition. */

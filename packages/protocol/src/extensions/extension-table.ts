@@ -84,7 +84,7 @@ export const tagExtensions: Readonly<Record<TagName, TagExtension>> = {
     place: 'ShareFetch and ShareAcknowledge request, ShareFetch response',
     bytes: 'Request: empty. Response: int32 `share.partition.max.record.locks`',
     meaning:
-      'The broker handles each acknowledged record separately, and allows an accept after the lock has expired. Its response shows that it supports the tags up to 19816, and 19818.',
+      'The broker handles each acknowledged record separately, allows an accept after the lock has expired, and may leave the records that are not acquired out of a batch. Its response shows that it supports the tags up to 19816, and 19818.',
   },
   uncountedReleases: {
     tag: 19_812,

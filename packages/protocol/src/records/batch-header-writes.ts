@@ -1,5 +1,5 @@
 import { crc32c } from '../crc/crc32c.js';
-import { BATCH_CRC_START, batchSizeInBytes, LOG_APPEND_TIME_BIT } from './batch-header.js';
+import { BATCH_CRC_START, BATCH_LOG_OVERHEAD, batchSizeInBytes, CODEC_MASK, LOG_APPEND_TIME_BIT } from './batch-header.js';
 
 /** Changes to a batch in place. Call `updateCrc` after a change, except of the base offset and leader epoch, which the checksum does not cover. */
 
@@ -18,6 +18,14 @@ export function setMaxTimestamp(buffer: Uint8Array, position: number, maxTimesta
   const attributes = buffer[position + 22]!;
   buffer[position + 22] = logAppendTime ? attributes | LOG_APPEND_TIME_BIT : attributes & ~LOG_APPEND_TIME_BIT;
   writeInt64(buffer, position + 35, maxTimestamp);
+}
+
+/** For a copied header that is followed by other, uncompressed records up to the end of the buffer. Updates the checksum. */
+export function setPlainRecords(batch: Uint8Array, recordCount: number): void {
+  writeInt32(batch, 8, batch.length - BATCH_LOG_OVERHEAD);
+  batch[22] = batch[22]! & ~CODEC_MASK;
+  writeInt32(batch, 57, recordCount);
+  updateCrc(batch, 0);
 }
 
 /** Updates the checksum after other changes. */

@@ -1,5 +1,13 @@
 export * from './batch-header.js';
-export { computeBatchCrc, setBaseOffset, setMaxTimestamp, setPartitionLeaderEpoch, updateCrc, writeInt64 } from './batch-header-writes.js';
+export {
+  computeBatchCrc,
+  setBaseOffset,
+  setMaxTimestamp,
+  setPartitionLeaderEpoch,
+  setPlainRecords,
+  updateCrc,
+  writeInt64,
+} from './batch-header-writes.js';
 export { batchDamage, ensureValidBatch, nextBatchSize } from './batch-scan.js';
 export { type BatchRules, BatchValidation, MAX_LISTED_RECORDS } from './batch-validation.js';
 export {
