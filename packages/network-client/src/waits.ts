@@ -7,7 +7,7 @@ import { abortable, onAbort } from './signals.js';
 /** Wakes waiting calls when something has changed, such as a `poll` when records have arrived. */
 export class ChangeSignal {
   readonly #timers: Timers;
-  readonly #waiters = new Map<() => void, () => boolean>();
+  #waiters = new Map<() => void, () => boolean>();
 
   constructor(timers: Timers) {
     this.#timers = timers;
@@ -33,6 +33,8 @@ export class ChangeSignal {
         timer?.cancel();
         forget();
         this.#waiters.delete(resume);
+        // The dropped tables of a long-lived Map would keep these closures alive until the next full collection.
+        if (this.#waiters.size === 0) this.#waiters = new Map();
         resolve();
       };
       const timer = timeoutMs === Infinity ? null : this.#timers.schedule(timeoutMs, resume);

@@ -43,7 +43,8 @@ export class Scope {
 
 export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
   readonly #timers: Timers;
-  readonly #running = new Map<Scope | undefined, Call>();
+  /** It is replaced whenever it is empty, for the same reason as `Runner.lanes`. */
+  #running = new Map<Scope | undefined, Call>();
   /** The invocations that have timed out and not returned. One that hangs for ever must not stay in memory. */
   readonly #disowned = new WeakMap<Token, Call>();
   readonly #ending = new WeakSet<Call>();
@@ -68,6 +69,7 @@ export class HandlerCalls<Call extends { readonly isAbandoned: boolean }> {
       return await context.begin(scope.token, work);
     } finally {
       this.#running.delete(scope);
+      if (this.#running.size === 0) this.#running = new Map();
       context.end();
     }
   }

@@ -56,6 +56,11 @@ export abstract class Lane {
   /** Why the lane makes no progress, for `health`. */
   problem?(): HealthProblem | null;
 
+  /** Whether a poll can have something to do once this lane has ended. */
+  get needsPoll(): boolean {
+    return true;
+  }
+
   get isStopping(): boolean {
     return this.stopOffset < Infinity;
   }

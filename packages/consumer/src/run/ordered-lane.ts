@@ -46,6 +46,12 @@ export class OrderedLane extends RecordLane implements SharingLane {
     return this.#next >= this.#polled.length || this.state.isPaused || !this.state.isAssigned;
   }
 
+  /** On live records, the next fetch of the partition is in flight, and a poll after each of the small lanes would find nothing. */
+  override get needsPoll(): boolean {
+    const { fetchingFrom: broker, key } = this.state;
+    return this.isStopping || this.#next < this.#polled.length || broker?.isBusy !== true || !broker.targets.has(key);
+  }
+
   get readyRecord(): ConsumerRecord | undefined {
     const { shared, permit } = this.run;
     if (shared === null || this.isDone || this.isStopping || this.delay !== null || !permit.isHeld) return undefined;

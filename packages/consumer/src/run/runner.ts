@@ -16,7 +16,11 @@ export class Runner implements MemoryUser {
   heldByKey: HeldMemory | null = null;
   /** Called when a partition takes records again, memory is free, or the run has failed. */
   onProgress: () => void = () => {};
-  readonly lanes: Map<PartitionState, Lane> = new Map();
+  /**
+   * It is replaced whenever it is empty. A long-lived Map gets its tables in the old generation of V8's heap, where the dropped ones keep
+   * finished lanes and their records alive until the next full collection.
+   */
+  lanes: Map<PartitionState, Lane> = new Map();
   /** Raised when a lane stops or is over, and when the consumer's permit to work is back. */
   readonly stopped: ChangeSignal;
   /** The number of tasks in progress. */
@@ -25,7 +29,7 @@ export class Runner implements MemoryUser {
   readonly #concurrency: number;
   readonly #stopTimeoutMs: number;
   /** The lanes that may have a task to begin. They take turns. */
-  readonly #offering = new Set<Lane>();
+  #offering = new Set<Lane>();
 
   constructor(platform: Platform, concurrency: number, stopTimeoutMs: number) {
     this.#platform = platform;
@@ -176,16 +180,22 @@ export class Runner implements MemoryUser {
   }
 
   #end(lane: Lane): void {
+    const { needsPoll } = lane;
     lane.isOver = true;
     lane.stopOffset = 0;
     lane.delay?.cancel();
     this.lanes.delete(lane.state);
     this.#offering.delete(lane);
+    if (this.lanes.size === 0) {
+      this.lanes = new Map();
+      this.#offering = new Set();
+    }
     this.running -= lane.running;
     lane.onEnd();
     lane.state.hasLane = false;
     lane.state.isProcessing = false;
     this.stopped.raise();
-    this.onProgress();
+    // Another broker's fetch may wait for the memory of the response.
+    if (needsPoll || this.lanes.size === 0) this.onProgress();
   }
 }
