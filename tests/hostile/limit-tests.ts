@@ -47,6 +47,7 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Broker: a client ID or user in the name of a metric', `${BROKER} > keeps nothing about a client before its login, and little afterwards`],
   ['Broker: the last batches in memory', 'packages/storage/test/log-tail.test.ts > the logs of a node share a limit in bytes, and use the memory again'],
   ['Broker: fetch sessions', `${BROKER} > limits the bytes of fetch sessions`],
+  ['Broker: compressed batches that share workers get in parts', 'packages/broker/test/share-groups/batch-parts.test.ts > limits the decompressed bytes of a batch, and of all cached ones'],
   ['Broker: partitions of all share sessions', 'packages/broker/test/share-groups/share-sessions.test.ts > limits the partitions of all sessions together'],
   ['Broker: the stored state of a share partition', 'packages/coordinator/test/share-partition/share-partition.test.ts > stops at the limit of stored ranges, also within a batch of the log'],
   ["Broker: handlers' errors that wait for their dead letters", 'packages/broker/test/share-groups/handler-failures.test.ts > keeps errors up to the limit of the broker, and frees their room', 'packages/protocol/test/extensions.test.ts > cuts a long error between characters'],
