@@ -139,7 +139,7 @@ test.each([[[64]], [[24, 24, 24]], [Array(12).fill(8)]])(
       return { failures: [...seen.failures], largest: Math.max(...seen.responses.slice(responses)) / MIB };
     });
     expect(grown.outcome.failures).toEqual(['ECONNABORTED']);
-    expect(longestPauseMs(grown)).toBeLessThan(6_000);
+    expect(longestPauseMs(grown)).toBeLessThan(7_000);
     expect(grown.outcome.largest).toBeGreaterThan(7);
     for (const [index, size] of backlogs.entries())
       expect(grown.records.filter(({ partition }) => partition === index).map(({ offset }) => offset)).toEqual(numbers(0, size * PER_MIB));

@@ -21,6 +21,8 @@ export class BrokerFetches {
   sentAtMs: number = -Number.MAX_VALUE;
   /** It is finite after a response was given up. See `slow-downloads.ts`. */
   maxResponseBytes: number = Infinity;
+  /** That of the connection, but not of one that replaces a given-up download: its handshake has waited behind those bytes. */
+  roundTripMs: number = Infinity;
   /** By their IDs, at least for the topics of the last request. */
   readonly topicNames: Map<string, string> = new Map();
   readonly #targets = new Map<string, Target>();

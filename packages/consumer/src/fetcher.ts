@@ -290,7 +290,8 @@ export class Fetcher {
       });
       const response = await broker.timeouts.count(this.#client, connection.where, fetching);
       const arrivedMs = clock.monotonic();
-      const { roundTripMs } = connection;
+      if (broker.maxResponseBytes === Infinity) broker.roundTripMs = connection.roundTripMs;
+      const { roundTripMs } = broker;
       const times = { arrivedMs, roundTripMs, transferMs: arrivedMs - startedMs - roundTripMs };
       broker.maxResponseBytes = responseLimitAfter(broker.maxResponseBytes, times.transferMs, this.#settings.fetchMaxBytes);
       if (response.throttleTimeMs > 0) this.#onThrottled(arrivedMs + response.throttleTimeMs, broker);
@@ -314,6 +315,7 @@ export class Fetcher {
     const { maxPartitionFetchBytes } = this.#settings;
     return watchDownload(this.#client.platform.timers, connection, maxPartitionFetchBytes, () => {
       broker.maxResponseBytes = maxPartitionFetchBytes;
+      broker.roundTripMs = Math.min(broker.roundTripMs, connection.roundTripMs);
       connection.close(new NetworkError('ECONNABORTED', 'the response arrives too slowly, so the consumer requests a smaller one'));
     });
   }
