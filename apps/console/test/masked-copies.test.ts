@@ -1,6 +1,7 @@
 /** Masks follow a record into the topics to which Millrace itself copies it. */
 import { Kafka } from '@millrace/client';
 import { Scheduler } from '@millrace/streams';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { HIDDEN } from '../src/api.js';
 import { type Fixture, startFixture } from './record-fixture.js';
@@ -85,4 +86,13 @@ test.each([
   await using scheduler = new Scheduler({ topic, bootstrapServers: fixture.bootstrapServers, logLevel: 'silent' });
   await scheduler.start();
   await expectMasked(`${topic}-millrace-schedule-pending-changelog`, 1);
+});
+
+knownBug('a dead letter without room for its origin has the masks of its topic', 'dlq.tight: expected', async () => {
+  const topic = await fixture.create('tight.cards');
+  await using admin = kafka.admin();
+  await admin.createTopics([{ topic: 'dlq.tight', configs: { 'max.message.bytes': '100' } }]);
+  await fixture.producer.send({ topic, value });
+  startFailing('consumer', 'tight', topic);
+  await expectMasked('dlq.tight', 1);
 });
