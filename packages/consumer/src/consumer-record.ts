@@ -94,9 +94,7 @@ Object.defineProperty(ConsumerRecord.prototype, Symbol.for('nodejs.util.inspect.
 const utf8 = new TextDecoder('utf-8', { ignoreBOM: true });
 
 function textOf(bytes: Uint8Array | null): string | null {
-  if (bytes === null) return null;
-  // A Buffer gives the same text in less time. Browsers have none.
-  return typeof Buffer === 'function' && bytes instanceof Buffer ? bytes.toString() : utf8.decode(bytes);
+  return bytes === null ? null : utf8.decode(bytes);
 }
 
 /** About what the objects of a record take. Without it, empty records would have no limit. */

@@ -15,7 +15,6 @@ import { plainToCel } from '../rules/cel-values.js';
 import type { FieldVisitor } from '../rules/field-visitor.js';
 import { messageOf, shown, ValueError } from '../serde-error.js';
 import { skippedPatternText, warnTo, type Warn } from '../warnings.js';
-import { utf8Bytes, utf8Text } from '../wire/utf8.js';
 import { checkWritten, parsedJson, valueToValidate, writtenJson, type InexactNumbers } from './exact-numbers.js';
 import { JsonFields } from './map-json-fields.js';
 import { withoutAnnotations } from './stable-schema.js';
@@ -36,6 +35,7 @@ export interface JsonValueOptions {
 }
 
 const noIndexes: Uint8Array = new Uint8Array(0);
+const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: false });
 
 /** A serializer that skipped a pattern would write values that violate it. */
 export function jsonWritingFormat(options: JsonValueOptions): SchemaFormat<unknown> {
@@ -157,7 +157,10 @@ export class JsonCodec implements Codec<unknown> {
     const text = writtenJson(value, this.#inexactNumbers);
     this.#validate('write', value, text);
     checkWritten(value, this.#inexactNumbers);
-    return utf8Bytes(text, room);
+    const length = Buffer.byteLength(text);
+    const bytes = Buffer.allocUnsafe(room + length);
+    bytes.write(text, room);
+    return bytes;
   }
 
   decode(bytes: Uint8Array, start: number): unknown {
@@ -168,7 +171,7 @@ export class JsonCodec implements Codec<unknown> {
     let text: string;
     let value: unknown;
     try {
-      text = utf8Text(bytes, start);
+      text = utf8.decode(start === 0 ? bytes : bytes.subarray(start));
       value = parsedJson(text, this.#inexactNumbers);
     } catch (error) {
       if (error instanceof ValueError) throw error;
@@ -197,7 +200,7 @@ export class JsonCodec implements Codec<unknown> {
   ): Promise<unknown> {
     const validated = read(bytes, 0, indexes);
     const fill = reader !== this && reader instanceof JsonCodec ? reader.#fill : undefined;
-    return fill === undefined ? change(validated) : fill(await change(parsedJson(utf8Text(bytes, 0), this.#inexactNumbers)));
+    return fill === undefined ? change(validated) : fill(await change(parsedJson(utf8.decode(bytes), this.#inexactNumbers)));
   }
 
   project(value: unknown, writer: Codec<unknown>): unknown {
