@@ -11,7 +11,7 @@ const masks = JSON.stringify([
   { topics: ['by-key'], fields: ['key'] },
   { topics: ['by-header'], fields: ['headers.token'] },
 ]);
-const value = '{"card":"hunter2"}';
+const VALUE = '{"card":"hunter2"}';
 /** As text, and as base64 at each alignment. */
 const secret = /hunter|aHVudGVy|h1bnRlc|odW50ZX/;
 
@@ -37,7 +37,7 @@ async function expectMasked(topic: string, count: number): Promise<void> {
 /** Rejects all records of a topic, with an error that quotes them. Its dead letters go to `dlq.<groupId>`. */
 function startFailing(type: 'share' | 'consumer', groupId: string, topic: string): void {
   const eachMessage = (): never => {
-    throw Object.assign(new Error(`cannot handle ${value}`), { retriable: false });
+    throw Object.assign(new Error(`cannot handle ${VALUE}`), { retriable: false });
   };
   if (type === 'share') {
     const worker = kafka.shareConsumer({ groupId, fetchMaxWaitMs: 20 });
@@ -60,7 +60,7 @@ test.each([
   const name = `${first}-${second}`;
   const topic = await fixture.create(`${name}.cards`);
   const slow = await fixture.create(`${name}.slow`);
-  await fixture.producer.send({ topic, value });
+  await fixture.producer.send({ topic, value: VALUE });
   startFailing(first, name, topic);
   startFailing(second, `${name}-slow`, slow);
   await expectMasked(`dlq.${name}`, 1);
@@ -76,7 +76,7 @@ test.each([
 });
 
 test.each([
-  ['later.cards', { value }],
+  ['later.cards', { value: VALUE }],
   ['by-key', { key: 'hunter2', value: 'a' }],
   ['by-header', { value: 'a', headers: { token: 'hunter2' } }],
 ])('a record that is scheduled for %s has the masks of that topic while it waits', async (topic, record) => {
@@ -92,7 +92,7 @@ knownBug('a dead letter without room for its origin has the masks of its topic',
   const topic = await fixture.create('tight.cards');
   await using admin = kafka.admin();
   await admin.createTopics([{ topic: 'dlq.tight', configs: { 'max.message.bytes': '100' } }]);
-  await fixture.producer.send({ topic, value });
+  await fixture.producer.send({ topic, value: VALUE });
   startFailing('consumer', 'tight', topic);
   await expectMasked('dlq.tight', 1);
 });

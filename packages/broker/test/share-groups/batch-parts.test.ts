@@ -23,7 +23,7 @@ function recordsIn(bytes: Uint8Array): Map<number, string> {
   const reader = new RecordReader(bytes);
   while (reader.nextBatch())
     for (let record = reader.nextRecord(); record !== undefined; record = reader.nextRecord())
-      found.set(record.offset, `${record.timestamp} ${Buffer.from(record.key!)} ${Buffer.from(record.value!)}`);
+      found.set(record.offset, `${record.timestamp} ${Buffer.from(record.key!).toString()} ${Buffer.from(record.value!).toString()}`);
   return found;
 }
 
