@@ -114,10 +114,11 @@ test('names the first topic of a record in its copies, until it is back in that 
   await kafka.replayDeadLetters('first.dead', { to: 'second' });
   await fail('second');
   await kafka.replayDeadLetters('second.dead');
-  expect((await recordsOf('second')).at(-1)).toEqual([0, null, 'a', 'own=b', 'millrace.origin=first']);
+  // A copy without a key goes to any partition of another topic.
+  expect((await recordsOf('second')).at(-1).slice(1)).toEqual([null, 'a', 'own=b', 'millrace.origin=first']);
   await fail('second');
   await kafka.replayDeadLetters('second.dead', { to: 'first', allowOtherGroups: true });
-  const origins = (await recordsOf('first')).at(-1).filter((part) => String(part).startsWith('millrace.origin'));
+  const origins = (await recordsOf('first')).flat().filter((part) => String(part).startsWith('millrace.origin'));
   expect(origins).toEqual(['millrace.origin=second']);
 });
 
