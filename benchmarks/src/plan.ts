@@ -1,7 +1,7 @@
 /** Shows what will be measured and how long it takes. */
 import type { Part } from './arguments.js';
 import { connectionCounts, fetchSizes, produceSizes, type Profile } from './profile.js';
-import { sizingMsOf } from './sizing/measure-sizing.js';
+import { ROUNDS_IN_OVERVIEW, sizingMsOf } from './sizing/measure-sizing.js';
 
 /** Time to create and delete a topic and to connect. */
 const PER_RUN_MS = 150;
@@ -50,7 +50,8 @@ function planned(part: Part, profile: Profile, targets: number, loads: number): 
     case 'overview':
       return {
         what: 'one node, three nodes and the sizing estimate',
-        estimatedMs: rounds * OVERVIEW_FACTOR * profile.overviewMs + sizingMsOf({ rounds, durationMs: profile.sizingMs }),
+        estimatedMs:
+          rounds * OVERVIEW_FACTOR * profile.overviewMs + sizingMsOf({ rounds: ROUNDS_IN_OVERVIEW, durationMs: profile.sizingMs }),
       };
     case 'micro':
       return { what: 'codec and batches in one process', estimatedMs: MICRO_TASKS * profile.microMs * 2 };

@@ -22,6 +22,8 @@ import type { CostKind, Target } from './model.js';
 
 /** The fitted loads, two checks and the target. */
 const LOADS = 6;
+/** The overview must end within five minutes, and its other loads have warmed the brokers up. */
+export const ROUNDS_IN_OVERVIEW = 1;
 /** A new broker spends much of its CPU time in V8's compiler. Each load of the warm-up takes this many times as long as a round. */
 const WARMUP_FACTOR = 2;
 

@@ -8,7 +8,14 @@ import { interruption } from '../interruption.js';
 import { brokerCommand, startMillrace } from '../macro/millrace-process.js';
 import { WITH_SYNCS } from '../macro/syncs.js';
 import type { Profile } from '../profile.js';
-import { measureSizing, measureSizingAlone, onThreeNodes, sizingMsOf, type SizingSetup } from '../sizing/measure-sizing.js';
+import {
+  measureSizing,
+  measureSizingAlone,
+  onThreeNodes,
+  ROUNDS_IN_OVERVIEW,
+  sizingMsOf,
+  type SizingSetup,
+} from '../sizing/measure-sizing.js';
 import { measureHardware } from './hardware.js';
 import { localCluster } from './measure-workload.js';
 import { reportedRun, type RunPlan } from './reported-run.js';
@@ -23,7 +30,7 @@ type Timing = Pick<Profile, 'rounds' | 'overviewMs' | 'sizingMs'>;
 /** Returns the exit code. */
 export function runOverview(options: BenchOptions, timing: Timing): Promise<number> {
   const { rounds, overviewMs, sizingMs } = timing;
-  const afterMs = sizingMsOf({ rounds, durationMs: sizingMs });
+  const afterMs = sizingMsOf({ rounds: ROUNDS_IN_OVERVIEW, durationMs: sizingMs });
   return reportedRun(options, {
     workloads: onOneNode.length + withThreeReplicas.length,
     rounds,
@@ -31,7 +38,7 @@ export function runOverview(options: BenchOptions, timing: Timing): Promise<numb
     afterMs,
     describe: (directory) => describe(CLUSTER, directory, overviewMs),
     async run({ measure, directory, script, keepSizing }) {
-      const setup = setupOf(options, timing, directory, script);
+      const setup = setupOf(options, { ...timing, rounds: ROUNDS_IN_OVERVIEW }, directory, script);
       const processes = setup.clientProcesses;
       interruption.throwIfAborted();
       const node = await startMillrace(setup.command, join(directory, 'one'), [...brokerSettings, WITH_SYNCS]);
