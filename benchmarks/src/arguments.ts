@@ -141,7 +141,7 @@ Your own cluster, of Millrace or any other Kafka:
 
 The hardware for a load (npm run bench -- sizing, or the end of the overview):
   --throughput MB                the MB/s of values to size for; default ${defaultTarget.megabytes}; without --quick and --only, it runs only the sizing
-  --replication-factor N         default ${defaultTarget.replicas}
+  --replication-factor N         up to 3; default ${defaultTarget.replicas}
   --readers N                    consumer groups that each read all records; default ${defaultTarget.readers}
   --producers N                  the producers that share the load; default ${defaultTarget.producers}
   --linger-ms MS                 their linger; default ${defaultTarget.lingerMs}
@@ -149,7 +149,7 @@ The hardware for a load (npm run bench -- sizing, or the end of the overview):
 
 For the sizing, the overview and your own cluster:
   --record-size BYTES            the size of a value, from ${STAMP_BYTES} to ${MAX_RECORD_BYTES}; default 1024
-  --partitions N                 the partitions of the topic, in place of the workload's
+  --partitions N                 the partitions of the topic, in place of the workload's; ${defaultTarget.partitions} for the sizing
   --compression CODEC            one of ${codecs.join(', ')}; default none
   --client-processes N           spread the producers and consumers over N processes
   --report DIR                   for report.html and report.json; default: a new directory in benchmarks/reports
@@ -327,7 +327,7 @@ function parsePid(flag: string, text: string): number {
   return parseCount(flag, text, 'a process ID');
 }
 
-function parseCount(flag: string, text: string, what = 'a number from 1'): number {
+function parseCount(flag: string, text: string, what = 'a whole number from 1'): number {
   if (!/^\d{1,9}$/.test(text) || Number(text) === 0) throw new ArgumentError(`${flag}: ${JSON.stringify(text)} is not ${what}`);
   return Number(text);
 }
