@@ -138,7 +138,7 @@ async function crashIn(change: Change, call: number, seed: number, powerLost: bo
   return !isFlushed;
 }
 
-test.each(Object.entries(changes))('%s survives a crash in each file call', { timeout: 120_000 }, async (_, change) => {
+test.each(Object.entries(changes))('%s survives a crash in each file call', async (_, change) => {
   for (let seed = 1; seed <= caseCount({ short: 6, full: 500 }); seed++) {
     let call = 1;
     while (await crashIn(change, call, seed, seed > 1)) call++;
