@@ -2,7 +2,7 @@
 import { Simulation } from '@millrace/platform/simulated';
 import { defaultLogConfig, formatDirectory, type Log, type LogConfig, LogManager } from '@millrace/storage';
 import { restartAfterRemote, snapshotAt } from '@millrace/storage/tiering';
-import { expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { asClient, batchOf, bytesAt, valuesFrom } from './world.js';
 import { caseCount } from '@millrace/tests/settings/seeds.js';
 
@@ -111,12 +111,18 @@ async function crashIn(change: Change, call: number, seed: number, powerLost: bo
     await log.flush();
     log.updateHighWatermark(6);
     await logs.directories[0]!.checkpointAll();
-    const blocking = vi.spyOn(files, 'syncDirectory');
+    // A spy of vitest would keep each of the many simulations in memory.
+    const blocking: string[] = [];
+    const syncDirectory = files.syncDirectory.bind(files);
+    files.syncDirectory = (path) => {
+      blocking.push(path);
+      syncDirectory(path);
+    };
     node.crashAtFileCall(call, { powerLost });
     const changed = await change.run(log, logs);
     changed.append(batchOf(['X']), asClient);
     await changed.flush();
-    expect(blocking).not.toHaveBeenCalled();
+    expect(blocking).toEqual([]);
     isFlushed = true;
   };
   const crashed = new Promise<void>((resolve) => (node.onCrash = resolve));
