@@ -81,7 +81,10 @@ async function measureAll(plan: RunPlan, directory: string): Promise<RunReport> 
     }
   };
   let sizing: SizingRun | null = null;
-  const failure = await plan.run({ directory, script, measure, keepSizing: (run) => void (sizing = run) }).then(
+  const keepSizing = (run: SizingRun): void => {
+    sizing = run;
+  };
+  const failure = await plan.run({ directory, script, measure, keepSizing }).then(
     () => null,
     (error: Error) => (interruption.aborted ? 'it was interrupted' : error.message),
   );

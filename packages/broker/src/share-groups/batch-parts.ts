@@ -52,7 +52,8 @@ export class BatchParts {
   /** Returns null if the batch is sent whole. The client must find the damage of a batch, which a new checksum would hide. */
   #partOf(partition: string, batch: Uint8Array, acquired: readonly OffsetRange[]): Uint8Array | null {
     if (batchMagic(batch, 0) < 2) return null;
-    const [first, last] = [batchBaseOffset(batch, 0), batchLastOffset(batch, 0)];
+    const first = batchBaseOffset(batch, 0);
+    const last = batchLastOffset(batch, 0);
     const ranges = acquired.filter(({ firstOffset, lastOffset }) => firstOffset <= last && lastOffset >= first);
     ranges.sort((one, other) => one.firstOffset - other.firstOffset);
     if (ranges.length === 0) return new Uint8Array(0);

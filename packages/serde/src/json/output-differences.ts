@@ -35,7 +35,8 @@ function hasSameItems(one: readonly unknown[], other: readonly unknown[], depth:
 }
 
 function hasSameMembers(one: object, other: object, depth: number): boolean {
-  const [members, otherMembers] = [one, other] as [Members, Members];
+  const members = one as Members;
+  const otherMembers = other as Members;
   const names = Object.keys(one);
   for (const name of names) if (!isSameJson(members[name], otherMembers[name], depth)) return false;
   if (one === other) return true;
