@@ -1,5 +1,5 @@
 /**
- * The tests of each row of docs/reference/limits.md. A line has the row's heading and first cell, and then each test as `file > title`,
+ * The tests of each limit in docs/reference. A line has the row's part and first cell, and then each test as `file > title`,
  * with the title as it stands in the source. `small-heap.long.test.ts` runs them with a small heap.
  */
 const BROKER = 'tests/hostile/limits.long.test.ts';
@@ -123,9 +123,9 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Tools: a line of input', `${SERVERS} > a tool ends with its own error for a line of %i bytes`],
   ['Tools: a schema file', 'apps/millrace/test/input-limits.test.ts > refuses the schema %s with more than %s, without parsing it'],
   ['Tools: records that `restore` is writing', 'apps/millrace/test/backup-crashes.long.test.ts > limits the bytes that a restore writes at once, and gives a large record a batch of its own'],
-  ['Gateway: connections', `${SERVERS} > the gateway limits the connections %s`],
-  ['Gateway: connections from one address', `${SERVERS} > the gateway limits the connections %s`],
-  ['Gateway: WebSocket message size', 'apps/millrace/test/gateway.test.ts > closes a connection after text, a message that is too large, or the end of the broker', 'apps/millrace/test/gateway.test.ts > does not read a client while the broker is full, nor a broker while the client is full'],
+  ['Tools: gateway connections', `${SERVERS} > the gateway limits the connections %s`],
+  ['Tools: connections from one address', `${SERVERS} > the gateway limits the connections %s`],
+  ['Tools: WebSocket message size', 'apps/millrace/test/gateway.test.ts > closes a connection after text, a message that is too large, or the end of the broker', 'apps/millrace/test/gateway.test.ts > does not read a client while the broker is full, nor a broker while the client is full'],
   ['Clients: queued requests per connection', 'packages/network-client/test/broker-connection.test.ts > refuses a request while 10,000 wait'],
   ['Clients: a batch after decompression', `${CLIENTS} > a consumer reads a batch of up to 128 MiB after decompression`, `${CLIENTS} > a consumer reads a compressed batch of millions of records`],
   ['Clients: failing requests that a client tracks, to try another broker', 'packages/network-client/test/failure-streaks.test.ts > remembers a limited number of failing requests'],

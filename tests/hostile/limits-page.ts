@@ -1,4 +1,4 @@
-/** The rows of docs/reference/limits.md, and the tests that `limit-tests.ts` names for them. */
+/** The limits in docs/reference, and the tests that `limit-tests.ts` names for them. */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { byForm } from '../settings/seeds.js';
@@ -9,11 +9,24 @@ export const repository: string = join(import.meta.dirname, '../..');
 /** Empty if the file does not exist. */
 export const sourceOf = (file: string): string => (existsSync(join(repository, file)) ? readFileSync(join(repository, file), 'utf8') : '');
 
-/** Each as the heading of its program and its first cell: `Gateway: connections`. */
-export function rowsOf(page: string): string[] {
-  return page.split(/^## /m).flatMap((section) => {
-    const cells = Array.from(section.matchAll(/^\|(.*?)\|/gm), ([, cell]) => cell!.trim());
-    return cells.filter((cell) => !/^(what|-+)$/.test(cell)).map((cell) => `${section.split('\n', 1)[0]}: ${cell}`);
+const pagesOfParts = {
+  Broker: 'cluster',
+  Patterns: 'patterns',
+  'Schema registry': 'schema-registry',
+  Connect: 'connectors',
+  Console: 'console',
+  Tools: 'tools',
+  Clients: 'clients',
+  Streams: 'streams',
+  Serializers: 'schema-values',
+};
+
+/** The rows of each table with the column "when exceeded", as their part and their first cell: `Broker: request size`. */
+export function rowsOfLimits(): string[] {
+  return Object.entries(pagesOfParts).flatMap(([part, page]) => {
+    const tables = sourceOf(`docs/reference/${page}.md`).matchAll(/\| when exceeded +\|\n.*\n((?:\|.*\n)+)/g);
+    const rows = Array.from(tables, ([, body]) => body).join('');
+    return Array.from(rows.matchAll(/^\|(.*?)\|/gm), ([, cell]) => `${part}: ${cell!.trim()}`);
   });
 }
 

@@ -1,4 +1,4 @@
-/** Tries the limits of docs/reference/limits.md against a broker in its own process with a small heap. */
+/** Tries the limits of docs/reference/cluster.md against a broker in its own process with a small heap. */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

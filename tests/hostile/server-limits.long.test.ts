@@ -1,4 +1,4 @@
-/** Tries the limits of docs/reference/limits.md against the programs other than the broker, each in its own process with a small heap. */
+/** Tries the limits in docs/reference against the programs other than the broker, each in its own process with a small heap. */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';

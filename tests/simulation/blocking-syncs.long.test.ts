@@ -5,7 +5,7 @@ import { runCluster } from './cluster.js';
 import { runOneBroker } from './one-broker.js';
 import { seeds } from '../settings/seeds.js';
 
-/** The marker of a clean stop, and the one case of docs/limitations.md that these stories reach. */
+/** The marker of a clean stop, and the one case of docs/reference/cluster.md that these stories reach. */
 const allowed = /writeCleanShutdown|OffsetCheckpoint\.forget/;
 
 test('one broker makes no sync on the event loop while it serves', { timeout: 300_000 }, () => expectNoBlockingSync(runOneBroker));

@@ -45,7 +45,7 @@ export const accepted: readonly Accepted[] = [
     path: /\["(group\.)?share\.(max\.)?partition\.max\.record\.locks"[^\]]*\]\.value$/,
     reason: 'share groups may have more unfinished records by default',
   },
-  // What docs/reference/limits.md limits.
+  // What docs/reference/cluster.md limits.
   {
     api: 'ApiVersions',
     about: /^a name "x+" \(300\)$/,
