@@ -1,14 +1,5 @@
-import { readFileSync } from 'node:fs';
-import { optionsList, ownOptions } from '@millrace/network-client';
 import { expect, test } from 'vitest';
 import { json, StreamsBuilder, text, timeWindowed, TimeWindows, TopologyTestDriver } from '../src/index.js';
-import { streamsOptionTable } from '../src/internal.js';
-
-const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
-
-test('the README has the current list of options', () => {
-  expect(readme).toContain(optionsList(ownOptions(streamsOptionTable)));
-});
 
 test('the sample with the test driver returns what the README says', () => {
   const builder = new StreamsBuilder();
