@@ -77,26 +77,34 @@ const refuse = (): never => {
 };
 
 describe.each([refuse, async () => refuse()])('an error of onLateRecord (%#)', (onLate) => {
-  async function warningsOf(program: (builder: Loose) => unknown) {
-    const errors: unknown[] = [];
-    const { task, pipe } = runTask(topologyOf(program), { onLate, warn: (_message, fields) => errors.push(fields?.['error']) });
+  const join = (b: Loose) => b.stream('in').join(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(10).withGrace(0));
+  const programs: [string, (builder: Loose) => unknown][] = [
+    ['a join', join],
+    ['a versioned table', (b) => b.table('in', { store: 'rows', historyRetention: 10 })],
+    ['an aggregation', (b) => b.stream('in').groupByKey().windowedBy(TimeWindows.ofSize(10).withGrace(0)).count()],
+  ];
+
+  async function run(program: (builder: Loose) => unknown, handler: () => unknown) {
+    const { task, pipe } = runTask(topologyOf(program), { onLate: handler });
     pipe('in', 'k', 1, 1_000);
     pipe('in', 'k', 2, 0);
     while (!task.isIdle) if (!task.step()) await task.progress();
-    return errors;
   }
 
-  test.each<[string, (builder: Loose) => unknown]>([
-    ['a join', (b) => b.stream('in').join(b.stream('other'), () => 1, JoinWindows.ofTimeDifference(10).withGrace(0))],
-    ['a versioned table', (b) => b.table('in', { store: 'rows', historyRetention: 10 })],
-  ])('is logged for %s', async (_title, program) => {
-    expect(await warningsOf(program)).toEqual(['an unexpected value']);
+  test.each(programs)('stops %s', async (_title, program) => {
+    await expect(run(program, onLate)).rejects.toThrow('an unexpected value');
   });
 
-  test('stops an aggregation', async () => {
-    await expect(warningsOf((b) => b.stream('in').groupByKey().windowedBy(TimeWindows.ofSize(10).withGrace(0)).count())).rejects.toThrow(
-      'an unexpected value',
-    );
+  test.each(programs)('does not stop %s if the handler catches it', async (_title, program) => {
+    const errors: unknown[] = [];
+    await run(program, async () => {
+      try {
+        await onLate();
+      } catch (error) {
+        errors.push(error);
+      }
+    });
+    expect(errors).toHaveLength(1);
   });
 });
 

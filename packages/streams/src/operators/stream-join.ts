@@ -71,7 +71,7 @@ export function selfJoin<K, V, VOut>(
       if (!hasEmittedSelf) yield pairs.emit(join, steps.data.value, timestamp);
       pairs.end();
       if (hasExpired && timestamp < timeMs)
-        context.noteLate(steps.data, { start: Math.max(0, timestamp - beforeMs), end: timestamp + afterMs }, timeMs - timestamp);
+        context.late(steps.data, { start: Math.max(0, timestamp - beforeMs), end: timestamp + afterMs }, timeMs - timestamp);
     });
   };
 }
@@ -216,7 +216,7 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
       // The stores keep records for a while after their window has closed. One that finds a partner in that time is not lost.
       const overdueMs = timeMs() - to - windows.graceMs;
       if (overdueMs > 0 && (!pairs.hasResult || overdueMs >= beforeMs))
-        context.noteLate(steps.data, { start: Math.max(0, timestamp - beforeMs), end: to }, windows.graceMs + overdueMs + 1);
+        context.late(steps.data, { start: Math.max(0, timestamp - beforeMs), end: to }, windows.graceMs + overdueMs + 1);
       if (!isOuterSide || pairs.hasResult) return;
       const { key, value } = steps.data;
       if (unjoined === null || to < timeMs()) return context.forward({ ...steps.data, value: joined(key, value, null) });

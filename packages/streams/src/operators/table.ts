@@ -111,11 +111,7 @@ export function openTable<K, V>(context: TaskContext<K, Change<V>>, name: string
       update: (record, newValue, oldValue, timestamp = record.timestamp) => {
         const validTo = store.put(record.key, newValue, timestamp);
         if (validTo === null)
-          context.noteLate(
-            { ...record, value: newValue, timestamp },
-            { start: timestamp, end: timestamp },
-            context.streamTimeMs - timestamp,
-          );
+          context.late({ ...record, value: newValue, timestamp }, { start: timestamp, end: timestamp }, context.streamTimeMs - timestamp);
         else passOnChange(context, name, change(record, { newValue, oldValue, isLatest: validTo === Infinity }, timestamp));
       },
     };

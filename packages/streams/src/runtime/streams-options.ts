@@ -170,7 +170,7 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
     type: '(late: LateRecord) => unknown',
     kafka: '–',
     about:
-      'Gets each record whose window is closed, once for each such window, and the late records of stream joins and versioned tables. For those two, an error that it throws is only logged. It may return a promise. Default: a warning is logged.',
+      'Gets each record whose window is closed, once for each such window, and the late records of stream joins and versioned tables. It may return a promise. Default: a warning is logged.',
   },
   onStateChange: { type: '(state, previous) => void', kafka: 'StateListener', about: 'Called after each change of `state`.' },
   onRestore: {

@@ -497,8 +497,7 @@ export class StreamTask {
       incomplete: (missing, isOnPurpose = missing === 'value' || cursor.frame.isNullKeyChosen) =>
         this.#dropped.incomplete(node.name, missing, isOnPurpose),
       warn: (code, message, oncePer) => warnOfMistake(this.#options, node.name, code, message, oncePer),
-      late: (record, window, graceMs) => this.#dropped.late(node, { ...record, window, streamTimeMs: streamTimeMs() }, graceMs, true),
-      noteLate: (record, window, graceMs) => this.#dropped.late(node, { ...record, window, streamTimeMs: streamTimeMs() }, graceMs, false),
+      late: (record, window, graceMs) => this.#dropped.late(node, { ...record, window, streamTimeMs: streamTimeMs() }, graceMs),
       logAfterForward: (store) => {
         if (this.#options.isExactlyOnce !== true)
           runner.heldChanges.set(store, new HeldChange((record) => this.#sendChange(store, record)));

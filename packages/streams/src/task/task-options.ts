@@ -115,8 +115,6 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
   warn(code: WarningCode, message: string, oncePer?: object): void;
   /** Reports a record whose window is closed, with the grace period that would have kept it open. */
   late(record: StreamRecord, window: Window, sufficientGraceMs: number): void;
-  /** As `late`, but an error of the handler is only logged. A handler can expect only the values of aggregations. @compat 0.5 */
-  noteLate(record: StreamRecord, window: Window, sufficientGraceMs: number): void;
   /** Lets each change of this table reach the changelog only after the nodes that follow. Call it in the supplier. */
   logAfterForward(store: string): void;
   /** Calls `work` once after `emitIntervalMs`, also if no more records come. Until then, further calls with it do nothing. */
