@@ -197,7 +197,8 @@ const sessions = (): Block[] => [
   ...['admin', 'client', 'consumer', 'network-client', 'producer', 'protocol', 'schema'].map((name) =>
     blocksOf(`packages/${name}/README.md`).find(({ language }) => language === 'ts')!,
   ),
-  ...['broker', 'serde'].flatMap((name) => blocksOf(`packages/${name}/README.md`).slice(0, 2)),
+  ...blocksOf('packages/broker/README.md').slice(0, 2),
+  blockWith('packages/serde/README.md', 'defineTopic'),
   ...blocksOf('docs/porting-from-kafkajs.md'),
 ];
 

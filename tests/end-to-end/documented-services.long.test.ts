@@ -56,7 +56,7 @@ const distinctValues = async (...given: Parameters<typeof valuesUntil>): Promise
 const newBroker = (): Promise<RunningBroker> => untilEnd(startBroker({ logLevel: 'silent' }));
 
 function newRegistry({ bootstrapServers }: RunningBroker): Promise<RunningRegistry> {
-  const file = fileOf('apps/millrace-schema-registry/README.md', 'schema-registry.properties');
+  const file = fileOf('docs/guides/schema-registry.md', 'schema-registry.properties');
   const given = propertiesRecord(edited(file, { 'localhost:9092': bootstrapServers, ':8081': ':0' }));
   return untilEnd(startRegistry({ properties: { ...given, 'kafkastore.timeout.ms': 30_000, 'millrace.log.level': 'silent' } }));
 }
@@ -130,7 +130,7 @@ test('a webhook with a secret from the environment writes Avro', async () => {
 });
 
 test('a registry stores a schema and exports it to another one', async () => {
-  const page = 'packages/schema-registry/README.md';
+  const page = 'docs/guides/schema-registry.md';
   const [first, second] = [await newRegistry(await newBroker()), await newRegistry(await newBroker())];
   expect(await curl(codeWith(page, 'greetings-value'), { 'http://127.0.0.1:8081': first.url })).toContain('"version":1');
   await curl(codeWith(page, '/exporters'), { 'http://127.0.0.1:8081': first.url, 'http://127.0.0.1:8082': second.url });

@@ -93,12 +93,9 @@ describe('READMEs', () => {
       },
     });
     try {
-      const outputs: string[] = [];
-      for (const [index, sample] of sessions('packages/serde/README.md').slice(0, 2).entries()) {
-        const ended = await runSession(`serde-${index}`, sample.replaceAll('http://localhost:8081', registry.url), broker.port);
-        outputs.push(ended.output);
-      }
-      expect(outputs).toEqual(['customer-1 42 EUR\n', 'customer-1 a7 42.00 1970-01-01T00:00:00.000Z\n']);
+      const [sample = ''] = sessions('packages/serde/README.md');
+      const { output } = await runSession('serde', sample.replaceAll('http://localhost:8081', registry.url), broker.port);
+      expect(output).toBe('customer-1 a7 42.00 1970-01-01T00:00:00.000Z\n');
     } finally {
       await registry.stop();
       await broker.stop();

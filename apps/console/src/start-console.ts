@@ -75,9 +75,9 @@ export interface ConsoleOptions {
   isReadOnly?: boolean | undefined;
   /** The text of a users file, with a line for each user: `name: password, role`. Default: no login, and everybody may do everything. */
   users?: string | undefined;
-  /** The text of a properties file with the settings for a login by OpenID Connect; see README.md. Default: no such login. */
+  /** The text of a properties file with the settings for a login by OpenID Connect; see docs/reference/console.md. Default: no such login. */
   openId?: string | undefined;
-  /** The text of a JSON file that says which fields of records are hidden from which roles; see README.md. Default: none. */
+  /** The text of a JSON file that says which fields of records are hidden from which roles; see docs/guides/console.md. Default: none. */
   masks?: string | undefined;
   /** Called after the start for each topic pattern in `masks` that matches no topic. The overview page shows these too. */
   onWarning?: ((message: string) => void) | undefined;

@@ -51,5 +51,5 @@ const HEAD = `# REST API of the schema registry
 
 The requests are those of Confluent Schema Registry. A running registry serves the same list as OpenAPI at \`/openapi.json\`, and a page to try
 the requests at \`/docs\`. An error has the body \`{"error_code": 40401, "message": "…"}\`. Requests that list a permission need
-[authentication](../../packages/schema-registry/README.md#secure), if it is configured. Without grants, every user has all permissions. Lists of subjects and schemas
+[authentication](../guides/schema-registry.md#secure-the-registry), if it is configured. Without grants, every user has all permissions. Lists of subjects and schemas
 leave out those that the caller may not read. \`npm run generate\` writes this page.`;

@@ -251,7 +251,7 @@ const serdes: Fragment[] = [
       expect(Buffer.from(bytes!).includes('in the clear')).toBe(false);
       expect(await avroDeserializer({ registry, rules }).deserialize('secret-invoices', bytes)).toEqual({ id: 'in the clear' });`,
   },
-].map((fragment) => ({ page: readme('serde'), ...fragment }));
+].map((fragment) => ({ page: 'docs/reference/schema-values.md', ...fragment }));
 
 const CONNECTORS = "import { ticks, webhook } from '/tests/connect/readme-connectors.js';";
 
