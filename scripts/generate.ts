@@ -8,6 +8,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { optionsPage } from './options/options-page.js';
 
 const root = join(import.meta.dirname, '..');
 const isCheck = process.argv.includes('--check');
@@ -21,6 +22,8 @@ for (const group of ['packages', 'connectors', 'apps']) {
     for (const [path, text] of generatedFiles()) update(path, text);
   }
 }
+// This page describes the options of many packages, so none of them owns it.
+update(join(root, 'docs/reference/client-options.md'), optionsPage());
 if (changed === 0) console.log('All generated files are up to date.');
 if (isCheck && changed > 0) process.exitCode = 1;
 

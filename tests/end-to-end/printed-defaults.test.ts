@@ -1,6 +1,6 @@
 /**
- * Readers copy defaults from the reference. Each printed default must therefore give the same settings as leaving the option out, also
- * together with any other option. A row for which that does not hold needs `isAutomatic`, so that its default is not printed.
+ * Readers copy defaults from tooltips and the reference. Each printed default must therefore give the same settings as leaving the option
+ * out, also together with any other option. If that does not hold, the option's tooltip must say "Default: automatic".
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,8 +13,7 @@ import {
   shareConsumerOptionTable,
   shareRunOptionTable,
 } from '@millrace/consumer/internal';
-import { clientOptionTable, clientSettings, optionsMarkdown } from '@millrace/network-client';
-import { optionsList, ownOptions } from '@millrace/network-client';
+import { clientOptionTable, clientSettings, ownOptions } from '@millrace/network-client';
 import { Simulation } from '@millrace/platform/simulated';
 import { producerOptionTable, producerSettings } from '@millrace/producer/internal';
 import { Topology } from '@millrace/streams';
@@ -28,6 +27,12 @@ import { shareConsumerSettings } from '../../packages/consumer/src/share/share-c
 import { shareRunSettings } from '../../packages/consumer/src/share/share-run-options.js';
 // @boundaries-ignore No other package needs these settings, so they are not exported.
 import { streamsSettings } from '../../packages/streams/src/runtime/streams-options.js';
+// @boundaries-ignore No other package needs these settings, so they are not exported.
+import { registrySettings } from '../../packages/serde/src/registry/registry-options.js';
+// @boundaries-ignore The scripts are not a package.
+import { sections } from '../../scripts/options/sections.js';
+// @boundaries-ignore The scripts are not a package.
+import { literalOf, tooltipsOf } from '../../scripts/options/tooltips.js';
 
 const ignore = (): void => {};
 const address = { bootstrapServers: 'localhost:9092' };
@@ -81,14 +86,12 @@ const tables = {
   },
 };
 
-/** The defaults that a row gives in its description, as a reader would write them beside the other options. */
+/** The defaults that a tooltip gives in words, as a reader would write them beside the other options. */
 const inWords = {
   'clientOptionTable.securityProtocol': ({ sasl }) => (sasl === undefined ? 'PLAINTEXT' : 'SASL_PLAINTEXT'),
   'consumerOptionTable.enableAutoCommit': ({ groupId }) => groupId !== undefined,
   'consumerOptionTable.partitionAssignors': () => ['range', 'cooperative-sticky'],
   'streamsOptionTable.commitIntervalMs': ({ processingGuarantee }) => (processingGuarantee === 'at_least_once' ? 30_000 : 100),
-  // This is the result of a function, so nobody can write it as the option's value.
-  'streamsOptionTable.onFailedRecord': () => undefined,
 };
 
 /** These options cannot be set at all beside certain others, or without them. The error names the option, so nothing changes unnoticed. */
@@ -98,13 +101,18 @@ const refused = {
   streamsOptionTable: ['autoOffsetReset with consumer', 'numStandbyReplicas with groupProtocol'],
 };
 
+/** Returns the text after "Default:" in each tooltip of the section that `isWanted` accepts. */
+function statedDefaults(isWanted): Record<string, string | null> {
+  const tooltips = sections.find(isWanted)!.types.flatMap((type) => tooltipsOf(type).tooltips);
+  return Object.fromEntries(tooltips.map(({ name, stated }) => [name, stated]));
+}
+
 /** Returns a function that gives the printed default for the other options, or null if no value is printed. */
-function printedDefault(table: string, name: string, row) {
-  const line = optionsList({ [name]: row }, false);
-  const [, value] = /^- `[^`]* = ([^`]+)`/.exec(line) ?? [];
-  if (value !== undefined) return () => JSON.parse(value);
-  if (!/Default: (`|'|\d|true|false)/.test(line)) return null;
-  expect(Object.keys(inWords), 'add the default that the description gives').toContain(`${table}.${name}`);
+function printedDefault(table: string, name: string, stated: string | null) {
+  const value = literalOf(stated);
+  if (value !== undefined) return () => value;
+  if (!/^(`['[]|\d|true|false)/.test(stated ?? '')) return null;
+  expect(Object.keys(inWords), 'add the default that the tooltip gives').toContain(`${table}.${name}`);
   return inWords[`${table}.${name}`];
 }
 
@@ -140,16 +148,17 @@ async function validOptions(table: string) {
 }
 
 /**
- * Writes each printed default of `rows` beside all valid options, and names the first circumstances in which that matters. `unseen` has
+ * Writes each of the `defaults` beside all valid options, and names the first circumstances in which that matters. `unseen` has
  * the options whose other values do not show in the settings either, so that the comparison would prove nothing.
  */
-async function compare(table: string, rows): Promise<{ changed: string[]; refused: string[]; unseen: string[] }> {
-  const { settingsOf } = tables[table];
+async function compare(table: string, defaults): Promise<{ changed: string[]; refused: string[]; unseen: string[] }> {
+  const { rows, settingsOf } = tables[table];
   const valid = await validOptions(table);
   const found = { changed: new Map(), refused: new Map(), unseen: [] };
-  for (const [name, row] of Object.entries(rows)) {
-    const valueFor = printedDefault(table, name, row);
+  for (const [name, stated] of Object.entries<string | null>(defaults)) {
+    const valueFor = printedDefault(table, name, stated);
     if (valueFor === null) continue;
+    const row = rows[name];
     let isSeen = valuesOf(row).length < 2;
     for (const { given, settings, circumstances } of valid.filter((one) => !(name in one.given))) {
       const outcomeWith = (value: unknown) => outcomeOf(settingsOf, { ...given, [name]: value });
@@ -164,9 +173,9 @@ async function compare(table: string, rows): Promise<{ changed: string[]; refuse
 }
 
 test.each(Object.keys(tables))('a printed default of %s gives the same settings as leaving it out', async (table) => {
-  // The rows that all clients share are compared once, in their own table.
-  const rows = table === 'clientOptionTable' ? clientOptionTable : ownOptions(tables[table].rows);
-  expect(await compare(table, rows)).toEqual({ changed: [], refused: refused[table] ?? [], unseen: [] });
+  // The options that all clients share are compared once, in their own table.
+  const defaults = statedDefaults((section) => section.table === (table === 'adminOptionTable' ? adminOptionTable : tables[table].rows));
+  expect(await compare(table, defaults)).toEqual({ changed: [], refused: refused[table] ?? [], unseen: [] });
 });
 
 test.each([
@@ -174,8 +183,9 @@ test.each([
   ['shareConsumerOptionTable', 'shareAcquireMode', 'alone'],
   ['runOptionTable', 'retries', 'with deadLetter, retryTopics'],
 ])('finds that %s must not print the default of %s', async (table, name, circumstances) => {
-  const row = { ...tables[table].rows[name], isAutomatic: false };
-  expect((await compare(table, { [name]: row })).changed).toEqual([`${name} ${circumstances}`]);
+  const value = tables[table].rows[name].default;
+  const stated = typeof value === 'string' ? `\`'${value}'\`` : String(value);
+  expect((await compare(table, { [name]: stated })).changed).toEqual([`${name} ${circumstances}`]);
 });
 
 test('covers every table of client options', () => {
@@ -191,8 +201,9 @@ test('covers every table of client options', () => {
   expect(new Set(declared)).toEqual(new Set([...Object.keys(tables), 'schedulerOptionTable']));
 });
 
-test('prints an automatic default as a word, in lists and in tables', () => {
-  const table = { waitMs: { type: 'number', default: 5, isAutomatic: true, about: 'Waits.' } };
-  expect(optionsList(table)).toBe('- `waitMs: number` (`wait.ms`): Waits. Default: automatic.');
-  expect(optionsMarkdown(table).split('\n').at(-1)).toBe('| `waitMs` | `number` | automatic | `wait.ms` | Waits. |');
+test('the registry client has the defaults that its tooltips print', () => {
+  const stated = Object.entries(statedDefaults(({ types }) => types[0]!.name === 'SchemaRegistryOptions'));
+  const printed = stated.flatMap(([name, text]) => (literalOf(text) === undefined ? [] : [[name, literalOf(text)]]));
+  expect(printed).not.toEqual([]);
+  expect(registrySettings({ urls: 'http://localhost:8081' })).toMatchObject(Object.fromEntries(printed));
 });

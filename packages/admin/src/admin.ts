@@ -97,19 +97,14 @@ import {
 import { unregisterBroker, unregisterController } from './unregister-nodes.js';
 
 export interface AdminOptions extends ClientOptions, ControllerOptions {
-  /** `default.api.timeout.ms`: how long a call keeps trying. Default 60000. */
+  /** The timeout of a call, including its retries. Default: 60000 ms. */
   defaultApiTimeoutMs?: number | undefined;
 }
 
-/** The rows behind the table in the README. */
 export const adminOptionTable: OptionTable<AdminOptions> = {
   ...clientOptionTable,
-  bootstrapControllers: {
-    type: 'string | string[]',
-    about:
-      'Controllers to connect to, in place of `bootstrapServers` (KIP-919). They serve configs, features and the quorum, but no topic metadata.',
-  },
-  defaultApiTimeoutMs: { type: 'number', default: 60_000, min: 1, about: 'The timeout of a call, including its retries.' },
+  bootstrapControllers: { type: 'string | string[]' },
+  defaultApiTimeoutMs: { type: 'number', default: 60_000, min: 1 },
 };
 
 /** Requests that may be in flight to one broker at a time. */

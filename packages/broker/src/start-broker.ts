@@ -23,23 +23,26 @@ import { logOptions } from './dynamic-config/node-settings.js';
 import { testControls, type TestControls } from './testing/test-controls.js';
 
 export interface StartBrokerOptions {
-  /** The data directory, created and formatted if it is new. Without it and without `log.dirs` the data is in memory and lost when the broker stops. */
+  /**
+   * The data directory, which is created and formatted if it is new. Default: `log.dirs`, or else memory, where the data is lost at the
+   * stop.
+   */
   directory?: string;
-  /** Default 127.0.0.1. */
+  /** The address to listen on. Default: `'127.0.0.1'`. */
   host?: string;
-  /** Default 0, for a free port: see `port` of the running broker. */
+  /** The port to listen on. Default: 0 (a free port). */
   port?: number;
-  /** Settings by their Kafka names, such as `'num.partitions': 3`. They replace those of the options above. */
+  /** Broker settings, such as `{ 'num.partitions': 3 }`. They override the other options. Default: none. */
   properties?: SettingsInput;
-  /** Settings as `key=value`. They replace `properties`. */
+  /** Settings as `key=value` strings, which override `properties`. Default: none. */
   overrides?: readonly string[];
-  /** Default `warn`. The same as `millrace.log.level` in `properties`. */
+  /** The lowest level that is logged. Default: `'warn'`. */
   logLevel?: LogLevel;
-  /** Clock, timers, files, network. Default: the real ones. */
+  /** Replaces the clock, timers, files and network. Default: the real ones. */
   platform?: Platform;
-  /** Checks records against their schemas, for topics that require it. */
+  /** Checks records against their schemas, for topics that require it. Default: none. */
   recordValidator?: RecordValidator;
-  /** Cancels a start that waits for other nodes: it then rejects with a StartCancelledError. */
+  /** Cancels a start that waits for other nodes, with a `StartCancelledError`. Default: none. */
   signal?: AbortSignal;
 }
 

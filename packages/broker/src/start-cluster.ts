@@ -16,19 +16,19 @@ import { checkOptions, problemsText, providerSources, readSettingsFromDisk, text
 import { testControls, type TestControls } from './testing/test-controls.js';
 
 export interface StartClusterOptions {
-  /** The number of brokers. Their IDs start at 1. Default 3. */
+  /** The number of brokers. Their IDs start at 1. Default: 3. */
   nodes?: number;
-  /** The number of separate controllers. Their IDs follow those of the brokers. Default 0: then each broker is also a controller. */
+  /** The number of separate controllers. Their IDs follow those of the brokers. Default: 0 (each broker is also a controller). */
   controllers?: number;
-  /** The nodes are spread over these racks in turn. */
+  /** The racks over which the nodes are spread in turn. Default: none. */
   racks?: readonly string[];
-  /** Settings of all nodes by their Kafka names, such as `'num.partitions': 3`. */
+  /** Settings of all nodes, such as `{ 'num.partitions': 3 }`. Default: none. */
   properties?: SettingsInput;
-  /** Settings of single nodes, by node ID. They replace `properties`. */
+  /** Settings of single nodes by node ID, which override `properties`. Default: none. */
   nodeProperties?: Readonly<Record<number, SettingsInput>> | ReadonlyMap<number, SettingsInput>;
-  /** Default 127.0.0.1. */
+  /** The address to listen on. Default: `'127.0.0.1'`. */
   host?: string;
-  /** Default `error`, because the other nodes warn when a test stops one. */
+  /** The lowest level that is logged. Nodes warn when a test stops another. Default: `'error'`. */
   logLevel?: LogLevel;
 }
 

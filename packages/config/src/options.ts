@@ -1,18 +1,14 @@
-/** Tables of client options. Defaults, checks and the documentation all come from the same rows. */
+/** Tables of client options. Defaults and checks come from the same rows. The meaning of an option is its comment in the type. */
 import { editDistance } from '@millrace/text/edit-distance';
 
 export interface OptionRow {
   /** The type as TypeScript writes it. Values of 'number', 'boolean' and 'string' are checked. */
   readonly type: string;
   readonly default?: number | boolean | string;
-  /** Leaving the option out can differ from writing `default`. Readers copy defaults, so the reference then prints "automatic". */
-  readonly isAutomatic?: boolean;
   /** The smallest number allowed. */
   readonly min?: number;
   /** Kafka's name, if it is not the option's name in dotted form. */
   readonly kafka?: string;
-  /** What the option does, as a line of Markdown. */
-  readonly about: string;
 }
 
 export type OptionTable<Options> = { readonly [Name in keyof Options]-?: OptionRow };
@@ -91,33 +87,6 @@ export function checkSupported(caller: string, options: unknown): void {
   }
 }
 
-/** The options as a Markdown table. `withKafkaNames` adds the column of Kafka's names. */
-export function optionsMarkdown<Options>(table: OptionTable<Options>, withKafkaNames: boolean = true): string {
-  const line = (cells: readonly string[]): string => `| ${cells.join(' | ')} |`;
-  const head = ['Option', 'Type', 'Default', ...(withKafkaNames ? ['In Kafka'] : []), 'Meaning'];
-  const rows = Object.entries<OptionRow>(table).map(([name, { type, default: fallback, isAutomatic, kafka = dotted(name), about }]) => [
-    `\`${name}\``,
-    code(type),
-    isAutomatic === true ? 'automatic' : fallback === undefined ? '' : code(JSON.stringify(fallback)),
-    ...(withKafkaNames ? [`\`${kafka}\``] : []),
-    about,
-  ]);
-  return [head, head.map(() => '---'), ...rows].map(line).join('\n');
-}
-
-/** The options as a Markdown list, which reads better than a table in plain text. Each is written as a TypeScript parameter. */
-export function optionsList<Options>(table: OptionTable<Options>, withKafkaNames: boolean = true): string {
-  const lines = Object.entries<OptionRow>(table).map(([name, row]) => {
-    const { type, isAutomatic = false, kafka = dotted(name), about } = row;
-    const fallback = isAutomatic ? undefined : row.default;
-    const annotation = typeof fallback === type ? '' : `: ${type}`;
-    const value = fallback === undefined ? '' : ` = ${JSON.stringify(fallback)}`;
-    const kafkaName = withKafkaNames && kafka !== '–' ? ` (\`${kafka}\`)` : '';
-    return `- \`${name}${annotation}${value}\`${kafkaName}: ${about}${isAutomatic ? ' Default: automatic.' : ''}`;
-  });
-  return lines.join('\n');
-}
-
 function checkIsObject(caller: string, options: unknown, example: string): asserts options is object {
   // A signal in place of { signal } has no names of its own, and would be ignored.
   if (typeof options !== 'object' || options === null || Array.isArray(options) || 'throwIfAborted' in options)
@@ -161,11 +130,6 @@ export function similarOption(name: string, table: Readonly<Record<string, { rea
     if (distance <= Math.max(2, given.length / 4) && distance < (best?.distance ?? Infinity)) best = { option, distance };
   }
   return best?.option;
-}
-
-/** Inline code in a cell: a bar would end the cell. */
-function code(text: string): string {
-  return `\`${text.replaceAll('|', '\\|')}\``;
 }
 
 /** A value as errors show it: short, without the login of a URL, and with its type where that is the mistake. */

@@ -14,52 +14,65 @@ export type GroupProtocol = 'classic' | 'consumer';
 export type IsolationLevel = 'read_uncommitted' | 'read_committed';
 
 export interface ConsumerOptions extends ClientOptions {
-  /** Required for `subscribe` and for commits. */
+  /** The consumer group. Required for `subscribe` and for commits. */
   groupId?: string | undefined;
-  /** Makes this a static member (KIP-345): it may restart within the session without a rebalance. */
+  /** Makes this a static member, which can restart within `sessionTimeoutMs` without a rebalance. Default: none. */
   groupInstanceId?: string | undefined;
-  /** Default 'classic'. */
+  /** With `'consumer'`, the broker assigns the partitions, and a rebalance does not stop the other members. Default: `'classic'`. */
   groupProtocol?: GroupProtocol | undefined;
-  /** With the group protocol 'consumer': the assignor of the coordinator, such as 'uniform' or 'range'. Default: the coordinator's first. */
+  /** The broker's assignor, `'uniform'` or `'range'`. Only with `groupProtocol: 'consumer'`. Default: the broker's first. */
   groupRemoteAssignor?: string | undefined;
-  /** By default, a partition without a committed offset is read from its beginning, and a position beyond the end makes `poll` throw. */
+  /**
+   * Where to begin without a committed offset, or with a position beyond the end of the log: `'earliest'`, `'latest'` or
+   * `{ byDurationMs }`. With `'none'`, `poll` throws. Default: the beginning in the first case, and an error in the second.
+   */
   autoOffsetReset?: AutoOffsetReset | undefined;
-  /** Commits the positions every `autoCommitIntervalMs` and on close. Default true with a group. */
+  /** Commits the processed records every `autoCommitIntervalMs` and on close. Default: true with a group. */
   enableAutoCommit?: boolean | undefined;
-  /** Default 5000. */
+  /** The time between automatic commits. Default: 5000 ms. */
   autoCommitIntervalMs?: number | undefined;
-  /** Default 45000, and about two seconds after a crash on Millrace's brokers. Only for the group protocol 'classic'. */
+  /**
+   * The group removes a member that sends no heartbeat for this long. Only with the classic protocol. Default: automatic, 45000 ms, but
+   * Millrace's brokers remove a crashed member after about two seconds.
+   */
   sessionTimeoutMs?: number | undefined;
-  /** Default 3000. Only for the group protocol 'classic'. */
+  /** The time between heartbeats. Only with the classic protocol. Default: 3000 ms. */
   heartbeatIntervalMs?: number | undefined;
-  /** A consumer that does not poll for this long leaves its group. Default 300000. */
+  /** A consumer that does not poll for this long leaves its group. Default: 300000 ms. */
   maxPollIntervalMs?: number | undefined;
-  /** The broker responds when it has this many bytes, or after `fetchMaxWaitMs`. Default 1. */
+  /** How much data the broker waits for before it responds to a fetch. Default: 1 byte. */
   fetchMinBytes?: number | undefined;
-  /** Default 500. */
+  /** How long the broker waits for `fetchMinBytes`. Default: 500 ms. */
   fetchMaxWaitMs?: number | undefined;
-  /** The most bytes that are fetched ahead in all; one batch is always returned. Default 52428800. */
+  /** The limit for prefetched data of all partitions. One batch is always returned, however large. Default: 52428800 bytes (50 MiB). */
   fetchMaxBytes?: number | undefined;
-  /** The largest share of one partition in a fetch response. Default: 1 MiB, and up to 16 MiB for a backlog on a remote broker. */
+  /**
+   * The limit for one partition in a fetch response. Default: automatic, 1048576 bytes, and up to 16 MiB while latency slows down the
+   * reading of a backlog.
+   */
   maxPartitionFetchBytes?: number | undefined;
-  /** The most records that one `poll` returns. Default 500. */
+  /** The maximum number of records that one `poll` returns. Default: 500. */
   maxPollRecords?: number | undefined;
-  /** 'read_committed' leaves out records of aborted and open transactions. Default 'read_committed'. */
+  /** `'read_uncommitted'` also returns the records of aborted and open transactions. Default: `'read_committed'`. */
   isolationLevel?: IsolationLevel | undefined;
-  /** In order of preference. Default range, cooperative-sticky. Rebalances are cooperative if all of them are. Only for 'classic'. */
+  /**
+   * The assignors of the classic protocol, in order of preference. Rebalances are cooperative if all of them are.
+   * Default: `['range', 'cooperative-sticky']`.
+   */
   partitionAssignors?: readonly (AssignorName | Assignor)[];
-  /** Lets the broker create a topic that is subscribed to and missing. Default false. */
+  /** Lets the broker create a subscribed topic that does not exist. Default: false. */
   allowAutoCreateTopics?: boolean | undefined;
-  /** A RegExp in `subscribe` matches no internal topic. Default true. */
+  /** Keeps a `RegExp` in `subscribe` from matching internal topics. Default: true. */
   excludeInternalTopics?: boolean | undefined;
-  /** The rack of this consumer: it then fetches from a replica there (KIP-392). */
+  /** The rack of this consumer, which then fetches from a replica in that rack. Default: `''`. */
   clientRack?: string | undefined;
-  /** Checks the checksum of every batch. Default true. */
+  /** Verifies the checksum of every batch. Default: true. */
   checkCrcs?: boolean | undefined;
-  /** How long calls such as `commit` and `position` retry. Default 60000. */
+  /** How long calls such as `commit` and `position` retry. Default: 60000 ms. */
   defaultApiTimeoutMs?: number | undefined;
+  /** Its `onAssigned`, `onRevoked` and `onLost` are called inside `poll` and `close` when the partitions change. Default: none. */
   rebalanceListener?: RebalanceListener;
-  /** For stream processors such as `@millrace/streams`: joins a streams group (KIP-1071), whatever `groupProtocol` is. */
+  /** Joins a streams group, whatever `groupProtocol` is. It is for libraries such as `@millrace/streams`. Default: none. */
   streamsGroup?: StreamsGroupMember;
 }
 
@@ -114,91 +127,30 @@ export interface ConsumerSettings {
 
 export const consumerOptionTable: OptionTable<ConsumerOptions> = {
   ...clientOptionTable,
-  groupId: { type: 'string', about: 'The consumer group. Required for `subscribe` and for commits.' },
-  groupInstanceId: {
-    type: 'string',
-    about: 'Makes this a static member (KIP-345): it may restart within `sessionTimeoutMs` without a rebalance.',
-  },
-  groupProtocol: {
-    type: "'classic' | 'consumer'",
-    default: 'classic',
-    about: "'consumer': the group coordinator assigns the partitions (KIP-848), and rebalances do not stop the other members.",
-  },
-  groupRemoteAssignor: {
-    type: 'string',
-    about: "With `groupProtocol: 'consumer'`: the assignor of the coordinator, 'uniform' or 'range'. Default: the first that it has.",
-  },
-  autoOffsetReset: {
-    type: "'earliest' | 'latest' | 'none' | { byDurationMs: number }",
-    about:
-      "Where to begin without a committed offset, or with a position beyond the end of the log. With 'none', `poll` throws. Default: the beginning in the first case, and an error in the second.",
-  },
-  enableAutoCommit: {
-    type: 'boolean',
-    about: 'Commits the processed records every `autoCommitIntervalMs` and on close. Default: true with a group.',
-  },
-  autoCommitIntervalMs: { type: 'number', default: 5_000, about: 'The time between automatic commits.' },
-  sessionTimeoutMs: {
-    type: 'number',
-    default: 45_000,
-    isAutomatic: true,
-    min: 1,
-    about:
-      "The group removes a member that sends no heartbeat for this long. If you leave it out, that is 45 seconds, and Millrace's brokers remove a crashed member after two. Only with `groupProtocol: 'classic'`.",
-  },
-  heartbeatIntervalMs: {
-    type: 'number',
-    default: 3_000,
-    min: 1,
-    about: "The time between heartbeats. Only with `groupProtocol: 'classic'`.",
-  },
-  maxPollIntervalMs: { type: 'number', default: 300_000, min: 1, about: 'A consumer that does not poll for this long leaves its group.' },
-  fetchMinBytes: {
-    type: 'number',
-    default: 1,
-    about: 'The minimum number of bytes that the broker waits for before it responds to a fetch.',
-  },
-  fetchMaxWaitMs: { type: 'number', default: 500, about: 'The maximum time that the broker waits for `fetchMinBytes`.' },
-  fetchMaxBytes: {
-    type: 'number',
-    default: 52_428_800,
-    about: 'The maximum number of prefetched bytes across all partitions and brokers. One batch is always returned, however large.',
-  },
-  maxPartitionFetchBytes: {
-    type: 'number',
-    default: 1_048_576,
-    isAutomatic: true,
-    kafka: 'max.partition.fetch.bytes',
-    about:
-      'The maximum number of bytes per partition in a fetch response. If you leave it out, that is 1 MiB, and up to 16 MiB while round trips slow down the reading of a backlog.',
-  },
-  maxPollRecords: { type: 'number', default: 500, min: 1, about: 'The maximum number of records that one `poll` returns.' },
-  isolationLevel: {
-    type: "'read_uncommitted' | 'read_committed'",
-    default: 'read_committed',
-    about: "'read_committed' leaves out records of aborted and open transactions.",
-  },
-  partitionAssignors: {
-    type: '(AssignorName | Assignor)[]',
-    kafka: 'partition.assignment.strategy',
-    about:
-      "In order of preference. Default: `['range', 'cooperative-sticky']`. Rebalances are cooperative if all of them are. Only with `groupProtocol: 'classic'`.",
-  },
-  allowAutoCreateTopics: { type: 'boolean', default: false, about: 'Lets the broker create a subscribed topic that does not exist.' },
-  excludeInternalTopics: { type: 'boolean', default: true, about: 'A `RegExp` in `subscribe` matches no internal topic.' },
-  clientRack: { type: 'string', default: '', about: 'The rack of this consumer: it then fetches from a replica there (KIP-392).' },
-  checkCrcs: { type: 'boolean', default: true, about: 'Verifies the CRC of every batch.' },
-  defaultApiTimeoutMs: { type: 'number', default: 60_000, min: 1, about: 'How long calls such as `commit` and `position` retry.' },
-  rebalanceListener: {
-    type: 'RebalanceListener',
-    kafka: '–',
-    about: 'Called inside `poll` and `close` when partitions are assigned, revoked or lost.',
-  },
-  streamsGroup: {
-    type: 'StreamsGroupMember',
-    kafka: '–',
-    about: 'For stream processors such as `@millrace/streams`: joins a streams group (KIP-1071), whatever `groupProtocol` is.',
-  },
+  groupId: { type: 'string' },
+  groupInstanceId: { type: 'string' },
+  groupProtocol: { type: "'classic' | 'consumer'", default: 'classic' },
+  groupRemoteAssignor: { type: 'string' },
+  autoOffsetReset: { type: "'earliest' | 'latest' | 'none' | { byDurationMs: number }" },
+  enableAutoCommit: { type: 'boolean' },
+  autoCommitIntervalMs: { type: 'number', default: 5_000 },
+  sessionTimeoutMs: { type: 'number', default: 45_000, min: 1 },
+  heartbeatIntervalMs: { type: 'number', default: 3_000, min: 1 },
+  maxPollIntervalMs: { type: 'number', default: 300_000, min: 1 },
+  fetchMinBytes: { type: 'number', default: 1 },
+  fetchMaxWaitMs: { type: 'number', default: 500 },
+  fetchMaxBytes: { type: 'number', default: 52_428_800 },
+  maxPartitionFetchBytes: { type: 'number', default: 1_048_576, kafka: 'max.partition.fetch.bytes' },
+  maxPollRecords: { type: 'number', default: 500, min: 1 },
+  isolationLevel: { type: "'read_uncommitted' | 'read_committed'", default: 'read_committed' },
+  partitionAssignors: { type: '(AssignorName | Assignor)[]', kafka: 'partition.assignment.strategy' },
+  allowAutoCreateTopics: { type: 'boolean', default: false },
+  excludeInternalTopics: { type: 'boolean', default: true },
+  clientRack: { type: 'string', default: '' },
+  checkCrcs: { type: 'boolean', default: true },
+  defaultApiTimeoutMs: { type: 'number', default: 60_000, min: 1 },
+  rebalanceListener: { type: 'RebalanceListener', kafka: '–' },
+  streamsGroup: { type: 'StreamsGroupMember', kafka: '–' },
 };
 
 /** Checks the options and fills in the defaults. @throws TypeError or RangeError naming the option */

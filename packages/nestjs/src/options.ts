@@ -24,12 +24,18 @@ export interface TypedTopic {
 type Address = 'bootstrapServers' | 'brokers';
 
 export interface MillraceClientOptions {
-  /** The options of every client, such as `bootstrapServers`. The default `logger` is that of NestJS. */
+  /** The options of every client, such as `bootstrapServers`. The client logs through NestJS unless you set `logger`. Required. */
   client: ClientOptions;
+  /**
+   * The options of the producer, which also writes retries and dead letters. Serializers and `transactionalId` are rejected. Default: none.
+   */
   producer?: Omit<ProducerOptions, Address | 'keySerializer' | 'valueSerializer' | 'transactionalId'> | undefined;
-  /** These topics have their own serializers. All others are read and written as in NestJS's Kafka transport. */
+  /** Typed topics, whose handlers get decoded values. Other topics are read and written as in NestJS's Kafka transport. Default: none. */
   topics?: readonly TypedTopic[] | undefined;
-  /** How long each producer or consumer waits for the brokers at shutdown. Handlers have `stopTimeoutMs` before that. Default: the waits of their `close`. */
+  /**
+   * How many milliseconds the consumer and the producer each wait for the brokers at shutdown. Handlers have `stopTimeoutMs` before that.
+   * Default: the waits of their `close`.
+   */
   closeTimeoutMs?: number | undefined;
 }
 
@@ -44,18 +50,23 @@ export interface MillraceRunOptions extends Omit<
 
 /** The options of NestJS's `KafkaParser`. Early versions of NestJS 11 have no limit, and ignore `maxMessageSize`. */
 export interface MillraceParserOptions {
-  /** Handlers get each value as a Buffer. */
+  /** Gives handlers each value as a Buffer. Default: false. */
   keepBinary?: boolean;
-  /** The most bytes that are decoded for one record. Default: 16 MiB. */
+  /** A larger record fails without retries. Early versions of NestJS 11 ignore this. Default: 16777216 bytes (16 MiB). */
   maxMessageSize?: number;
 }
 
 export interface MillraceModuleOptions extends MillraceClientOptions {
-  /** Required for the server. `groupId` is used as it is, without the suffix `-server`. */
+  /** The options of the consumer. Its `groupId` is used without the suffix `-server`. Required, unless the application only produces. */
   consumer?: (Omit<ConsumerOptions, Address> & { groupId: string }) | undefined;
+  /**
+   * The options of `consumer.run`, except those for handlers, transactions and the end of the run. `deadLetter` needs only `topic`.
+   * Default: none.
+   */
   run?: MillraceRunOptions | undefined;
+  /** The options of NestJS's `KafkaParser`: `{ keepBinary, maxMessageSize }`. Default: none. */
   parser?: MillraceParserOptions | undefined;
-  /** Called when the run has failed and the consumer is closed. Default: the error becomes an unhandled rejection, which ends the process. */
+  /** Called when the run has failed and the consumer is closed. Default: an unhandled rejection, which ends the process. */
   onRunError?: ((error: unknown) => unknown) | undefined;
 }
 

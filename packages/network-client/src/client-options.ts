@@ -14,60 +14,81 @@ export type SecurityProtocol = 'PLAINTEXT' | 'SSL' | 'SASL_PLAINTEXT' | 'SASL_SS
 
 const protocols: readonly SecurityProtocol[] = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'];
 
-/** Defaults and meanings are in docs/reference/client-options.md. */
+/** The options that every client takes. */
 export interface ClientOptions {
-  /** `host:port`, several separated by commas or as a list. */
+  /** The brokers to connect to first, as `host:port`, in an array or separated by commas. Required, unless you set `gateway`. */
   bootstrapServers?: string | readonly string[] | undefined;
-  /** Another name for `bootstrapServers`. */
+  /** An alias of `bootstrapServers`. Default: none. */
   brokers?: string | readonly string[] | undefined;
-  /** The URL of a `millrace gateway`, such as `wss://shop.example/kafka`, in place of `bootstrapServers`. Required in a browser. */
+  /**
+   * The `ws://` or `wss://` URL of a `millrace gateway`, in place of `bootstrapServers`. Required in a browser. See docs/guides/browser.md.
+   */
   gateway?: string | undefined;
-  /** Maps `host:port` as a broker announces it to a `host:port` that this client can reach, such as the near end of a tunnel. */
+  /** Maps a `host:port` that a broker announces to one that this client can reach, such as the near end of a tunnel. Default: none. */
   addressMap?: Readonly<Record<string, string>> | undefined;
+  /** Identifies this client in broker logs and quotas. Default: a name such as `millrace-producer`. */
   clientId?: string | undefined;
-  /** 'SSL' encrypts the connections. Default 'PLAINTEXT', and with `sasl` 'SASL_PLAINTEXT'. */
+  /**
+   * `'SSL'` encrypts the connections, `'SASL_PLAINTEXT'` authenticates, and `'SASL_SSL'` does both. Default: `'PLAINTEXT'`, or
+   * `'SASL_PLAINTEXT'` with `sasl`.
+   */
   securityProtocol?: SecurityProtocol | undefined;
-  /** The key store and trust store, for `securityProtocol: 'SSL'` and 'SASL_SSL'. */
+  /** The truststore and keystore for TLS, such as `{ truststoreLocation }`. Default: none. See docs/security.md. */
   ssl?: SslOptions | undefined;
-  /** The login, such as `{ mechanism: 'SCRAM-SHA-512', username, password }`. Default: none. */
+  /** The credentials, such as `{ mechanism: 'SCRAM-SHA-512', username, password }`. Default: none. See docs/security.md. */
   sasl?: SaslOptions | undefined;
-  /** How long a response may take. Default 30000. */
+  /**
+   * How long a broker may be silent while it owes a response. A request does not time out while its bytes, or those of its response, are
+   * moving. Default: 30000 ms.
+   */
   requestTimeoutMs?: number | undefined;
-  /** How long opening a connection may take. Default 10000. */
+  /** The timeout for opening a connection. Default: 10000 ms. */
   connectTimeoutMs?: number | undefined;
-  /** `connectTimeoutMs` doubles after each attempt that timed out, up to this. Default: it stays the same. */
+  /** `connectTimeoutMs` doubles after each attempt that timed out, up to this many milliseconds. Default: it stays the same. */
   connectTimeoutMaxMs?: number | undefined;
-  /** Closes a connection after this long without a request. -1: never. Default 540000. */
+  /**
+   * Closes a connection after this long without a request, or never with -1. Keep it below your load balancer's idle timeout.
+   * Default: 540000 ms.
+   */
   connectionsMaxIdleMs?: number | undefined;
-  /** Without any connection since the first attempt for this long, calls fail instead of trying again. Default 0: no limit. */
+  /**
+   * If the client has never connected after this long, calls fail instead of retrying. Later outages are not affected. Default: 0 ms (no
+   * limit).
+   */
   bootstrapTimeoutMs?: number | undefined;
-  /** The wait before a request is sent again; it doubles up to `retryBackoffMaxMs`. Default 100. */
+  /** The wait before a request is retried. It doubles with each failure. Default: 100 ms. */
   retryBackoffMs?: number | undefined;
-  /** Default 1000. */
+  /** The longest wait before a request is retried. Default: 1000 ms. */
   retryBackoffMaxMs?: number | undefined;
-  /** The wait before a broker is connected to again; it doubles up to `reconnectBackoffMaxMs`. Default 50. */
+  /** The wait before the client reconnects to a broker. It doubles with each failure. Default: 50 ms. */
   reconnectBackoffMs?: number | undefined;
-  /** Default 1000. */
+  /** The longest wait before the client reconnects. Default: 1000 ms. */
   reconnectBackoffMaxMs?: number | undefined;
-  /** The age at which metadata is refreshed without another reason. Default 300000. */
+  /** The age at which cached metadata is refreshed. Default: 300000 ms. */
   metadataMaxAgeMs?: number | undefined;
-  /** The largest response accepted. Default 128 MiB. */
+  /** The maximum size of a response. Default: 134217728 bytes (128 MiB). */
   maxResponseBytes?: number | undefined;
-  /** Any object with debug, info, warn and error (message, fields), such as `console`, or a pino logger. Default: lines on standard error. */
+  /** An object with `debug`, `info`, `warn` and `error`, such as `console` or pino. Default: lines on standard error. */
   logger?: ClientLogger;
-  /** The least severe level that is logged. Default 'warn'. */
+  /** The lowest level that is logged: `'debug'`, `'info'`, `'warn'`, `'error'` or `'silent'`. Default: `'warn'`. */
   logLevel?: LogLevel | undefined;
-  /** Pushes the metrics of this client to the cluster, if an operator has subscribed to them. Default true. */
+  /** Pushes this client's metrics to the cluster, if an operator has subscribed to them. Default: true. */
   enableMetricsPush?: boolean | undefined;
-  /** Traces and measures records: `openTelemetry()` of `@millrace/client/opentelemetry`. */
+  /**
+   * Enables tracing and metrics, with `openTelemetry()` of `@millrace/client/opentelemetry`. Default: none. See
+   * docs/guides/monitoring-clients.md.
+   */
   instrumentation?: Instrumentation;
-  /** Clock, timers, randomness, network, logging. Default: this machine. */
+  /** Replaces the clock, timers, randomness, network and logger, for tests. Default: the real ones. */
   platform?: Platform;
 }
 
 /** Options that an admin client takes besides. */
 export interface ControllerOptions {
-  /** `host:port` of controllers, in place of `bootstrapServers`: requests go to the controllers and to no broker (KIP-919). */
+  /**
+   * Controllers to connect to, as `host:port`, in place of `bootstrapServers`. They serve configs, features and the quorum, but no topic
+   * metadata. Default: none.
+   */
   bootstrapControllers?: string | readonly string[];
 }
 
@@ -104,113 +125,33 @@ const ADDRESSES = 'string | string[]';
 
 /** The options of every client. A client's own table begins with these rows. */
 export const clientOptionTable: OptionTable<ClientOptions> = {
-  bootstrapServers: {
-    type: ADDRESSES,
-    about: 'The brokers to connect to first, as `host:port`: a comma-separated string or an array. Required.',
-  },
-  brokers: { type: ADDRESSES, kafka: 'bootstrap.servers', about: 'An alias of `bootstrapServers`.' },
-  gateway: {
-    type: 'string',
-    kafka: '–',
-    about:
-      'The `ws://` or `wss://` URL of a gateway, in place of `bootstrapServers`: for clients [in a browser](../../docs/guides/browser.md).',
-  },
-  addressMap: {
-    type: 'Record<string, string>',
-    kafka: '–',
-    about:
-      'Maps announced `host:port` addresses to reachable ones, for brokers [behind a tunnel](../../docs/guides/command-line.md#brokers-behind-a-tunnel).',
-  },
-  clientId: {
-    type: 'string',
-    about:
-      'Identifies this client in broker logs and quotas. The default depends on the client, such as `millrace-producer` or `millrace-consumer`.',
-  },
-  securityProtocol: {
-    type: 'SecurityProtocol',
-    about:
-      '`SSL` encrypts the connections, `SASL_PLAINTEXT` authenticates, and `SASL_SSL` does both. Default: `PLAINTEXT`, or `SASL_PLAINTEXT` if `sasl` is set.',
-  },
-  ssl: {
-    type: 'SslOptions',
-    kafka: 'ssl.*',
-    about: 'The TLS truststore and keystore, such as `{ truststoreLocation }`: see [security](../../docs/security.md#clients).',
-  },
-  sasl: {
-    type: 'SaslOptions',
-    kafka: 'sasl.*',
-    about:
-      'SASL authentication, such as `{ mechanism, username, password }`: see [security](../../docs/security.md#authentication-with-sasl).',
-  },
-  requestTimeoutMs: {
-    type: 'number',
-    default: 30_000,
-    min: 1,
-    about:
-      'How long a broker may be silent while it owes a response. A request does not time out while its bytes keep leaving, or those of its response keep arriving.',
-  },
-  connectTimeoutMs: {
-    type: 'number',
-    default: 10_000,
-    min: 1,
-    kafka: 'socket.connection.setup.timeout.ms',
-    about: 'The timeout for opening a connection.',
-  },
-  connectTimeoutMaxMs: {
-    type: 'number',
-    min: 1,
-    kafka: 'socket.connection.setup.timeout.max.ms',
-    about: '`connectTimeoutMs` doubles after each attempt that timed out, up to this. Default: it stays the same.',
-  },
-  connectionsMaxIdleMs: {
-    type: 'number',
-    default: 540_000,
-    min: -1,
-    about: 'Closes a connection after this long without a request; -1 disables this. Set it below the idle timeout of your load balancer.',
-  },
-  bootstrapTimeoutMs: {
-    type: 'number',
-    default: 0,
-    kafka: '–',
-    about:
-      'If the client has never connected after this long, calls fail instead of retrying. Later outages are not affected. 0 disables this.',
-  },
-  retryBackoffMs: { type: 'number', default: 100, about: 'The initial backoff before a request is retried. It doubles with each failure.' },
-  retryBackoffMaxMs: { type: 'number', default: 1_000, about: 'The maximum of this exponential backoff.' },
-  reconnectBackoffMs: { type: 'number', default: 50, about: 'The initial backoff before reconnecting. It doubles with each failure.' },
-  reconnectBackoffMaxMs: { type: 'number', default: 1_000, about: 'The maximum of this exponential backoff.' },
-  metadataMaxAgeMs: { type: 'number', default: 300_000, min: 1, about: 'The maximum age of cached metadata before it is refreshed.' },
-  maxResponseBytes: { type: 'number', default: 134_217_728, min: 1024, kafka: '–', about: 'The maximum size of a response.' },
-  logger: {
-    type: 'ClientLogger',
-    kafka: '–',
-    about: 'An object with `debug`, `info`, `warn` and `error`, such as `console` or pino. Default: lines on standard error.',
-  },
-  logLevel: {
-    type: "'debug' | 'info' | 'warn' | 'error' | 'silent'",
-    default: 'warn',
-    kafka: '–',
-    about: 'The minimum log level.',
-  },
-  enableMetricsPush: {
-    type: 'boolean',
-    default: true,
-    about:
-      'Pushes the metrics of this client to the cluster, if an operator has [subscribed](../../docs/monitoring.md#metrics-that-clients-push) to them.',
-  },
-  instrumentation: {
-    type: 'Instrumentation',
-    kafka: '–',
-    about: 'Enables tracing and metrics: see [OpenTelemetry](../../docs/guides/monitoring-clients.md#opentelemetry).',
-  },
-  platform: {
-    type: 'Platform',
-    kafka: '–',
-    about: 'Clock, timers, randomness, network and a logger with its own level, for tests. Default: this machine.',
-  },
+  bootstrapServers: { type: ADDRESSES },
+  brokers: { type: ADDRESSES, kafka: 'bootstrap.servers' },
+  gateway: { type: 'string', kafka: '–' },
+  addressMap: { type: 'Record<string, string>', kafka: '–' },
+  clientId: { type: 'string' },
+  securityProtocol: { type: 'SecurityProtocol' },
+  ssl: { type: 'SslOptions', kafka: 'ssl.*' },
+  sasl: { type: 'SaslOptions', kafka: 'sasl.*' },
+  requestTimeoutMs: { type: 'number', default: 30_000, min: 1 },
+  connectTimeoutMs: { type: 'number', default: 10_000, min: 1, kafka: 'socket.connection.setup.timeout.ms' },
+  connectTimeoutMaxMs: { type: 'number', min: 1, kafka: 'socket.connection.setup.timeout.max.ms' },
+  connectionsMaxIdleMs: { type: 'number', default: 540_000, min: -1 },
+  bootstrapTimeoutMs: { type: 'number', default: 0, kafka: '–' },
+  retryBackoffMs: { type: 'number', default: 100 },
+  retryBackoffMaxMs: { type: 'number', default: 1_000 },
+  reconnectBackoffMs: { type: 'number', default: 50 },
+  reconnectBackoffMaxMs: { type: 'number', default: 1_000 },
+  metadataMaxAgeMs: { type: 'number', default: 300_000, min: 1 },
+  maxResponseBytes: { type: 'number', default: 134_217_728, min: 1024, kafka: '–' },
+  logger: { type: 'ClientLogger', kafka: '–' },
+  logLevel: { type: "'debug' | 'info' | 'warn' | 'error' | 'silent'", default: 'warn', kafka: '–' },
+  enableMetricsPush: { type: 'boolean', default: true },
+  instrumentation: { type: 'Instrumentation', kafka: '–' },
+  platform: { type: 'Platform', kafka: '–' },
 };
 
-/** The rows that a client adds to those of every client, for its README. */
+/** The rows that a client adds to those of every client. */
 export function ownOptions(table: Readonly<Record<string, OptionRow>>): Record<string, OptionRow> {
   const common = new Set<OptionRow>(Object.values(clientOptionTable));
   return Object.fromEntries(Object.entries(table).filter(([, row]) => !common.has(row)));

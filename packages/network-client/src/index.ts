@@ -49,7 +49,6 @@ export {
   isRegExp,
   numberOption,
   type OptionRow,
-  optionsMarkdown,
   type OptionTable,
   similarOption,
   refuseKafkajsOptions,
@@ -66,7 +65,6 @@ export { NetworkError, type LogLevel } from '@millrace/platform';
 export { Backoff } from '@millrace/platform/waiting';
 export { ErrorCode, KafkaError } from '@millrace/protocol/internal';
 export { metadataApi } from '@millrace/protocol/messages/metadata';
-export { optionsList } from '@millrace/config/options';
 export { withAddressMap } from './address.js';
 export { ownOptions } from './client-options.js';
 export { checkSharedOptions, optionNames } from './shared-options.js';

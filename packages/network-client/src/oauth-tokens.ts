@@ -11,60 +11,67 @@ import { readStores, type SslOptions } from './ssl-options.js';
 
 /** A login with a token of an OAuth provider, which the client fetches and renews. */
 export interface OAuthLogin extends HttpOptions {
+  /** `'OAUTHBEARER'` authenticates with a token. Required. */
   readonly mechanism: 'OAUTHBEARER';
-  /** Where the provider issues tokens. A `file:` URL names a file with a token. */
+  /** The URL at which the provider issues tokens, or the `file:` URL of a token. Required. */
   readonly tokenEndpointUrl: string;
+  /** The client's ID at the provider. Required, except with `assertion` or a `file:` URL. */
   readonly clientId?: string | undefined;
+  /** The client's secret. Required, except with `assertion` or a `file:` URL. */
   readonly clientSecret?: string | undefined;
+  /** The scope to request. Default: none. */
   readonly scope?: string | undefined;
-  /** The API that the token is for. Some providers, such as Auth0, require it. */
+  /** The API that the token is for. Some providers, such as Auth0, need it. Default: none. */
   readonly audience?: string | undefined;
-  /** Default 'client_credentials'. */
+  /** The OAuth grant: `'client_credentials'` or `'jwt-bearer'`. Default: `'client_credentials'`. */
   readonly grantType?: 'client_credentials' | 'jwt-bearer';
-  /** Whether client ID and secret are URL-encoded in the header of the request. Default false. */
+  /** URL-encodes the ID and the secret in the request's header. Default: false. */
   readonly headerUrlencode?: boolean;
-  /** Proves who the client is, instead of a secret. */
+  /** A signed statement that identifies the client, in place of a secret. Default: none. */
   readonly assertion?: OAuthAssertion | undefined;
-  /** For brokers that need more than a token, such as `{ logicalCluster: 'lkc-1' }`. */
+  /** SASL extensions for the broker, such as `{ logicalCluster: 'lkc-1' }`. Default: none. */
   readonly extensions?: Readonly<Record<string, string>>;
-  /** In place of `tls`: TLS for the provider from key stores. The client's own option `ssl` is for brokers only. */
+  /** Key stores for the provider, in place of `tls`. The client's own `ssl` applies only to brokers. Default: none. */
   readonly ssl?: SslOptions | undefined;
-  /** How long one request to the provider may take. Default: 20000 plus the two other timeouts. */
+  /** The timeout of one request to the provider. Default: 20000 ms plus `connectTimeoutMs` and `readTimeoutMs`. */
   readonly timeoutMs?: number;
-  /** The wait before a failed request is repeated; it doubles each time. Default 100. */
+  /** The wait before a failed request is retried. It doubles with each failure. Default: 100 ms. */
   readonly retryBackoffMs?: number;
-  /** How long failed requests are repeated. Default 10000. */
+  /** The total time for which failed requests are retried. Default: 10000 ms. */
   readonly retryBackoffMaxMs?: number;
 }
 
 /** A signed statement about the client, of a file or made with a private key. */
 export interface OAuthAssertion {
-  /** A file with the complete assertion. The other options then have no effect. */
+  /** A file with the complete assertion. The other options then have no effect. Default: none. */
   readonly file?: string | undefined;
-  /** A file in PEM (PKCS #8). */
+  /** The PEM file (PKCS #8) with the key that signs the assertion. Required without `file`. */
   readonly privateKeyFile?: string | undefined;
+  /** The passphrase of the private key. Default: none. */
   readonly privateKeyPassphrase?: string | undefined;
-  /** Default 'RS256'. */
+  /** The signature algorithm: `'RS256'` or `'ES256'`. Default: `'RS256'`. */
   readonly algorithm?: 'RS256' | 'ES256';
-  /** A JSON file with the members `header` and `payload`. */
+  /** A JSON file with the assertion's `header` and `payload`. Default: none. */
   readonly templateFile?: string | undefined;
-  /** Usually `aud`, `iss` and `sub`. */
+  /** The assertion's claims, usually `aud`, `iss` and `sub`. Default: none. */
   readonly claims?: Readonly<Record<string, string>>;
-  /** How long an assertion is valid. Default 300. */
+  /** How long an assertion is valid. Default: 300 seconds. */
   readonly expSeconds?: number;
-  /** How long before now its validity begins. Default 60. */
+  /** How long before its creation an assertion becomes valid. Default: 60 seconds. */
   readonly nbfSeconds?: number;
-  /** Whether each assertion has a unique ID. Default false. */
+  /** Gives each assertion a unique ID. Default: false. */
   readonly jtiInclude?: boolean;
 }
 
 /** A login with a token that nobody has signed. Brokers accept it only without `sasl.oauthbearer.jwks.endpoint.url`. */
 export interface UnsecuredLogin {
+  /** `'OAUTHBEARER'` authenticates with a token. Required. */
   readonly mechanism: 'OAUTHBEARER';
-  /** Such as `{ sub: 'alice' }`. */
+  /** The token's claims, such as `{ sub: 'alice' }`. Required. */
   readonly unsecuredClaims: Readonly<Record<string, unknown>>;
-  /** Default 3600. */
+  /** How long the token is valid. Default: 3600 seconds. */
   readonly lifetimeSeconds?: number;
+  /** SASL extensions for the broker. Default: none. */
   readonly extensions?: Readonly<Record<string, string>>;
 }
 

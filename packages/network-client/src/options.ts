@@ -10,7 +10,6 @@ export {
   checkOptionNames,
   refuseKafkajsOptions,
   checkSupported,
-  optionsMarkdown,
   similarOption,
   valueText,
 } from '@millrace/config/options';

@@ -11,18 +11,21 @@ import { checkSslOptions } from './ssl-options.js';
 export type SaslOptions = PasswordLogin | TokenLogin | OAuthLogin | UnsecuredLogin;
 
 export interface PasswordLogin {
-  /** PLAIN sends the password itself, so use it only with TLS. */
+  /** `'SCRAM-SHA-256'`, `'SCRAM-SHA-512'` or `'PLAIN'`. PLAIN sends the password itself, so use it only with TLS. Required. */
   readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
+  /** The user's name. Required. */
   readonly username: string;
+  /** The user's password. Required. */
   readonly password: string;
-  /** Whether name and password are the ID and the HMAC of a delegation token. Only for SCRAM. */
+  /** Treats `username` and `password` as the ID and HMAC of a delegation token. Only for SCRAM. Default: false. */
   readonly tokenAuth?: boolean;
 }
 
 /** A login with a token that the application gets itself. */
 export interface TokenLogin {
+  /** `'OAUTHBEARER'` authenticates with a token. Required. */
   readonly mechanism: 'OAUTHBEARER';
-  /** Called for each login. */
+  /** Called for each authentication, and returns the token as `{ value, extensions }`. Required. */
   readonly oauthBearerProvider: () => Promise<Token>;
 }
 

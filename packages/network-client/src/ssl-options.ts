@@ -5,25 +5,31 @@ import { runtime } from '#runtime';
 
 /** Named as Kafka's settings: `truststoreLocation` is `ssl.truststore.location`. See docs/security.md. */
 export interface SslOptions {
-  /** 'JKS', 'PKCS12' or 'PEM'. Default: what the file contains. */
+  /** The keystore's format: `'JKS'`, `'PKCS12'` or `'PEM'`. Default: detected from the file. */
   keystoreType?: string | undefined;
-  /** The file with the private key and certificate of this client, if the brokers want one. */
+  /** The file with this client's private key and certificate, for mutual TLS. Default: none. */
   keystoreLocation?: string | undefined;
+  /** The password of the keystore file. Default: none. */
   keystorePassword?: string | undefined;
-  /** The private key and its certificates as PEM text, instead of a file. */
+  /** The private key as PEM text, in place of a file. Default: none. */
   keystoreKey?: string | undefined;
+  /** The certificates of `keystoreKey`, as PEM text. Default: none. */
   keystoreCertificateChain?: string | undefined;
+  /** The password of the private key, if it has its own. Default: none. */
   keyPassword?: string | undefined;
+  /** The truststore's format: `'JKS'`, `'PKCS12'` or `'PEM'`. Default: detected from the file. */
   truststoreType?: string | undefined;
-  /** The file with the trusted certificates. Default: the authorities that Node.js knows. */
+  /** The file with the trusted certificates. Default: the certificate authorities that Node.js trusts. */
   truststoreLocation?: string | undefined;
+  /** The password of the truststore file. Default: none. */
   truststorePassword?: string | undefined;
-  /** The trusted certificates as PEM text, instead of a file. */
+  /** The trusted certificates as PEM text, in place of a file. Default: none. */
   truststoreCertificates?: string | undefined;
-  /** Default: TLSv1.2 and TLSv1.3. */
+  /** The allowed versions of TLS. Default: TLSv1.2 and TLSv1.3. */
   enabledProtocols?: string | readonly string[] | undefined;
+  /** The allowed cipher suites. Default: those of Node.js. */
   cipherSuites?: string | readonly string[] | undefined;
-  /** '' accepts a certificate for any host name. Default 'https'. */
+  /** `''` accepts a certificate for any host name. Default: `'https'` (the name must match). */
   endpointIdentificationAlgorithm?: string | undefined;
 }
 

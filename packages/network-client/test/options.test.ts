@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { checkOptions, clientOptionTable, clientSettings, optionsMarkdown, type ClientOptions } from '../src/index.js';
+import { checkOptions, clientOptionTable, clientSettings, type ClientOptions } from '../src/index.js';
 
 const check = (options: unknown): void => checkOptions('new Client()', options, clientOptionTable);
 
@@ -73,11 +73,6 @@ test('names a number that is out of range, and what was expected', () => {
   expect(settings({ clientId: 7 })).toThrow('clientId=7: expected a string');
   expect(settings({ logLevel: 'warning' })).toThrow("logLevel='warning': expected one of debug, info, warn, error, silent");
   expect(settings({ logger: { info() {} } })).toThrow('debug is missing');
-});
-
-test('prints a table of options', () => {
-  const table = optionsMarkdown({ maxWaitMs: { type: "'a' | 'b'", default: 5, about: 'Waits.' } });
-  expect(table.split('\n').at(-1)).toBe("| `maxWaitMs` | `'a' \\| 'b'` | `5` | `max.wait.ms` | Waits. |");
 });
 
 test.each([

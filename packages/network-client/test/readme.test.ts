@@ -1,15 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { clientEventNames, clientOptionTable, optionsMarkdown } from '../src/index.js';
+import { clientEventNames } from '../src/index.js';
 
 /** The formatter aligns the columns of tables. */
 const unaligned = (markdown: string): string => markdown.replace(/ +/g, ' ').replace(/-{3,}/g, '---');
 const readme = unaligned(readFileSync(new URL('../README.md', import.meta.url), 'utf8'));
-
-test('the reference has the current table of client options', () => {
-  const page = unaligned(readFileSync(new URL('../../../docs/reference/client-options.md', import.meta.url), 'utf8'));
-  expect(page).toContain(unaligned(optionsMarkdown(clientOptionTable)));
-});
 
 test('the README has all events', () => {
   for (const name of clientEventNames) expect(readme).toContain(`| \`${name}\` | \`millrace:${name}\` |`);

@@ -9,180 +9,104 @@ import type { Partitioner } from './partitioner.js';
 import type { Data } from './producer-record.js';
 import type { OnError } from './unawaited-failures.js';
 
-/** Defaults and meanings of all options are in the README. */
+/** The options of a producer, besides those of every client. */
 export interface ProducerOptions<K = Data, V = Data> extends ClientOptions {
-  /** Which brokers must have a record before it counts as written: 'all' in-sync replicas (also -1), 1 for the leader, 0 for none. Default 'all'. */
+  /** Which brokers must acknowledge a write: all in-sync replicas (`'all'` or -1), only the leader (1), or none (0). Default: `'all'`. */
   acks?: 'all' | -1 | 0 | 1 | undefined;
-  /** Writes each record exactly once and in order, also when requests are retried. Requires acks 'all'. Default true. */
+  /**
+   * Writes each record exactly once and in order, even when requests are retried. It needs `acks: 'all'`. Default: automatic, true with
+   * those acks and otherwise false.
+   */
   enableIdempotence?: boolean | undefined;
-  /** How long a batch waits for more records. By default at most 5, and only while waiting gains records. */
+  /**
+   * How long a batch waits for more records. Default: automatic, up to 5 ms and only while waiting gains records, so an awaited `send`
+   * usually leaves at once.
+   */
   lingerMs?: number | undefined;
-  /** The size of a batch before compression, in bytes. By default 16384, and with idempotence up to 262144, or 524288 for a large `sendBatch`, while round trips are the limit. */
+  /**
+   * The size of a batch before compression. A larger record gets its own batch. Default: automatic, 16384 bytes. With idempotence, batches
+   * grow to 256 KiB or 500 records when latency limits throughput, and to 512 KiB for one `sendBatch`.
+   */
   batchSize?: number | undefined;
-  /** The largest request, and so the largest record, in bytes. Default 1048576. */
+  /** The maximum size of a request, which also limits the size of a record. Default: 1048576 bytes (1 MiB). */
   maxRequestSize?: number | undefined;
-  /** Default 'none'. */
+  /** The codec for batches: `'none'`, `'gzip'`, `'snappy'`, `'lz4'` or `'zstd'`. Default: `'none'`. */
   compression?: CodecName | undefined;
-  /** For gzip, lz4 and zstd. Default: the codec's own. */
+  /**
+   * 1 to 9 for gzip, 1 to 17 for lz4, and up to 22 for zstd. With another level, the producer warns and uses the codec's default, or 22 for
+   * zstd. Default: the codec's own.
+   */
   compressionLevel?: number | undefined;
-  /** The timeout of a batch from its creation, retries included. Waits under `maxBlockMs` come before it. By default 120000, and longer while its upload makes progress. */
+  /**
+   * The timeout of a batch from its creation, including retries but not the waits under `maxBlockMs`. It is at least `lingerMs` +
+   * `requestTimeoutMs`. Default: automatic, 120000 ms, and longer while an upload makes progress.
+   */
   deliveryTimeoutMs?: number | undefined;
-  /** How often a batch is sent again. Default: until `deliveryTimeoutMs` is over. */
+  /** The maximum number of retries of a batch. Default: 2147483647 (until `deliveryTimeoutMs` ends). */
   retries?: number | undefined;
-  /** Default 5, which is also the maximum with idempotence. */
+  /** The maximum number of unacknowledged requests per broker, at most 5 with idempotence. Default: 5. */
   maxInFlightRequestsPerConnection?: number | undefined;
-  /** Bytes of records that are not acknowledged yet. Beyond it, `send` waits. Default 33554432. */
+  /** The size of the buffer for unacknowledged records. When it is full, `send` waits. Default: 33554432 bytes (32 MiB). */
   bufferMemory?: number | undefined;
-  /** How long a record may wait for metadata of its topic or partition, or for `bufferMemory`. Default 60000. */
+  /**
+   * How long a record may wait for metadata or for `bufferMemory`. It is also the timeout of transaction requests, such as a commit.
+   * Default: 60000 ms.
+   */
   maxBlockMs?: number | undefined;
-  /** How long after its last record a topic's metadata is still refreshed. Default 300000. */
+  /** How long the producer refreshes the metadata of a topic that it has stopped using. Default: 300000 ms. */
   metadataMaxIdleMs?: number | undefined;
-  /** Chooses the partition of records that do not name one. Default: murmur2 of the key, as the Java client does; without a key, batches rotate. */
+  /**
+   * A function `(topic, key, value, count)` that returns the partition of a record that names none. Default: the key's murmur2 hash, as in
+   * Java, and rotating batches for records without a key.
+   */
   partitioner?: Partitioner;
-  /** Spreads records with keys like those without. Default false. */
+  /** Ignores keys when choosing a partition. It cannot be combined with `partitioner`. Default: false. */
   partitionerIgnoreKeys?: boolean | undefined;
-  /** Fewer records without a key go to partitions whose batches pile up. Default true. */
+  /** Sends fewer records without a key to partitions whose batches pile up. Default: true. */
   partitionerAdaptivePartitioningEnable?: boolean | undefined;
-  /** With adaptive partitioning, records without a key avoid a partition whose next batch is overdue by this long. Default 0: never. */
+  /**
+   * With adaptive partitioning, records without a key avoid a partition whose next batch is overdue by this long. Default: 0 ms (never).
+   */
   partitionerAvailabilityTimeoutMs?: number | undefined;
-  /** Turns keys into bytes. Default: strings become UTF-8, bytes and null stay. */
+  /** The serializer for keys, such as `json()`. Default: strings become UTF-8, and bytes and null stay unchanged. */
   keySerializer?: Serializer<K> | Serde<K>;
-  /** Turns values into bytes. Default: strings become UTF-8, bytes and null stay. */
+  /** The serializer for values, such as `json()`. Default: strings become UTF-8, and bytes and null stay unchanged. */
   valueSerializer?: Serializer<V> | Serde<V>;
-  /** Called with records that failed and whose promise nobody awaits. `flush` and `close` wait for it. Default: they are logged, and the next `flush` or `close` rejects. */
+  /**
+   * Called with `(error, failed)` for failed records whose promise nobody awaits. `flush` and `close` wait for it. Default: they are
+   * logged, and the next `flush` or `close` rejects.
+   */
   onError?: OnError | undefined;
-  /** Lets the producer write in transactions. Only one producer at a time may have this ID: a new one ends the transaction of the old one. */
+  /** Enables transactions. A new producer with the same ID fences the old one and aborts its transaction. Default: none. */
   transactionalId?: string | undefined;
-  /** The broker aborts a transaction that takes longer. Default 60000. */
+  /** The time after which the broker aborts an open transaction. Default: 60000 ms. */
   transactionTimeoutMs?: number | undefined;
 }
 
-/** The rows behind the table in the README. */
 export const producerOptionTable: OptionTable<ProducerOptions> = {
   ...clientOptionTable,
-  acks: {
-    type: "'all' | -1 | 0 | 1",
-    default: 'all',
-    about: 'The acknowledgements that a write requires: from all in-sync replicas, from the leader only (1), or none (0).',
-  },
-  enableIdempotence: {
-    type: 'boolean',
-    default: true,
-    isAutomatic: true,
-    about:
-      'Writes each record exactly once and in order, even when requests are retried. Requires `acks: "all"`. If you leave the option out, it is on with those acks, and off with 0 or 1.',
-  },
-  lingerMs: {
-    type: 'number',
-    default: 5,
-    isAutomatic: true,
-    about:
-      'How long a batch waits for more records. When it is sent, newer batches for the same broker are sent with it. If you leave the option out, the producer waits up to 5 ms, and only while waiting gains records, so an awaited `send` usually leaves at once. A number that you give, even 5, always applies.',
-  },
-  batchSize: {
-    type: 'number',
-    default: 16_384,
-    isAutomatic: true,
-    about:
-      'The size of a batch before compression, in bytes. A larger record gets a batch of its own. If you leave the option out, batches have 16384, and those of an idempotent producer grow up to 262144 bytes or 500 records when network latency limits throughput. The records of one `sendBatch` can exceed both, up to 524288 bytes. A number that you give always applies.',
-  },
-  maxRequestSize: {
-    type: 'number',
-    default: 1_048_576,
-    about: 'The maximum size of a request in bytes, which also limits the size of a record.',
-  },
-  compression: {
-    type: "'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'",
-    default: 'none',
-    kafka: 'compression.type',
-    about: 'The compression codec for batches.',
-  },
-  compressionLevel: {
-    type: 'number',
-    kafka: 'compression.gzip.level, …',
-    about:
-      "gzip: 1 to 9, lz4: 1 to 17, zstd: up to 22. Default: the codec's own. An unsupported level logs a warning: gzip and lz4 then use their default, and zstd 22.",
-  },
-  deliveryTimeoutMs: {
-    type: 'number',
-    default: 120_000,
-    isAutomatic: true,
-    min: 1,
-    about:
-      'The timeout of a batch from its creation, retries included. Waits under `maxBlockMs` come before it. At least `lingerMs` + `requestTimeoutMs`. If you leave the option out, it is two minutes, or that sum if it is larger, and it does not end an upload that makes progress. A number that you give always applies.',
-  },
-  retries: { type: 'number', default: 0x7fff_ffff, about: 'The maximum number of retries of a batch, within `deliveryTimeoutMs`.' },
-  maxInFlightRequestsPerConnection: {
-    type: 'number',
-    default: 5,
-    min: 1,
-    about: 'The maximum number of unacknowledged requests per broker. At most 5 with idempotence.',
-  },
-  bufferMemory: {
-    type: 'number',
-    default: 33_554_432,
-    min: 1,
-    about: 'The buffer size for unacknowledged records, in bytes. When it is full, `send` waits for up to `maxBlockMs`.',
-  },
-  maxBlockMs: {
-    type: 'number',
-    default: 60_000,
-    about:
-      'How long a record may wait for metadata of its topic or partition, or for `bufferMemory`. Also the timeout of transaction requests, such as a commit.',
-  },
-  metadataMaxIdleMs: {
-    type: 'number',
-    default: 300_000,
-    about: 'How long the producer refreshes the metadata of a topic that it has stopped using.',
-  },
-  partitioner: {
-    type: '(topic, key, value, count) => number',
-    kafka: 'partitioner.class',
-    about:
-      'Chooses the partition of records that do not name one. Default: by murmur2 of the key, as the Java client does; without a key, batches rotate.',
-  },
-  partitionerIgnoreKeys: {
-    type: 'boolean',
-    default: false,
-    about: 'Ignores keys when choosing a partition. Cannot be combined with `partitioner`.',
-  },
-  partitionerAdaptivePartitioningEnable: {
-    type: 'boolean',
-    default: true,
-    about: 'Fewer records without a key go to partitions whose batches pile up (KIP-794).',
-  },
-  partitionerAvailabilityTimeoutMs: {
-    type: 'number',
-    default: 0,
-    about: 'With adaptive partitioning, records without a key avoid a partition whose next batch is overdue by this long. 0: never.',
-  },
-  keySerializer: {
-    type: 'Serializer<K>',
-    kafka: 'key.serializer',
-    about: 'The serializer for keys, such as `json()`. Default: strings are encoded as UTF-8, and bytes and null are sent unchanged.',
-  },
-  valueSerializer: {
-    type: 'Serializer<V>',
-    kafka: 'value.serializer',
-    about: 'The serializer for values, such as `json()`. Default: strings are encoded as UTF-8, and bytes and null are sent unchanged.',
-  },
-  onError: {
-    type: '(error, failed) => void',
-    kafka: '–',
-    about:
-      'Called with records that failed and whose promise nobody awaits. `flush` and `close` wait for it. Default: they are logged, and the next `flush` or `close` rejects.',
-  },
-  transactionalId: {
-    type: 'string',
-    about: 'Enables transactions. Only one producer at a time may have this ID: a new one fences the old one and aborts its transaction.',
-  },
-  transactionTimeoutMs: {
-    type: 'number',
-    default: 60_000,
-    min: 1,
-    kafka: 'transaction.timeout.ms',
-    about: 'The timeout after which the broker aborts an open transaction.',
-  },
+  acks: { type: "'all' | -1 | 0 | 1", default: 'all' },
+  enableIdempotence: { type: 'boolean', default: true },
+  lingerMs: { type: 'number', default: 5 },
+  batchSize: { type: 'number', default: 16_384 },
+  maxRequestSize: { type: 'number', default: 1_048_576 },
+  compression: { type: "'none' | 'gzip' | 'snappy' | 'lz4' | 'zstd'", default: 'none', kafka: 'compression.type' },
+  compressionLevel: { type: 'number', kafka: 'compression.gzip.level, …' },
+  deliveryTimeoutMs: { type: 'number', default: 120_000, min: 1 },
+  retries: { type: 'number', default: 0x7fff_ffff },
+  maxInFlightRequestsPerConnection: { type: 'number', default: 5, min: 1 },
+  bufferMemory: { type: 'number', default: 33_554_432, min: 1 },
+  maxBlockMs: { type: 'number', default: 60_000 },
+  metadataMaxIdleMs: { type: 'number', default: 300_000 },
+  partitioner: { type: '(topic, key, value, count) => number', kafka: 'partitioner.class' },
+  partitionerIgnoreKeys: { type: 'boolean', default: false },
+  partitionerAdaptivePartitioningEnable: { type: 'boolean', default: true },
+  partitionerAvailabilityTimeoutMs: { type: 'number', default: 0 },
+  keySerializer: { type: 'Serializer<K>', kafka: 'key.serializer' },
+  valueSerializer: { type: 'Serializer<V>', kafka: 'value.serializer' },
+  onError: { type: '(error, failed) => void', kafka: '–' },
+  transactionalId: { type: 'string' },
+  transactionTimeoutMs: { type: 'number', default: 60_000, min: 1, kafka: 'transaction.timeout.ms' },
 };
 
 export interface ProducerSettings {

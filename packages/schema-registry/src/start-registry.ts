@@ -38,13 +38,13 @@ import { ensureSchemasTopic } from './store/schemas-topic.js';
 
 export interface StartRegistryOptions extends SettingsSources {
   /**
-   * The brokers, as `host:port`, for tests and development: the registry listens on a free port of 127.0.0.1, keeps one replica
-   * of its topic, and logs warnings only. `properties` can change that.
+   * The brokers, for tests and development. The registry then uses a free port of 127.0.0.1 and logs only warnings, unless `properties`
+   * change that. Default: none.
    */
   readonly bootstrapServers?: string | readonly string[];
-  /** Clock, network, files and logging. Default: the real ones. */
+  /** Replaces the clock, network, files and logger. Default: the real ones. */
   readonly platform?: Platform;
-  /** Cancels a start that still waits for brokers. */
+  /** Cancels a start that waits for brokers. Default: none. */
   readonly signal?: AbortSignal;
 }
 

@@ -10,57 +10,70 @@ import { topicNameStrategy, type SubjectNameStrategy } from './subject-name.js';
 import { warnTo, type Warn } from './warnings.js';
 
 export interface SerdeOptions {
+  /** The `SchemaRegistryClient` that has the schemas. Required. */
   registry: SchemaRegistry;
-  /** Default: value. */
+  /** Whether it handles a record's `'key'` or `'value'`. Default: `'value'`. */
   part?: Part;
-  /** Default: `<topic>-<part>`. */
+  /**
+   * The subject name strategy, such as `recordNameStrategy` or your own function. Default: `topicNameStrategy`, which gives
+   * `<topic>-<part>`.
+   */
   subjectName?: SubjectNameStrategy;
-  /** Executors and actions for the rules of schemas. */
+  /** Additional `{ executors, actions }` for the rules of schemas, such as `fieldEncryption()`. Default: none. */
   rules?: RuleOptions;
-  /** Maximum number of compiled schemas and of topics to keep. Default: 1000 of each. */
+  /** The maximum number of cached schemas, and of cached topics. Default: 1000. */
   cacheSize?: number;
-  /** Called if a constraint is not checked or a refresh fails, for example. Default: `process.emitWarning`. */
+  /** Gets warnings, such as for an unchecked constraint or a failed refresh. Default: `process.emitWarning`. */
   onWarning?: (message: string) => void;
+  /** Replaces the clock, for tests. Default: none. */
   clock?: Clock;
+  /** Replaces the timers, for tests. Default: none. */
   timers?: Timers;
 }
 
 /** Determines the registered schema that a serializer writes with. The first option that is set wins, as in Confluent's serializers. */
 export interface SchemaChoiceOptions {
   /**
-   * Register the serializer's schema. By default it is registered unless one of the next three options is set, but for keys only as
-   * the first version of a subject, because another schema ID moves them to other partitions. `true` also registers a new encoding of keys.
+   * Registers the serializer's schema. True also registers a new encoding of keys, which moves them to other partitions. Default: it is
+   * registered unless `useSchemaId`, `useLatestWithMetadata` or `useLatestVersion` is set, but for keys only as a subject's first version.
    */
   autoRegister?: boolean;
+  /** Writes with the registered schema that has this ID. Default: none. */
   useSchemaId?: number;
+  /** Writes with the latest version that has these metadata properties. Default: none. */
   useLatestWithMetadata?: Readonly<Record<string, string>>;
+  /** Writes with the subject's latest version. Default: false. */
   useLatestVersion?: boolean;
-  /** Check that the schema from the registry can read data of the serializer's schema, and drops no field that it never had. Default: true. */
+  /** Checks that the registry's schema can read data of the serializer's schema, and drops no field that it never had. Default: true. */
   compatibilityStrict?: boolean;
-  /** Let the registry normalize schemas, so that different spellings count as the same schema. */
+  /** Lets the registry normalize schemas, so that different spellings count as the same schema. Default: false. */
   normalize?: boolean;
 }
 
 /** Registered together with the schema's text. */
 export interface SchemaContract {
+  /** The schemas of other subjects that `schema` uses, as `{ name, subject, version }`. Default: none. */
   references?: readonly SchemaReference[];
+  /** The tags and properties that are registered with the schema. Default: none. */
   metadata?: Metadata;
+  /** The rules that are registered with the schema. Default: none. */
   ruleSet?: RuleSet;
 }
 
 export interface SerializerOptions extends SerdeOptions, SchemaChoiceOptions {
   /**
-   * `prefix` writes the schema ID in front of the data. `header` writes the schema's GUID into a header; this needs a registry of 8.0
-   * or later, and the record's headers as an argument of `serialize`. Default: prefix.
+   * `'prefix'` writes the schema ID in front of the data. `'header'` writes its GUID into a header, which needs a registry of 8.0 or later,
+   * and the headers as an argument of `serialize`. Default: `'prefix'`.
    */
   idIn?: 'prefix' | 'header';
 }
 
 export interface DeserializerOptions extends SerdeOptions {
-  /** Return all values in the form of the latest version, by schema resolution or by migration rules. */
+  /** Converts each value to the subject's latest version, by schema resolution or migration rules. Default: false. */
   useLatestVersion?: boolean;
+  /** Converts each value to the latest version that has these metadata properties. Default: none. */
   useLatestWithMetadata?: Readonly<Record<string, string>>;
-  /** Where to find the schema ID. `either` checks the headers first, then the front of the data. Default: either. */
+  /** `'either'` looks for the schema ID in the headers and then in front of the data, and `'prefix'` only there. Default: `'either'`. */
   idIn?: 'either' | 'prefix';
 }
 

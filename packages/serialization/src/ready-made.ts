@@ -8,11 +8,11 @@ import { isWellFormed, pathText, type ValueProblem } from './values.js';
 
 export interface JsonOptions {
   /**
-   * What reading does with a number that JavaScript would round, such as a 64-bit ID: `refuse` fails, `string` returns its text, and
-   * `round` returns the nearest number. Default: refuse.
+   * How a number that JavaScript would round, such as a 64-bit ID, is read: `'refuse'` fails, `'string'` returns its text, and `'round'`
+   * rounds it. Default: `'refuse'`.
    */
   inexactNumbers?: 'refuse' | 'string' | 'round';
-  /** For keys: the order in which the members of each object are written. Members that it does not name keep their places. */
+  /** For keys: the order in which the members of each object are written. Other members keep their places. Default: none. */
   keyOrder?: readonly string[];
 }
 

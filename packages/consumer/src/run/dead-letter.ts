@@ -20,6 +20,7 @@ export interface DeadLetterRecord {
 }
 
 export interface DeadLetterOptions {
+  /** The topic that gets a record after its last retry. */
   readonly topic: string;
   /** A `Producer`, or a function that writes the record. The original counts as processed when the promise resolves. */
   readonly producer: { send(record: DeadLetterRecord): Promise<unknown> } | ((record: DeadLetterRecord) => Promise<unknown>);
@@ -27,6 +28,7 @@ export interface DeadLetterOptions {
 
 /** A topic in which failed records wait for their next attempt. */
 export interface RetryTopic {
+  /** The topic in which the records wait. */
   readonly topic: string;
   /** A record is processed again no earlier than this many milliseconds after its failure. */
   readonly delayMs: number;

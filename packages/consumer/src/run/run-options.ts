@@ -50,130 +50,92 @@ type TransactionalDeadLetters<Transaction extends RunTransaction> = [Transaction
   ? never
   : { readonly topic: string; readonly producer: TransactionalProducer<Transaction> };
 
-/** Either `eachMessage` or `eachBatch` is required. Defaults and meanings are in docs/reference/client-options.md. */
+/** The options of `consumer.run`. */
 export interface RunOptions<Transaction extends RunTransaction = never> {
+  /** Called for each record, which counts as processed when the promise resolves. Required, unless you set `eachBatch`. */
   eachMessage?: (processing: MessageProcessing & InTransaction<Transaction>) => unknown;
+  /** Called for each batch of records of one partition, in place of `eachMessage`. Default: none. */
   eachBatch?: (processing: BatchProcessing & InTransaction<Transaction>) => unknown;
-  /** Whether a return from `eachBatch` marks the whole batch as processed, or only the resolved records. Default: the run fails if that is unclear. */
+  /**
+   * With true, a return from `eachBatch` marks the whole batch as processed, and with false only the resolved records. Default: the whole
+   * batch, but the run fails if that is unclear. See docs/reference/consumer.md#when-a-batch-counts-as-processed.
+   */
   eachBatchAutoResolve?: boolean | undefined;
-  /** A producer with a `transactionalId`. Each call of the handler runs in a transaction that also commits the offsets of its records. */
+  /**
+   * A producer with a `transactionalId`. Each handler call then runs in a transaction that also commits its offsets. Default: none. See
+   * docs/guides/exactly-once.md.
+   */
   transaction?: TransactionalProducer<Transaction>;
-  /** Default 1. Above that, the calls that are ready share a transaction. If it fails, they are repeated one by one. */
+  /** The maximum number of handler calls that share a `transaction`. If it fails, they are repeated one by one. Default: 1. */
   callsPerTransaction?: number | undefined;
-  /** Default 1. */
+  /**
+   * The number of partitions that are processed concurrently, each in order. It cannot be combined with `recordsConcurrentlyProcessed`
+   * above 1. Default: 1.
+   */
   partitionsConcurrentlyProcessed?: number;
-  /** Default 1. Above that, only records with the same key in the same partition stay in order. */
+  /**
+   * The maximum number of concurrent `eachMessage` calls across all partitions. Only records with the same key and partition stay in order.
+   * Default: 1.
+   */
   recordsConcurrentlyProcessed?: number;
-  /** Default 8388608. */
+  /**
+   * How far a partition is read beyond its first unprocessed record. Only with `recordsConcurrentlyProcessed`. Default: 8388608 bytes (8
+   * MiB).
+   */
   readAheadBytes?: number;
-  /** Default: no limit. A call that takes longer has its `signal` aborted, and counts as failed. */
+  /** After this many milliseconds, a handler call counts as failed, and its `signal` is aborted. Default: no limit. */
   handlerTimeoutMs?: number | undefined;
-  /** Default 5, and 0 with `retryTopics`. */
+  /**
+   * The maximum number of retries of a failed handler call. Errors with `retriable: false`, and a `SerdeError` for corrupt data, are not
+   * retried. Default: automatic, 5, or 0 with `retryTopics`.
+   */
   retries?: number;
-  /** Default 300. */
+  /** The wait before the first retry. It doubles with each failure. Default: 300 ms. */
   retryBackoffMs?: number;
-  /** Default 30000. */
+  /** The longest wait before a retry. Default: 30000 ms. */
   retryBackoffMaxMs?: number;
-  /** Default false. Ends the run when its partitions are processed up to the end offsets that they had when they were assigned. */
+  /** Ends the run when its partitions are processed up to the end that they had when they were assigned. Default: false. */
   stopAtEnd?: boolean | undefined;
-  /** Default 15000. */
+  /** How long a stop or a rebalance waits for calls in progress, before it abandons them and aborts their `signal`. Default: 15000 ms. */
   stopTimeoutMs?: number;
-  /** Default: `maxPollIntervalMs`. */
+  /**
+   * How many milliseconds the consumer may keep its partitions after the run, such as for a manual commit. Default: automatic, up to
+   * `maxPollIntervalMs`, but a program that stores its offsets elsewhere does not wait for a commit.
+   */
   commitWaitMs?: number;
-  /** Needs `deadLetter`, whose producer writes to these topics too. See docs/guides/retries.md. */
+  /**
+   * A list of `{ topic, delayMs }`. A failed record waits in each in turn, without blocking its partition. It needs `deadLetter`.
+   * Default: none. See docs/guides/retries.md.
+   */
   retryTopics?: readonly RetryTopic[];
+  /**
+   * `{ topic, producer }` for the dead-letter topic (DLQ), which gets a record after its last retry. Default: `run` rejects with the error,
+   * and the record is not committed.
+   */
   deadLetter?: DeadLetterOptions | TransactionalDeadLetters<Transaction>;
-  /** Ends the run as `stop` does. */
+  /** An `AbortSignal` that ends the run as `stop` does. Default: none. */
   signal?: AbortSignal | undefined;
 }
 
 export const runOptionTable: OptionTable<RunOptions> = {
-  eachMessage: {
-    type: '(processing) => Promise<void>',
-    about: 'Called for each record. Its `message` is processed when the promise resolves.',
-  },
-  eachBatch: {
-    type: '(processing) => Promise<void>',
-    about: 'Called for each batch of records of one partition, in place of `eachMessage`.',
-  },
-  eachBatchAutoResolve: {
-    type: 'boolean',
-    about:
-      'With `true`, a return from `eachBatch` marks the whole batch as processed, and with `false` only the resolved records. Default: the whole batch, but the run fails [if that is unclear](../../docs/reference/consumer.md#when-a-batch-counts-as-processed).',
-  },
-  transaction: {
-    type: 'Producer',
-    about:
-      'Runs each call in a transaction that also commits its offsets: [exactly once](../../docs/guides/exactly-once.md#process-each-record-exactly-once).',
-  },
-  callsPerTransaction: {
-    type: 'number',
-    default: 1,
-    min: 1,
-    about:
-      'With `transaction`: the maximum number of calls that [share one](../../docs/guides/exactly-once.md#several-calls-in-one-transaction).',
-  },
-  partitionsConcurrentlyProcessed: {
-    type: 'number',
-    default: 1,
-    min: 1,
-    about:
-      'The number of partitions processed concurrently. The records of one partition stay in order. Not with `recordsConcurrentlyProcessed` above 1.',
-  },
-  recordsConcurrentlyProcessed: {
-    type: 'number',
-    default: 1,
-    min: 1,
-    about: 'The maximum number of concurrent `eachMessage` calls across all partitions. Only the records of one key stay in order.',
-  },
-  readAheadBytes: {
-    type: 'number',
-    default: 8 * 1024 * 1024,
-    min: 1,
-    about: 'With `recordsConcurrentlyProcessed`: how far a partition is read beyond its first unprocessed record.',
-  },
-  handlerTimeoutMs: {
-    type: 'number',
-    min: 1,
-    about: 'Limits each call of the handler. After this time its `signal` is aborted, and the attempt counts as failed. Default: no limit.',
-  },
-  retries: {
-    type: 'number',
-    default: 5,
-    isAutomatic: true,
-    about:
-      'The maximum number of retries of a failed handler call. If you leave the option out, it is 5, or 0 with `retryTopics`. Your own errors with `retriable: false`, and a `SerdeError` for corrupt data, are not retried.',
-  },
-  retryBackoffMs: { type: 'number', default: 300, about: 'The backoff before the first retry. It doubles with each failure.' },
-  retryBackoffMaxMs: { type: 'number', default: 30_000, about: 'The maximum of this exponential backoff.' },
-  stopAtEnd: {
-    type: 'boolean',
-    default: false,
-    about:
-      'Ends the run as `stop` does, when its partitions are [processed up to their end](../../docs/guides/consuming.md#stop-at-the-end-of-a-topic).',
-  },
-  stopTimeoutMs: {
-    type: 'number',
-    default: 15_000,
-    about: 'How long a stop or a rebalance waits for calls in progress. After that they are abandoned and their `signal` is aborted.',
-  },
-  commitWaitMs: {
-    type: 'number',
-    isAutomatic: true,
-    about:
-      'The longest time for which the consumer keeps its partitions after the run, such as for a manual commit. If you leave the option out, the limit is `maxPollIntervalMs`, and a program that keeps its offsets elsewhere does not wait for a commit.',
-  },
-  retryTopics: {
-    type: '{ topic, delayMs }[]',
-    about:
-      'A failed record [waits in these topics](../../docs/guides/retries.md#retry-without-blocking), in the given order, without blocking its partition.',
-  },
-  deadLetter: {
-    type: '{ topic, producer }',
-    about:
-      'The dead-letter topic (DLQ), which receives a record after its last retry. Without it, `run` rejects with the error, and the record is not committed.',
-  },
-  signal: { type: 'AbortSignal', about: 'Ends the run as `stop` does.' },
+  eachMessage: { type: '(processing) => Promise<void>' },
+  eachBatch: { type: '(processing) => Promise<void>' },
+  eachBatchAutoResolve: { type: 'boolean' },
+  transaction: { type: 'Producer' },
+  callsPerTransaction: { type: 'number', default: 1, min: 1 },
+  partitionsConcurrentlyProcessed: { type: 'number', default: 1, min: 1 },
+  recordsConcurrentlyProcessed: { type: 'number', default: 1, min: 1 },
+  readAheadBytes: { type: 'number', default: 8 * 1024 * 1024, min: 1 },
+  handlerTimeoutMs: { type: 'number', min: 1 },
+  retries: { type: 'number', default: 5 },
+  retryBackoffMs: { type: 'number', default: 300 },
+  retryBackoffMaxMs: { type: 'number', default: 30_000 },
+  stopAtEnd: { type: 'boolean', default: false },
+  stopTimeoutMs: { type: 'number', default: 15_000 },
+  commitWaitMs: { type: 'number' },
+  retryTopics: { type: '{ topic, delayMs }[]' },
+  deadLetter: { type: '{ topic, producer }' },
+  signal: { type: 'AbortSignal' },
 };
 
 const kafkajsOptions = {

@@ -8,32 +8,45 @@ import { checkAssumedConfigs, type AssumedConfigs, type ConfigValues } from './g
 export type ShareAcknowledgementMode = 'implicit' | 'explicit';
 export type ShareAcquireMode = 'batch_optimized' | 'record_limit';
 
-/** Defaults and meanings are in docs/reference/client-options.md. */
+/** The options of a share consumer, besides those of every client. */
 export interface ShareConsumerOptions extends ClientOptions {
   /** The share group. Required. */
   groupId: string;
-  /** Default 'implicit'. */
+  /**
+   * With `'implicit'`, `processed` or `commit` accepts the records of a poll. With `'explicit'`, you acknowledge each record.
+   * Default: `'implicit'`.
+   */
   shareAcknowledgementMode?: ShareAcknowledgementMode | undefined;
-  /** Without it, the consumer locks only the records that it can begin soon. */
+  /**
+   * With `'batch_optimized'` the broker locks whole batches, and with `'record_limit'` at most `maxPollRecords`. Default: automatic, only
+   * the records that the consumer can begin soon.
+   */
   shareAcquireMode?: ShareAcquireMode | undefined;
-  /** On other brokers than Millrace: the values of the group's settings that the consumer may not read, or whose defaults you accept. */
+  /**
+   * For brokers other than Millrace: the values of group settings that the consumer may not read, or whose defaults you accept. It changes
+   * no setting. Default: none.
+   */
   assumedConfigs?: AssumedConfigs | undefined;
-  /** Called with the outcome of acknowledgements. */
+  /**
+   * Called with the outcome of acknowledgements, as `{ topic, partition, offsets, error }` for each partition. Default: a warning reports
+   * expired locks and failed acknowledgements.
+   */
   acknowledgementCommitCallback?: (results: readonly AcknowledgementResult[]) => void;
-  /** Default 500. */
+  /** The maximum number of records that one `poll` returns. Default: 500. */
   maxPollRecords?: number | undefined;
-  /** A consumer that does not poll for this long leaves its group. Default 300000. */
+  /** A consumer that does not poll for this long leaves its group. Default: 300000 ms. */
   maxPollIntervalMs?: number | undefined;
-  /** The broker responds when it has this many bytes, or after `fetchMaxWaitMs`. Default 1. */
+  /** How much data the broker waits for before it responds to a fetch. Default: 1 byte. */
   fetchMinBytes?: number | undefined;
-  /** Default 500. */
+  /** How long the broker waits for `fetchMinBytes`. Default: 500 ms. */
   fetchMaxWaitMs?: number | undefined;
-  /** Default 52428800. */
+  /** The limit for a fetch response. One batch is always returned, however large. Default: 52428800 bytes (50 MiB). */
   fetchMaxBytes?: number | undefined;
-  /** Default false. */
+  /** Lets the broker create a subscribed topic that does not exist. Default: false. */
   allowAutoCreateTopics?: boolean | undefined;
+  /** The rack of this consumer. Default: `''`. */
   clientRack?: string | undefined;
-  /** Default true. */
+  /** Verifies the checksum of every batch. Default: true. */
   checkCrcs?: boolean | undefined;
 }
 
@@ -58,47 +71,19 @@ export interface ShareConsumerSettings {
 
 export const shareConsumerOptionTable: OptionTable<ShareConsumerOptions> = {
   ...clientOptionTable,
-  groupId: { type: 'string', about: 'The share group. Required.' },
-  shareAcknowledgementMode: {
-    type: "'implicit' | 'explicit'",
-    default: 'implicit',
-    about: "'implicit': `processed` or `commit` accepts the records of a poll. 'explicit': you acknowledge each record.",
-  },
-  shareAcquireMode: {
-    type: "'batch_optimized' | 'record_limit'",
-    default: 'batch_optimized',
-    isAutomatic: true,
-    about:
-      "'record_limit': the broker locks at most `maxPollRecords` for this consumer, and not whole batches. If you leave the option out, the consumer locks only the records that it can begin soon.",
-  },
-  assumedConfigs: {
-    type: '{ [setting]: value }',
-    kafka: '–',
-    about:
-      "On other brokers than Millrace: the values of the group's settings that the consumer may not read, or whose defaults you accept. It changes no setting.",
-  },
-  acknowledgementCommitCallback: {
-    type: '(results) => void',
-    kafka: '–',
-    about:
-      'Called with the outcome of acknowledgements: `{ topic, partition, offsets, error }` for each partition. Without it, the consumer warns of expired locks and failed acknowledgements.',
-  },
-  maxPollRecords: { type: 'number', default: 500, min: 1, about: 'The maximum number of records that one `poll` returns.' },
-  maxPollIntervalMs: { type: 'number', default: 300_000, min: 1, about: 'A consumer that does not poll for this long leaves its group.' },
-  fetchMinBytes: {
-    type: 'number',
-    default: 1,
-    about: 'The minimum number of bytes that the broker waits for before it responds to a fetch.',
-  },
-  fetchMaxWaitMs: { type: 'number', default: 500, about: 'The maximum time that the broker waits for `fetchMinBytes`.' },
-  fetchMaxBytes: {
-    type: 'number',
-    default: 52_428_800,
-    about: 'The maximum size of a fetch response. One batch is always returned, however large.',
-  },
-  allowAutoCreateTopics: { type: 'boolean', default: false, about: 'Lets the broker create a subscribed topic that does not exist.' },
-  clientRack: { type: 'string', default: '', about: 'The rack of this consumer.' },
-  checkCrcs: { type: 'boolean', default: true, about: 'Verifies the CRC of every batch.' },
+  groupId: { type: 'string' },
+  shareAcknowledgementMode: { type: "'implicit' | 'explicit'", default: 'implicit' },
+  shareAcquireMode: { type: "'batch_optimized' | 'record_limit'", default: 'batch_optimized' },
+  assumedConfigs: { type: '{ [setting]: value }', kafka: '–' },
+  acknowledgementCommitCallback: { type: '(results) => void', kafka: '–' },
+  maxPollRecords: { type: 'number', default: 500, min: 1 },
+  maxPollIntervalMs: { type: 'number', default: 300_000, min: 1 },
+  fetchMinBytes: { type: 'number', default: 1 },
+  fetchMaxWaitMs: { type: 'number', default: 500 },
+  fetchMaxBytes: { type: 'number', default: 52_428_800 },
+  allowAutoCreateTopics: { type: 'boolean', default: false },
+  clientRack: { type: 'string', default: '' },
+  checkCrcs: { type: 'boolean', default: true },
 };
 
 /** What consumers set and share consumers cannot. The group has a setting instead, where one is named. */

@@ -14,27 +14,33 @@ export interface ShareProcessing {
 }
 
 export interface ShareRunOptions {
-  /** Its result may name the acknowledgement. Default: 'accept'. */
+  /**
+   * Called for each record. Returning `'release'` is like throwing an error, and `'reject'` like throwing one with `retriable: false`.
+   * Required.
+   */
   eachMessage: (processing: ShareProcessing) => unknown;
-  /** Default 1. */
+  /** The number of records that are processed concurrently. Default: 1. */
   recordsConcurrentlyProcessed?: number;
-  /** Default: no limit. A call that takes longer has its `signal` aborted, and counts as failed. */
+  /** After this many milliseconds, a handler call counts as failed, and its `signal` is aborted. Default: no limit. */
   handlerTimeoutMs?: number | undefined;
-  /** Gets a record after its last retry. Default: the broker writes the record to the group's dead-letter topic. */
+  /**
+   * `{ topic, producer }` for the dead-letter topic (DLQ), which gets a record after its last retry. Default: the broker writes it to the
+   * group's dead-letter topic.
+   */
   deadLetter?: DeadLetterOptions | undefined;
-  /** Default 18, which takes over five minutes. */
+  /** The maximum number of retries of a failed handler call in one delivery. Default: 18 (over five minutes). */
   retries?: number | undefined;
-  /** Default 600. */
+  /** The wait before the first retry, during which other records are processed. It doubles with each failure. Default: 600 ms. */
   retryBackoffMs?: number;
-  /** Default 30000. */
+  /** The longest wait before a retry. Default: 30000 ms. */
   retryBackoffMaxMs?: number;
-  /** The worker begins no new record while this many wait for a retry. Default 10000. */
+  /** The worker begins no new record while this many wait for a retry, and `health()` reports that. Default: 10000. */
   maxWaitingRecords?: number | undefined;
-  /** The same for the bytes of their keys, values and headers. Default 67108864. */
+  /** Like `maxWaitingRecords`, for the size of their keys, values and headers. Default: 67108864 bytes (64 MiB). */
   maxWaitingBytes?: number | undefined;
-  /** Default 15000. */
+  /** How long a stop waits for calls in progress, before it aborts their `signal` and releases their records. Default: 15000 ms. */
   stopTimeoutMs?: number;
-  /** Ends the run as `stop` does. */
+  /** An `AbortSignal` that ends the run as `stop` does. Default: none. */
   signal?: AbortSignal | undefined;
 }
 
@@ -48,46 +54,17 @@ export const defaultWaiting: WaitingSettings = {
 };
 
 export const shareRunOptionTable: OptionTable<ShareRunOptions> = {
-  eachMessage: {
-    type: '(processing) => Promise<void>',
-    about: "Called for each record. Returning 'release' is like throwing an error, and 'reject' like throwing one with `retriable: false`.",
-  },
-  recordsConcurrentlyProcessed: { type: 'number', default: 1, min: 1, about: 'The number of records processed concurrently.' },
+  eachMessage: { type: '(processing) => Promise<void>' },
+  recordsConcurrentlyProcessed: { type: 'number', default: 1, min: 1 },
   handlerTimeoutMs: runOptionTable.handlerTimeoutMs,
-  deadLetter: {
-    type: '{ topic, producer }',
-    about:
-      'The dead-letter topic (DLQ), which receives a record after its last retry. Without it, the broker writes the record to the dead-letter topic of the group.',
-  },
-  retries: {
-    type: 'number',
-    default: defaultWaiting.retries,
-    about: 'The maximum number of retries of a failed handler call in one delivery.',
-  },
-  retryBackoffMs: {
-    type: 'number',
-    default: defaultWaiting.retryBackoffMs,
-    about: 'The backoff before the first retry. It doubles with each failure. Other records are processed meanwhile.',
-  },
+  deadLetter: { type: '{ topic, producer }' },
+  retries: { type: 'number', default: defaultWaiting.retries },
+  retryBackoffMs: { type: 'number', default: defaultWaiting.retryBackoffMs },
   retryBackoffMaxMs: { ...runOptionTable.retryBackoffMaxMs, default: defaultWaiting.retryBackoffMaxMs },
-  maxWaitingRecords: {
-    type: 'number',
-    default: defaultWaiting.maxWaitingRecords,
-    min: 1,
-    about: 'The worker begins no new record while this many wait for a retry, and `health()` reports that.',
-  },
-  maxWaitingBytes: {
-    type: 'number',
-    default: defaultWaiting.maxWaitingBytes,
-    min: 1,
-    about: 'The same limit for the bytes of their keys, values and headers.',
-  },
-  stopTimeoutMs: {
-    type: 'number',
-    default: 15_000,
-    about: 'How long a stop waits for calls in progress. After that their `signal` is aborted and their records are released.',
-  },
-  signal: { type: 'AbortSignal', about: 'Ends the run as `stop` does.' },
+  maxWaitingRecords: { type: 'number', default: defaultWaiting.maxWaitingRecords, min: 1 },
+  maxWaitingBytes: { type: 'number', default: defaultWaiting.maxWaitingBytes, min: 1 },
+  stopTimeoutMs: { type: 'number', default: 15_000 },
+  signal: { type: 'AbortSignal' },
 };
 
 export interface ShareRunSettings extends WaitingSettings {

@@ -8,16 +8,16 @@ import { requestLimitMs } from './request-limit.js';
 
 /** The options that every caller of an HTTP service takes. See docs/reference/http-settings.md. */
 export interface HttpOptions {
-  /** A private CA, and a client certificate, as PEM: `{ ca, cert, key }`. */
+  /** A private CA and a client certificate, as PEM: `{ ca, cert, key }`. Default: none. */
   readonly tls?: HttpTls | undefined;
   /**
-   * Such as `http://user:password@proxy:3128`, or false for direct connections. Default: `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, if
-   * `NODE_USE_ENV_PROXY` is 1.
+   * A URL such as `http://user:password@proxy:3128`, or false for direct connections. Default: `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`,
+   * if `NODE_USE_ENV_PROXY` is 1.
    */
   readonly proxy?: string | false | undefined;
-  /** The limit for opening a connection. Default: only the limit for the whole request. */
+  /** The timeout for opening a connection, in milliseconds. Default: only the whole request has a timeout. */
   readonly connectTimeoutMs?: number | undefined;
-  /** How long the server may be silent. Default: only the limit for the whole request. */
+  /** How long the server may be silent, in milliseconds. Default: only the whole request has a timeout. */
   readonly readTimeoutMs?: number | undefined;
 }
 

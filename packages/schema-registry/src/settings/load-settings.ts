@@ -17,15 +17,18 @@ import { decodeText, type TextKind } from '@millrace/text/decode-text';
 import { httpListenerOf } from '@millrace/text/address';
 
 export interface SettingsSources {
-  /** The text of a properties file. */
+  /** The text of a properties file. Default: none. */
   readonly text?: string;
-  /** The file name for messages. */
+  /** The name of that file, for error messages. Default: none. */
   readonly file?: string;
-  /** Settings by their names, such as `'kafkastore.timeout.ms': 500`. */
+  /** Registry settings, such as `{ 'kafkastore.timeout.ms': 500 }`. Default: none. */
   readonly properties?: SettingsInput;
-  /** The process environment. Names that start with SCHEMA_REGISTRY_ are settings. `config.providers` read it too, or else `process.env`. */
+  /**
+   * Environment variables, of which those that start with `SCHEMA_REGISTRY_` are settings. Default: none, but `config.providers` read
+   * `process.env`.
+   */
   readonly environment?: Readonly<Record<string, string | undefined>>;
-  /** `key=value` each. */
+  /** Settings as `key=value` strings, which override all others. Default: none. */
   readonly overrides?: readonly string[];
 }
 

@@ -6,11 +6,14 @@ import { avroLogicalTypes, type AvroLogicalType, type AvroLogicalTypeName } from
 export type AvroLong = 'number' | 'bigint' | 'auto';
 
 export interface AvroValueOptions {
-  /** Default: number. */
+  /** How a long is read: as a `'number'`, as a `'bigint'`, or with `'auto'` as a bigint only beyond 2^53. Default: `'number'`. */
   long?: AvroLong;
-  /** Default: all of them. `none` returns Avro's own numbers, bytes and strings. A single type can be replaced, or disabled with false. */
+  /**
+   * `'none'` returns Avro's underlying values. An object replaces single logical types, or disables them with false. Default: all are
+   * converted.
+   */
   logicalTypes?: 'none' | Readonly<Partial<Record<AvroLogicalTypeName, AvroLogicalType | false>>>;
-  /** `named` wraps every value of a union as `{ branch: value }`, as Avro's JSON encoding does. Default: only if the branches look alike. */
+  /** `'named'` wraps every value of a union as `{ branch: value }`. Default: only if two branches have the same JavaScript type. */
   unions?: 'named';
 }
 

@@ -21,14 +21,17 @@ import { avscDeserializer, avscSerializer } from './avsc-serde.js';
 import { isAvscType, type AvscType } from './avsc-type.js';
 
 export interface AvroSerializerOptions extends SerializerOptions, SchemaContract, AvroValueOptions {
-  /** The schema of the values, as an object, as JSON text, or as a `Type` of avsc, which then encodes them. */
+  /**
+   * The schema, as an object, as JSON text, or as an avsc `Type`, which then encodes the values. Required, unless you choose a registered
+   * schema.
+   */
   schema?: AvroSchemaLiteral | string | AvscType;
 }
 
 export interface AvroDeserializerOptions extends DeserializerOptions, AvroValueOptions {
-  /** The schema of the returned values. Data that was written with another version is converted by Avro's schema resolution. */
+  /** The schema to which values are converted by Avro's schema resolution. Default: the writer's schema. */
   schema?: AvroSchemaLiteral | string | AvscType;
-  /** The references of `schema`. */
+  /** The schemas of other subjects that `schema` uses. Default: none. */
   references?: readonly SchemaReference[];
 }
 

@@ -20,16 +20,19 @@ import { JsonFields } from './map-json-fields.js';
 import { withoutAnnotations } from './stable-schema.js';
 
 export interface JsonValueOptions {
-  /** Check values against the schema when they are written and read. If it is not set, they are checked too, but a reader only warns about a `format`. */
+  /**
+   * Checks values against the schema when they are written and read. Default: they are checked, but a reader only warns about a wrong
+   * `format`.
+   */
   validate?: boolean;
   /**
-   * With `linear`, a serializer rejects a value that needs a pattern with lookaround or backreferences, and a deserializer skips it with a
-   * warning. `native` runs them as RegExp, which may take exponential time. Default: linear.
+   * With `'linear'`, a serializer rejects a value that needs a pattern with lookaround or backreferences, and a deserializer skips the
+   * pattern with a warning. `'native'` uses `RegExp`, which may take exponential time. Default: `'linear'`.
    */
   patterns?: 'linear' | 'native';
   /**
-   * For numbers that JavaScript would round, such as 64-bit IDs. `refuse` fails. `keep` reads and writes integers beyond 2^53 as bigint,
-   * and long decimals as `JsonNumber`. `round` reads the nearest number. Default: refuse.
+   * For numbers that JavaScript would round: `'refuse'` fails, `'round'` rounds them, and `'keep'` uses bigint and `JsonNumber`.
+   * Default: `'refuse'`.
    */
   inexactNumbers?: InexactNumbers;
 }

@@ -32,21 +32,21 @@ import {
 } from './standard-schema.js';
 
 export interface JsonSerializerOptions extends SerializerOptions, SchemaContract, JsonValueOptions, StandardOptions {
-  /** The schema of the values: a JSON Schema as an object or as text, or a Standard Schema such as one of zod. */
+  /** A JSON Schema as an object or text, or a Standard Schema such as one of zod. Required, unless you choose a registered schema. */
   schema?: JsonSchemaLiteral | string | StandardSchema;
-  /** The draft of JSON Schema that a Standard Schema is registered in. Default: 2020-12, or 7 if the library has only that. */
+  /** The draft of JSON Schema in which a Standard Schema is registered. Default: 2020-12, or 7 if the library has only that. */
   draft?: JsonSchemaDraft;
-  /** For keys: the order in which the members of each object are written. Members that it does not name keep their places. */
+  /** For keys: the order in which the members of each object are written. Other members keep their places. Default: none. */
   keyOrder?: readonly string[];
 }
 
 export interface JsonDeserializerOptions extends DeserializerOptions, JsonValueOptions {
   /**
-   * Gives the type of the values, and the defaults of required properties that a record lacks. Values are checked against the schema
-   * that they were written with. A Standard Schema, such as one of zod, also validates them itself.
+   * Gives the values' type, and the defaults of missing required properties. Values are checked against the writer's schema, and also by a
+   * Standard Schema. Default: none.
    */
   schema?: JsonSchemaLiteral | string | StandardSchema;
-  /** The references of `schema`. */
+  /** The schemas of other subjects that `schema` uses. Default: none. */
   references?: readonly SchemaReference[];
 }
 

@@ -45,10 +45,9 @@ export function isStandardSchema(schema: unknown): schema is StandardSchema {
 
 export interface StandardOptions {
   /**
-   * The side of a Standard Schema that records hold. `output` rejects a value whose output a reader would not get back, as after
-   * `euros => euros * 100`. `input` writes the value as it was given, even a field that the schema masks, with defaults and without the
-   * members that the schema strips. Both sort the members of a key. Default: `output` for values. A key needs this option, unless it
-   * is a string, number or boolean that the schema leaves unchanged.
+   * The side of a Standard Schema that records hold. `'output'` rejects a value that a reader would not get back. `'input'` writes it as
+   * given, even a masked field, but with defaults and without stripped members. Default: `'output'` for values. A key needs this option,
+   * unless it is a string, number or boolean that the schema leaves unchanged.
    */
   writes?: 'input' | 'output';
 }

@@ -20,18 +20,18 @@ import { schemaOfFile } from './own-protobuf-schemas.js';
 import { protobufFormat } from './protobuf-codec.js';
 
 export interface ProtobufSerializerOptions<D extends DescMessage = DescMessage> extends SerializerOptions, SchemaContract {
-  /** Message types from generated code that will be written. */
+  /** The message types from generated code that it writes. Default: none. */
   messages?: readonly D[];
-  /** The text of a `.proto` file, if there is no generated code. */
+  /** The text of a `.proto` file, if there is no generated code. Default: none. */
   schema?: string;
-  /** Full name of the message type of plain objects. Default: the first message. */
+  /** The full name of the message type for plain objects. Default: the file's first message. */
   messageName?: string;
-  /** Derives the subject of an imported file. Default: the name in the import. */
+  /** A function that returns the subject of an imported file. Default: the name in the import. */
   referenceName?: ReferenceNameStrategy;
 }
 
 export interface ProtobufDeserializerOptions<D extends DescMessage = DescMessage> extends DeserializerOptions {
-  /** Message types from generated code. Others are read with the descriptors of the registered file. */
+  /** Message types from generated code. Default: the descriptors of the registered file. */
   messages?: readonly D[];
 }
 

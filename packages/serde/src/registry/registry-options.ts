@@ -26,27 +26,38 @@ export interface FetchResponse {
 }
 
 export interface SchemaRegistryOptions extends HttpOptions {
-  /** URLs of the registry's nodes, tried in turn. A URL may contain user name and password. */
+  /** The URLs of the registry's nodes, which are tried in turn. A URL may contain a user name and password. Required. */
   urls: string | readonly string[];
+  /**
+   * The credentials: `{ username, password }`, or `{ token }` with a bearer token or a function that returns one. Default: those in a URL.
+   */
   auth?: RegistryAuth;
-  /** Sent with every request. */
+  /** HTTP headers for every request. Default: none. */
   headers?: Readonly<Record<string, string>>;
-  /** The limit for a whole request. Default: 60000 plus the two other timeouts. */
+  /** The timeout of a whole request. Default: 60000 ms plus `connectTimeoutMs` and `readTimeoutMs`. */
   requestTimeoutMs?: number;
-  /** How often all URLs are tried again after 408, 429, 5xx or a failed connection. Default: 3, and 5 while the leader changes. */
+  /**
+   * How often all URLs are tried again after a temporary error or a failed connection. Default: automatic, 3, and 5 while the leader
+   * changes.
+   */
   maxRetries?: number;
-  /** The first pause between retries. It doubles up to `retryMaxWaitMs`, with some randomness. Default: 1000. */
+  /** The wait before the first retry. It doubles with each failure, with some randomness. Default: 1000 ms. */
   retryWaitMs?: number;
+  /** The longest wait before a retry. Default: 20000 ms. */
   retryMaxWaitMs?: number;
-  /** Maximum number of entries in each cache. Default: 1000. */
+  /** The maximum number of entries in each cache. Default: 1000. */
   cacheSize?: number;
-  /** How long a response about the latest version is cached. Default: forever. */
+  /** How many milliseconds the latest version of a subject is cached. Default: forever. */
   latestTtlMs?: number;
-  /** Gets the warning that a request waits for a URL. Default: `process.emitWarning`. */
+  /** Gets the warning that a URL is slow to respond. Default: `process.emitWarning`. */
   onWarning?: (message: string) => void;
+  /** Your own `fetch`. It cannot be combined with `tls`, `proxy`, `connectTimeoutMs` or `readTimeoutMs`. Default: none. */
   fetch?: Fetch;
+  /** Replaces the clock, for tests. Default: none. */
   clock?: Clock;
+  /** Replaces the timers, for tests. Default: none. */
   timers?: Timers;
+  /** Replaces the randomness, for tests. Default: none. */
   random?: Random;
 }
 

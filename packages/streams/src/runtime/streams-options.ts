@@ -31,158 +31,108 @@ export interface RestoreProgress extends TopicPartition {
   readonly endOffset: number;
 }
 
-/** Defaults and meanings are in the README. */
+/** The options of an application, besides those of every client. */
 export interface StreamsOptions extends ClientOptions {
+  /** The application's consumer group, and the prefix of its internal topics. Required. */
   applicationId: string;
+  /**
+   * `'exactly_once_v2'` commits results, state and offsets in one transaction. With `'at_least_once'`, a crash can count records twice or
+   * lose results. Default: exactly-once if the topology writes a topic, even an internal one.
+   */
   processingGuarantee?: ProcessingGuarantee;
+  /** With `'streams'`, the broker assigns the tasks, and not one of the instances. Default: `'classic'`. */
   groupProtocol?: StreamsGroupProtocol;
+  /** The time between commits. Default: 100 ms with exactly-once, because readers wait for the commit, and otherwise 30000 ms. */
   commitIntervalMs?: number;
+  /**
+   * Tables pass on only the last change of a key between two commits, unless the changes exceed this size. With 0, they pass on each
+   * change. Default: 10485760 bytes (10 MiB).
+   */
   cacheMaxBytes?: number;
+  /**
+   * Keeps the state stores on disk, so that a restart reads only the rest of their changelogs. Each instance needs its own directory.
+   * Default: in memory.
+   */
   stateDir?: string;
+  /**
+   * Where to begin without a committed offset: `'earliest'`, `'latest'` or `{ byDurationMs }`. With `'none'`, the application stops.
+   * Default: `'earliest'`.
+   */
   autoOffsetReset?: AutoOffsetReset;
+  /** The replication factor of the internal topics. Default: the broker's. */
   replicationFactor?: number;
+  /** A partition with this many unprocessed records is not read further. Default: 1000. */
   bufferedRecordsPerPartition?: number;
+  /**
+   * How long a task waits for producers when one of its input topics is empty, to process records in timestamp order. With 0 it waits only
+   * for records that the brokers have, and with -1 never. Default: 0 ms.
+   */
   maxTaskIdleMs?: number;
+  /**
+   * How long `close` or a rebalance waits for async functions. Then their `signal` is aborted, and their records are processed again.
+   * Default: 5000 ms.
+   */
   stopTimeoutMs?: number;
+  /** Options for the consumers. Those that Streams must set itself, such as `enableAutoCommit`, are rejected. Default: none. */
   consumer?: Partial<ConsumerOptions>;
+  /** Options for the producer. Default: `transactionTimeoutMs` is 10000 ms, plus `commitIntervalMs` if that is over 5000 ms. */
   producer?: Partial<ProducerOptions>;
+  /** How many other instances keep a copy of each task's state, to take over without a long restoration. Default: 0. */
   numStandbyReplicas?: number;
+  /** The `host:port` at which other instances reach this one for queries. Default: none. */
   applicationServer?: string;
+  /** `'DEBUG'` and `'TRACE'` add metrics of stores and caches, which cost time for each record. Default: `'INFO'`. */
   metricsRecordingLevel?: RecordingLevel;
+  /**
+   * Called for a record that cannot be read, processed or written, and returns `'continue'`, `'retry'` or `'fail'`. Default: the
+   * application fails, or continues if it has a `deadLetterTopic`.
+   */
   onFailedRecord?: FailedAttemptHandler;
+  /** The dead-letter topic (DLQ) for skipped records, which get the error in their headers. Default: none. */
   deadLetterTopic?: string;
+  /**
+   * Lets incomplete records fail instead of being skipped: those with a null from a key selector, a null value, or the timestamp -1.
+   * Default: false.
+   */
   requireCompleteRecords?: boolean;
+  /**
+   * Called for a record once for each of its closed windows, and for late records of stream joins and versioned tables. It may return a
+   * promise, and its error fails the record. Default: a warning is logged.
+   */
   onLateRecord?: LateRecordHandler;
+  /** Called with `(state, previous)` after each change of `state`. Default: none. */
   onStateChange?: (state: StreamsState, previous: StreamsState) => void;
+  /** Called with the progress of a store's restoration: at the start, after each batch, and at the end. Default: none. */
   onRestore?: (progress: RestoreProgress) => void;
+  /** Called when the application stops because of an error. Default: the error is logged, and `process.exitCode` is 1. */
   onError?: (error: Error) => void;
 }
 
 export const streamsOptionTable: OptionTable<StreamsOptions> = {
   ...clientOptionTable,
-  applicationId: {
-    type: 'string',
-    about: 'The name of the application: its consumer group, and the prefix of its internal topics. Required.',
-  },
-  processingGuarantee: {
-    type: "'at_least_once' | 'exactly_once_v2'",
-    about:
-      "With 'exactly_once_v2', results, state and offsets are committed in one transaction. That is the default if the topology writes a topic, also an internal one. With 'at_least_once', a crash can count records twice or lose results.",
-  },
-  groupProtocol: {
-    type: "'classic' | 'streams'",
-    default: 'classic',
-    about: "'streams': the broker assigns the tasks. See [streams groups](#let-the-broker-assign-the-tasks).",
-  },
-  commitIntervalMs: {
-    type: 'number',
-    min: 1,
-    about: 'The time between commits. Default: 100 with exactly-once, because readers wait for the commit, and otherwise 30000.',
-  },
-  cacheMaxBytes: {
-    type: 'number',
-    default: DEFAULT_CACHE_MAX_BYTES,
-    min: 0,
-    kafka: 'statestore.cache.max.bytes',
-    about:
-      'Tables pass on only the last change of a key between two commits, unless the changes exceed this size. 0: they pass on each change.',
-  },
-  stateDir: {
-    type: 'string',
-    kafka: 'state.dir',
-    about:
-      'Where state stores are on disk, so that a restart only reads the rest of their changelogs. Each instance needs its own directory. Default: they are in memory.',
-  },
-  autoOffsetReset: {
-    type: "'earliest' | 'latest' | 'none' | { byDurationMs: number }",
-    default: 'earliest',
-    about: "Where to start reading a topic if there is no committed offset. 'none': the application stops.",
-  },
-  replicationFactor: { type: 'number', min: 1, about: "The replication factor of the internal topics. Default: the broker's." },
-  bufferedRecordsPerPartition: {
-    type: 'number',
-    default: 1_000,
-    min: 1,
-    about: 'A partition with this many unprocessed records is not read further.',
-  },
-  maxTaskIdleMs: {
-    type: 'number',
-    default: 0,
-    min: -1,
-    about:
-      'How long a task with several input topics waits for producers when one topic is empty, to process records in the order of their timestamps. 0: it waits only for records that the brokers have. -1: it never waits.',
-  },
-  stopTimeoutMs: {
-    type: 'number',
-    default: 5_000,
-    min: 0,
-    kafka: '–',
-    about:
-      'How long `close` or a rebalance waits for [async functions](#async-functions). Then their `signal` is aborted, and their records are processed again.',
-  },
-  consumer: {
-    type: 'Partial<ConsumerOptions>',
-    kafka: 'consumer.*',
-    about:
-      'Further options of the consumers, which read only committed records by default. Those that Streams must set itself, such as `enableAutoCommit`, are refused.',
-  },
-  producer: {
-    type: 'Partial<ProducerOptions>',
-    kafka: 'producer.*',
-    about: 'Further options of the producer. The default of `transactionTimeoutMs` is 10000, plus `commitIntervalMs` if that is over 5000.',
-  },
-  numStandbyReplicas: {
-    type: 'number',
-    default: 0,
-    min: 0,
-    about: 'How many other instances keep a copy of the state of each task, to take over without a long restoration.',
-  },
-  applicationServer: {
-    type: 'string',
-    kafka: 'application.server',
-    about: 'Where other instances reach this one for queries, as `host:port`. See [queries](#query-the-state).',
-  },
-  metricsRecordingLevel: {
-    type: "'INFO' | 'DEBUG' | 'TRACE'",
-    default: 'INFO',
-    about:
-      "'DEBUG' and 'TRACE' add [metrics of stores and caches](../../docs/monitoring.md#metrics-of-kafka-streams), which cost time for each record.",
-  },
-  onFailedRecord: {
-    type: "(failed: FailedAttempt) => 'continue' | 'fail' | 'retry'",
-    kafka: '*.exception.handler',
-    about:
-      "Decides whether to skip or retry a record that cannot be read, processed or written. Default: 'fail', or 'continue' with a `deadLetterTopic`.",
-  },
-  deadLetterTopic: {
-    type: 'string',
-    kafka: 'errors.dead.letter.queue.topic.name',
-    about: 'The dead letter queue (DLQ): a topic for skipped records, with the error in their headers.',
-  },
-  requireCompleteRecords: {
-    type: 'boolean',
-    default: false,
-    kafka: '–',
-    about:
-      'Lets the [incomplete records](#incomplete-records) fail that are otherwise skipped: those with a null from a key selector, a null value, or the time -1.',
-  },
-  onLateRecord: {
-    type: '(late: LateRecord) => unknown',
-    kafka: '–',
-    about:
-      'Gets each record whose window is closed, once for each such window, and the late records of stream joins and versioned tables. It may return a promise. Default: a warning is logged.',
-  },
-  onStateChange: { type: '(state, previous) => void', kafka: 'StateListener', about: 'Called after each change of `state`.' },
-  onRestore: {
-    type: '(progress: RestoreProgress) => void',
-    kafka: 'StateRestoreListener',
-    about: 'Called while a store is restored from its changelog: at the start, after each batch, and at the end.',
-  },
-  onError: {
-    type: '(error: Error) => void',
-    kafka: '–',
-    about: 'Called when the application stops because of an error. Default: the error is logged, and `process.exitCode` is 1.',
-  },
+  applicationId: { type: 'string' },
+  processingGuarantee: { type: "'at_least_once' | 'exactly_once_v2'" },
+  groupProtocol: { type: "'classic' | 'streams'", default: 'classic' },
+  commitIntervalMs: { type: 'number', min: 1 },
+  cacheMaxBytes: { type: 'number', default: DEFAULT_CACHE_MAX_BYTES, min: 0, kafka: 'statestore.cache.max.bytes' },
+  stateDir: { type: 'string', kafka: 'state.dir' },
+  autoOffsetReset: { type: "'earliest' | 'latest' | 'none' | { byDurationMs: number }", default: 'earliest' },
+  replicationFactor: { type: 'number', min: 1 },
+  bufferedRecordsPerPartition: { type: 'number', default: 1_000, min: 1 },
+  maxTaskIdleMs: { type: 'number', default: 0, min: -1 },
+  stopTimeoutMs: { type: 'number', default: 5_000, min: 0, kafka: '–' },
+  consumer: { type: 'Partial<ConsumerOptions>', kafka: 'consumer.*' },
+  producer: { type: 'Partial<ProducerOptions>', kafka: 'producer.*' },
+  numStandbyReplicas: { type: 'number', default: 0, min: 0 },
+  applicationServer: { type: 'string', kafka: 'application.server' },
+  metricsRecordingLevel: { type: "'INFO' | 'DEBUG' | 'TRACE'", default: 'INFO' },
+  onFailedRecord: { type: "(failed: FailedAttempt) => 'continue' | 'fail' | 'retry'", kafka: '*.exception.handler' },
+  deadLetterTopic: { type: 'string', kafka: 'errors.dead.letter.queue.topic.name' },
+  requireCompleteRecords: { type: 'boolean', default: false, kafka: '–' },
+  onLateRecord: { type: '(late: LateRecord) => unknown', kafka: '–' },
+  onStateChange: { type: '(state, previous) => void', kafka: 'StateListener' },
+  onRestore: { type: '(progress: RestoreProgress) => void', kafka: 'StateRestoreListener' },
+  onError: { type: '(error: Error) => void', kafka: '–' },
 };
 
 export interface StreamsSettings extends ClientSettings {

@@ -16,16 +16,16 @@ import { WAITING } from './pending-records.js';
 import { TargetTopic } from './target-topic.js';
 
 export interface SchedulerOptions extends ClientOptions {
-  /** The topic whose scheduled records it delivers. */
+  /** The topic whose scheduled records it delivers. Required. */
   topic: string;
-  /** Keeps the pending records on disk. Each instance needs its own directory. Default: they are in memory. */
+  /** Keeps the pending records on disk. Each instance needs its own directory. Default: in memory. */
   stateDir?: string;
 }
 
 export const schedulerOptionTable: OptionTable<SchedulerOptions> = {
   ...clientOptionTable,
-  topic: { type: 'string', about: 'The topic whose scheduled records it delivers. Required.' },
-  stateDir: { type: 'string', about: 'Keeps the pending records on disk.' },
+  topic: { type: 'string' },
+  stateDir: { type: 'string' },
 };
 
 const RESTART_DELAY_MS = 1_000;
