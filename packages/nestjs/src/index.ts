@@ -1,4 +1,4 @@
-/** A Kafka transport for NestJS; see README.md. */
+/** A Kafka transport for NestJS; see docs/reference/nestjs.md. */
 export { MillraceClient } from './client.js';
 export { MillraceContext, type MillraceMessage } from './context.js';
 export { MILLRACE_TRANSPORT } from './handlers.js';

@@ -32,14 +32,14 @@ async function installed(name: string, libraries: object): Promise<Project> {
   const manifest = JSON.parse(read('nestjs-events/package.json'));
   for (const ours of ['nestjs', 'broker']) manifest.dependencies[`@millrace/${ours}`] = project.vendor(tarballOf(home, `millrace-${ours}`));
   await project.install({ ...manifest, dependencies: { ...manifest.dependencies, ...libraries } });
-  // The guide's lines for a service without HTTP must compile too.
+  // The reference's lines for a service without HTTP must compile too.
   const imports = `import { MillraceServer } from '@millrace/nestjs';
     import { NestFactory } from '@nestjs/core';
     import type { AsyncMicroserviceOptions } from '@nestjs/microservices';
     class ShopModule {}`;
   project.write(
     'src/without-http.ts',
-    `${imports}\nasync function main() { ${blockWith('docs/guides/nestjs.md', 'AsyncMicroserviceOptions').code} }`,
+    `${imports}\nasync function main() { ${blockWith('docs/reference/nestjs.md', 'AsyncMicroserviceOptions').code} }`,
   );
   return project;
 }
@@ -61,7 +61,9 @@ test('the guide shows the files of the examples', () => {
   const files = ['orders', 'ledger', 'shop', 'main', 'checks', 'health'].map((name) => `src/${name}.ts`);
   expect([...guideFiles.keys()]).toEqual([...files, 'test/shop.e2e-spec.ts']);
   for (const file of files) expect(guideFiles.get(file), file).toBe(read(`nestjs-events/${file}`));
-  expect(blockWith('docs/guides/nestjs.md', 'startOrders').code).toBe(read('nestjs/src/orders.ts'));
+  expect(blockWith('docs/reference/nestjs.md', 'startOrders').code).toBe(read('nestjs/src/orders.ts'));
+  const withoutHttp = blockWith('docs/reference/nestjs.md', 'AsyncMicroserviceOptions');
+  expect(blocksOf('packages/nestjs/README.md').map(({ code }) => code)).toEqual([withoutHttp.code]);
 });
 
 test('the example passes with NestJS 11, also in the sandbox of Jest', async () => {
