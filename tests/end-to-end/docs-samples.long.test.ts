@@ -18,6 +18,7 @@ const root = join(import.meta.dirname, '../..');
 const guides = readdirSync(join(root, 'docs/guides')).map((name) => `docs/guides/${name}`);
 const pages = ['README.md', 'docs/getting-started.md', 'docs/containers.md', 'docs/before-production.md', ...guides];
 pages.push('docs/security.md', 'docs/reference/warnings.md', 'docs/migrating-from-platformatic.md', 'docs/migrating-from-confluent.md');
+pages.push('docs/reference/testing.md');
 
 // Inside the repository, so that the programs can import the packages.
 mkdirSync(join(root, 'tests/.cache'), { recursive: true });
@@ -214,7 +215,7 @@ test('a test runs each block of TypeScript or JavaScript', () => {
     // In kafkajs-alias/suite.ts.
     blockWith('docs/migrating-from-kafkajs.md', 'OTLPTraceExporter'),
     // In tarballs/nestjs.long.test.ts.
-    ...blocksOf('docs/guides/nestjs.md').filter(isProgram),
+    ...['docs/guides/nestjs.md', 'docs/reference/nestjs.md', 'packages/nestjs/README.md'].flatMap(blocksOf).filter(isProgram),
     // In workers.test.ts, browser.long.test.ts and fresh-clone.long.test.ts.
     blockWith('packages/connect/README.md', 'defineSource({'),
     blockWith('packages/connect/README.md', 'defineSink({'),
