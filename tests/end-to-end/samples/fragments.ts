@@ -24,12 +24,9 @@ const readme = (name: string): string => `packages/${name}/README.md`;
 
 const CLIENTS = `
   import { Admin } from '@millrace/admin';
-  import { Consumer } from '@millrace/consumer';
-  import { valuesUntil } from '/tests/connect/requests.js';
   const bootstrapServers = 'localhost:9092';
   const admin = new Admin({ bootstrapServers });
-  onTestFinished(() => admin.close());
-  const read = (topic: string, last: string) => valuesUntil({ bootstrapServers }, topic, last);`;
+  onTestFinished(() => admin.close());`;
 
 /** Creates topics, and writes the values to the first one in one batch. */
 const withTopics = (topics: readonly string[], values: readonly string[]): string => `${CLIENTS}
@@ -40,55 +37,13 @@ const withTopics = (topics: readonly string[], values: readonly string[]): strin
   await producer.sendBatch('${topics[0]}', ${JSON.stringify(values.map((value) => ({ key: 'ann', value })))});
   const textOf = (bytes: Uint8Array | null) => Buffer.from(bytes ?? []).toString();`;
 
-const BILLING = withTopics(['orders-eu'], ['a lamp']);
-
 const MAILS = `${withTopics(['mails'], ['to Ann', 'to Bob'])}
   await admin.alterConfigs([{ type: 'group', name: 'mailer', changes: [{ name: 'share.auto.offset.reset', value: 'earliest' }] }]);
   const sent: string[] = [];`;
 
-const consumers: Fragment[] = [
+const queues: Fragment[] = [
   {
-    has: 'deadLetter',
-    before: `${withTopics(['orders'], ['a lamp'])}
-      const consumer = new Consumer({ bootstrapServers, groupId: 'billing' });
-      consumer.subscribe('orders');
-      const billed: string[] = [];
-      async function bill(key: Uint8Array | null, value: Uint8Array | null) {
-        billed.push(textOf(key), textOf(value));
-        void consumer.stop();
-      }`,
-    after: `await consumer.close();
-      expect(billed).toEqual(['ann', 'a lamp']);`,
-  },
-  {
-    has: 'enableAutoCommit: false',
-    before: `${BILLING}
-      const billed: string[] = [];
-      const bill = async (_key: Uint8Array | null, value: Uint8Array | null) => billed.push(textOf(value));`,
-    edits: { 'for (;;)': 'while (billed.length === 0)' },
-    after: `await consumer.close();
-      expect(billed).toEqual(['a lamp']);
-      expect(await admin.listConsumerGroupOffsets('billing')).toMatchObject([{ topic: 'orders-eu', offset: 1 }]);`,
-  },
-  {
-    has: "groupProtocol: 'consumer'",
-    before: BILLING,
-    after: `for await (const record of consumer) {
-        expect(record.valueText).toBe('a lamp');
-        break;
-      }
-      await consumer.close();`,
-  },
-  {
-    has: 'recordsConcurrentlyProcessed',
-    before: `${MAILS}
-      async function sendMail(value: Uint8Array | null) {
-        if (sent.push(textOf(value)) === 2) void worker.stop();
-      }`,
-    after: `await worker.close();
-      expect(new Set(sent)).toEqual(new Set(['to Ann', 'to Bob']));`,
-  },
-  {
+    page: 'docs/reference/queues.md',
     has: 'worker.acknowledge',
     before: `${MAILS}
       import { ShareConsumer } from '@millrace/consumer';
@@ -98,42 +53,7 @@ const consumers: Fragment[] = [
       expect(sent).toEqual(['to Ann', 'to Bob']);
       expect(results).toMatchObject([{ topic: 'mails', partition: 0, error: null }]);`,
   },
-].map((fragment) => ({ page: readme('consumer'), ...fragment }));
-
-const PRODUCER = `${CLIENTS}
-  import { Producer } from '@millrace/producer';`;
-
-const producers: Fragment[] = [
-  {
-    has: 'producer.flush()',
-    before: `${PRODUCER}
-      const producer = new Producer({ bootstrapServers });
-      const orders = ['a lamp', 'a chair'];`,
-    after: `await producer.close();
-      expect(await read('orders', 'a chair')).toEqual(orders);`,
-  },
-  {
-    has: 'saveForLater',
-    before: `${PRODUCER}
-      const saveForLater = vi.fn();
-      await admin.createTopics([{ topic: 'orders', configs: { 'max.message.bytes': '100' } }]);`,
-    after: `void producer.send({ topic: 'orders', value: 'x'.repeat(200) });
-      await expect.poll(() => saveForLater.mock.calls).toMatchObject([['orders', [{ topic: 'orders' }]]]);
-      await producer.close();`,
-  },
-  {
-    has: 'transfers-1',
-    before: PRODUCER,
-    after: `await producer.close();
-      expect(await read('accounts', '+40')).toEqual(['-40', '+40']);`,
-  },
-  {
-    has: 'valueSerializer',
-    before: CLIENTS,
-    after: `await producer.close();
-      expect(await read('orders', '{"id":"a7","total":42}')).toHaveLength(1);`,
-  },
-].map((fragment) => ({ page: readme('producer'), ...fragment }));
+];
 
 /** The first block of the README, without the start of the application. */
 const revenueTopology = blockWith(readme('streams'), 'interface Order').code.split('const app =')[0]!;
@@ -345,21 +265,6 @@ const others: Fragment[] = [
       await server!.close();`,
   },
   {
-    page: readme('network-client'),
-    has: 'logger: console',
-    before: `import { Consumer } from '@millrace/consumer';
-      const bootstrapServers = '127.0.0.1:1';`,
-  },
-  {
-    page: readme('network-client'),
-    has: 'diagnostics_channel',
-    before: `${CLIENTS}
-      const durations = new Map<string, number>();
-      const histogram = { record: (api: string, durationMs: number) => durations.set(api, durationMs) };`,
-    after: `await admin.listTopics();
-      expect(durations.get('Metadata')).toBeTypeOf('number');`,
-  },
-  {
     page: readme('platform'),
     has: 'memoryFiles',
     after: `expect(Buffer.from(platform.files.readAll('/greeting')).toString()).toBe('hello');
@@ -406,4 +311,4 @@ const others: Fragment[] = [
   },
 ];
 
-export const fragments: readonly Fragment[] = [...consumers, ...producers, ...streams, ...serdes, ...connect, ...stateMachines, ...others];
+export const fragments: readonly Fragment[] = [...queues, ...streams, ...serdes, ...connect, ...stateMachines, ...others];

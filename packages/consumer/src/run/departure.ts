@@ -1,6 +1,6 @@
 /**
  * The end of a run. The consumer stays in its group while the application may have something to commit (`stay-rules.ts`), and then leaves.
- * It remembers the partitions of the run until it has joined again. The README of this package has the table of calls for each state.
+ * It remembers the partitions of the run until it has joined again. docs/reference/consumer.md has the table of calls for each state.
  */
 import { fetchCommitted, partitionKey, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
 import { waitForFarewell } from '@millrace/network-client';

@@ -4,8 +4,8 @@ import { clientEventNames } from '../src/index.js';
 
 /** The formatter aligns the columns of tables. */
 const unaligned = (markdown: string): string => markdown.replace(/ +/g, ' ').replace(/-{3,}/g, '---');
-const readme = unaligned(readFileSync(new URL('../README.md', import.meta.url), 'utf8'));
+const page = unaligned(readFileSync(new URL('../../../docs/reference/clients.md', import.meta.url), 'utf8'));
 
-test('the README has all events', () => {
-  for (const name of clientEventNames) expect(readme).toContain(`| \`${name}\` | \`millrace:${name}\` |`);
+test('the clients reference has all events', () => {
+  for (const name of clientEventNames) expect(page).toContain(`| \`${name}\` | \`millrace:${name}\` |`);
 });
