@@ -1,4 +1,4 @@
-/** Compares the examples in docs/log-format.md with what the program reads and writes. */
+/** Compares the examples in docs/internals/log-format.md with what the program reads and writes. */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
@@ -8,7 +8,7 @@ import { nodePlatform } from '@millrace/platform';
 import { memoryFiles } from '@millrace/platform/memory';
 import { Producer } from '@millrace/producer';
 
-const page = readFileSync(join(import.meta.dirname, '../../docs/log-format.md'), 'utf8');
+const page = readFileSync(join(import.meta.dirname, '../../docs/internals/log-format.md'), 'utf8');
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text);
 
 /** The bytes at the start of each line of the block that contains `text`. Anything after two spaces is a comment. */
@@ -24,7 +24,7 @@ function exampleWith(comment: string): number[] {
 
 const TIMESTAMP = 1_700_000_000_000;
 
-describe('docs/log-format.md', () => {
+describe('docs/internals/log-format.md', () => {
   test('shows the same batch that the builder creates', () => {
     const builder = new RecordBatchBuilder({ baseOffset: 0, partitionLeaderEpoch: 0 });
     builder.append(TIMESTAMP, bytes('k'), bytes('hello'));

@@ -67,9 +67,9 @@ export interface Absence {
   readonly attributes: readonly string[];
 }
 
-/** A list in `docs/monitoring.md`, which says what Millrace leaves out and why. An item is: MBeans (attributes): reason. */
+/** A list in `docs/reference/cluster.md`, which says what Millrace leaves out and why. An item is: MBeans (attributes): reason. */
 export function documentedAbsences(heading = 'Metrics of Kafka that are missing'): Absence[] {
-  const page = readFileSync(new URL('../../docs/monitoring.md', import.meta.url), 'utf8');
+  const page = readFileSync(new URL('../../docs/reference/cluster.md', import.meta.url), 'utf8');
   const [, rest = ''] = page.split(`## ${heading}`);
   const items = rest.split('\n## ')[0]!.matchAll(/^- ((?:`[^`]*[:*][^`]*`\s*)+)(?:\(([^)]*)\))?:/gm);
   const codes = (text: string): string[] => Array.from(text.matchAll(/`([^`]+)`/g), ([, code]) => code!);

@@ -54,7 +54,7 @@ beforeAll(async () => {
 afterAll(() => broker.stop());
 
 test('every attribute of Java is served with its type or documented as missing, and not both', () => {
-  const absences = documentedAbsences('Metrics of Kafka Streams');
+  const absences = documentedAbsences('Metrics of Kafka Streams that are missing');
   const wrong = apache.filter(({ name, attribute, value }) => {
     const isDocumented = absences.some((absence) => isAbsent(absence, name, attribute));
     return typeof ours.get(name)?.get(attribute) !== (isDocumented ? 'undefined' : typeof value);

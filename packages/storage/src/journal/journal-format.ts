@@ -1,5 +1,5 @@
 /**
- * The bytes of the journal, which docs/log-format.md describes. The file is a ring of sectors, and each sector has its own checksum. A power
+ * The bytes of the journal, which docs/internals/log-format.md describes. The file is a ring of sectors, and each sector has its own checksum. A power
  * failure leaves a sector either old or new, so a torn block has only valid sectors, and an invalid sector is damage.
  */
 import { crc32c } from '@millrace/protocol/internal';

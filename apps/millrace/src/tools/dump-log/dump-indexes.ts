@@ -1,4 +1,4 @@
-/** The lines of the files that accompany a segment. docs/log-format.md describes their entries. */
+/** The lines of the files that accompany a segment. docs/internals/log-format.md describes their entries. */
 import { crc32c, Reader, readInt16, readInt32, readInt64 } from '@millrace/protocol/internal';
 import type { Dump } from './dump-files.js';
 import { baseOffsetOf, batchesOf, lastOffsetOf, optionalLong, recordsOf } from './dump-segment.js';
