@@ -102,24 +102,8 @@ describe('READMEs', () => {
     }
   });
 
-  test('packages/broker/README.md, under vitest', async () => {
-    const directory = mkdtempSync(join(scratch, 'vitest-'));
-    writeFileSync(join(directory, 'orders.test.ts'), sessions('packages/broker/README.md')[0] ?? '');
-    const conditions = "['@millrace/source']";
-    writeFileSync(
-      join(directory, 'vitest.config.ts'),
-      `export default { resolve: { conditions: ${conditions} }, ssr: { resolve: { conditions: ['@millrace/source', 'node', 'import', 'module', 'default'] } } };\n`,
-    );
-    const { code, output } = await node(
-      [join(root, 'node_modules/vitest/vitest.mjs'), 'run', '--testTimeout=300000', '--hookTimeout=300000', '--root', directory],
-      directory,
-    );
-    expect(output).toMatch(/Tests {2}1 passed/);
-    expect(code).toBe(0);
-  });
-
   test('packages/broker/README.md, in a directory', async () => {
-    expect(await runSession('broker', sessions('packages/broker/README.md')[1] ?? '', 0)).toMatchObject({
+    expect(await runSession('broker', sessions('packages/broker/README.md')[0] ?? '', 0)).toMatchObject({
       code: 0,
       output: expect.stringMatching(/^cluster [\w-]{22} on 127\.0\.0\.1:\d+, data in .*\/data$/m) as string,
     });

@@ -34,7 +34,7 @@ Millrace parses and checks every setting of Kafka 4.4. The column *effect* shows
 
 TLS and SASL settings also work per listener, as \`listener.name.<name>.<setting>\` with the name in lower case, except for
 \`sasl.server.max.receive.size\` and \`sasl.mechanism.*\`. So do \`max.connections\` and
-\`max.connection.creation.rate\`: see [limiting connections](operations.md#limiting-connections).
+\`max.connection.creation.rate\`: see [limiting connections](tuning.md#limiting-connections).
 Apache Kafka does not document the *internal* settings, and DescribeConfigs omits them unless a topic sets one.
 
 The column *update* shows whether a setting can change at run time: \`read-only\` never, \`per-broker\` for one broker, \`cluster-wide\` for one or all.`;

@@ -240,7 +240,7 @@ const stateMachines: Fragment[] = [
 ];
 
 const others: Fragment[] = [
-  { page: readme('broker'), has: 'startCluster' },
+  { page: readme('balancer'), has: 'moveReplicas', after: 'expect(moves).toBe(0);' },
   {
     page: readme('config'),
     has: 'loadBrokerConfig',
