@@ -15,7 +15,7 @@ export * from './capture/names.js';
 export * from './capture/options.js';
 export * from './capture/other-options.js';
 export * from './capture/placeholders.js';
-export * from './capture/refresh.js';
+export * from './capture/findings.js';
 export * from './capture/renames.js';
 export * from './capture/vacated-names.js';
 export * from './capture/reselect.js';

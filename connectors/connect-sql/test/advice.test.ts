@@ -2,7 +2,8 @@ import { readOptions } from '@millrace/connect/internal';
 import { expect, test } from 'vitest';
 import { gapRemedyOf, oldRowsRemedy, signalAdvice } from '../src/capture/advice.js';
 import { captureOptions } from '../src/capture/options.js';
-import { refreshTable } from '../src/capture/refresh.js';
+import { report } from '../src/capture/findings.js';
+import { IncrementalSnapshot } from '../src/capture/incremental-snapshot.js';
 import { CaptureSetup } from '../src/capture/setup.js';
 import { parseSignal } from '../src/capture/signals.js';
 
@@ -68,6 +69,10 @@ test('a note with many causes keeps its advice within the 2,000 characters that 
   const notes = [];
   const context = { reportDamage: async (_subject, reason) => void notes.push(reason) };
   const causes = Array.from({ length: 200 }, (_, index) => `the column c${index} was converted`);
-  refreshTable({ context, setup: setupOf(mixed) }, { table: `${'s'.repeat(63)}.${'t'.repeat(63)}`, causes, hasKey: true });
+  const progress = { incremental: new IncrementalSnapshot(null) };
+  report(
+    { context, progress, setup: setupOf(mixed) },
+    { fact: 'values changed', table: `${'s'.repeat(63)}.${'t'.repeat(63)}`, causes, hasKey: true },
+  );
   expect(notes).toEqual([expect.stringMatching(/^(?=.{0,2000}$).*execute-snapshot/)]);
 });

@@ -1,6 +1,6 @@
 /** A table that joins the capture has rows that the log lacks. Offsets keep the lists of tables, so that the next task finds such tables. */
 import type { Config, SourcePosition } from '@millrace/connect';
-import { Filters, fullName, handleReusedName, missedDeletesAdvice, reportToCopies, VacatedNames } from '@millrace/connect-sql/internal';
+import { Filters, fullName, report, VacatedNames } from '@millrace/connect-sql/internal';
 import { isFollowed } from './migrations.js';
 import type { Session } from './session.js';
 
@@ -25,12 +25,7 @@ export function planAddedTables(session: Session, offset: SourcePosition): void 
     const returns = removed.has(table);
     removed.delete(table);
     // A snapshot does not remove the rows that were deleted while the table was out of the capture.
-    if (returns && setup.keepsCopiesEqual) {
-      handleReusedName(session, table);
-      continue;
-    }
-    const problem = `No record shows the rows of ${table} that were deleted while it was not captured`;
-    if (returns) reportToCopies(session, `deletes in ${table}`, problem, missedDeletesAdvice(setup, table));
+    if (returns && report(session, { fact: 'table returned', table, causes: ['it was not captured'] })) continue;
     if (takesSnapshots && setup.isInSnapshots(table)) tables.set(table, null);
   }
   progress.setWork({ tables: [...tables], removed: removed.all });

@@ -8,11 +8,12 @@ import {
   checkPatterns,
   fullName,
   gapRemedyOf,
+  gapWarning,
+  reportGap,
   resumeOptions,
   reconnecting,
   START_OVER,
   StartAgain,
-  truncateAfterGap,
   withOrigin,
   type Batches,
 } from '@millrace/connect-sql/internal';
@@ -90,8 +91,7 @@ export class Capture {
       if (mode !== 'when_needed' && mode !== 'always')
         throw new Error(`${error.message}, so changes may have been missed. ${gapRemedyOf(setup)}`, { cause: error });
       [this.#offset, this.#signals] = [null, session.progress.signals];
-      const limit = setup.keepsCopiesEqual ? '' : ', which does not show the rows that were deleted meanwhile';
-      throw new StartAgain(`${error.message}. A new snapshot begins${limit}.`);
+      throw new StartAgain(gapWarning(setup, error.message));
     }
   }
 
@@ -109,7 +109,7 @@ export class Capture {
     session.progress.setWork({ all: setup.takesSnapshots });
     const entries = await storeBaseline(session, snapshot.definitions);
     const captured = session.catalog.names.filter((name) => setup.captures(name));
-    if (this.#offset === null) truncateAfterGap(session, captured.map(fullName));
+    if (this.#offset === null) reportGap(session, captured.map(fullName));
     await checkUnusedPatterns(session);
     if (setup.refusesCascades) await session.cascades.load();
     const moment = snapshotMoment(snapshot.place, session.nowMicros, 'true');

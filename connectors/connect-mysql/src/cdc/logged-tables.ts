@@ -97,8 +97,6 @@ export class LoggedTables {
         );
       if (effect.problem !== undefined)
         setup.warn(`cannot follow a change of the definition of ${fullName(name)}: ${effect.problem}. The server's definition is used.`);
-      if (effect.movesRows === true && !setup.keepsCopiesEqual)
-        setup.warn(`a statement has added or removed rows of ${fullName(name)} without logging them, so no record shows that.`);
     }
     trackMigration(this.#session, effect);
     const tables = effect.tables.flatMap((change) => {

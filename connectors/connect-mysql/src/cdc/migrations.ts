@@ -1,19 +1,12 @@
 /** Finds the DDL after which a topic no longer gives its table, because the log has no rows for what the statement did. */
-import {
-  type Cause,
-  fullName,
-  handleReusedName,
-  refreshTable,
-  reportOldKeys,
-  type TableName,
-  wantsTruncate,
-  warnOfRename,
-} from '@millrace/connect-sql/internal';
+import { type Cause, type Finding, fullName, report, type TableName, warnOfRename } from '@millrace/connect-sql/internal';
 import type { Catalog, ColumnSource, TableChange } from '../ddl/catalog.js';
 import type { Effect } from '../ddl/statements.js';
 import { isSameCharset, isUnsigned, kindOf, labelsOf, typesByName, type Column, type Table } from '../ddl/table.js';
 import { originalsOf } from './origins.js';
 import type { Session } from './session.js';
+
+type TableFinding = Omit<Finding, 'table' | 'hasKey'>;
 
 const UNKNOWN_CHANGE = 'its definition has changed in an unknown way';
 /** Each holds all values of those before it. */
@@ -36,23 +29,20 @@ export function trackMigration(session: Session, { database, tables, movesRows, 
     if (type === 'DROP' || !isFollowed(session, name)) continue;
     // One statement can free a name and give it away, as a swap and CREATE OR REPLACE do.
     const isReused = catalog.isVacated(name) || ((isRenamed || type === 'CREATE') && catalog.tableOf(name) !== null);
-    const lostKeys = type === 'ALTER' ? unloggedDeletes(session, change, moves) : [];
-    // A shadow table nearly always has the rows of its original, so only the copy mode acts on it.
-    const isInDoubt = setup.keepsCopiesEqual ? lostKeys.length === 0 : originalsOf(previous).length === 0;
-    if (isReused && isInDoubt) handleReusedName(session, fullName(name));
+    const fact = originalsOf(previous).length === 0 ? 'name reused' : 'shadow table swapped';
+    if (isReused) report(session, { fact, table: fullName(name), causes: ['it has taken over a topic that may have other rows'] });
     if (type !== 'ALTER') continue;
     const hasKey = table === null || table.primaryKeyColumnNames.length > 0 || setup.filters.choosesKey(name);
-    const changes = unloggedChanges(session, change);
-    const isCertain = changes.some((cause) => cause.isCertain);
-    const causes = [...new Set([...changes.map(({ text }) => text), ...(setup.keepsCopiesEqual ? [...moves, ...lostKeys] : [])])];
-    if (lostKeys.length > 0) reportOldKeys(session, fullName(name), causes);
-    refreshTable(session, { table: fullName(name), causes, isCertain, hasKey, truncates: lostKeys.length > 0 });
+    const findings: TableFinding[] = [
+      unloggedDeletes(session, change, moves),
+      { fact: 'rows moved', causes: moves },
+      unloggedChanges(session, change),
+    ];
+    for (const finding of findings) report(session, { ...finding, table: fullName(name), hasKey });
   }
-  if (receiver !== undefined && isFollowed(session, receiver)) {
-    const causes = ['it has got the rows of a partition'];
-    const truncates = wantsTruncate(session, fullName(receiver), causes);
-    if (setup.keepsCopiesEqual) refreshTable(session, { table: fullName(receiver), causes, hasKey: true, truncates });
-  }
+  if (receiver !== undefined && isFollowed(session, receiver))
+    for (const fact of ['keys may be gone', 'rows moved'] as const)
+      report(session, { fact, table: fullName(receiver), causes: ['it has got the rows of a partition'] });
   for (const name of dropped)
     if (isFollowed(session, name)) setup.warn(`${fullName(name)} was dropped, and no record removes its rows from its topic.`);
 }
@@ -78,14 +68,15 @@ export function isFollowed({ setup }: Session, name: TableName): boolean {
   return setup.captures(name) && originalsOf(name).length === 0;
 }
 
-function unloggedChanges({ setup, catalog }: Session, { name, previous = name, table, sources }: TableChange): Cause[] {
+function unloggedChanges({ setup, catalog }: Session, { name, previous = name, table, sources }: TableChange): TableFinding {
   const earlier = catalog.tableOf(name);
   const isRenamed = fullName(previous) !== fullName(name);
   const isSwap = originalsOf(previous).some((original) => fullName(original) === fullName(name));
-  // The rows of an excluded table are published only on request.
-  if (isRenamed && !isSwap)
-    return setup.captures(previous) || setup.keepsCopiesEqual ? [known(`the table was renamed from ${fullName(previous)}`)] : [];
-  if (earlier === null || table === null) return [suspected(UNKNOWN_CHANGE)];
+  if (isRenamed && !isSwap) {
+    const fact = setup.captures(previous) ? 'values changed' : 'excluded table renamed';
+    return { fact, causes: [`the table was renamed from ${fullName(previous)}`], isCertain: true };
+  }
+  if (earlier === null || table === null) return { fact: 'values changed', causes: [UNKNOWN_CHANGE] };
   const origins = isSwap ? sourcesByName(earlier, table) : (sources ?? []);
   const causes = origins.flatMap((source, index) => {
     const column = table.columns[index]!;
@@ -97,33 +88,35 @@ function unloggedChanges({ setup, catalog }: Session, { name, previous = name, t
   // A table often loses its key for one statement of a migration, and would need a blocking snapshot then.
   const key = table.primaryKeyColumnNames.join(', ');
   const hasNewKey = key !== '' && key !== earlier.primaryKeyColumnNames.join(', ') && !setup.filters.choosesKey(name);
-  return hasNewKey ? [...causes, suspected(`its key has changed to (${key})`)] : causes;
+  if (hasNewKey) causes.push(suspected(`its key has changed to (${key})`));
+  return { fact: 'values changed', causes: causes.map(({ text }) => text), isCertain: causes.some(({ isCertain }) => isCertain) };
 }
 
-/** Says why the topic needs a truncate event. Without a key, all columns identify a row. */
-function unloggedDeletes(session: Session, { name, previous = name, table, sources = [] }: TableChange, moves: string[]): string[] {
+/** Says why the topic may have keys that the table lacks. Without a key, all columns identify a row. */
+function unloggedDeletes(session: Session, { name, previous = name, table, sources = [] }: TableChange, moves: string[]): TableFinding {
   const { setup, catalog } = session;
   const earlier = catalog.tableOf(name);
   const isRenamed = fullName(previous) !== fullName(name);
-  const ifWanted = (causes: string[]): string[] => (wantsTruncate(session, fullName(name), causes) ? causes : []);
-  if (earlier === null || table === null) return isRenamed ? [] : ifWanted([UNKNOWN_CHANGE]);
+  const inDoubt = (causes: string[]): TableFinding => ({ fact: 'keys may be gone', causes });
+  if (earlier === null || table === null) return inDoubt(isRenamed ? [] : [UNKNOWN_CHANGE]);
   const keyOf = ({ columns, primaryKeyColumnNames }: Table): readonly string[] => {
     const names = columns.map((column) => column.name);
     return setup.filters.keyOf(name, names) ?? primaryKeyColumnNames;
   };
   const key = keyOf(table);
-  if (key.join() !== keyOf(earlier).join()) return [`its key has changed to (${key.join(', ')})`];
-  if (isRenamed) return [];
+  if (key.join() !== keyOf(earlier).join())
+    return { fact: key.length === 0 ? 'key dropped' : 'keys gone', causes: [`its key has changed to (${key.join(', ')})`] };
+  if (isRenamed) return inDoubt([]);
   const doubts = [...moves];
   for (const [index, source] of sources.entries()) {
     const column = table.columns[index]!;
     const cause = key.length === 0 || key.includes(column.name) ? causeOf(catalog, name, column, source) : null;
     if (cause === null) continue;
-    if (source.oldName !== column.name) return [cause.text];
+    if (source.oldName !== column.name) return { fact: 'keys gone', causes: [cause.text] };
     const old = earlier.columns.find((one) => one.name === column.name)!;
     if (source.isComputed || !keepsKeys(old, column)) doubts.push(cause.text);
   }
-  return ifWanted(doubts);
+  return inDoubt(doubts);
 }
 
 /** A shadow table does not say where its values are from, so any new column may have those of one that is gone. */

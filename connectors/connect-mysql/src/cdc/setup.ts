@@ -23,7 +23,8 @@ export class Setup extends CaptureSetup<CdcOptions> {
     super(options, config, 'database', logger);
     this.flavor = flavor;
     this.namesOrigin = !isDebezium || options['extended.headers.enabled'];
-    this.refusesCascades = !isDebezium && this.keepsCopiesEqual && !this.repairsCascades && options['cascade.notes.enabled'];
+    this.refusesCascades =
+      !isDebezium && this.ruleOf('cascade') === 'snapshot' && !this.repairsCascades && options['cascade.notes.enabled'];
     this.storedOptions = { ...this.storedOptions, ...tableListsOf(config) };
     this.historyClients = historyClientOptions(options['schema.history.internal.kafka.bootstrap.servers'], config);
     const store = config['database.history']?.trim() ?? '';
@@ -39,7 +40,7 @@ export class Setup extends CaptureSetup<CdcOptions> {
 
   /** Whether a table is read again when a foreign key may have changed its rows. */
   get repairsCascades(): boolean {
-    return this.keepsCopiesEqual && this.options['cascade.snapshot.max.rows'] !== null;
+    return this.ruleOf('cascade') === 'snapshot' && this.options['cascade.snapshot.max.rows'] !== null;
   }
 
   captures(name: TableName): boolean {

@@ -2,7 +2,7 @@
  * The captured tables whose rows a foreign key may have changed. With `cascade.snapshot.max.rows`, they wait in the offset until
  * they are read again. Otherwise the status only names them.
  */
-import { fullName, refillRemedy, refreshTable, type TableName, VALUES_CHECK } from '@millrace/connect-sql/internal';
+import { fullName, refillRemedy, report, type TableName, VALUES_CHECK } from '@millrace/connect-sql/internal';
 import { quoted } from '../wire/client.js';
 import { ServerError } from '../wire/packets.js';
 import type { ForeignKey } from './foreign-keys.js';
@@ -54,7 +54,7 @@ export class StaleTables {
   /** The rows stay wrong when the foreign key is dropped, and when a later task repairs only what it sees itself. */
   #noteDamage(table: string, cause: string): void {
     const { setup, context } = this.#session;
-    if (setup.isOnlyOutbox) return;
+    if (setup.ruleOf('cascade') === 'warn') return;
     const problem = `${table}: ${cause} may have changed rows, which the server does not log`;
     const remedy = refillRemedy(setup, table, VALUES_CHECK);
     const reason = `${problem}. ${remedy} If the copies have the same foreign key, or there are none, set ${NOTES}=false.`;
@@ -116,7 +116,7 @@ export class StaleTables {
       this.#pausedUntilMs.set(table, Infinity);
       return false;
     }
-    refreshTable(this.#session, { table, causes, hasKey: this.#keyOf(name).length > 0, truncates });
+    report(this.#session, { fact: truncates ? 'keys gone' : 'cascade', table, causes });
     this.#pausedUntilMs.set(table, nowMs + PAUSE_MS + rows * PAUSE_PER_ROW_MS);
     return true;
   }

@@ -3,7 +3,7 @@
  * later changes. So a snapshot never needs a new slot, and no change that waits in the slot is lost.
  */
 import type { SourcePosition } from '@millrace/connect';
-import { fullName, gapRemedyOf, resumeOptions, reconnecting, truncateAfterGap, withOrigin } from '@millrace/connect-sql/internal';
+import { fullName, gapRemedyOf, gapWarning, resumeOptions, reconnecting, reportGap, withOrigin } from '@millrace/connect-sql/internal';
 import { isTemporary } from '../connection.js';
 import { originOf } from '../origin.js';
 import { follow } from './follow.js';
@@ -37,7 +37,7 @@ export class Capture {
     )) {
       const last = records.at(-1)!;
       // After a crash, only a stored shape shows that a migration has removed rows which the topic has.
-      const hasNewShapes = setup.keepsCopiesEqual && last.sourceOffset?.['table_shapes'] !== this.#offset?.['table_shapes'];
+      const hasNewShapes = setup.truncatesTopics && last.sourceOffset?.['table_shapes'] !== this.#offset?.['table_shapes'];
       this.#offset = last.sourceOffset;
       yield hasNewShapes ? records.with(-1, { ...last, flushesOffsets: true }) : records;
     }
@@ -85,11 +85,9 @@ export class Capture {
     if (gap !== null) {
       if (!['when_needed', 'always'].includes(options['snapshot.mode']))
         throw new Error(`${gap}, and changes may have been missed. ${gapRemedyOf(setup)}`);
-      context.logger.warn(
-        `${gap}. A new snapshot begins${setup.keepsCopiesEqual ? '' : ', which does not show the rows that were deleted meanwhile'}.`,
-      );
+      context.logger.warn(gapWarning(setup, gap));
       session.progress = session.progress.afterGap(log.identity);
-      truncateAfterGap(session, [...session.selection.captured].map(fullName));
+      reportGap(session, [...session.selection.captured].map(fullName));
     }
     const { progress } = session;
     progress.identity = log.identity;

@@ -25,13 +25,13 @@ const missingNames: readonly string[] = ['42P01', '42703'];
 const DATA_EXCEPTIONS = '22';
 
 export function readsGenerated({ setup, progress, selection }: Session, oid: number): boolean {
-  return setup.keepsCopiesEqual && progress.shapes.of(oid)?.readsGenerated === true && !selection.hasColumnList(oid);
+  return setup.readsUnlogged && progress.shapes.of(oid)?.readsGenerated === true && !selection.hasColumnList(oid);
 }
 
 /** What to do about a generated column that records lack. */
 export function generatedRemedy({ setup }: Session): string {
   const exclusion = 'it in column.exclude.list, and compute it in the copy.';
-  return setup.keepsCopiesEqual ? `Put ${exclusion}` : `Set keep.copies.equal=true, or put ${exclusion}`;
+  return setup.readsUnlogged ? `Put ${exclusion}` : `Set keep.copies.equal=true, or put ${exclusion}`;
 }
 
 /** @throws StartAgain if the table was altered after it was described */

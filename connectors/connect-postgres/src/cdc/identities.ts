@@ -16,7 +16,7 @@ export function checkIdentities(session: Session): void {
   const { selection, setup, progress, context } = session;
   const nowMs = context.platform.clock.monotonic();
   const keyless = selection.missing.filter(
-    (table) => selection.addsTables && !selection.hasIdentity(table) && (setup.keepsCopiesEqual || !selection.isPublished(table)),
+    (table) => selection.addsTables && !selection.hasIdentity(table) && selection.needsIdentity(table),
   );
   setup.keylessSinceMs = new Map(keyless.map(({ oid }) => [oid, setup.keylessSinceMs.get(oid) ?? nowMs]));
   const isFirstStart = progress.isNew && progress.position.lsn === 0n;

@@ -43,7 +43,7 @@ export async function withValues(
   const wanted = relation.columns.filter(({ name }) => columns.includes(name));
   const needsRow = setup.reselections.some((one) => one.needsRow);
   // A copy cannot insert a placeholder under a new key. If the row or the column is gone, a later record removes or replaces the null.
-  const nullsIfGone = isMove && setup.keepsCopiesEqual && !needsRow;
+  const nullsIfGone = isMove && setup.readsUnlogged && !needsRow;
   const gone = (names: readonly string[]): Row => (nullsIfGone ? Object.fromEntries(names.map((name) => [name, null])) : {});
   const read = async (selection: Selection, exists: (column: string) => boolean): Promise<Row> => {
     const table = selection.tables.get(relation.oid);

@@ -1,13 +1,5 @@
 /** Compares captured tables with their last known shapes, and has those read again whose values DDL has changed. */
-import {
-  fullName,
-  refreshTable,
-  reportOldKeys,
-  reportStaleValues,
-  reportToCopies,
-  signalAdvice,
-  wantsTruncate,
-} from '@millrace/connect-sql/internal';
+import { fullName, report, storeNote, type Finding } from '@millrace/connect-sql/internal';
 import { endOfLog, findKeys, select, type Table } from './catalog.js';
 import { generatedRemedy, readsGenerated } from './generated-columns.js';
 import type { Relation } from './pgoutput.js';
@@ -50,10 +42,11 @@ interface Columns {
   readonly versions: readonly string[];
 }
 
+type TableFinding = Omit<Finding, 'table' | 'hasKey'>;
+
 /** The arguments pair each table with those that hold its rows. */
 const LEAVES = 'unnest($1::oid[], $2::oid[]) leaves(root, leaf)';
 const MAX_FORMER_KEYS = 10;
-const ATTACHED = 'a partition was attached';
 const LOST_PARTITION = 'a partition was dropped, detached, truncated or rewritten';
 
 export async function trackMigrations(session: Session, tables: Iterable<Table> = session.selection.captured): Promise<void> {
@@ -96,7 +89,7 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
       hadIdentity: last?.hadIdentity === true || selection.hasIdentity(table),
       ...(table.isPartitioned && { partitions: stamp.partitions ?? [], leaves, links: leaves.map((leaf) => stamp.links?.[leaf] ?? 0) }),
       ...(last?.rewrittenAt !== undefined && { rewrittenAt: last.rewrittenAt }),
-      ...(setup.keepsCopiesEqual && !hasGeneratedKey(session, table, defined, key) && { readsGenerated: true }),
+      ...(setup.readsUnlogged && !hasGeneratedKey(session, table, defined, key) && { readsGenerated: true }),
     };
     // A renamed table gets a snapshot for its new topic anyway.
     const earlier = last?.name === name ? last : found;
@@ -111,22 +104,10 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
     if (hasNewKey) causes.push(`its key has changed to (${keyNamesOf(today, key).join(', ')})`);
     const isAttached = wasReattached(earlier, found) || (await hasAttachedRows(session, earlier, found));
     const awaitsLog = last !== undefined && mayBeTruncated(session, last, found);
-    const lostKeys = last === undefined || awaitsLog ? [] : unloggedDeletes(session, table, last, found);
-    if (setup.keepsCopiesEqual) causes.push(...(isAttached ? [ATTACHED] : []), ...lostKeys);
-    else if (isAttached)
-      reportStaleValues(
-        session,
-        name,
-        `${name}: ${ATTACHED}, and the log has no rows for that`,
-        `Copies lack them until you signal a snapshot. ${signalAdvice(setup, name, key.length > 0)}`,
-      );
-    await refresh(
-      session,
-      table,
-      [...new Set(causes)],
-      lostKeys.length > 0,
-      changes.some(({ isCertain }) => isCertain),
-    );
+    if (last !== undefined && !awaitsLog) await reportTable(session, table, unloggedDeletes(session, table, last, found));
+    if (isAttached) await reportTable(session, table, { fact: 'partition attached', causes: ['a partition was attached'] });
+    const isCertain = changes.some((change) => change.isCertain);
+    await reportTable(session, table, { fact: 'values changed', causes: [...new Set(causes)], isCertain });
     const rewrite = awaitsLog && { rewrittenAt: String(await endOfLog(session.client)) };
     shapes.set(oid, { ...today, ...rewrite, formerKeys: await formerKeysOf(session, last, stamp) });
     stamps.set(oid, JSON.stringify(stamp));
@@ -136,14 +117,14 @@ export async function trackMigrations(session: Session, tables: Iterable<Table> 
 
 /** Whether no snapshot can make a copy of a generated column right for good. Only Debezium's class has them in its snapshots. */
 function omitsGenerated({ setup, server }: Session): boolean {
-  return !setup.keepsCopiesEqual && (!setup.isDebezium || server.version < 180_000);
+  return !setup.readsUnlogged && (!setup.isDebezium || server.version < 180_000);
 }
 
 /** This note has a subject of its own, because a snapshot must not remove it. */
 function reportOmittedColumn(session: Session, column: string): void {
   const problem = `The generated column ${column} was added, and records lack its values`;
   const advice = `A snapshot alone does not repair that. ${generatedRemedy(session)} Then dismiss this note.`;
-  reportToCopies(session, `generated column ${column}`, problem, advice);
+  storeNote(session, 'values missing', { subject: `generated column ${column}`, problem, advice });
 }
 
 /** A row cannot be found by a value that the log lacks. */
@@ -165,15 +146,18 @@ function warnOfOmittedColumns(session: Session, table: Table, columns: readonly 
   }
 }
 
-/** Says why the topic needs a truncate event. */
-function unloggedDeletes(session: Session, table: Table, earlier: Shape, found: Shape): string[] {
+/** Says why the topic may have keys that the table lacks. */
+function unloggedDeletes(session: Session, table: Table, earlier: Shape, found: Shape): TableFinding {
   const key = found.key!;
   if ((earlier.key ?? key).join() !== key.join() && !session.setup.filters.choosesKey(table))
-    return [`its key has changed to (${keyNamesOf(found, key).join(', ')})`];
+    return {
+      fact: key.length === 0 ? 'key dropped' : 'keys gone',
+      causes: [`its key has changed to (${keyNamesOf(found, key).join(', ')})`],
+    };
   const identifiers = identifiersOf(session, table, found.columns, key);
   const causes = unloggedKeyChanges(earlier, successorOf(earlier, found), identifiers);
   const hasOtherColumns = found.columns.some(({ name }, index) => identifiers.includes(name!) && name !== earlier.columns[index]?.name);
-  if (causes.length > 0 && earlier.key !== undefined && hasOtherColumns) return causes;
+  if (causes.length > 0 && earlier.key !== undefined && hasOtherColumns) return { fact: 'keys gone', causes };
   const files = new Set(found.partitions);
   const lostFiles = earlier.partitions?.filter((file) => !files.has(file)) ?? [];
   // ALTER TABLE gives all partitions new files, and keeps their rows.
@@ -181,11 +165,10 @@ function unloggedDeletes(session: Session, table: Table, earlier: Shape, found: 
   const keepsPartitions = isAltered && earlier.leaves!.every((oid) => found.leaves?.includes(oid));
   const hasLostLeaf = earlier.leaves?.some((oid) => found.leaves?.includes(oid) === false) === true;
   if ((lostFiles.length > 0 && !keepsPartitions) || hasLostLeaf || wasReattached(earlier, found)) causes.push(LOST_PARTITION);
-  if (causes.length > 0) return wantsTruncate(session, found.name, causes) ? causes : [];
   // Such a rewrite nearly always keeps the keys, but neither the catalog nor the log has the expression of USING.
   const mayHideDeletes = earlier.files !== found.files && (lostFiles.length > 0 || hasWiderKey(earlier, found, identifiers));
-  const rewrite = ['ALTER TABLE has rewritten its rows'];
-  return mayHideDeletes && wantsTruncate(session, found.name, rewrite) ? rewrite : [];
+  if (causes.length === 0 && mayHideDeletes) causes.push('ALTER TABLE has rewritten its rows');
+  return { fact: 'keys may be gone', causes };
 }
 
 /** The log has none of the changes that a partition got while it was detached. */
@@ -196,7 +179,7 @@ function wasReattached(earlier: Shape, { leaves = [], links = [] }: Shape): bool
 
 /** In the catalog, TRUNCATE of a partitioned table looks like VACUUM FULL. Only the first needs no decision of the user. */
 function mayBeTruncated({ setup }: Session, earlier: Shape, found: Shape): boolean {
-  if (!setup.keepsCopiesEqual || setup.options['truncate.rewritten.tables'] !== null || !earlier.partitions?.length) return false;
+  if (!setup.truncatesTopics || setup.options['truncate.rewritten.tables'] !== null || !earlier.partitions?.length) return false;
   const files = new Set(found.partitions);
   const isSame = earlier.version === found.version && earlier.key?.join() === found.key?.join();
   return isSame && earlier.partitions.every((file) => !files.has(file));
@@ -204,7 +187,7 @@ function mayBeTruncated({ setup }: Session, earlier: Shape, found: Shape): boole
 
 async function handleLostPartition(session: Session, table: Table, isTruncated: boolean = false): Promise<void> {
   const { shapes } = session.progress;
-  if (isTruncated || wantsTruncate(session, fullName(table), [LOST_PARTITION])) await refresh(session, table, [LOST_PARTITION], true);
+  await reportTable(session, table, { fact: isTruncated ? 'keys gone' : 'keys may be gone', causes: [LOST_PARTITION] });
   const { rewrittenAt: _place, ...shape } = shapes.of(table.oid)!;
   shapes.set(table.oid, shape);
 }
@@ -262,7 +245,7 @@ export async function trackUnseenMigrations(session: Session): Promise<void> {
     ({ oid }) => progress.tables.of(oid) === 'followed' && progress.shapes.of(oid) === undefined,
   );
   // This also finds harmless DDL, which must not show a table as out of date.
-  if (tables.length === 0 || (!setup.keepsCopiesEqual && setup.options['snapshot.altered.tables'] === null)) return;
+  if (tables.length === 0 || (!setup.truncatesTopics && setup.options['snapshot.altered.tables'] === null)) return;
   // The system columns have the transaction that created the table.
   const changed = await select<{ readonly oid: number; readonly names: string[] }>(
     client,
@@ -270,7 +253,7 @@ export async function trackUnseenMigrations(session: Session): Promise<void> {
      FROM pg_attribute a JOIN pg_attribute born ON born.attrelid = a.attrelid AND born.attname = 'ctid', pg_replication_slots
      WHERE a.attrelid = ANY ($1) AND a.attnum > 0 AND NOT a.attisdropped AND slot_name = $2
        AND ((NOT a.xmin = born.xmin AND age(a.xmin) BETWEEN 0 AND age(catalog_xmin)) OR ($3 AND a.attgenerated <> '')) GROUP BY a.attrelid`,
-    [tables.map(({ oid }) => oid), setup.slot, setup.keepsCopiesEqual],
+    [tables.map(({ oid }) => oid), setup.slot, setup.readsUnlogged],
   );
   for (const { oid, names } of changed) {
     const table = selection.tables.get(oid)!;
@@ -278,7 +261,8 @@ export async function trackUnseenMigrations(session: Session): Promise<void> {
     const causes = captured.map((name) => `the column ${name} was added or changed`);
     const { primary } = await findKeys(client, oid);
     const touchesKey = primary.length === 0 || setup.filters.choosesKey(table) || primary.some((name) => names.includes(name));
-    await refresh(session, table, causes, setup.keepsCopiesEqual && touchesKey && wantsTruncate(session, fullName(table), causes));
+    if (setup.truncatesTopics && touchesKey) await reportTable(session, table, { fact: 'keys may be gone', causes });
+    await reportTable(session, table, { fact: 'values changed', causes });
   }
 }
 
@@ -297,11 +281,11 @@ export async function trackLoggedColumns(session: Session, relation: Relation, t
     const known = [shape.key ?? [], ...(shape.formerKeys ?? []).map(({ columns }) => columns)];
     const isKnown = known.some((one) => keyNamesOf(shape, one).toSorted().join() === key.toSorted().join());
     if (key.length > 0 && !isKnown && !session.setup.filters.choosesKey(table))
-      await refresh(session, table, [`its key was (${key.join(', ')})`], true);
+      await reportLogged(session, table, `its key was (${key.join(', ')})`, true);
     return;
   }
   const isKeyMisnamed = identifiersOf(session, table, shape.columns, shape.key ?? []).some((name) => !logged.includes(name));
-  await refresh(session, table, [`the column ${misnamed} was renamed or dropped`], isKeyMisnamed);
+  await reportLogged(session, table, `the column ${misnamed} was renamed or dropped`, isKeyMisnamed);
   progress.shapes.set(relation.oid, withFormerNames(shape, logged));
 }
 
@@ -318,22 +302,18 @@ async function formerKeysOf({ client, progress }: Session, earlier: Shape | unde
   return keys.slice(-MAX_FORMER_KEYS);
 }
 
-/** @param hasLostKeys whether keys are known or declared to be gone */
-async function refresh(
-  session: Session,
-  table: Table,
-  causes: readonly string[],
-  hasLostKeys: boolean,
-  isCertain: boolean = false,
-): Promise<void> {
-  const { client, setup } = session;
-  if (hasLostKeys) reportOldKeys(session, fullName(table), causes);
-  const truncates = hasLostKeys && setup.keepsCopiesEqual;
-  if (causes.length === 0 || (awaitsAllRows(session, table) && !truncates)) return;
-  if (truncates) await checkReadable(session, table);
+async function reportLogged(session: Session, table: Table, cause: string, touchesKey: boolean): Promise<void> {
+  if (touchesKey) await reportTable(session, table, { fact: 'keys gone', causes: [cause] });
+  await reportTable(session, table, { fact: 'values changed', causes: [cause] });
+}
+
+async function reportTable(session: Session, table: Table, finding: TableFinding): Promise<void> {
+  const { client, setup, progress } = session;
+  if (finding.causes.length === 0 || (finding.fact === 'values changed' && awaitsAllRows(session, table))) return;
   const { primary, identity } = await findKeys(client, table.oid);
   const hasKey = primary.length > 0 || identity.length > 0 || setup.filters.choosesKey(table);
-  refreshTable(session, { table: fullName(table), causes, isCertain, hasKey, truncates });
+  report(session, { ...finding, table: fullName(table), hasKey });
+  if (progress.incremental.awaitsTruncate(fullName(table))) await checkReadable(session, table);
 }
 
 /** Every change of a row of the catalog gives it a new `xmin`. */

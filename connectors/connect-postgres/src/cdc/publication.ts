@@ -1,14 +1,5 @@
 /** Keeps the publication and the states of tables in step with the catalog. */
-import {
-  fullName,
-  missedDeletesAdvice,
-  ofCopies,
-  quoted,
-  reportDamage,
-  reportStaleValues,
-  signalAdvice,
-  type TableName,
-} from '@millrace/connect-sql/internal';
+import { fullName, quoted, report, signalAdvice, storeNote, type TableName } from '@millrace/connect-sql/internal';
 import { literal } from '../connection.js';
 import type { Table } from './catalog.js';
 import { trackProtectedColumns } from './former-names.js';
@@ -33,7 +24,7 @@ export function adoptTables({ selection, progress }: Session): void {
 export function planSnapshot({ selection, progress, setup }: Session): void {
   progress.snapshot = {};
   // The snapshot has the results of all earlier migrations, but only a comparison shows that it needs a truncate event.
-  for (const oid of setup.keepsCopiesEqual ? [] : progress.shapes.oids) progress.shapes.delete(oid);
+  for (const oid of setup.truncatesTopics ? [] : progress.shapes.oids) progress.shapes.delete(oid);
   for (const table of selection.captured)
     progress.tables.set(table.oid, setup.takesSnapshots && setup.isInSnapshots(fullName(table)) ? 'pending' : 'followed');
 }
@@ -67,11 +58,10 @@ export function trackTables(session: Session): void {
 
 /** The status names an unpublished table only until it returns, but its snapshot then removes no rows. The copy mode acts at that return. */
 function leaveOut(session: Session, table: Table): void {
-  const { progress, setup } = session;
+  const { progress } = session;
   progress.tables.set(table.oid, 'ignored');
-  if (setup.keepsCopiesEqual || progress.shapes.of(table.oid) === undefined) return;
-  const problem = `No record shows the rows of ${fullName(table)} that were deleted while the publication lacked it`;
-  reportDamage(session, `deletes in ${fullName(table)}`, `${problem}. ${missedDeletesAdvice(setup, fullName(table))}`, ofCopies);
+  if (progress.shapes.of(table.oid) !== undefined)
+    report(session, { fact: 'table unpublished', table: fullName(table), causes: ['the publication lacked it'] });
 }
 
 /** Only a publication of all tables is sure to have each change since the swap. With another one, leaving the snapshot out would lose rows. */
@@ -96,7 +86,8 @@ export function trackName(session: Session, table: TableName & { readonly oid: n
   if (!setup.declinesRepeats) return progress.tables.set(table.oid, 'pending');
   if (setup.options['snapshot.altered.tables'] === false) return;
   const problem = `${name} had another name, and its rows are not sent again without snapshot.altered.tables=true`;
-  reportStaleValues(session, name, problem, `If a copy needs them, signal a snapshot. ${signalAdvice(setup, name)}`);
+  const advice = `If a copy needs them, signal a snapshot. ${signalAdvice(setup, name)}`;
+  storeNote(session, 'values missing', { subject: `values in ${name}`, problem, advice, staleTable: name });
 }
 
 /**
@@ -138,7 +129,7 @@ function checkDeferrableKeys({ selection, setup }: Session): void {
   for (const table of selection.captured) {
     if (!table.hasDeferrableKey || setup.filters.choosesKey(table)) continue;
     const problem = `The primary key of ${fullName(table)} is deferrable. A statement that shifts or swaps keys then deletes rows in copies. Make it NOT DEFERRABLE, or choose another key with message.key.columns.`;
-    if (setup.keepsCopiesEqual) throw new Error(`${problem} If its values never change, name its own columns there.`);
+    if (setup.ruleOf('deferrable key') === 'fail') throw new Error(`${problem} If its values never change, name its own columns there.`);
     setup.warn(problem);
   }
 }
@@ -149,7 +140,7 @@ function checkDeferrableKeys({ selection, setup }: Session): void {
  */
 async function unpublishBlockedTables(session: Session): Promise<void> {
   const { client, setup, selection, progress } = session;
-  if (!setup.keepsCopiesEqual || !selection.addsTables) return;
+  if (setup.ruleOf('table returned') !== 'replace' || !selection.addsTables) return;
   const named = new Set(selection.publication?.named);
   const blocked = [...selection.captured].filter(
     (table) =>
@@ -208,7 +199,7 @@ function statementOf(session: Session, isStart: boolean): string | null {
     mode === 'all_tables' ? [...selection.tables.values()].filter((one) => !one.isPartitioned && !selection.hasIdentity(one)) : [];
   if (keyless.length > 0) throw missingIdentity(session, keyless, 'set publication.autocreate.mode=filtered');
   const tables = mode === 'all_tables' ? 'FOR ALL TABLES' : list && `FOR TABLE ${list}`;
-  const generated = setup.keepsCopiesEqual && server.version >= 180_000 ? `, ${WITH_GENERATED}` : '';
+  const generated = setup.readsUnlogged && server.version >= 180_000 ? `, ${WITH_GENERATED}` : '';
   const comment = mode === 'filtered' ? `; COMMENT ON PUBLICATION ${quoted(name)} IS ${literal(OWN_PUBLICATION)}` : '';
   return `CREATE PUBLICATION ${quoted(name)} ${tables} WITH (publish_via_partition_root = ${options['publish.via.partition.root']}${generated})${comment}`;
 }
@@ -219,7 +210,8 @@ async function setIdentities(session: Session, isStart: boolean): Promise<void> 
   const tables = isStart
     ? selection.captured
     : selection.missing.filter(
-        (table) => table.isOwned && (setup.keepsCopiesEqual || (selection.addsTables && !selection.isPublished(table))),
+        (table) =>
+          table.isOwned && (setup.ruleOf('only inserts published') === 'fail' || (selection.addsTables && !selection.isPublished(table))),
       );
   let hasMatch = false;
   for (const captured of tables) {

@@ -1,5 +1,5 @@
 /** A topic belongs to a name, so it keeps the rows of each table that has had that name. */
-import { fullName, handleReusedName, warnOfRename } from '@millrace/connect-sql/internal';
+import { fullName, report, warnOfRename } from '@millrace/connect-sql/internal';
 import type { Table } from './catalog.js';
 import type { Relation } from './pgoutput.js';
 import type { Session } from './session.js';
@@ -16,7 +16,7 @@ export function forgetShapes(session: Session): void {
     if (table !== undefined && progress.tables.of(oid) !== 'ignored') continue;
     if (table === undefined) setup.warn(`${name} was dropped, and no record removes its rows from its topic.`);
     // Its deletes pass by from now on.
-    else if (setup.keepsCopiesEqual) progress.shapes.vacate(fullName(table), null);
+    else if (setup.ruleOf('table returned') === 'replace') progress.shapes.vacate(fullName(table), null);
     progress.shapes.delete(oid);
     stamps.delete(oid);
   }
@@ -29,13 +29,12 @@ export function forgetShapes(session: Session): void {
 
 /** A table can come and go, or get its name back, before the catalog is read. Only the log then shows which topic has got its changes. */
 export function trackLoggedName(session: Session, relation: Relation): void {
-  const { selection, progress, setup } = session;
+  const { selection, progress } = session;
   const table = selection.tables.get(relation.oid);
   const name = table === undefined ? null : fullName(table);
   if (name === fullName(relation)) return;
   if (selection.targetOf(relation) === relation) progress.shapes.vacate(fullName(relation), name);
-  // The topic of today lacks these changes. It may also be new, so only the copy mode acts on that.
-  if (setup.keepsCopiesEqual && table !== undefined && selection.captured.has(table)) replaceRows(session, table);
+  if (table !== undefined && selection.captured.has(table)) replaceRows(session, table, 'name missed');
   trackReusedNames(session);
 }
 
@@ -45,16 +44,16 @@ function trackReusedNames(session: Session): void {
     const state = progress.tables.of(table.oid);
     // A snapshot of a table that is not published yet would miss later changes.
     if (!progress.shapes.isVacated(fullName(table)) || state === undefined || state === 'ignored') continue;
-    replaceRows(session, table);
+    replaceRows(session, table, 'name reused');
     progress.shapes.occupy(fullName(table));
   }
 }
 
-function replaceRows(session: Session, table: Table): void {
-  const { progress, setup } = session;
-  handleReusedName(session, fullName(table));
+function replaceRows(session: Session, table: Table, fact: 'name reused' | 'name missed'): void {
+  const { progress } = session;
+  const isPlanned = report(session, { fact, table: fullName(table), causes: ['it has taken over a topic that may have other rows'] });
   // The rows of a blocking snapshot would only be sent again.
-  if (!setup.keepsCopiesEqual || !awaitsAllRows(session, table)) return;
+  if (!isPlanned || !awaitsAllRows(session, table)) return;
   progress.tables.set(table.oid, 'followed');
   // A rename starts a snapshot only if the former name is known.
   progress.tables.noteName(table.oid, fullName(table));

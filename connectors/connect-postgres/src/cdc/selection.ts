@@ -133,7 +133,7 @@ export class Selection {
   /** The generated columns of the replica identity that the publication lacks, or would lack if it had the table. */
   unloggedIdentityOf(table: Table): Table['generatedIdentity'] {
     const hasStored = (leaf: Table, name: string): boolean =>
-      this.hasColumnList(leaf.oid) ? this.limitsOf(leaf).hasColumn(name) : (this.publication?.hasGenerated ?? this.#setup.keepsCopiesEqual);
+      this.hasColumnList(leaf.oid) ? this.limitsOf(leaf).hasColumn(name) : (this.publication?.hasGenerated ?? this.#setup.readsUnlogged);
     return this.leavesOf(table).flatMap((leaf) =>
       leaf.generatedIdentity.filter(({ name, isStored }) => !isStored || !hasStored(leaf, name)),
     );
@@ -142,6 +142,11 @@ export class Selection {
   /** Whether the server sends at least the inserts of a table. One that has got a key counts only when it is fully published. */
   isPublished(table: Table): boolean {
     return this.isFullyPublished(table) || (this.#inserts?.includes(table.oid) === true && !this.hasIdentity(table));
+  }
+
+  /** Whether the task needs more of a table that is not fully published than it gets. */
+  needsIdentity(table: Table): boolean {
+    return !this.isPublished(table) || this.#setup.ruleOf('only inserts published') === 'fail';
   }
 
   /** Whether the server sends all changes of a table, under its name or under those of all its partitions. */

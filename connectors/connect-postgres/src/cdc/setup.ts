@@ -29,6 +29,10 @@ export class Setup extends CaptureSetup<CdcOptions> {
   readonly isDebezium: boolean;
   /** Whether the user has declined to get rows again because their table has a new name. */
   readonly declinesRepeats: boolean;
+  /** Whether the task sends truncate events of its own. Only the shapes of tables show when they are due, so it must never miss one. */
+  readonly truncatesTopics: boolean = this.ruleOf('keys gone') === 'truncate';
+  /** Whether records get the generated columns and the large values that a copy needs and the log lacks. */
+  readonly readsUnlogged: boolean = this.ruleOf('value not logged') === 'read';
   readonly reselections: readonly Reselection[];
   readonly identities: readonly WantedIdentity[];
   /** The prefixes of logical messages. Null if none is captured. */
@@ -61,7 +65,7 @@ export class Setup extends CaptureSetup<CdcOptions> {
       throw new ConfigError(`flush.lsn.source=${config['flush.lsn.source']}: expected true or false`);
     this.isDebezium = isDebezium;
     const repeats = options['snapshot.altered.tables'];
-    this.declinesRepeats = this.routesOutbox ? repeats !== true : repeats === false && !this.keepsCopiesEqual;
+    this.declinesRepeats = this.routesOutbox ? repeats !== true : repeats === false && this.ruleOf('values changed') !== 'snapshot';
     this.reselections = reselectionsOf(options['post.processors'], config);
     this.identities = options['replica.identity.autoset.values']
       .split(',')

@@ -52,7 +52,7 @@ export class PostgresSnapshots extends SignalledSnapshots<Session, Moment> {
   protected async lock(job: SnapshotJob): Promise<LockedSource<Moment> | null> {
     const { client, progress, setup } = this.session;
     const source = this.#find(job.table);
-    const isRepair = setup.keepsCopiesEqual && job.mayBlock === true;
+    const isRepair = setup.truncatesTopics && job.mayBlock === true;
     // A table that is not published is read again when it returns.
     if (source === undefined || (isRepair && progress.tables.of(source.oid) === 'ignored')) return null;
     await lockTable(client, source);

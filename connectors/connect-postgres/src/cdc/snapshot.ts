@@ -83,7 +83,7 @@ async function* readTable(session: Session, client: Client, source: Table): Asyn
   const { oid } = source;
   const { last, queries } = progress.snapshot;
   await lock(session, client, source);
-  if (setup.keepsCopiesEqual) await trackMigrations(session, [source]);
+  if (setup.truncatesTopics) await trackMigrations(session, [source]);
   const { table, keys, key, condition } = await describeLocked(session, client, source);
   const own = queries?.[oid] ?? setup.queries.get(fullName(source));
   // Offsets hold the last key, so it must be one that records show anyway.

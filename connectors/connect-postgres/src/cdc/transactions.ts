@@ -104,7 +104,7 @@ export class Transactions {
         return this.#inside(await this.#change(message, lsn));
       case 'TRUNCATE':
         this.#count(message.tag, lsn, false);
-        if (setup.keepsCopiesEqual) await this.#trackTruncations(message.oids);
+        if (setup.truncatesTopics) await this.#trackTruncations(message.oids);
         return this.#inside(message.oids.flatMap((oid) => this.#truncation(this.#relations.get(oid)!, lsn)));
       case 'MESSAGE': {
         if (this.#open === null) progress.lastCommit = lsn;
@@ -215,7 +215,7 @@ export class Transactions {
           described.table.changesKey(before, after),
         );
         this.bytesRead += sizeOf(after);
-        if (session.setup.keepsCopiesEqual) unread = columns.filter((name) => logged[name] === undefined && after![name] === null);
+        if (session.setup.readsUnlogged) unread = columns.filter((name) => logged[name] === undefined && after![name] === null);
       }
     }
     const changes = described.table.changes(operations[message.tag], before, after, this.#moment(lsn));
@@ -239,12 +239,12 @@ export class Transactions {
 
   #truncation({ relation, described }: Known, lsn: bigint): Change[] {
     if (described === null) return [];
-    const { progress, setup } = this.#session;
+    const { progress } = this.#session;
     const { table } = described;
     progress.incremental.discard(fullName(table.name));
     // In the topic of its partitioned table, the truncation of one partition would remove the rows of all.
     const changes = table.name === relation ? table.changes('t', null, null, this.#moment(lsn)) : [];
-    if (changes.length === 0 && !setup.keepsCopiesEqual) reportSkippedTruncate(this.#session, fullName(relation));
+    if (changes.length === 0) reportSkippedTruncate(this.#session, fullName(relation));
     return changes;
   }
 

@@ -1,7 +1,7 @@
 /** A renamed table has a new topic. A sink cannot tell a topic that has ended from a quiet one, so only the source can show this. */
 import type { TableName } from '../table-filter.js';
 import { topicName } from './names.js';
-import type { Reporter } from './refresh.js';
+import type { Reporter } from './findings.js';
 import type { VacatedName } from './vacated-names.js';
 
 export function warnOfRename({ setup }: Reporter, former: string, name: string): void {

@@ -4,6 +4,7 @@ import { ConfigError, type Config, type Schema, type SourcePosition } from '@mil
 import { describeChange, fieldChanges } from '@millrace/connect/internal';
 import type { ConsumerOptions } from '@millrace/consumer';
 import type { Logger } from '@millrace/platform';
+import { ruleOf, type CaptureMode, type Fact } from './copy-rules.js';
 import { Filters, matcherOf, type Matcher } from './filters.js';
 import { Masks } from './masks.js';
 import { choiceIn, routesOnlyOutbox, routesOutbox, type CaptureOptions } from './options.js';
@@ -24,11 +25,8 @@ export class CaptureSetup<Options extends CaptureOptions> {
   readonly masks: Masks;
   readonly takesSnapshots: boolean;
   readonly isInSnapshots: Matcher;
-  /** Whether the task repairs what the log lacks with a truncate event and a snapshot, and fails if it cannot. */
-  readonly keepsCopiesEqual: boolean;
+  readonly mode: CaptureMode;
   readonly routesOutbox: boolean;
-  /** Whether all records become the events of an outbox, so that no consumer can keep a copy. */
-  readonly isOnlyOutbox: boolean;
   /** Whether keys are partitioned by their values. The task sets it at its start. */
   ordersKeys = false;
   /** The former names of the renamed tables that the status shows. */
@@ -66,9 +64,9 @@ export class CaptureSetup<Options extends CaptureOptions> {
       if (!pattern.test(text)) throw new ConfigError(`${option}=${text}: expected ${expected}`);
     };
     demand('skipped.operations', /^(?:none|[cudt](?:,[cudt])*|)$/, 'none, or some of c, u, d and t');
-    this.keepsCopiesEqual = options['keep.copies.equal'];
+    const otherMode = routesOnlyOutbox(config) ? 'outbox' : 'events';
+    this.mode = options['keep.copies.equal'] ? 'copy' : otherMode;
     this.routesOutbox = routesOutbox(config);
-    this.isOnlyOutbox = routesOnlyOutbox(config) && !this.keepsCopiesEqual;
     demand('unavailable.value.placeholder', /^(?!hex:)|^hex:(?:[\da-fA-F]{2})+$/, 'pairs of hexadecimal digits after hex:');
     demand('signal.data.collection', /^$|.\../, `${level}.table`);
     for (const [name, ...choices] of olderChoices)
@@ -77,7 +75,7 @@ export class CaptureSetup<Options extends CaptureOptions> {
     demand('signal.enabled.channels', /^(?:(?:source|kafka|jmx)(?:,|$))*$/i, 'source, kafka or both');
     this.hidesColumns = Object.keys(config).some((name) => /^column\.(?:exclude|blacklist|mask|truncate)/.test(name));
     const lists = `${options['column.include.list'].join()};${options['column.exclude.list'].join()}`;
-    this.storedOptions = { ...(lists !== ';' && { column_filter: crc32(lists) }), ...(this.keepsCopiesEqual && { copy_mode: true }) };
+    this.storedOptions = { ...(lists !== ';' && { column_filter: crc32(lists) }), ...(this.mode === 'copy' && { copy_mode: true }) };
     const channels = options['signal.enabled.channels'].map((name) => name.toLowerCase());
     this.signalTable = channels.includes('source') ? options['signal.data.collection'] : null;
     this.signalConsumer = channels.includes('kafka') ? signalConsumerOptions(options, config) : null;
@@ -90,6 +88,10 @@ export class CaptureSetup<Options extends CaptureOptions> {
     if (channels.includes('jmx')) this.warn('signal.enabled.channels: jmx has no effect, because the worker has no JMX server.');
     if (options['signal.kafka.topic'] && this.signalConsumer === null)
       this.warn('signal.kafka.topic has no effect until you add kafka to signal.enabled.channels.');
+  }
+
+  ruleOf(fact: Fact): ReturnType<typeof ruleOf> {
+    return ruleOf(fact, this.mode);
   }
 
   /** Logs how the schema of a table's rows differs from its previous one. */

@@ -3,7 +3,7 @@ import type { SourceRecord } from '@millrace/connect';
 import type { CapturedTable } from './captured-table.js';
 import { ChunkReader, emptyChunk, type ChunkSource } from './chunks.js';
 import type { SnapshotJob } from './incremental-snapshot.js';
-import { reportDamage } from './refresh.js';
+import { reportDamage } from './findings.js';
 import { StartAgain, type CaptureSession } from './sessions.js';
 import { parseSignal, type Signal } from './signals.js';
 
@@ -83,7 +83,7 @@ export abstract class SignalledSnapshots<Session extends CaptureSession, Moment>
       if (this.isOutage(error) || error instanceof StartAgain || job.truncates === true) throw error;
       context.logger.error('giving up an incremental snapshot', { table: job.table, error: (error as Error).message });
       // Copies may be empty by now. A blocking snapshot needs no key, and fails the task if it cannot read the table either.
-      if (setup.keepsCopiesEqual && job.mayBlock === true) this.planBlocking(job.table, null);
+      if (setup.ruleOf('values changed') === 'snapshot' && job.mayBlock === true) this.planBlocking(job.table, null);
       progress.incremental.stop((one) => one === job);
     }
     await client.query('ROLLBACK');

@@ -1,14 +1,14 @@
 /** Some options are a part of the format of a topic, so offsets keep them. */
 import { isAuto } from '@millrace/connect/internal';
 import { signalAdvice } from './advice.js';
-import { reportDamage, reportToCopies } from './refresh.js';
+import { reportDamage, storeNote } from './findings.js';
 import type { CaptureTask } from './sessions.js';
 
 /** Call it at the start of a task. @param wasCopyMode what an offset without `ordered_partitions` shows, if anything */
 export function resumeOptions(task: CaptureTask, wasCopyMode: boolean | null): void {
   const { context, setup } = task;
   const offset = context.offsetOf(task.partition);
-  if (setup.keepsCopiesEqual && isAuto(context.config['keep.copies.equal']) && offset !== null && offset['copy_mode'] !== true)
+  if (setup.mode === 'copy' && isAuto(context.config['keep.copies.equal']) && offset !== null && offset['copy_mode'] !== true)
     throw new Error(
       'The stored offset is not from the copy mode, which is the default for this configuration. Set keep.copies.equal=true to send all rows of a table again after a migration, and truncate events. If a consumer must not get rows again, set keep.copies.equal=false.',
     );
@@ -16,7 +16,8 @@ export function resumeOptions(task: CaptureTask, wasCopyMode: boolean | null): v
   const filter = offset?.['column_filter'];
   if (filter === undefined || filter === setup.storedOptions['column_filter']) return;
   const advice = 'If they capture more columns, copies lack those values until you signal a snapshot. Otherwise dismiss this note.';
-  reportToCopies(task, 'older rows', 'The lists of columns have changed', `${advice} ${signalAdvice(setup, null)}`);
+  const problem = 'The lists of columns have changed';
+  storeNote(task, 'values missing', { subject: 'older rows', problem, advice: `${advice} ${signalAdvice(setup, null)}` });
 }
 
 /** Only `ordered.partitions` itself changes how the keys of a running connector are partitioned. */
