@@ -40,7 +40,6 @@ export const miniSearch = {
     fuzzy: (term) => (term.length > 5 ? 1 : false),
     boostDocument: (id, term) => {
       if (term.startsWith('=')) return 3;
-      if (id.includes('/docs/faq')) return 1.5;
       if (id.includes('/CONTRIBUTING')) return 0.3;
       return /\/docs\/(reference\/|configuration|porting-|architecture|log-format|upgrading)/.test(id) ? 0.3 : 1;
     },
