@@ -138,7 +138,7 @@ test('the README and then Getting started work in one directory', { timeout: INS
   await reader.follow('docs/getting-started.md');
 
   expect(Object.fromEntries(reader.outputs)).toMatchObject({
-    'npx millrace consume greetings --from-beginning --max-messages 1': expect.stringMatching(/^hello$/m),
+    'node hello.mjs': 'hello\n',
     'curl -sS http://127.0.0.1:8081/subjects/names-value/versions/latest': expect.stringContaining('"version":1'),
     'node consume.mjs': 'customer-7 pays 40 for a lamp\n',
     'npx millrace consume orders --from-beginning --max-messages 1': expect.stringContaining('{"item":"lamp","price":40}\n'),
