@@ -1,4 +1,4 @@
-/** The test of a bug that is not fixed yet. It needs an entry under "Known bugs" in docs/limitations.md. */
+/** The test of a bug that is not fixed yet. It needs an entry under "Known bugs" in docs/limitations.md, and a line in tests/known-bugs.md. */
 import { test } from 'vitest';
 
 /**
@@ -19,5 +19,7 @@ export async function expectFailure(failure: string | RegExp, body: () => unknow
     if (matches(message)) return;
     throw new Error(`expected the known failure "${String(failure)}", but got: ${message}`, { cause: error });
   }
-  throw new Error('the known bug is fixed: make this an ordinary test, and delete its entry in docs/limitations.md');
+  throw new Error(
+    'the known bug is fixed: make this an ordinary test, and delete its entries in docs/limitations.md and tests/known-bugs.md',
+  );
 }

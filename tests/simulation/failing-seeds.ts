@@ -1,4 +1,4 @@
-/** Seeds that fail because of a bug that is not fixed yet. Each needs an entry under "Known bugs" in docs/limitations.md. */
+/** Seeds that fail because of a bug that is not fixed yet. Each needs an entry in docs/limitations.md, and a line in tests/known-bugs.md. */
 import type { Job } from './seed-process.js';
 
 export interface FailingSeed {
