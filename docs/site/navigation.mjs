@@ -15,7 +15,7 @@ const sections = [
     paths: [
       'README',
       ...docs('getting-started', 'how-it-works', 'installation', 'before-production', 'features', 'guarantees', 'performance'),
-      ...docs('limitations', 'troubleshooting', 'faq', 'README'),
+      ...docs('limitations', 'troubleshooting', 'README'),
     ],
     groups: [{ text: 'Examples', paths: ['examples/README', 'examples/*/README', 'examples/*'] }],
   },
@@ -25,15 +25,14 @@ const sections = [
     paths: [
       ...guides('producing', 'consuming', 'retries', 'queues', 'scheduling', 'exactly-once', 'recipes-for-consumers'),
       ...guides('outbox', 'request-reply', 'erasing-data'),
-      ...guides('typed-topics', 'schemas', 'schemas-in-ci', 'testing', 'monitoring-clients', 'nestjs', '*'),
+      ...guides('typed-topics', 'schemas', 'schemas-in-ci', 'schema-registry', 'testing', 'monitoring-clients', 'nestjs', '*'),
     ],
   },
   {
     text: 'Operate',
     paths: [
-      ...guides('command-line'),
-      'apps/console/README',
-      ...docs('operations', 'containers', 'kubernetes', 'security', 'monitoring', 'recovery', '*'),
+      ...guides('command-line', 'console'),
+      ...docs('operations', 'tuning', 'containers', 'kubernetes', 'security', 'monitoring', 'recovery', '*'),
       ...guides('forking-topics'),
     ],
     groups: [{ text: 'Upgrading', paths: [...docs('upgrading'), 'CHANGELOG'] }],
@@ -42,6 +41,7 @@ const sections = [
     text: 'Streams and Connect',
     paths: [
       ...guides('streams', 'streams-state', 'streams-*'),
+      ...guides('connect*'),
       'packages/connect/README',
       ...guides('*change-data-capture', 'copy-a-database'),
     ],
@@ -57,7 +57,7 @@ const sections = [
       { text: 'Programs and packages', paths: ['apps/*', 'packages/*'] },
     ],
   },
-  { text: 'Internals', paths: [...docs('architecture', 'log-format'), 'CONTRIBUTING', 'docs/releasing', '*'] },
+  { text: 'Internals', paths: [...docs('architecture', 'internals/*'), 'CONTRIBUTING', 'docs/releasing', '*'] },
 ];
 
 const pathsOf = ({ paths, groups = [] }) => [...paths, ...groups.flatMap(pathsOf)];
