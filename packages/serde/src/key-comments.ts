@@ -30,7 +30,7 @@ export async function keyCommentsRefusal(
   if (same === null) return null;
   return (
     `The schema differs from version ${same.version} of subject ${subject} only in comments or spelling, but a new ID would move keys to other partitions. ` +
-    'Restore the text of that version and of its imports. To move the keys, use `millrace schema register --move-keys`.'
+    'Restore the text of that version and of its imports. To move the keys, use `millrace schema register --move-keys`, and give their serializers the new ID as useSchemaId.'
   );
 }
 
@@ -57,7 +57,7 @@ async function versionWithOtherComments(
 }
 
 /** The canonical text of a Protobuf file has no comments. */
-function withoutComments({ schemaType, canonicalString, referenced }: AnySchema): string {
+export function withoutComments({ schemaType, canonicalString, referenced }: AnySchema): string {
   const bare = (text: string): unknown => {
     if (schemaType === 'AVRO') return JSON.parse(text, (name, value: unknown) => (name === 'doc' ? undefined : value));
     return schemaType === 'JSON' ? withoutAnnotations(text) : text;

@@ -1,6 +1,7 @@
 /** The schema ID is a part of a key's bytes. So keys get a new version only if the program or the subject's owner asks for one. */
 import type { SchemaFormat } from './codec.js';
 import { currentVersion, findSchema, MAX_SEARCHED_VERSIONS, undefinedIfUnusable } from './find-schema.js';
+import { withoutComments } from './key-comments.js';
 import type { FindOptions, OwnSchema } from './own-schema.js';
 import { parseRegistered } from './references.js';
 import type { RegisteredSchema, SchemaRegistry, SubjectVersion } from './registry/registry-api.js';
@@ -32,16 +33,42 @@ export async function existingKeySchema(
   if (exact !== undefined) return exact;
   const same = await withSameEncoding(registry, latest, own, format, options);
   if (same.length > 1)
-    throw new TypeError(
-      `subject ${subject} lacks the schema of the keys, but several versions have its encoding: ` +
-        `${same.map(({ version, id }) => `version ${version} (ID ${id})`).join(', ')}. The wrong one would move keys to other partitions. ` +
-        "Leave out autoRegister, and set useSchemaId to the ID that the topic's keys have. It is in the four bytes after a key's first byte",
-    );
+    throw new TypeError(`subject ${subject} lacks the schema of the keys, but several versions have its encoding: ` + choiceAdvice(same));
   if (same.length === 1 || mayMove) return same[0];
   throw new TypeError(
     `the schema of the keys differs from every version of subject ${subject}, and a new schema ID would move keys to other partitions. ` +
       `To keep the existing keys, restore their schema, or set useSchemaId to their ID, which is ${latest.id} for the latest version. ` +
       'To move them, register the new version yourself, or set autoRegister: true',
+  );
+}
+
+/**
+ * Nothing shows which of two versions that differ only in comments the topic's keys have, not even the program's own text.
+ * @throws TypeError if `chosen` is one of such versions
+ */
+export async function refuseCommentedVersions(registry: SchemaRegistry, subject: string, chosen: RegisteredSchema): Promise<void> {
+  const latest = await currentVersion(registry, subject).catch(explainDenied);
+  if (latest === undefined || latest.version === 1) return;
+  const versions: SubjectVersion[] = [latest];
+  for (let version = latest.version - 1; version > Math.max(0, latest.version - MAX_SEARCHED_VERSIONS); version--) {
+    const found = await registry.version(subject, version).catch(undefinedIfUnusable);
+    if (found !== undefined) versions.unshift(found);
+  }
+  const meaningOf = async (schema: RegisteredSchema): Promise<string> =>
+    JSON.stringify([withoutComments(await parseRegistered(registry, schema)), schema.metadata, schema.ruleSet]);
+  const own = await meaningOf(versions.find(({ id }) => id === chosen.id) ?? { subject, ...chosen });
+  const same: SubjectVersion[] = [];
+  for (const version of versions) if ((await meaningOf(version).catch(undefinedIfUnusable)) === own) same.push(version);
+  if (same.every(({ id }) => id === chosen.id)) return;
+  throw new TypeError(
+    `subject ${subject} has versions of the keys' schema that differ only in comments or spelling: ${choiceAdvice(same)}. Or delete the version that no key has`,
+  );
+}
+
+function choiceAdvice(versions: readonly RegisteredSchema[]): string {
+  return (
+    `${versions.map(({ version, id }) => `version ${version} (ID ${id})`).join(', ')}. The wrong one would move keys to other partitions. ` +
+    "Leave out autoRegister, and set useSchemaId to the ID that the topic's keys have. It is in the four bytes after a key's first byte"
   );
 }
 

@@ -2,7 +2,7 @@
 import { checkCompatibility, type AnySchema } from '@millrace/schema';
 import type { SchemaFormat } from './codec.js';
 import { findSchema } from './find-schema.js';
-import { existingKeySchema, registersEveryChange } from './key-schema.js';
+import { existingKeySchema, refuseCommentedVersions, registersEveryChange } from './key-schema.js';
 import type { FindOptions, OwnSchema } from './own-schema.js';
 import { RegistryError } from './registry/registry-error.js';
 import type { RegisteredSchema } from './registry/registry-api.js';
@@ -10,6 +10,23 @@ import type { SchemaChoiceOptions, SchemaContract, SerializerOptions } from './s
 
 /** @throws RegistryError; TypeError if the options require a schema that was not given */
 export async function chooseSchema(
+  subject: string,
+  own: OwnSchema | undefined,
+  format: SchemaFormat<unknown>,
+  options: SerializerOptions & SchemaContract,
+  checkNew: NonNullable<FindOptions['checkNew']>,
+): Promise<RegisteredSchema> {
+  const chosen = await selectSchema(subject, own, format, options, checkNew);
+  const isNamed = options.useSchemaId !== undefined && !isAutoRegistering(options);
+  if (keepsId(subject, options) && !isNamed) await refuseCommentedVersions(options.registry, subject, chosen);
+  return chosen;
+}
+
+function keepsId(subject: string, options: SerializerOptions): boolean {
+  return !(registersEveryChange in options) && (options.part === undefined ? subject.endsWith('-key') : options.part === 'key');
+}
+
+async function selectSchema(
   subject: string,
   own: OwnSchema | undefined,
   format: SchemaFormat<unknown>,
@@ -24,9 +41,8 @@ export async function chooseSchema(
     ...(metadata && { metadata }),
     ...(ruleSet && { ruleSet }),
   };
-  const keepsId = !(registersEveryChange in options) && (options.part === undefined ? subject.endsWith('-key') : options.part === 'key');
   const kept = async (needed: OwnSchema): Promise<RegisteredSchema | undefined> =>
-    keepsId ? existingKeySchema(registry, subject, needed, format, find, options.autoRegister === true) : undefined;
+    keepsId(subject, options) ? existingKeySchema(registry, subject, needed, format, find, options.autoRegister === true) : undefined;
   if (find.isRegistering) {
     const needed = needOwn(own, 'autoRegister');
     return (await kept(needed)) ?? needed.registerIn?.(subject, find) ?? findSchema(registry, subject, needed, find);

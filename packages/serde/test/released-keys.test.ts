@@ -4,6 +4,7 @@ import avsc from 'avsc';
 import { describe, expect, test } from 'vitest';
 import { z } from 'zod';
 import { avroSerializer, defineTopic, json, jsonSerializer, protobufSerializer } from '@millrace/serde';
+import { registersEveryChange } from '@millrace/serde/internal';
 import { FakeRegistry } from './fake-registry.js';
 import { avroKey, hex, jsonKey, keptKeys, PROTO_KEY, standardKeys } from './released-keys.js';
 
@@ -112,20 +113,51 @@ test.each([
   expect([moved.slice(0, 10), await write(create, options, key)]).toEqual(['0000000003', moved]);
 });
 
-test.each([undefined, true, false])(
-  'keys need their exact version or an ID if several have their encoding (autoRegister: %s)',
-  async (autoRegister) => {
-    const { fake, write, id, registered } = topicOf('avro');
-    fake.register('t-key', { schema: JSON.stringify(withField({ doc: 'A' })) });
-    expect(await write(avroSerializer, { schema: avroKey, autoRegister }, { id: 7 })).toBe(registered);
-    const schema = withField({ doc: 'B' });
+test.each([undefined, true, false])('keys need an ID if several have their encoding (autoRegister: %s)', async (autoRegister) => {
+  const { fake, write, id, registered } = topicOf('avro');
+  fake.register('t-key', { schema: JSON.stringify(withField({ doc: 'A' })) });
+  for (const schema of [avroKey, withField({ doc: 'A' }), withField({ doc: 'B' })]) {
     await expect(write(avroSerializer, { schema, autoRegister }, { id: 7 })).rejects.toThrow(
       /version 1 \(ID 2\), version 2 \(ID 3\).*useSchemaId/,
     );
     expect(await write(avroSerializer, { schema, useSchemaId: id }, { id: 7 })).toBe(registered);
-    expect(fake.stored).toHaveLength(3);
-  },
-);
+  }
+  expect(fake.stored).toHaveLength(3);
+});
+
+describe.each([
+  ['avro', { schema: JSON.stringify(withField({ doc: 'A' })) }],
+  ['json', { schemaType: 'JSON', schema: JSON.stringify({ ...jsonKey, description: 'A' }) }],
+  ['protobuf', { schemaType: 'PROTOBUF', schema: `${PROTO_KEY}\n// A` }],
+])('%s keys whose subject has got a version with another comment', (format, commented) => {
+  const { create, key } = formats[format];
+
+  function withComment() {
+    const topic = topicOf(format);
+    topic.fake.stored.push({ ...commented, subject: 't-key', version: 2, id: 9, guid: topic.fake.stored[0].guid });
+    return topic;
+  }
+
+  test.each([{ schema: commented.schema }, { useLatestVersion: true }])(
+    'fail, and keep their bytes after each remedy (%#)',
+    async (options) => {
+      const { fake, write, id, registered } = withComment();
+      await expect(write(create, options, key)).rejects.toMatchObject({
+        message: expect.stringMatching(/only in comments.*useSchemaId.*delete the version/),
+        isBadRecord: false,
+      });
+      expect(await write(create, { useSchemaId: id }, key)).toBe(registered);
+      fake.stored.pop();
+      expect(await write(create, options, key)).toBe(registered);
+    },
+  );
+
+  test("get that version from Connect's converters, as values do", async () => {
+    const { write } = withComment();
+    for (const options of [{ [registersEveryChange]: true }, { part: 'value', subjectName: () => 't-key' }])
+      expect(await write(create, { useLatestVersion: true, ...options }, key)).toMatch(/^0000000009/);
+  });
+});
 
 test.each([
   ['Avro', avroSerializer, (doc) => withField({ doc })],
