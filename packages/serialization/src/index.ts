@@ -1,5 +1,5 @@
 /** How keys and values become bytes; see README.md. */
-export { bytes, isPlainJson, json, text, type JsonOptions } from './ready-made.js';
+export { bytes, hasJsonDate, isPlainJson, json, text, type JsonOptions } from './ready-made.js';
 export type { RecordHeaders } from './record-headers.js';
 export { SerdeError, type Part, type SerdeErrorPlace, type SerdeErrorReason } from './serde-error.js';
 export type { Deserializer, HeadersToRead, HeadersToWrite, Serde, Serializer } from './serializer.js';

@@ -41,6 +41,13 @@ export function isPlainJson(deserializer: object): boolean {
   return jsonDeserializers.has(deserializer);
 }
 
+const bytesWithDates = new WeakSet<Uint8Array>();
+
+/** Whether `json()` has written a `Date` into these bytes. It notes that while it checks the value, which saves a second walk. */
+export function hasJsonDate(content: Uint8Array): boolean {
+  return bytesWithDates.has(content);
+}
+
 /** Text in UTF-8. */
 export function text(): Serde<string> {
   return serdeOf<string>(
@@ -107,12 +114,23 @@ function shortAsciiText(content: Uint8Array): string | null {
 }
 
 function jsonBytes(value: unknown): Uint8Array {
-  const problem = jsonProblem(value);
+  let hasDate = false;
+  const problem = jsonProblem(value, (part) => {
+    hasDate ||= isDate(part);
+    return false;
+  });
   if (problem !== undefined) throw new TypeError(problemText(problem));
   const written = JSON.stringify(value);
   // If `toJSON` returns null, the value would read as a deleted record.
   if (written === 'null') throw new TypeError(`expected a value that JSON can represent, got ${String(value)}`);
-  return textBytes(written);
+  const content = textBytes(written);
+  if (hasDate) bytesWithDates.add(content);
+  return content;
+}
+
+/** It also finds a Date of another realm, such as Jest's. The first condition is much faster than the second. */
+function isDate(value: unknown): boolean {
+  return (value as Partial<Date> | undefined)?.toJSON !== undefined && Object.prototype.toString.call(value) === '[object Date]';
 }
 
 function jsonValue(written: string, inexactNumbers: JsonOptions['inexactNumbers']): unknown {

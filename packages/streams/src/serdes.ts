@@ -2,9 +2,9 @@
 import { valueText } from '@millrace/config/options';
 import { isPromise } from '@millrace/platform/value-kinds';
 import { partitionForKey } from '@millrace/protocol/internal';
-import { json, SerdeError, text, type Serde } from '@millrace/serialization';
+import { hasJsonDate, isPlainJson, json, SerdeError, text, type Serde } from '@millrace/serialization';
 import { UnexpectedPromise } from './promises.js';
-import { StreamsError } from './streams-error.js';
+import { ProgramError, StreamsError } from './streams-error.js';
 import type { StreamPartitioner } from './topology/topology.js';
 import type { Window, Windowed } from './windows.js';
 
@@ -260,6 +260,24 @@ export function writeNow<T>({ serializer }: Serde<T>, topic: string, value: T | 
     serializer.serializeWithoutHeaders === undefined
       ? serializer.serialize(topic, value)
       : serializer.serializeWithoutHeaders(topic, value),
+  );
+}
+
+/** As `writeNow`, for bytes that the application reads again. @throws ProgramError */
+export function writeStored<T>(serde: Serde<T>, topic: string, value: T): Uint8Array;
+export function writeStored<T>(serde: Serde<T>, topic: string, value: T | null): Uint8Array | null;
+export function writeStored<T>(serde: Serde<T>, topic: string, value: T | null): Uint8Array | null {
+  const bytes = writeNow(serde, topic, value);
+  refuseDate(serde, topic, bytes);
+  return bytes;
+}
+
+/** JSON returns a `Date` as a string, and every comparison of that string with a `Date` is false. @throws ProgramError */
+export function refuseDate<T>(serde: Serde<T>, topic: string, bytes: Uint8Array | null): void {
+  if (bytes === null || !hasJsonDate(bytes)) return;
+  if (serde.deserializer !== defaultSerdes.value.deserializer && !isPlainJson(serde.deserializer)) return;
+  throw new ProgramError(
+    `a key or value for ${topic} has a Date, which JSON returns as a string, so comparisons with it would be wrong. Convert it with toISOString() before that step, which keeps the state, and compare it with other such strings`,
   );
 }
 

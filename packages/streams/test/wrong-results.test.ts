@@ -31,6 +31,90 @@ describe('a grace period', () => {
   });
 });
 
+describe('a Date that JSON would return as a string', () => {
+  const due = (b, toTime) => b.stream('in').mapValues((at) => ({ due: toTime(new Date(at)) }));
+  const rows = (b, toTime) => b.table('in').mapValues((at) => ({ due: toTime(new Date(at)) }));
+  const dated = (b, toTime) => b.stream('in').selectKey((_key, at) => ({ day: toTime(new Date(at)) }));
+  const windows = JoinWindows.ofTimeDifference(10).withGrace(0);
+  const storing = (b, toTime, entryOf) =>
+    b
+      .addStateStore(streams.keyValueStore({ name: 'own', key: json(), value: json() }))
+      .stream('in')
+      .process(
+        (context) => ({
+          process(record) {
+            context.getStateStore('own').put(...entryOf(toTime(new Date(record.value))));
+            context.forward(record);
+          },
+        }),
+        { stores: ['own'], buffers: false },
+      );
+
+  function run(program) {
+    const topology = build((b) =>
+      program(b)
+        .selectKey(() => 'k')
+        .to('out', { key: streams.text(), value: json() }),
+    );
+    using driver = new TopologyTestDriver(topology, { deadLetterTopic: 'dead' });
+    for (const topic of topology.sources().flatMap(({ topics }) => topics.filter((name) => name === 'other')))
+      driver.createInputTopic(topic).pipeInput('k', '2026-01-01', 0);
+    driver.createInputTopic('in').pipeInput('k', '2026-01-01', 0);
+    return driver.createOutputTopic('out').readKeyValues().length;
+  }
+
+  test.each([
+    ['a repartition', (b, toTime) => due(b, toTime).repartition()],
+    ['the key of a repartition', (b, toTime) => dated(b, toTime).repartition({ key: json() })],
+    ['a table', (b, toTime) => due(b, toTime).toTable({ store: 'rows' }).toStream()],
+    ['a versioned table', (b, toTime) => due(b, toTime).toTable({ store: 'rows', historyRetention: 10 }).toStream()],
+    [
+      'a regrouped table',
+      (b, toTime) =>
+        rows(b, toTime)
+          .groupBy((key, row) => [key, row])
+          .count()
+          .toStream(),
+    ],
+    ['a join of streams', (b, toTime) => due(b, toTime).join(b.stream('other'), () => 1, windows)],
+    ['a suppressed table', (b, toTime) => rows(b, toTime).suppress(streams.Suppressed.untilTimeLimit(0)).toStream()],
+    [
+      'the right side of a join by foreign key',
+      (b, toTime) =>
+        b
+          .table('other')
+          .join(
+            rows(b, toTime),
+            () => 'k',
+            () => 1,
+          )
+          .toStream(),
+    ],
+    ['the value of a store', (b, toTime) => storing(b, toTime, (time) => ['k', [time]])],
+    ['the key of a store', (b, toTime) => storing(b, toTime, (time) => [time, 1])],
+  ])('is refused in %s, and its text is accepted', (_title, program) => {
+    expect(() => run((b) => program(b, (date) => date))).toThrow(/has a Date.*toISOString/);
+    expect(run((b) => program(b, (date) => date.toISOString()))).toBe(1);
+  });
+
+  test.each([
+    ['an output topic', (b) => due(b, (date) => date)],
+    [
+      'the left side of a join by foreign key',
+      (b) =>
+        rows(b, (date) => date)
+          .join(
+            b.table('other'),
+            () => 'k',
+            (row) => row,
+          )
+          .toStream(),
+    ],
+  ])('is accepted in %s, which does not return it', (_title, program) => {
+    expect(run(program)).toBe(1);
+  });
+});
+
 describe('a Date in an aggregate', () => {
   const later = (last, next) => (next.at > last.at ? next : last);
 

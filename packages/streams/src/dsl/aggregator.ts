@@ -28,7 +28,6 @@ import {
   type Materialized,
   type TableStoreOptions,
 } from './options.js';
-import { refusingDates } from './refusing-dates.js';
 import { erased, repartition } from './repartition.js';
 import type { GraphNode, NodeTraits } from './topology-graph.js';
 
@@ -88,7 +87,7 @@ export class Aggregator<K, V> {
       node = graph.add(node, this.#repartition);
       sources = new Set([created.name]);
     }
-    const parts = make(store, { ...aggregation, aggregator: refusingDates(store, aggregation.aggregator) }, options);
+    const parts = make(store, aggregation, options);
     const added = addProcessor({ ...this.#flow, node }, name, parts.operator.supplier, parts.traits, [{ ...parts.store, method }]);
     return new KTable({ graph, name, node: added, key: parts.key, value: store.value, sources }, parts.operator, options);
   }
@@ -120,7 +119,11 @@ export function byKey<K, V, VOut>(
   options: Materialized<K, VOut>,
 ): AggregateParts<K, V, K, VOut> {
   refuseOptions(`store ${store.name}`, options, { retention: 'only windows expire' });
-  return { operator: new StreamAggregate(store.name, aggregation), store: { ...tableStore(store), mirrorsInput: false }, key: store.key };
+  return {
+    operator: new StreamAggregate(store.name, aggregation),
+    store: { ...tableStore(store), mirrorsInput: false, isTable: false },
+    key: store.key,
+  };
 }
 
 export function timeWindowParts<K, V, VOut>(

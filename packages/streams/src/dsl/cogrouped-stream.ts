@@ -8,7 +8,6 @@ import { addProcessor, copartition } from './flow.js';
 import type { KGroupedStream } from './k-grouped-stream.js';
 import { KTable } from './k-table.js';
 import { tableStoreOptions, type Materialized } from './options.js';
-import { refusingDates } from './refusing-dates.js';
 import { erased, repartition } from './repartition.js';
 import { GraphNode, type TopologyGraph } from './topology-graph.js';
 
@@ -86,9 +85,7 @@ export class CogroupedKStream<K, VOut> {
         : flow.node,
     );
     copartition(first!.flow, { graph, sources: new Set(others.flatMap(({ flow }) => [...flow.sources])) });
-    const parts = [...this.#groups.values()].map((aggregator) =>
-      make(store, checkedAggregation(initializer, refusingDates(store, aggregator)), options),
-    );
+    const parts = [...this.#groups.values()].map((aggregator) => make(store, checkedAggregation(initializer, aggregator), options));
     const nodes = [...this.#groups.keys()].map(({ flow }, index) => {
       const name = graph.nameOr(options.name, 'COGROUPKSTREAM-AGGREGATE-', `-cogroup-agg-${index}`);
       const { operator, store: built, traits } = parts[index]!;

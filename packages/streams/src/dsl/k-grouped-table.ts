@@ -2,12 +2,11 @@
 import { checkFunction } from '../arguments.js';
 import { TableAggregate, type Change } from '../operators/table.js';
 import { synchronous, type NoPromise } from '../promises.js';
-import { long, serdeOf, whenRead, wrapping, writeNow } from '../serdes.js';
+import { long, serdeOf, whenRead, wrapping, writeStored } from '../serdes.js';
 import { addProcessor, type Flow } from './flow.js';
 import type { KTable } from './k-table.js';
 import { checkedNumbers } from './numeric-aggregates.js';
 import { defined, tableStore, tableStoreOptions, type Materialized } from './options.js';
-import { refusingDates } from './refusing-dates.js';
 import { GraphNode } from './topology-graph.js';
 import { json, type Serde } from '@millrace/serialization';
 
@@ -93,7 +92,7 @@ export class KGroupedTable<K, V> {
     const operator = new TableAggregate<K, V, VOut>(
       store.name,
       synchronous(`${what}: the initializer`, functions.initializer),
-      refusingDates(store, synchronous(`${what}: the adder`, functions.add)),
+      synchronous(`${what}: the adder`, functions.add),
       synchronous(`${what}: the subtractor`, functions.subtract),
     );
     const added = addProcessor({ ...this.#flow, node: this.#repartition }, name, operator.supplier, {}, [
@@ -121,7 +120,7 @@ export class KGroupedTable<K, V> {
 function changeSerde<V>(inner: Serde<V>): Serde<Change<V>> {
   return serdeOf<Change<V>>(
     (topic, { newValue, oldValue }) => {
-      const write = (value: V | null): Uint8Array => writeNow(inner, topic, value) ?? new Uint8Array();
+      const write = (value: V | null): Uint8Array => writeStored(inner, topic, value) ?? new Uint8Array();
       const parts = [write(newValue), write(oldValue)] as const;
       const flag = Uint8Array.of(newValue === null ? 0 : oldValue === null ? 1 : 2);
       return Buffer.concat(flag[0] === 2 ? [varint(parts[0].length), ...parts, flag] : [...parts, flag]);

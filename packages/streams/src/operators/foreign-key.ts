@@ -5,7 +5,7 @@
  */
 import type { Serde } from '@millrace/serialization';
 import type { ProcessorSupplier, StreamRecord } from '../processor.js';
-import { concat, ints, serdeOf, viewOf, whenRead, writeNow } from '../serdes.js';
+import { concat, ints, serdeOf, viewOf, whenRead, writeNow, writeStored } from '../serdes.js';
 import type { KeyValueStore, ValueAndTimestamp } from '../state/key-value-store.js';
 import { Steps } from '../task/steps.js';
 import type { TaskContext, TaskProcessor } from '../task/stream-task.js';
@@ -277,7 +277,7 @@ const NO_HASH = 0x80;
 export function subscriptionSerde<K>(key: Serde<K>, keyTopicOf: (topic: string) => string): Serde<Subscription<K>> {
   return serdeOf<Subscription<K>>(
     (topic, { hash, instruction, primaryKey, primaryPartition }) => {
-      const keyBytes = writeNow(key, keyTopicOf(topic), primaryKey);
+      const keyBytes = writeStored(key, keyTopicOf(topic), primaryKey);
       return concat(
         Uint8Array.of(hash === null ? 1 | NO_HASH : 1, instruction),
         hash ?? new Uint8Array(),
@@ -306,7 +306,7 @@ export function responseSerde<VForeign>(value: Serde<VForeign>): Serde<Subscript
       concat(
         Uint8Array.of(hash === null ? NO_HASH : 0),
         hash ?? new Uint8Array(),
-        writeNow(value, topic, foreignValue) ?? new Uint8Array(),
+        writeStored(value, topic, foreignValue) ?? new Uint8Array(),
       ),
     (topic, bytes) => {
       const hasHash = (bytes[0]! & NO_HASH) === 0;

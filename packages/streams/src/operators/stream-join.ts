@@ -2,7 +2,7 @@
 import { isPromise } from '@millrace/platform/value-kinds';
 import type { Serde } from '@millrace/serialization';
 import type { Processor, ProcessorSupplier, StreamRecord } from '../processor.js';
-import { concat, ints, longs, now, serdeOf, viewOf, wrapping, writeNow } from '../serdes.js';
+import { concat, ints, longs, now, serdeOf, viewOf, wrapping, writeStored } from '../serdes.js';
 import type { KeyValueStore } from '../state/key-value-store.js';
 import type { WindowStore } from '../state/window-store.js';
 import type { OperatorTime } from '../task/operator-times.js';
@@ -236,7 +236,7 @@ function earliestOf<K>(unjoined: UnjoinedStore<K> | null): number {
 /** Ordered by time: the time, the side and the key. */
 export function unjoinedKey<K>(key: Serde<K>): Serde<Unjoined<K>> {
   return serdeOf<Unjoined<K>>(
-    (topic, { key: inner, timestamp, isLeft }) => concat(longs(timestamp), Uint8Array.of(isLeft ? 1 : 0), writeNow(key, topic, inner)),
+    (topic, { key: inner, timestamp, isLeft }) => concat(longs(timestamp), Uint8Array.of(isLeft ? 1 : 0), writeStored(key, topic, inner)),
     (topic, bytes) => ({
       key: now(key.deserializer.deserialize(topic, bytes.subarray(9))),
       timestamp: Number(viewOf(bytes).getBigInt64(0)),
@@ -254,7 +254,7 @@ const rightTopicOf = (topic: string): string => `${topic}-right`;
  */
 export function unjoinedValues<VLeft, VRight>(left: Serde<VLeft>, right: Serde<VRight> | null): Serde<UnjoinedValue[]> {
   const write = (topic: string, { isLeft, value }: UnjoinedValue): Uint8Array =>
-    isLeft ? writeNow(left, topic, value as VLeft) : writeNow(right!, rightTopicOf(topic), value as VRight);
+    isLeft ? writeStored(left, topic, value as VLeft) : writeStored(right!, rightTopicOf(topic), value as VRight);
   const readRight = (topic: string, bytes: Uint8Array): VRight => {
     const value = right!.deserializer.deserialize(rightTopicOf(topic), bytes);
     if (!isPromise(value)) return value;

@@ -5,7 +5,7 @@ import type { Serde } from '@millrace/serialization';
 import { checkChoice } from '../arguments.js';
 import { sortedByText } from '../state/sorted-map.js';
 import type { ProcessorSupplier, RecordContext } from '../processor.js';
-import { concat, ints, longs, viewOf, writeNow } from '../serdes.js';
+import { concat, ints, longs, viewOf, writeStored } from '../serdes.js';
 import type { ValueAndTimestamp } from '../state/key-value-store.js';
 import { commonParts } from '../state/key-value-store.js';
 import {
@@ -217,11 +217,11 @@ export class SuppressBuffer<K, V> implements StateStore {
   }
 
   #keyText(key: K): string {
-    return keyText(writeNow(this.#key, this.#context.changelogTopic, key));
+    return keyText(writeStored(this.#key, this.#context.changelogTopic, key));
   }
 
   #write(value: V | null): Bytes {
-    return writeNow(this.#value, this.#context.changelogTopic, value);
+    return writeStored(this.#value, this.#context.changelogTopic, value);
   }
 
   #read(bytes: Bytes): V | null {

@@ -1,6 +1,6 @@
 /** Stores with one value for each key, in the order of the keys' bytes. */
 import type { Serde } from '@millrace/serialization';
-import { writeNow } from '../serdes.js';
+import { writeStored } from '../serdes.js';
 import type { Entry } from './entries.js';
 import { KeyedStore } from './keyed-store.js';
 import {
@@ -70,7 +70,7 @@ class EntriesKeyValueStore<K, V> extends KeyedStore<K, V> implements KeyValueSto
   }
 
   put(key: K, value: V | null): void {
-    const text = this.keyText(key);
+    const text = this.storedKeyText(key);
     const entry = this.entryOf(value);
     this.stored.write(() => this.stored.put(text, entry));
   }
@@ -143,14 +143,14 @@ export const TIMESTAMP_BYTES = 8;
 export function plain<V>(value: Serde<V>, context: StoreContext): EntryFormat<V> {
   const { changelogTopic } = context;
   return {
-    write: (data) => ({ bytes: writeNow(value, changelogTopic, data), timestamp: context.record.timestamp }),
+    write: (data) => ({ bytes: writeStored(value, changelogTopic, data), timestamp: context.record.timestamp }),
     read: ({ bytes }) => readStored(value, changelogTopic, bytes),
   };
 }
 
 export function timestamped<V>(value: Serde<V>, { changelogTopic }: StoreContext): EntryFormat<ValueAndTimestamp<V>> {
   return {
-    write: (data) => ({ bytes: writeNow(value, changelogTopic, data.value), timestamp: data.timestamp }),
+    write: (data) => ({ bytes: writeStored(value, changelogTopic, data.value), timestamp: data.timestamp }),
     read: ({ bytes, timestamp }) => ({ value: readStored(value, changelogTopic, bytes), timestamp }),
   };
 }

@@ -1,6 +1,6 @@
 /** What the stores for keys, versions, windows and sessions have in common: how they write keys and values, and where they keep them. */
 import type { KeySerializer, Serde } from '@millrace/serialization';
-import { writeNow } from '../serdes.js';
+import { writeNow, writeStored } from '../serdes.js';
 import type { Entry } from './entries.js';
 import type { EntryFormat } from './key-value-store.js';
 import { keyBytes, keyText, type StoreContext, type StoreFlushListener } from './state-store.js';
@@ -40,15 +40,20 @@ export abstract class KeyedStore<K, V> {
     this.stored.flush();
   }
 
-  protected keyText(key: K): string {
+  protected keyText(key: K, write: typeof writeNow = writeNow): string {
     if (key === this.#lastKey) return this.#lastText;
     (this.#key.serializer as KeySerializer<K>).checkKey?.(this.#changelogTopic, key);
-    const text = keyText(writeNow(this.#key, this.#changelogTopic, key));
+    const text = keyText(write(this.#key, this.#changelogTopic, key));
     if (typeof key === 'string') {
       this.#lastKey = key;
       this.#lastText = text;
     }
     return text;
+  }
+
+  /** For a key that the store will return. A lookup may have a `Date`, which finds the key with its text. */
+  protected storedKeyText(key: K): string {
+    return this.keyText(key, writeStored);
   }
 
   protected readKey(text: string): K {

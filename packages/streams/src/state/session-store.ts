@@ -68,7 +68,7 @@ class SegmentedSessionStore<K, V> extends KeyedStore<K, V> implements SessionSto
   }
 
   put({ key, window }: Windowed<K>, value: V | null): void {
-    const text = this.keyText(key);
+    const text = this.storedKeyText(key);
     const entry = this.entryOf(value);
     const { start, end } = window;
     if (this.#longestMs !== null) this.#longestMs = Math.max(this.#longestMs, end - start);

@@ -68,6 +68,8 @@ export interface StoreBuilder<Store extends StateStore = StateStore> {
   readonly windowSizeMs?: number | undefined;
   /** @internal Whether each record replaces an entry, so that the store ends up the same if its input is read twice. */
   readonly mirrorsInput?: boolean;
+  /** @internal True if it needs all rows of its input: a table, or an aggregate of one. False for an aggregate of a stream. */
+  readonly isTable?: boolean;
   /** @internal The method of the aggregation that fills it, such as 'sum'. */
   readonly method?: string;
   /** For versioned stores: how long earlier values are kept. */

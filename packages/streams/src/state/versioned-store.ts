@@ -90,7 +90,7 @@ class SegmentedVersionedStore<K, V> extends KeyedStore<K, ValueAndTimestamp<V>> 
   }
 
   put(key: K, value: V | null, timestamp: number): number | null {
-    const text = this.keyText(key);
+    const text = this.storedKeyText(key);
     const entry = this.entryOf(value === null ? null : { value, timestamp });
     let validTo: number | null = null;
     this.stored.write(() => {

@@ -79,7 +79,7 @@ class SegmentedWindowStore<K, V> extends KeyedStore<K, V> implements WindowStore
   }
 
   put(key: K, value: V | null, start: number): void {
-    const text = this.keyText(key);
+    const text = this.storedKeyText(key);
     const entry = this.entryOf(value);
     this.stored.write(() => {
       const { progress } = this.stored.entries;

@@ -6,7 +6,7 @@ import type { InputSerializer, KeySerializer } from '@millrace/serialization';
 import { serdeFailure, type Retry } from '../failures/failed-record.js';
 import type { StreamRecord } from '../processor.js';
 import { immediate } from '../promises.js';
-import { innerUses } from '../serdes.js';
+import { innerUses, refuseDate } from '../serdes.js';
 import type { SinkNode } from '../topology/topology.js';
 import type { RawRecord } from './record-queues.js';
 import type { OutputRecord, RecordCollector } from './stream-task.js';
@@ -93,6 +93,10 @@ export class SinkWriter {
     const { timestamp } = record;
     const keptCount = pairs.length;
     const complete = (key: Bytes, value: Bytes): Written => {
+      if (this.#options.isInternal) {
+        refuseDate(sink.key, topic, key);
+        refuseDate(sink.value, topic, value);
+      }
       const isUnchanged = record.headers.length === 0 && pairs.length === 0;
       const headers = isUnchanged ? record.headers : pairs.map(headerOf);
       if (keptCount < record.headers.length && input !== null)
