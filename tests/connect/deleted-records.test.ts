@@ -32,9 +32,10 @@ afterAll(async () => {
   await broker.stop();
 });
 
-async function create(kind, more = {}) {
+async function create(kind, more = {}, prepare = async (_topic) => {}) {
   const topic = `t${++count}`;
   await admin.createTopics([{ topic, partitions: 1 }]);
+  await prepare(topic);
   const call = async (method, path, body?) => {
     const response = await fetch(`${worker.url}/connectors/${topic}/${path}`, { method, ...(body && { body: JSON.stringify(body) }) });
     expect(response.status).toBeLessThan(300);
@@ -136,4 +137,70 @@ test('a sink finds a gap in a partition that had no records, and goes on after t
   await call('PATCH', 'offsets', body);
   await call('PUT', 'resume');
   await expect.poll(values).toEqual(['two']);
+});
+
+describe('a new sink on a topic that has lost its first records', () => {
+  const asJson = { 'value.converter': 'JsonConverter', 'value.converter.schemas.enable': 'false' };
+  const change = (op) => JSON.stringify({ before: null, after: { id: 1 }, source: {}, op });
+  const expired = (more = {}, prepare = async (_topic) => {}) =>
+    create('sink', { ...asJson, ...more }, async (topic) => {
+      await producer.sendBatch(topic, [{ value: change('r') }, { value: change('r') }]);
+      await admin.deleteRecords([{ topic, partition: 0, beforeOffset: 2 }]);
+      await prepare(topic);
+    });
+
+  test('fails at its first change event, also after a restart, and the request in its error holds once', async () => {
+    expectLoggedErrors('a task has failed');
+    const { call, send, stopAt, deleteBefore, trace, values } = await expired();
+    await stopAt(2);
+    await call('PUT', 'resume');
+    await send(change('c'));
+    await expect.poll(trace).toMatch(/offsets 0 to 1 .*execute-snapshot/);
+    expect(await values()).toEqual([]);
+    const body = JSON.parse(/offsets with (\{.*\}), and/.exec(await trace())![1]);
+    await stopAt(2);
+    await call('PATCH', 'offsets', body);
+    await call('PUT', 'resume');
+    await expect.poll(values).toHaveLength(1);
+    await stopAt(3);
+    await send(change('u'), change('u'));
+    await deleteBefore(4);
+    await call('PUT', 'resume');
+    await expect.poll(trace).toContain('offsets 3 to 3');
+  });
+
+  test('fails if only another partition of the topic still has change events', async () => {
+    expectLoggedErrors('a task has failed');
+    const { trace } = await expired({}, async (topic) => {
+      await admin.createPartitions([{ topic, totalCount: 2 }]);
+      await using own = new Producer({ bootstrapServers: broker.bootstrapServers });
+      await own.send({ topic, partition: 1, value: change('c') });
+    });
+    await expect.poll(trace).toMatch(/offsets 0 to 1 of t\d+-0 before/);
+  });
+
+  const compact = (name) => admin.alterConfigs([{ type: 'topic', name, changes: [{ name: 'cleanup.policy', value: 'compact' }] }]);
+  const commit = (topic) => admin.alterConsumerGroupOffsets(`connect-${topic}`, [{ topic, partition: 0, offset: 2 }]);
+
+  test.each([
+    ['plain events', '{"op":"c"}', {}, undefined],
+    ['a truncate event first', change('t'), {}, undefined],
+    ['a compacted topic', change('c'), {}, compact],
+    ['a committed offset', change('c'), {}, commit],
+    ['auto.offset.reset', change('c'), { 'consumer.override.auto.offset.reset': 'earliest' }, undefined],
+  ])('runs with %s', async (_title, first, more, prepare) => {
+    const { topic, values } = await expired(more, prepare);
+    await producer.sendBatch(
+      topic,
+      [first, change('r')].map((value) => ({ key: 'k', value })),
+    );
+    await expect.poll(values).toHaveLength(2);
+  });
+
+  test('stores a note and goes on with errors.tolerance=all', async () => {
+    const { call, send, values } = await expired({ 'errors.tolerance': 'all' });
+    await send(change('c'));
+    await expect.poll(values).toHaveLength(1);
+    await expect.poll(async () => JSON.stringify(await call('GET', 'notes'))).toMatch(/offsets 0 to 1.*execute-snapshot/);
+  });
 });

@@ -4,6 +4,8 @@ import { partitionKey, partitionText, type TopicPartition } from '@millrace/netw
 
 export interface DeletedOffsets extends TopicPartition {
   readonly text: string;
+  /** The first offset that the partition still has. */
+  readonly start: number;
 }
 
 /** @param positions the next offset that the task needs, for each partition that it has begun */
@@ -16,6 +18,6 @@ export async function deletedOffsets(
   return positions.flatMap(({ topic, partition, offset }) => {
     const start = starts.get(partitionKey(topic, partition))!;
     const text = `offsets ${offset} to ${start - 1} of ${partitionText({ topic, partition })}`;
-    return offset < start ? [{ topic, partition, text }] : [];
+    return offset < start ? [{ topic, partition, text, start }] : [];
   });
 }

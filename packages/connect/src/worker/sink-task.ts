@@ -2,7 +2,7 @@
 import { wholeJavaPattern } from '@millrace/config/patterns';
 import { Consumer, type ConsumerOptions, type ConsumerRecord } from '@millrace/consumer';
 import { consumerOptionTable } from '@millrace/consumer/internal';
-import { partitionKey, type OffsetToCommit, type TopicPartition } from '@millrace/network-client';
+import { clientOptionTable, partitionKey, type ClientOptions, type OffsetToCommit, type TopicPartition } from '@millrace/network-client';
 import { TimeSlice } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
@@ -17,7 +17,8 @@ import { sinkNotes } from '../store/sink-notes.js';
 import { connectorClientOptions } from './client-options.js';
 import { Conversion } from './conversion.js';
 import { DeadLetters } from './dead-letters.js';
-import { deletedOffsets } from './deleted-offsets.js';
+import { deletedOffsets, type DeletedOffsets } from './deleted-offsets.js';
+import { IncompleteTables } from './incomplete-tables.js';
 import { RecordErrors } from './record-errors.js';
 import { errorSettings, waitOutOutage, type Task, type TaskId, type TaskServices } from './task.js';
 import { TopicLookup } from './topic-lookup.js';
@@ -56,6 +57,7 @@ export class SinkTask implements Task {
   readonly #committed = new Map<string, number>();
   /** The user has set `auto.offset.reset`, and so has said where the sink goes on behind deleted records. */
   readonly #acceptsGaps: boolean;
+  readonly #tables: IncompleteTables;
   /** The `missedOffsets` of the consumer at the last check. */
   #missedOffsets = 0;
   /** The records as they were read, for the dead-letter topic. */
@@ -114,6 +116,10 @@ export class SinkTask implements Task {
         onLost: (partitions) => this.#forget(partitions),
       },
     });
+    this.#tables = new IncompleteTables(
+      this.#consumer,
+      connectorClientOptions<ClientOptions>('consumer', clientOptionTable, config, services),
+    );
     services.metrics.addSink(connector, {
       active: () => this.#activeCount(),
       partitions: () => this.#consumer.assignment().length,
@@ -205,6 +211,7 @@ export class SinkTask implements Task {
     else if (this.#consumer.paused().length > 0) this.#consumer.resume(this.#consumer.paused());
     const records = await this.#consumer.poll({ timeoutMs: this.#waiting.length > 0 ? REDELIVERY_MS : LONGEST_POLL_MS });
     if (this.#mayHaveGap) await this.#checkGaps();
+    if (!this.#acceptsGaps && this.#tables.hasNewPartitions) await this.#whenAvailable(() => this.#tables.addPartitions());
     for (const record of records) {
       if (this.#slice.isOver) await this.#slice.next();
       const converted = await this.#convert(record);
@@ -215,6 +222,7 @@ export class SinkTask implements Task {
       this.#read.set(key, { topic, partition, offset: offset + 1 });
       this.#active.set(key, (this.#active.get(key) ?? 0) + 1);
     }
+    await this.#checkTables();
     if (!records.isEmpty) this.#services.metrics.received.record(records.count);
     this.#services.metrics.active.record(this.#activeCount());
     if (this.#mayCallSink) await this.#deliver();
@@ -233,25 +241,47 @@ export class SinkTask implements Task {
   /** @throws Error if records were deleted before the sink got them, unless it tolerates errors */
   async #checkGaps(): Promise<void> {
     this.#missedOffsets = this.#consumer.missedOffsets;
-    const gaps = await waitOutOutage(this.#services, this.#stopping.signal, 'deleted records', async () => {
+    const gaps = await this.#whenAvailable(async () => {
       const committed = await this.#consumer.committed(this.#consumer.assignment());
       const positions = committed.map((one) => [partitionKey(one.topic, one.partition), one] as const);
       return deletedOffsets(this.#consumer, [...new Map([...positions, ...this.#taken, ...this.#read]).values()]);
     });
+    this.#refuseGaps(gaps, 'Send these records again, or compare the target with the origin of the topic');
+  }
+
+  /** @throws Error if the sink would get only a part of a table, unless it tolerates errors */
+  async #checkTables(): Promise<void> {
+    const { suspects } = this.#tables;
+    if (suspects.length === 0) return;
+    const gaps = await this.#whenAvailable(() => this.#tables.gapsOf(suspects));
+    this.#refuseGaps(
+      gaps,
+      'The target lacks the rows of deleted change events until you send the signal execute-snapshot for their tables',
+    );
+    this.#tables.accept([...suspects, ...gaps]);
+  }
+
+  #refuseGaps(gaps: readonly DeletedOffsets[], remedy: string): void {
     if (gaps.length === 0) return;
     if (this.#options['errors.tolerance'] === 'all') {
-      const remedy = 'Send these records again, or compare the target with the origin of the topic';
       for (const { topic, text } of gaps)
         void this.#services.damage.report(`deleted records of ${topic}`, `Kafka deleted ${text} before the sink read them. ${remedy}.`);
       return;
     }
-    // A number would be out of date when retention deletes the next segment.
-    const offsets = gaps.map(({ topic, partition }) => ({ partition: { kafka_topic: topic, kafka_partition: partition }, offset: null }));
+    // A committed offset accepts only this gap. Without one, a sink of change events would fail again.
+    const offsets = gaps.map(({ topic, partition, start }) => ({
+      partition: { kafka_topic: topic, kafka_partition: partition },
+      offset: { kafka_offset: start },
+    }));
     throw new Error(
       `Kafka deleted ${gaps.map(({ text }) => text).join(', ')} before the sink read them. To go on without them, stop the connector, ` +
         `send PATCH /connectors/${encodeURIComponent(this.#id.connector)}/offsets with ${JSON.stringify({ offsets })}, and resume it. ` +
-        'To skip deleted records every time, set consumer.override.auto.offset.reset=earliest.',
+        `${remedy}. To skip deleted records every time, set consumer.override.auto.offset.reset=earliest.`,
     );
+  }
+
+  #whenAvailable<Result>(call: () => Promise<Result>): Promise<Result> {
+    return waitOutOutage(this.#services, this.#stopping.signal, 'deleted records', call);
   }
 
   /**
@@ -280,9 +310,11 @@ export class SinkTask implements Task {
       this.#topics.add(record.topic);
       this.#services.onTopic(record.topic);
     }
-    const outcome = this.#errors.run(record, () =>
-      this.#conversion.transformForSink(this.#conversion.decode(record, this.#errors.progress), this.#errors.progress),
-    );
+    const outcome = this.#errors.run(record, () => {
+      const decoded = this.#conversion.decode(record, this.#errors.progress);
+      this.#tables.observe(decoded);
+      return this.#conversion.transformForSink(decoded, this.#errors.progress);
+    });
     const converted = outcome instanceof Promise ? await outcome : outcome;
     if (converted !== null) this.#originals.set(converted, record);
     else if (this.#skipped.has(record)) this.#sink?.onUnreadable?.(record, this.#skipped.get(record)!);
@@ -339,7 +371,7 @@ export class SinkTask implements Task {
 
   #committable(): OffsetToCommit[] {
     return Array.from(this.#taken.values(), ({ topic, partition, offset }) => {
-      return { topic, partition, offset: this.#sink?.preCommit?.(topic, partition, offset) ?? offset };
+      return this.#tables.marked({ topic, partition, offset: this.#sink?.preCommit?.(topic, partition, offset) ?? offset });
     });
   }
 
@@ -381,6 +413,7 @@ export class SinkTask implements Task {
       this.#active.delete(key);
       this.#committed.delete(key);
     }
+    this.#tables.forget(partitions);
     this.#waiting = this.#waiting.filter((one) => !keys.has(partitionKey(one.originalTopic ?? one.topic, one.partition)));
     this.#polled = this.#polled.filter(({ topic, partition }) => !keys.has(partitionKey(topic, partition)));
     for (const { topic, partition } of partitions) this.#sink?.discard?.(topic, partition);
