@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { resultsOf } from '@millrace/admin/internal';
 import { startBroker } from '@millrace/broker';
 import { Kafka } from '@millrace/client';
+import { KafkaStreams, StreamsBuilder } from '@millrace/streams';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { Certificates, hasOpenssl } from './certificates.js';
 import { startCloudFront } from './cloud-front.js';
@@ -66,6 +67,25 @@ describe.skipIf(!hasOpenssl)('managed services', () => {
     expect(disconnects).toEqual([]);
     await producer.close();
     expect(await kafka.health()).toMatchObject({ isHealthy: true });
+  });
+
+  test('Event Hubs: Streams does not start with exactly-once, and runs with the option in its error', async () => {
+    const kafka = kafkaOf(profiles['azure-event-hubs']);
+    const [admin, producer] = [kafka.admin(), kafka.producer()];
+    await admin.ensureTopics(['events', 'copies'].map((topic) => ({ topic, partitions: 1 })));
+    await producer.sendBatch('events', [{ value: '1' }, { value: '2' }]);
+    const application = (options = {}) => {
+      const builder = new StreamsBuilder();
+      builder.stream('events').to('copies');
+      const sasl = { mechanism: 'PLAIN', username: 'shop', password: 'made-up' };
+      const client = { bootstrapServers: front.address, securityProtocol: 'SASL_SSL', ssl, sasl, logLevel: 'silent' };
+      return new KafkaStreams(builder.build(), { applicationId: 'copy', ...client, ...options });
+    };
+    await expect(application().start()).rejects.toThrow(/processingGuarantee: 'at_least_once'.*EndTxn and TxnOffsetCommit/);
+    const app = application({ processingGuarantee: 'at_least_once' });
+    await app.start();
+    expect(await valuesIn(kafka, 'copies', 2)).toEqual(['1', '2']);
+    await Promise.all([app.close(), admin.close(), producer.close()]);
   });
 
   test("WarpStream: the guide's options write a megabyte in two requests, where the default batches need over 60", async () => {

@@ -101,8 +101,10 @@ test('an instance with another store waits, says why, and knows where the keys o
   await expect.poll(() => app.metadataForAllStreamsClients(), patiently).toMatchObject([{ active: ['0_0', '1_0'] }]);
 });
 
-test('warns at startup of a dead-letter topic that the broker will not create', async () => {
+test('creates a missing dead-letter topic with unlimited retention, and leaves an existing one as it is', async () => {
   const { run, counting, dead } = await deployments();
-  expect((await run(counting('counts'), 'counts', { deadLetterTopic: dead })).warnings).toEqual([]);
-  expect((await run(counting('counts'), 'counts', { deadLetterTopic: 'absent' })).warnings).toMatchObject([{ topic: 'absent' }]);
+  for (const deadLetterTopic of [dead, 'absent'])
+    expect((await run(counting('counts'), 'counts', { deadLetterTopic })).warnings).toEqual([]);
+  const described = await admin.describeConfigs([dead, 'absent'].map((name) => ({ type: 'topic', name })));
+  expect(described.map(({ configs }) => configs.find(({ name }) => name === 'retention.ms').value === '-1')).toEqual([false, true]);
 });

@@ -35,6 +35,7 @@ import { ReadGuard, refuse, warnOfRepeat } from './loop-errors.js';
 import { checkedRecords } from './open-poll.js';
 import { PartitionState } from './partition-state.js';
 import { LONGEST_SLEEP_MS } from './poller.js';
+import type { MissedOffsets } from './position-validator.js';
 import { feeds, recordLoop, type RecordFeed } from './record-feed.js';
 import { prepareDeadLetterTopic } from './run/dead-letter.js';
 import { outsideHandler } from './run/handler-calls.js';
@@ -382,6 +383,11 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /** @internal The number of offsets that were deleted before this consumer could read them. */
   get missedOffsets(): number {
     return this.#core.fetcher.missedOffsets;
+  }
+
+  /** @internal Sets the function that gets such offsets, before the position moves behind them. */
+  onMissedOffsets(listener: (missed: MissedOffsets) => void): void {
+    this.#core.fetcher.onMissed = listener;
   }
 
   /** Moves these partitions, or all assigned ones, behind their last record. @throws TypeError before the first assignment */

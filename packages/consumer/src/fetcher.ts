@@ -28,7 +28,7 @@ import { fetchRequestOf, LAST_VERSION_BY_NAME } from './fetch-request.js';
 import { FetchSizes, type ResponseTimes } from './fetch-sizes.js';
 import { FetchedRecords } from './fetched-records.js';
 import { UNKNOWN_END, type FetchedResponse, type PartitionState } from './partition-state.js';
-import { PositionValidator } from './position-validator.js';
+import { PositionValidator, type MissedOffsets } from './position-validator.js';
 import { responseLimitAfter, watchDownload } from './slow-downloads.js';
 
 type PartitionResponse = Decoded<FetchResponse>['responses'][number]['partitions'][number];
@@ -41,6 +41,7 @@ const GATHER_MS = 100;
 
 export class Fetcher {
   readonly memory: FetchMemory;
+  onMissed: ((missed: MissedOffsets) => void) | null = null;
   readonly #client: NetworkClient;
   readonly #settings: ConsumerSettings;
   readonly #assigned: Assignment;
@@ -83,7 +84,10 @@ export class Fetcher {
     });
     this.#validator = new PositionValidator(client, {
       resetOf: ({ topic, ownReset }) => (retryTopics.has(topic) ? 'earliest' : (ownReset ?? settings.autoOffsetReset)),
-      onMissed: (count) => this.#metrics.missed(count),
+      onMissed: (missed) => {
+        this.#metrics.missed(missed.to - missed.from);
+        this.onMissed?.(missed);
+      },
       fail: (state, detail) => this.#fail(state, ErrorCode.OFFSET_OUT_OF_RANGE, detail),
       onPartitionError: (state, errorCode) => this.#onPartitionError(state, errorCode),
       onRequestFailure: (error, states) => this.#onRequestFailure(error, states),

@@ -6,6 +6,7 @@ export { FetchedRecords } from './fetched-records.js';
 export type { ForeignAssignors } from './group/classic-membership.js';
 export type { PartitionState } from './partition-state.js';
 export { batchInDoubt, batchOutcome, type BatchReturn } from './run/batch-outcome.js';
+export { deadLetterConfigs } from './run/dead-letter.js';
 export { Scope } from './run/handler-calls.js';
 export { HandlerRetries, Lane, type Task } from './run/lane.js';
 export type { RunStrategy } from './run/run-loop.js';

@@ -20,11 +20,19 @@ import { isRecreated } from './topic-ids.js';
 /** Earlier versions are only for brokers. */
 const FIRST_VERSION_FOR_CLIENTS = 3;
 
+/** The offsets from `from` up to, but not including, `to` were deleted before the consumer could read them. */
+export interface MissedOffsets {
+  readonly topic: string;
+  readonly partition: number;
+  readonly from: number;
+  readonly to: number;
+}
+
 export interface ValidatorOwner {
   /** Null if the application has not chosen. */
   resetOf(state: PartitionState): AutoOffsetReset | null;
-  /** This many offsets were deleted before the consumer could read them. */
-  onMissed(count: number): void;
+  /** Called before the position moves behind them. */
+  onMissed(missed: MissedOffsets): void;
   /** `poll` throws, until the application seeks. */
   fail(state: PartitionState, detail: string): void;
   onPartitionError(state: PartitionState, errorCode: number): void;
@@ -117,7 +125,7 @@ export class PositionValidator {
     const reset = this.#owner.resetOf(state);
     if (position < start.offset) {
       const missed = start.offset - position;
-      this.#owner.onMissed(missed);
+      this.#owner.onMissed({ topic: state.topic, partition: state.partition, from: position, to: start.offset });
       this.#moveOn(state, `offsets ${position} to ${start.offset - 1} were deleted before they were read (${missed} missed)`, () => {
         state.resetTo('earliest'); // forgets what was known about the old position
         state.seek(start.offset, start.leaderEpoch);

@@ -85,7 +85,11 @@ interface FailureTopics {
 }
 
 /** A dead letter outlives its original, so no default of the cluster may delete it. */
-const deadLetterConfigs = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' };
+export const deadLetterConfigs: Readonly<Record<string, string>> = {
+  'cleanup.policy': 'delete',
+  'retention.ms': '-1',
+  'retention.bytes': '-1',
+};
 /** Kafka's default. A retry topic with a delay of days needs this much after the delay, or its records could expire while they wait. */
 const USUAL_RETENTION_MS = 7 * DAY_MS;
 /** The names follow those of Kafka Connect (`__connect.errors.topic`) and Kafka Streams. */

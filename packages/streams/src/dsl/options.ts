@@ -163,7 +163,7 @@ export function tableStoreOptions<K, V>(
 
 /** The store of a table without windows. */
 export function tableStore<K, V>({ historyRetention, ...options }: TableStoreOptions<K, V>): StoreBuilder {
-  if (historyRetention === undefined) return { ...timestampedKeyValueStore(options), mirrorsInput: true };
+  if (historyRetention === undefined) return { ...timestampedKeyValueStore(options), mirrorsInput: true, isTable: true };
   const historyRetentionMs = milliseconds('historyRetention', historyRetention);
-  return { ...versionedKeyValueStore({ ...options, historyRetentionMs }), mirrorsInput: true };
+  return { ...versionedKeyValueStore({ ...options, historyRetentionMs }), mirrorsInput: true, isTable: true };
 }

@@ -11,6 +11,8 @@ const NOT_EXACTLY_ONCE = "exactly-once processing does not allow it. Remove it, 
 
 export interface ClientSettings {
   readonly autoOffsetReset: AutoOffsetReset;
+  /** Whether the program has set it. */
+  readonly hasOffsetReset: boolean;
   /** For the member of the group. */
   readonly consumer: Partial<ConsumerOptions>;
   /** For the consumers of changelogs and global tables, which have no group. */
@@ -68,6 +70,7 @@ export function clientSettingsOf(options: StreamsOptions, isExactlyOnce: boolean
   const withoutGroup = Object.fromEntries(Object.entries(consumer).filter(([name]) => !groupOptions.has(name)));
   return {
     autoOffsetReset,
+    hasOffsetReset: (options.autoOffsetReset ?? consumer.autoOffsetReset) !== undefined,
     consumer: { ...consumer, ...own, autoOffsetReset },
     reader: { ...withoutGroup, ...own, autoOffsetReset: 'earliest' },
     producer,

@@ -7,6 +7,7 @@ import { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
 import { StreamTask } from '../task/stream-task.js';
 import type { Topology } from '../topology/topology.js';
+import { deletionFailure } from './accepted-gaps.js';
 import { RecordFailures } from './record-failures.js';
 import type { StreamsSettings } from './streams-options.js';
 
@@ -17,6 +18,7 @@ export class GlobalStores {
   readonly #consumer: Consumer;
   readonly #failures: RecordFailures;
   #isClosed = false;
+  #gap: Error | null = null;
   #reading: Promise<void> = Promise.resolve();
 
   constructor(topology: Topology, settings: StreamsSettings, options: ConsumerOptions, platform: Platform, onDropped: () => void) {
@@ -48,6 +50,7 @@ export class GlobalStores {
     });
     this.#task.start();
     this.#consumer = new Consumer({ ...options, ...settings.reader });
+    this.#consumer.onMissedOffsets((gap) => (this.#gap ??= deletionFailure(topology, settings, gap)));
   }
 
   get stores(): ReadonlyMap<string, StateStore> {
@@ -88,7 +91,9 @@ export class GlobalStores {
 
   async #readOnce(): Promise<void> {
     const task = this.#task;
-    for (const record of await this.#consumer.poll()) task.queues.add(record);
+    const records = await this.#consumer.poll();
+    if (this.#gap !== null) throw this.#gap;
+    for (const record of records) task.queues.add(record);
     while (!this.#isClosed && (task.queues.size > 0 || !task.isIdle)) {
       if (this.#slice.isOver) await this.#slice.next();
       else if (!task.step() && !(task.canTake && task.process() !== null)) await task.progress();

@@ -1,7 +1,8 @@
 /** The topics of an application: how many partitions the internal ones need, and which partitions a task reads. */
 import type { Admin, NewTopic } from '@millrace/admin';
 import { resultsOf } from '@millrace/admin/internal';
-import { ErrorCode } from '@millrace/network-client';
+import { deadLetterConfigs } from '@millrace/consumer/internal';
+import { ErrorCode, isRetriableFailure } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
 import { DAY_MS } from '@millrace/text/time-units';
 import type { StoreBuilder } from '../state/state-store.js';
@@ -190,8 +191,7 @@ export async function prepareTopics(
   const counts = await countsOf(inputs);
   const planned = planInternalTopics(topology, applicationId, counts);
   for (const { topic, partitions } of planned) counts.set(topic, partitions!);
-  if (planned.length === 0) return counts;
-  const present = await countsOf(planned.map(({ topic }) => topic));
+  const present = planned.length === 0 ? new Map<string, number>() : await countsOf(planned.map(({ topic }) => topic));
   for (const { topic, partitions } of planned) {
     const count = present.get(topic);
     if (count !== undefined && count !== partitions)
@@ -226,4 +226,17 @@ async function createTopics(admin: Admin, topics: readonly NewTopic[], logger: L
     again.push({ ...refused, configs: needed });
   }
   if (again.length > 0) await createTopics(admin, again, logger);
+}
+
+/** Without the topic, the first failed record would block all commits. An existing topic stays as it is. @throws StreamsError */
+export async function createDeadLetterTopic(admin: Admin, topic: string, replicationFactor: number | undefined): Promise<void> {
+  let { error } = (await admin.describeTopics([topic]))[0]!;
+  if (error?.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION)
+    ({ error } = (await resultsOf(admin.createTopics([{ topic, replicationFactor, configs: deadLetterConfigs }])))[0]!);
+  if (error === null || error.code === ErrorCode.TOPIC_ALREADY_EXISTS) return;
+  if (isRetriableFailure(error)) throw error;
+  throw new StreamsError(
+    `the deadLetterTopic ${topic} is missing or not accessible. Create it with retention.ms=-1, and allow Write on it. The cause was: ${error.message}`,
+    { cause: error },
+  );
 }

@@ -29,7 +29,8 @@ import type { Subtopology, Topology } from '../topology/topology.js';
 import { refuseUnreadRepartitions } from './changed-topology.js';
 import { GlobalStores } from './global-stores.js';
 import { groupTopology } from './group-topology.js';
-import { findTopics, prepareTopics } from './internal-topics.js';
+import { refuseDeletedInput } from './incomplete-input.js';
+import { createDeadLetterTopic, findTopics, prepareTopics } from './internal-topics.js';
 import { JoinedKeys } from './joined-keys.js';
 import { LocalStore, type StorePartitions } from './local-store.js';
 import { deleteOldState } from './old-state.js';
@@ -46,7 +47,7 @@ import { StreamsWorker } from './streams-worker.js';
 import type { WorkerOptions } from './worker-options.js';
 import type { InstanceMetadata } from './task-assignor.js';
 import type { StateCheck, TopicCheck } from './topic-records.js';
-import { warnOfDeadLetterInput, warnOfMissingDeadLetterTopic, warnOfUnusedChangelogs } from './topic-warnings.js';
+import { warnOfDeadLetterInput, warnOfUnusedChangelogs } from './topic-warnings.js';
 import { nodeStatuses, type TopologyStatus } from './topology-status.js';
 
 export type { StreamsState };
@@ -82,6 +83,8 @@ const groupCodes: ReadonlySet<number> = new Set([
 /** The group has rebalanced between the processing of records and their commit. */
 const rebalanceCodes: ReadonlySet<number> = new Set([ErrorCode.ILLEGAL_GENERATION, ErrorCode.STALE_MEMBER_EPOCH]);
 
+const permanentCodes: ReadonlySet<number> = new Set([ErrorCode.INVALID_TOPIC_EXCEPTION, ErrorCode.UNSUPPORTED_VERSION]);
+
 /** Whether a new worker can succeed. */
 function isTransient(error: unknown): boolean {
   if (error instanceof TransactionError) return !isPermanent(error.cause);
@@ -92,7 +95,7 @@ function isTransient(error: unknown): boolean {
 /** Whether each new transaction would fail for the same reason. */
 function isPermanent(cause: unknown): boolean {
   if (cause instanceof KafkaError)
-    return recordCodes.has(cause.code) || cause.code === ErrorCode.INVALID_TOPIC_EXCEPTION || cause.name.endsWith('_AUTHORIZATION_FAILED');
+    return recordCodes.has(cause.code) || permanentCodes.has(cause.code) || cause.name.endsWith('_AUTHORIZATION_FAILED');
   // The producer refuses a wrong timestamp or partition with these.
   return cause instanceof TypeError || cause instanceof RangeError;
 }
@@ -143,7 +146,7 @@ export class KafkaStreams {
   /**
    * Creates the internal topics and joins the group. Resolves when the first tasks run, with their state restored. It also
    * resolves if the instance must wait for those of another topology, because a rolling deployment stops them only then.
-   * @throws StreamsError if an input topic is missing, the topology does not fit the topics or the stored state, or transactions are refused
+   * @throws StreamsError if an input topic is missing or incomplete, the topology does not fit the topics or the stored state, or transactions are refused
    */
   async start(): Promise<void> {
     if (this.#state !== 'CREATED') throw new StreamsError(`start: the application is ${this.#state}; create another one to start again`);
@@ -415,7 +418,9 @@ export class KafkaStreams {
       check.logger,
       check.resetAdvice,
       async (missing) => {
-        if (this.#worker === null || missing.length > 0) await this.#insist(() => checkState(check, missing));
+        if (this.#worker !== null && missing.length === 0) return;
+        await this.#insist(() => checkState(check, missing));
+        await this.#insist(() => refuseDeletedInput(check, missing));
       },
     );
     const joinedKeys = new JoinedKeys(topology, applicationId, counts, check.resetAdvice);
@@ -432,13 +437,13 @@ export class KafkaStreams {
 
   /** Gets ready what all workers share. */
   async #prepare(admin: Admin): Promise<PreparedTopology> {
-    const { applicationId, recordingLevel, deadLetterTopic } = this.#settings;
+    const { applicationId, recordingLevel, deadLetterTopic, replicationFactor } = this.#settings;
     if (this.#statePath !== null) this.#stateDirectory = await StateDirectory.open(this.#statePath, this.#platform);
     const prepared = await this.#prepareTopics(admin);
     const check: TopicCheck = { admin, topology: prepared.topology, applicationId, logger: this.#platform.logger };
     await this.#advise(warnOfUnusedChangelogs(check));
     if (deadLetterTopic !== null) warnOfDeadLetterInput(check, deadLetterTopic);
-    if (deadLetterTopic !== null) await this.#advise(warnOfMissingDeadLetterTopic(check, deadLetterTopic));
+    if (deadLetterTopic !== null) await this.#insist(() => createDeadLetterTopic(admin, deadLetterTopic, replicationFactor));
     if (this.#stateDirectory !== null) await deleteOldState(check, this.#stateDirectory);
     await prepareSerdes(prepared.topology, applicationId);
     this.#stopping.signal.throwIfAborted();

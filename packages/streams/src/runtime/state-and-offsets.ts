@@ -5,12 +5,13 @@ import { StreamsError } from '../streams-error.js';
 import { changelogName, topicName } from '../task/stream-task.js';
 import type { SourceNode, Topology } from '../topology/topology.js';
 import { refuseResizedWindows } from './changed-topology.js';
+import { refuseEmptyTables } from './incomplete-input.js';
 import { sourceTopics } from './internal-topics.js';
 import { refuseRenumberedStores } from './renumbered-stores.js';
 import { skipCommand } from './reset-advice.js';
 import { offsetResetOf } from './reset-offsets.js';
-import { connectedNodes } from './store-roles.js';
-import { hasCommittedRecord, offsetLookup, offsetRanges, stableOffsets, type StateCheck } from './topic-records.js';
+import { connectedNodes, inputTopicsOf } from './store-roles.js';
+import { hasCommittedRecord, hasMembers, offsetLookup, offsetRanges, stableOffsets, type StateCheck } from './topic-records.js';
 
 const EMPTY_STORE = 'a store begins empty although its input has committed offsets, so results lack the earlier records';
 const STATE_WITHOUT_OFFSETS = 'a store has state although its input is read from the beginning, so records can count twice';
@@ -36,16 +37,13 @@ export async function checkState(check: StateCheck, missing: readonly string[]):
   const empty: LoggedStore[] = [];
   for (const one of stores) {
     if (!missing.includes(one.topic)) await checkStateHasOffsets(check, one, stores, offsets);
-    else if (await isRead(check, inputsOf(topology, one), offsets)) empty.push(one);
+    else if (await isRead(check, inputTopicsOf(topology, one.store), offsets)) empty.push(one);
   }
-  await refuseRenumberedStores(
-    check,
-    offsets,
-    missing,
-    empty.map(({ store }) => store),
-  );
-  for (const one of empty) {
-    const fields = { store: one.store, topic: one.topic, inputs: inputsOf(topology, one).join() };
+  const emptyStores = empty.map(({ store }) => store);
+  await refuseRenumberedStores(check, offsets, missing, emptyStores);
+  await refuseEmptyTables(check, offsets, emptyStores);
+  for (const one of empty.filter(({ store }) => topology.stores.get(store)!.isTable !== true)) {
+    const fields = { store: one.store, topic: one.topic, inputs: inputTopicsOf(topology, one.store).join() };
     warn(logger, 'MLR_EMPTY_STORE', `${EMPTY_STORE}. ${check.resetAdvice}`, { fields });
   }
 }
@@ -58,7 +56,7 @@ async function checkStateHasOffsets(
 ): Promise<void> {
   const { admin, topology, applicationId, settings, logger } = check;
   const { store, topic, sources } = logged;
-  const topics = inputsOf(topology, logged);
+  const topics = inputTopicsOf(topology, logged.store);
   const hasOwnCommit = (all: readonly CommittedOffset[]): boolean => all.some((one) => topics.includes(one.topic) && isOfTask(one));
   if (topology.stores.get(store)!.mirrorsInput === true || hasOwnCommit(offsets) || (await isRead(check, topics, offsets))) return;
   const hasOffsets = (name: string): boolean => offsets.some((offset) => offset.topic === name);
@@ -82,7 +80,8 @@ async function checkStateHasOffsets(
   // Once the inputs have offsets, no store behind them is refused. So the command covers the repartition topics of all these stores.
   const repartitions = stores
     .filter(
-      (other) => topology.stores.get(other.store)!.mirrorsInput !== true && inputsOf(topology, other).some((one) => topics.includes(one)),
+      (other) =>
+        topology.stores.get(other.store)!.mirrorsInput !== true && inputTopicsOf(topology, other.store).some((one) => topics.includes(one)),
     )
     .flatMap((other) => other.sources.flatMap((source) => source.topics.filter((name) => topology.internalTopics.has(name))))
     .map((name) => topicName(topology, applicationId, name))
@@ -110,14 +109,6 @@ async function isRead({ admin }: StateCheck, topics: readonly string[], offsets:
 function hasFormerInput({ topology, applicationId }: StateCheck, offsets: readonly CommittedOffset[]): boolean {
   const read = topology.subtopologies().flatMap((subtopology) => sourceTopics(topology, applicationId, subtopology));
   return offsets.some((offset) => isOfTask(offset) && !read.includes(offset.topic));
-}
-
-async function hasMembers({ admin, applicationId }: StateCheck): Promise<boolean> {
-  return (await admin.listGroups()).some(({ groupId, state }) => groupId === applicationId && state !== 'Empty');
-}
-
-function inputsOf({ internalTopics }: Topology, { sources }: LoggedStore): string[] {
-  return sources.flatMap(({ topics }) => topics.filter((topic) => !internalTopics.has(topic)));
 }
 
 function sourcesOf(topology: Topology, store: string): SourceNode[] {

@@ -54,6 +54,12 @@ export function connectedNodes(topology: Topology, store: string, side: 'before'
   return [...reached];
 }
 
+/** The topics from which the records of a store come, without internal ones. */
+export function inputTopicsOf(topology: Topology, store: string): string[] {
+  const topics = connectedNodes(topology, store, 'before').flatMap((node) => (node.kind === 'source' ? node.topics : []));
+  return topics.filter((topic) => !topology.internalTopics.has(topic));
+}
+
 function inputsOf(topology: Topology, node: TopologyNode): string[] {
   if (node.kind !== 'source') return [];
   if (node.pattern !== null) return [node.pattern.source];

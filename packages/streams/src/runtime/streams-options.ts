@@ -7,6 +7,7 @@ import { remoteAddressOf } from '@millrace/text/address';
 import { DEFAULT_CACHE_MAX_BYTES } from '../state/record-cache.js';
 import type { FailedAttemptHandler, LateRecordHandler } from '../failures/failed-record.js';
 import { checkOffsetReset, type Topology } from '../topology/topology.js';
+import { checkedGaps, type AcceptedGaps } from './accepted-gaps.js';
 import { clientSettingsOf, type ClientSettings } from './client-options.js';
 
 export type StreamsState = 'CREATED' | 'REBALANCING' | 'RUNNING' | 'PENDING_SHUTDOWN' | 'NOT_RUNNING' | 'ERROR';
@@ -56,9 +57,15 @@ export interface StreamsOptions extends ClientOptions {
   stateDir?: string;
   /**
    * Where to begin without a committed offset: `'earliest'`, `'latest'` or `{ byDurationMs }`. With `'none'`, the application stops.
-   * Default: `'earliest'`.
+   * Any other value that you set also skips input that was deleted before it was read. Default: `'earliest'`, and such a gap stops the
+   * application.
    */
   autoOffsetReset?: AutoOffsetReset;
+  /**
+   * Accepts that input before these offsets is missing, by topic and partition: `{ orders: { 0: 1200 } }`. The error about a gap prints
+   * the value. A later gap stops the application again. Default: none.
+   */
+  acceptGapsBefore?: Readonly<Record<string, Readonly<Record<number, number>>>>;
   /** The replication factor of the internal topics. Default: the broker's. */
   replicationFactor?: number;
   /** A partition with this many unprocessed records is not read further. Default: 1000. */
@@ -117,6 +124,7 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
   cacheMaxBytes: { type: 'number', default: DEFAULT_CACHE_MAX_BYTES, min: 0, kafka: 'statestore.cache.max.bytes' },
   stateDir: { type: 'string', kafka: 'state.dir' },
   autoOffsetReset: { type: "'earliest' | 'latest' | 'none' | { byDurationMs: number }", default: 'earliest' },
+  acceptGapsBefore: { type: 'Record<string, Record<number, number>>', kafka: '–' },
   replicationFactor: { type: 'number', min: 1 },
   bufferedRecordsPerPartition: { type: 'number', default: 1_000, min: 1 },
   maxTaskIdleMs: { type: 'number', default: 0, min: -1 },
@@ -141,6 +149,7 @@ export interface StreamsSettings extends ClientSettings {
   /** Whether the program has left the guarantee to the default. */
   readonly isDefaultGuarantee: boolean;
   readonly groupProtocol: StreamsGroupProtocol;
+  readonly acceptedGaps: AcceptedGaps;
   readonly commitIntervalMs: number;
   readonly cacheMaxBytes: number;
   readonly stateDir: string | null;
@@ -188,6 +197,7 @@ export function streamsSettings(options: StreamsOptions, topology: Topology): St
     isExactlyOnce,
     isDefaultGuarantee: options.processingGuarantee === undefined,
     groupProtocol: checkedProtocol(options),
+    acceptedGaps: checkedGaps(options.acceptGapsBefore),
     commitIntervalMs,
     cacheMaxBytes: numberOption(streamsOptionTable, options, 'cacheMaxBytes'),
     stateDir: stateDir ?? null,

@@ -9,6 +9,7 @@ import { sleep } from '@millrace/platform/waiting';
 import { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
 import { StreamsError, TasksLost } from '../streams-error.js';
+import { deletionFailure } from './accepted-gaps.js';
 import { AssignedTasks } from './assigned-tasks.js';
 import { isMadeFor, reasonToWait } from './assignment-check.js';
 import { warningOfExpiredChanges } from './expired-changes.js';
@@ -26,7 +27,7 @@ import { TaskOutput } from './task-output.js';
 import { TaskTurns, type TurnMode } from './task-turns.js';
 import { watchTopics } from './topic-watch.js';
 import { Watermarks } from './watermarks.js';
-import { transactionFailure } from './transaction-support.js';
+import { requireTransactionApis, transactionFailure } from './transaction-support.js';
 import type { WorkerOptions } from './worker-options.js';
 
 const LONGEST_POLL_MS = 100;
@@ -109,6 +110,10 @@ export class StreamsWorker {
         },
       },
     });
+    this.#consumer.onMissedOffsets((gap) => {
+      const failure = deletionFailure(topology, settings, gap);
+      if (failure !== null) this.#fail(failure);
+    });
     this.#admin = new Admin(client);
     const transactionalId = isExactlyOnce ? `${applicationId}-${options.processId}-1` : null;
     const onProgress = (): void => this.#onProgress();
@@ -129,7 +134,7 @@ export class StreamsWorker {
       failures: this.#failures,
       onProgress,
       admin: this.#admin,
-      committed: (partitions) => this.#consumer.committed(partitions),
+      committed: (partitions) => this.#offsets.read(partitions),
     };
     this.#offsets = new TaskOffsets(options, this.#consumer);
     this.#tasks = new AssignedTasks(options, {
@@ -230,8 +235,10 @@ export class StreamsWorker {
   /** An instance that cannot commit must neither take tasks from others, nor count as started. */
   async #ensureTransactions(): Promise<void> {
     const { settings } = this.#options;
+    if (!settings.isExactlyOnce) return;
     try {
-      if (settings.isExactlyOnce) await this.#output.begin(this.#stopping.signal);
+      await this.#output.begin(this.#stopping.signal);
+      await requireTransactionApis(this.#admin, this.#stopping.signal);
     } catch (error) {
       if (!this.#isStopping) throw await transactionFailure(error as Error, this.#admin, settings);
     }
@@ -251,6 +258,7 @@ export class StreamsWorker {
     metrics.pollMs.record(platform.clock.monotonic() - startMs);
     metrics.polled.record(records.count);
     this.#tasks.enqueue(records);
+    if (this.#offsets.hasFreshPartitions) await this.#offsets.commitStarts(this.#tasks.running());
     if (!this.#isStopping) await this.#work(this.#tasks.running(), this.#mode);
     this.#tasks.pauseFull();
     const running = this.#tasks.running();
@@ -377,6 +385,7 @@ export class StreamsWorker {
     this.#beginInterval();
     // If the records that an earlier worker has left do not come back, another instance has got them.
     if (!this.#hasProcessed && startMs - this.#createdAtMs >= STUCK_MS) this.#options.uncommitted.sinceMs = null;
+    this.#hasProcessed ||= this.#offsets.haveMoved(tasks);
     if (!this.#hasProcessed) return;
     for (const { task, metrics } of tasks) {
       task.flush();
@@ -388,6 +397,8 @@ export class StreamsWorker {
     if (settings.isExactlyOnce) await this.#output.begin();
     if (offsets.length === 0 && tasks.length > 0 && this.#output.hasRecordsInTransaction)
       offsets = await this.#offsets.forFencing(tasks[0]!);
+    // After a gap in the input, the offsets can be behind it.
+    this.#throwFailure();
     if (!(await this.#commitOffsets(offsets))) return;
     this.#options.uncommitted.sinceMs = null;
     this.#fitTransactions(mayGrow);

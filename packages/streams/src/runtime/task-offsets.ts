@@ -2,12 +2,14 @@
 import type { Admin } from '@millrace/admin';
 import { resultsOf } from '@millrace/admin/internal';
 import type { Consumer, TopicPartition } from '@millrace/consumer';
-import { isRetriableFailure, partitionKey, type OffsetToCommit } from '@millrace/network-client';
+import { isRetriableFailure, partitionKey, type CommittedOffset, type OffsetToCommit } from '@millrace/network-client';
 import { warn } from '@millrace/platform/warnings';
 import { changelogName, topicName } from '../task/stream-task.js';
 import { TIME_LIMIT_ENTRY } from '../task/time-limit.js';
+import { inputSource } from './accepted-gaps.js';
 import { encodeOffsetMetadata } from './offset-metadata.js';
 import type { TaskInstance } from './task-instance.js';
+import { offsetLookup } from './topic-records.js';
 import type { WorkerOptions } from './worker-options.js';
 
 export class TaskOffsets {
@@ -16,10 +18,73 @@ export class TaskOffsets {
   readonly #committed = new Map<string, number>();
   /** Where the tasks began, for those that must begin again before their first commit. */
   readonly #firstOffsets = new Map<string, number>();
+  /** What the group had in the input topics when the tasks began. */
+  readonly #found = new Map<string, number>();
+  /** The partitions of input topics in which the group has no offset yet. */
+  readonly #fresh = new Set<string>();
 
   constructor(options: WorkerOptions, consumer: Consumer) {
     this.#options = options;
     this.#consumer = consumer;
+  }
+
+  /** Fetches the group's offsets for a task that begins. */
+  async read(partitions: readonly TopicPartition[]): Promise<CommittedOffset[]> {
+    const offsets = await this.#consumer.committed(partitions);
+    // The task can have left meanwhile, and another instance can commit there.
+    const assigned = new Set(this.#consumer.assignment().map(({ topic, partition }) => partitionKey(topic, partition)));
+    for (const { topic, partition } of partitions) {
+      const key = partitionKey(topic, partition);
+      if (!assigned.has(key) || inputSource(this.#options.topology, topic) === undefined) continue;
+      const found = offsetLookup(offsets)({ topic, partition });
+      if (found === undefined) this.#fresh.add(key);
+      else {
+        this.#fresh.delete(key);
+        this.#found.set(key, found);
+      }
+    }
+    return offsets;
+  }
+
+  /** Transaction markers and aborted records move a position without a record. Without a commit, their deletion would look like a gap. */
+  haveMoved(tasks: readonly TaskInstance[]): boolean {
+    const positionOf = offsetLookup(this.#consumer.consumedOffsets());
+    return tasks.some(({ task, partitions }) =>
+      partitions.some((place) => {
+        const key = partitionKey(place.topic, place.partition);
+        const position = task.queues.nextOffset(place.topic) ?? positionOf(place) ?? 0;
+        return this.#found.has(key) && position > (this.#committed.get(key) ?? this.#found.get(key)!);
+      }),
+    );
+  }
+
+  get hasFreshPartitions(): boolean {
+    return this.#fresh.size > 0;
+  }
+
+  /** Commits where new partitions begin, or a gap there would look like a first start. Without metadata, the offsets stand for no state. */
+  async commitStarts(running: readonly TaskInstance[]): Promise<void> {
+    const positionOf = offsetLookup(this.#consumer.consumedOffsets());
+    const starts = running
+      .flatMap(({ partitions }) => partitions)
+      .flatMap(({ topic, partition }) => {
+        const key = partitionKey(topic, partition);
+        const offset = this.#firstOffsets.get(key) ?? positionOf({ topic, partition });
+        return offset === undefined || !this.#fresh.has(key) ? [] : [{ topic, partition, offset }];
+      });
+    if (starts.length === 0) return;
+    try {
+      await this.#consumer.commit(starts);
+      this.#noteStarts(starts);
+    } catch (error) {
+      // No work is lost, and the next turn tries again.
+      this.#options.platform.logger.debug('cannot commit the first offsets of new partitions', { error: (error as Error).message });
+    }
+  }
+
+  #noteStarts(offsets: readonly OffsetToCommit[]): void {
+    for (const { topic, partition, offset } of offsets)
+      if (this.#fresh.delete(partitionKey(topic, partition))) this.#found.set(partitionKey(topic, partition), offset);
   }
 
   onPolled({ topic, partition }: TopicPartition, offset: number): void {
@@ -34,6 +99,7 @@ export class TaskOffsets {
 
   async onCommitted(tasks: readonly TaskInstance[], offsets: readonly OffsetToCommit[]): Promise<void> {
     for (const { topic, partition, offset } of offsets) this.#committed.set(partitionKey(topic, partition), offset);
+    this.#noteStarts(offsets);
     for (const task of tasks) await this.#advanceState(task);
   }
 
@@ -50,6 +116,8 @@ export class TaskOffsets {
     for (const { topic, partition } of partitions) {
       this.#committed.delete(partitionKey(topic, partition));
       this.#firstOffsets.delete(partitionKey(topic, partition));
+      this.#found.delete(partitionKey(topic, partition));
+      this.#fresh.delete(partitionKey(topic, partition));
     }
   }
 

@@ -38,11 +38,18 @@ export interface OffsetRange extends TopicPartition {
   readonly end: number;
 }
 
-/** The offsets that each partition of these topics has. A missing topic has no partitions. */
-export async function offsetRanges(admin: Admin, topics: readonly string[]): Promise<OffsetRange[]> {
+/**
+ * The offsets that each partition of these topics has. A missing topic has no partitions. One without a leader is left out unless `waitsFor`
+ * returns true for its topic.
+ */
+export async function offsetRanges(
+  admin: Admin,
+  topics: readonly string[],
+  waitsFor = (_topic: string): boolean => true,
+): Promise<OffsetRange[]> {
   if (topics.length === 0) return [];
   const places = (await admin.describeTopics(topics)).flatMap(({ topic, partitions }) =>
-    partitions.map((_, partition): TopicPartition => ({ topic, partition })),
+    partitions.flatMap(({ partition, leader }): TopicPartition[] => (leader !== null || waitsFor(topic) ? [{ topic, partition }] : [])),
   );
   if (places.length === 0) return [];
   const startOf = offsetLookup(await admin.listOffsets(places.map((place) => ({ ...place, at: 'earliest' }))));
@@ -69,6 +76,10 @@ export async function stableOffsets(check: StateCheck, places: readonly TopicPar
   } finally {
     await consumer.close({ timeoutMs: 0 });
   }
+}
+
+export async function hasMembers({ admin, applicationId }: StateCheck): Promise<boolean> {
+  return (await admin.listGroups()).some(({ groupId, state }) => groupId === applicationId && state !== 'Empty');
 }
 
 export async function hasCommittedRecord(check: StateCheck, ranges: readonly OffsetRange[]): Promise<boolean> {

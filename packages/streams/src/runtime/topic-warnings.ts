@@ -1,6 +1,4 @@
-/** Warns about topics that an earlier topology has left behind, and about a dead-letter topic that is missing or an input. */
-import type { Admin } from '@millrace/admin';
-import { ErrorCode } from '@millrace/network-client';
+/** Warns about topics that an earlier topology has left behind, and about a dead-letter topic that is an input. */
 import { warn } from '@millrace/platform/warnings';
 import { changelogName } from '../task/stream-task.js';
 import { sinkTopics, sourceTopics } from './internal-topics.js';
@@ -43,26 +41,6 @@ export function warnOfDeadLetterInput({ topology, applicationId, logger }: Topic
     'the deadLetterTopic is an input of the topology, so a record that always fails there comes back for ever. Choose another topic',
     { fields: { topic } },
   );
-}
-
-/** It is no error, because the application works until a record fails. */
-export async function warnOfMissingDeadLetterTopic({ admin, logger }: TopicCheck, topic: string): Promise<void> {
-  const { error } = (await admin.describeTopics([topic]))[0]!;
-  if (error === null) return;
-  if (error.code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && (await createsTopics(admin))) return;
-  warn(
-    logger,
-    'MLR_DEAD_LETTER_MISSING',
-    'the deadLetterTopic is missing or not accessible, so the first failed record will block all commits. Create the topic',
-    { fields: { topic, error: error.message } },
-  );
-}
-
-/** False also if the application may not read the settings of brokers. */
-async function createsTopics(admin: Admin): Promise<boolean> {
-  const { brokers } = await admin.describeCluster();
-  const { configs } = (await admin.describeConfigs([{ type: 'broker', name: String(brokers[0]!.nodeId) }]))[0]!;
-  return configs.some(({ name, value }) => name === 'auto.create.topics.enable' && value === 'true');
 }
 
 async function unusedTopics({ admin, topology, applicationId }: TopicCheck, suffix: RegExp): Promise<string[]> {

@@ -1,12 +1,27 @@
 /** Tells a cluster that cannot run the application's transactions from one whose coordinator is only unavailable. */
 import type { Admin } from '@millrace/admin';
 import { ErrorCode, isRetriableFailure, KafkaError } from '@millrace/network-client';
+import { endTxnApi } from '@millrace/protocol/messages/end-txn';
+import { txnOffsetCommitApi } from '@millrace/protocol/messages/txn-offset-commit';
 import { StreamsError } from '../streams-error.js';
 import type { StreamsSettings } from './streams-options.js';
 
 const STATE_TOPIC = '__transaction_state';
 
-/** Returns the error with which the application stops if its producer got no ID, or `cause` if another attempt can succeed. */
+/** Some services grant a producer ID, but lack the requests that commit a transaction. @throws KafkaError */
+export async function requireTransactionApis(admin: Admin, signal: AbortSignal): Promise<void> {
+  const { brokers } = await admin.describeCluster({ signal });
+  // Any broker can tell, so one that is unavailable does not delay the start.
+  const found = new AbortController();
+  const either = AbortSignal.any([signal, found.signal]);
+  const versions = await Promise.race(brokers.map(({ nodeId }) => admin.apiVersions(nodeId, { signal: either }))).finally(() =>
+    found.abort(),
+  );
+  const lacking = [endTxnApi, txnOffsetCommitApi].filter(({ key }) => !versions.has(key)).map(({ name }) => name);
+  if (lacking.length > 0) throw new KafkaError(ErrorCode.UNSUPPORTED_VERSION, `the brokers do not support ${lacking.join(' and ')}`);
+}
+
+/** Returns the error with which the application stops if it cannot begin transactions, or `cause` if another attempt can succeed. */
 export async function transactionFailure(cause: Error, admin: Admin, settings: StreamsSettings): Promise<Error> {
   const remedy = await remedyFor(cause, admin, settings);
   if (remedy === null) return cause;

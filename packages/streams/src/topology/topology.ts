@@ -37,7 +37,10 @@ export interface SourceOptions<K = unknown, V = unknown> {
   key?: Serde<K> | undefined;
   value?: Serde<V> | undefined;
   timestampExtractor?: TimeOf<NoInfer<K>, NoInfer<V>> | undefined;
-  /** Where to begin without a committed offset. Default: the option `autoOffsetReset` of the application. */
+  /**
+   * Where to begin without a committed offset. Any value but `'none'` also skips records that were deleted before they were read.
+   * Default: the option `autoOffsetReset` of the application.
+   */
   offsetReset?: AutoOffsetReset | undefined;
 }
 
