@@ -231,6 +231,23 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
     for (const source of sources) await source.until('first', 'slow', 'quick');
   });
 
+  test('needs a delay for the tables of a subscription, and for no other', async () => {
+    const [table, other] = [await createTable(), await createTable()];
+    const [[port], [version]] = [await sql(database, 'SHOW port'), await sql(database, 'SHOW server_version_num')];
+    const [name] = await sql(database, 'SELECT current_database()');
+    const options = `enabled = false, create_slot = false, slot_name = NONE, copy_data = false${Number(version) >= 160_000 ? ', password_required = false' : ''}`;
+    const [sockets] = await sql(database, 'SHOW unix_socket_directories');
+    await sql(
+      database,
+      `CREATE PUBLICATION shop FOR TABLE ${table}`,
+      `CREATE SUBSCRIPTION shop CONNECTION 'host=${sockets || '127.0.0.1'} port=${port} dbname=${name} user=postgres password=${new URL(database.url.replace('jdbc:', '')).searchParams.get('password')}' PUBLICATION shop WITH (${options})`,
+    );
+    await expectDelayRequired(table);
+    const query = { query: `SELECT * FROM ${table}`, 'topic.prefix': 't', 'incrementing.column.name': 'id' };
+    await expect(follow(table, 'incrementing', query, reader()).poll()).rejects.toThrow('replica');
+    await follow(other, 'incrementing', {}, reader()).until('first');
+  });
+
   test('needs a delay on a standby', async () => {
     const table = await createTable();
     const [directory] = await sql(database, 'SHOW data_directory');
@@ -275,6 +292,15 @@ describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () =
     expect(await source.poll()).toEqual([]);
     await slow.query('COMMIT');
     await source.until('slow', 'quick');
+  });
+
+  test('needs a delay on a replica that is not read-only', async () => {
+    const table = await createTable();
+    const [port] = await sql(database, 'SELECT @@port');
+    await sql(asUser('admin'), `CHANGE MASTER TO master_host = '127.0.0.1', master_port = ${port}`, 'START SLAVE SQL_THREAD');
+    onTestFinished(async () => void (await sql(asUser('admin'), 'STOP SLAVE', 'RESET SLAVE ALL')));
+    await expectDelayRequired(table);
+    await expect(follow(table, 'incrementing', {}, asUser('reader')).poll()).rejects.toThrow('replica');
   });
 
   test('needs a delay on a read-only server, but survives a switchover', async () => {

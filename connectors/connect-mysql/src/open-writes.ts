@@ -9,14 +9,29 @@ const MAX_INSERT_MS = 1_000;
 /** Limits the size of a summary. */
 const BUCKETS = 65_536;
 const MISSING_PRIVILEGE = 1227;
+const SYNTAX_ERROR = 1064;
 
 export const openWrites: OpenWrites = {
   async isStandby(connection) {
     const [flags] = (await connection.query('SELECT @@read_only, @@innodb_read_only')).rows;
-    return flags!.some((flag) => !['0', 'OFF'].includes(String(flag)));
+    return flags!.some((flag) => !['0', 'OFF'].includes(String(flag))) || (await isReplicating(connection));
   },
   watch,
 };
+
+/** MariaDB shows this to every user. MySQL needs the privilege REPLICATION CLIENT, and the version 8.0.22. */
+async function isReplicating(connection: Connection): Promise<boolean> {
+  const [status] = (await connection.query("SHOW GLOBAL STATUS LIKE 'Slaves_running'")).rows;
+  if (status !== undefined) return Number(status[1]) > 0;
+  try {
+    const { columns, rows } = await connection.query('SHOW REPLICA STATUS');
+    const index = columns.findIndex(({ name }) => name === 'Replica_SQL_Running');
+    return rows.some((row) => String(row[index]) === 'Yes');
+  } catch (error) {
+    if ([MISSING_PRIVILEGE, SYNTAX_ERROR].includes((error as NodeJS.ErrnoException).errno ?? 0)) return false;
+    throw error;
+  }
+}
 
 function watch(range: RowRange): WriteWatch {
   let mayHideStatements = true;

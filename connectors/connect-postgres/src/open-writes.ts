@@ -26,8 +26,15 @@ const WRITERS = `WITH
   SELECT DISTINCT virtualtransaction, pid FROM locks
   WHERE mode = 'RowExclusiveLock' AND relation IN (TABLE tables UNION TABLE sequences)`;
 
+/** A subscriber applies a transaction only after its commit. As for the writers, the statement's own locks show the tables of the source. */
+const IS_SUBSCRIBED = `EXISTS (SELECT FROM pg_subscription_rel, pg_locks WHERE pid = pg_backend_pid() AND relation >= ${FIRST_USER_OID}
+  AND (srrelid = relation OR srrelid IN (SELECT relid FROM pg_partition_ancestors(relation))))`;
+
 export const openWrites: OpenWrites = {
-  isStandby: async (connection) => (await connection.query('SELECT pg_is_in_recovery()')).rows[0]![0] === 't',
+  async isStandby(connection, from) {
+    const { rows } = await connection.query(`SELECT pg_is_in_recovery() OR ${IS_SUBSCRIBED}, (SELECT 1 FROM ${from} t LIMIT 0)`);
+    return rows[0]![0] === 't';
+  },
   watch,
 };
 

@@ -22,8 +22,8 @@ export interface RowRange {
 export type WriteWatch = (connection: Connection, ageMs: number) => Promise<string | null>;
 
 export interface OpenWrites {
-  /** Whether the server gets its rows from another one, whose open transactions it cannot show. */
-  isStandby(connection: Connection): Promise<boolean>;
+  /** Whether the server gets the rows from another one, whose open transactions it cannot show. @param from the SQL after FROM */
+  isStandby(connection: Connection, from: string): Promise<boolean>;
   /** Transactions that begin after the first call must not keep the watch waiting, or a busy table would never be read. */
   watch(range: RowRange): WriteWatch;
 }

@@ -102,8 +102,8 @@ export class RowReader {
   /** @throws Error if the source must wait for transactions, but cannot see them */
   async #refuseStandby(connection: Connection, { order }: Plan): Promise<void> {
     if (order.length === 0 || this.#options['timestamp.delay.interval.ms'] > 0) return;
-    if ((await this.#dialect.openWrites?.isStandby(connection)) !== true) return;
-    const message = `the server is a read-only standby, so the source cannot see open transactions and would miss their rows. Read from the primary, or ${DELAY_REMEDY}`;
+    if ((await this.#dialect.openWrites?.isStandby(connection, this.origin.from)) !== true) return;
+    const message = `the server is a standby or a replica, so the source cannot see open transactions and would miss their rows. Read from the primary, or ${DELAY_REMEDY}`;
     // During a switchover, a new connection may find the new primary.
     throw this.#isValidated ? new RetriableError(message) : new Error(message);
   }
