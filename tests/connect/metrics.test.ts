@@ -14,7 +14,8 @@ const source = defineSource({
   name: 'test.Source',
   version: '7',
   options: {},
-  async *read() {
+  async *read({ reportUndelivered }) {
+    reportUndelivered!('public.links', 'it has no key');
     yield ['1', '2', 'not JSON', null].map((value, at) => ({ topic: 'values', value, sourcePartition: {}, sourceOffset: { at } }));
   },
 });
@@ -82,7 +83,7 @@ test('counts records before and after the transformations, and errors', async ()
   expect(bean('connect-worker-rebalance-metrics')()).toMatchObject({ 'connect-protocol': 'sessioned', 'leader-name': `${worker.url}/` });
 });
 
-test("has exactly the MBeans and attributes that Apache's worker declares, and the count of notes", () => {
+test("has exactly the MBeans and attributes that Apache's worker declares, and the counts of notes and of undelivered tables", () => {
   const ours = samples().map(({ name, attribute }) => {
     const [type, ...tags] = name.replace('kafka.connect:type=', '').split(',');
     return `${type}(${tags.map((tag) => tag.split('=')[0]).join()}) ${attribute}`;
@@ -91,9 +92,14 @@ test("has exactly the MBeans and attributes that Apache's worker declares, and t
     readFileSync(new URL('apache-mbeans.txt', import.meta.url), 'utf8')
       .trim()
       .split('\n')
-      .concat('connect-note-metrics(connector) count')
+      .concat('connect-note-metrics(connector) count', 'connect-undelivered-metrics(connector,task) count')
       .toSorted(),
   );
+});
+
+test('counts the tables that a running task does not deliver', () => {
+  expect(bean('connect-undelivered-metrics,connector=in,task=0')()).toEqual({ count: 1 });
+  expect(bean('connect-undelivered-metrics,connector=out,task=0')()).toEqual({ count: 0 });
 });
 
 test('serves the metrics that the README and the alert rules name', async () => {

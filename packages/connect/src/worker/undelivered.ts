@@ -41,6 +41,11 @@ export class Undelivered {
     this.#onChange(this.#trace());
   }
 
+  /** The number of tables and topics that the status names. */
+  get count(): number {
+    return this.#reasons.size;
+  }
+
   get skipCount(): number {
     return this.#skipCount;
   }

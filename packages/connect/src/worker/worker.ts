@@ -235,6 +235,7 @@ export class Worker {
         sinksOf: (topic) => this.#listener.sinksOf(topic),
         exactlyOnce: connector.kind === 'source' ? this.#listener.exactlyOnceOf(id, running.version) : null,
       };
+      running.metrics.beans.add('connect-undelivered-metrics', { count: () => services.undelivered.count });
       const Source = services.exactlyOnce === null ? SourceTask : RestartingSource;
       const process: Task =
         connector.kind === 'source' ? new Source(connector, config, id, services) : new SinkTask(connector, config, id, services);
