@@ -37,6 +37,20 @@ withEachServer('the defaults of change data capture in', (stack) => {
       },
     );
 
+  if (stack.flavor === 'mariadb')
+    test('MySqlCdcSource goes on with a note at a cascading delete that comes later', async () => {
+      const capture = await own(`${TABLE}; CREATE TABLE u (id int PRIMARY KEY); INSERT INTO u VALUES (1), (2)`);
+      void capture.start();
+      await capture.untilEvent('u r2');
+      await stack.settle(capture, 'ALTER TABLE u ADD FOREIGN KEY (id) REFERENCES t (id) ON DELETE CASCADE; DELETE FROM t WHERE id = 1');
+      expect([capture.copyOf('t'), [...capture.notes]]).toEqual([[2], ['cascaded rows in shop.u']]);
+      await capture.stop();
+      void capture.start({ 'cascade.snapshot.max.rows': '100' });
+      await stack.settle(capture, 'INSERT INTO t VALUES (3); INSERT INTO u VALUES (3); DELETE FROM t WHERE id = 2');
+      await capture.untilEvent('u r3');
+      expect(capture.copyOf('u')).toEqual([3]);
+    });
+
   test.each([
     [{}, [], ['u r3']],
     [{ 'snapshot.added.tables': 'false' }, [], []],

@@ -138,12 +138,17 @@ export function migrations(stack: Stack): void {
       expect([capture.copyOf('t'), capture.events.slice(known).includes('t t')], statements).toEqual([[1], truncates]);
     }
     const known = capture.events.length;
-    await sql('ALTER TABLE t DROP PARTITION p');
-    await expect(capture.until(() => false)).rejects.toThrow('shop.t may have lost keys');
-    expect(capture.events).toHaveLength(known);
+    await stack.settle(capture, 'ALTER TABLE t DROP PARTITION p; INSERT INTO t VALUES (2, 0)');
+    await capture.stop();
+    capture.notes.clear();
+    void capture.start();
+    await stack.settle(capture, 'INSERT INTO t VALUES (3, 0)');
+    expect([...capture.notes]).toEqual(['keys of shop.t']);
+    expect(capture.events.slice(known)).toEqual(['t c2', 't c3']);
+    await capture.stop();
     void capture.start({ 'truncate.rewritten.tables': 'true' });
-    await capture.until(() => capture.events.length > known);
-    expect(capture.copyOf('t')).toEqual([]);
+    await capture.untilEvent('t r3');
+    expect([capture.copyOf('t'), [...capture.notes]]).toEqual([[2, 3], []]);
   });
 
   test.each([
@@ -160,8 +165,10 @@ export function migrations(stack: Stack): void {
     await capture.stop();
     await sql(`REVOKE SELECT ON shop.t FROM ${user}; GRANT ${privileges} ON shop.t TO ${user};
       ALTER TABLE t DROP PRIMARY KEY, ADD PRIMARY KEY (id, n); INSERT INTO t VALUES (2, 0)`);
-    expect(String(await capture.start())).toContain('SELECT command denied');
-    expect(capture.events).toEqual(['t r1']);
+    void capture.start();
+    expect(await capture.untilEvent('t c2')).toEqual(['t r1', 't c2']);
+    expect(capture.reasons.get('repair of shop.t')).toContain('SELECT command denied');
+    await capture.stop();
     await sql(`GRANT SELECT ON shop.t TO ${user}`);
     void capture.start();
     await capture.until(() => capture.events.includes('t t') && capture.offset['incremental'] === undefined);

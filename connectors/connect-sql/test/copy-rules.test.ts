@@ -18,10 +18,10 @@ test.each([
   ['table unpublished', 'ignore', 'note', 'note'],
   ['table returned', 'truncate', 'note', 'warn'],
   ['truncation skipped', 'ignore', 'note', 'warn'],
-  ['gap in the log', 'ask', 'note', 'note'],
+  ['gap in the log', 'fail', 'note', 'note'],
   ['cascade', 'snapshot', 'note', 'warn'],
-  ['deferrable key', 'fail', 'warn', 'warn'],
-  ['only inserts published', 'fail', 'ignore', 'ignore'],
+  ['deferrable key', 'refuse', 'warn', 'warn'],
+  ['only inserts published', 'refuse', 'ignore', 'ignore'],
   ['value not logged', 'read', 'warn', 'warn'],
 ])('%s gives %s in a copy, %s for events, and %s in an outbox', (fact, ...actions) => {
   expect(['copy', 'events', 'outbox'].map((mode) => decide(fact, mode, defaults))).toEqual(actions);

@@ -48,7 +48,7 @@ export function generatePipeline(random: Random): PipelineProgram {
     options: {
       'connector.class': pick(random, ['PostgresCdcSource', 'io.debezium.connector.postgresql.PostgresConnector']),
       ...oneOf({}, { transforms: 'row', 'transforms.row.type': 'io.debezium.transforms.ExtractNewRecordState' }),
-      ...oneOf({}, {}, { 'skipped.operations': 'u,d,t' }, { 'snapshot.mode': 'no_data' }),
+      ...oneOf({}, {}, { 'skipped.operations': 'u,d,t', 'keep.copies.equal': 'false' }, { 'snapshot.mode': 'no_data' }),
       ...oneOf({}, {}, {}, { 'snapshot.altered.tables': 'true' }),
     },
     statements: [...new Set(Array.from({ length: 5 }, () => pick(random, statements)))],

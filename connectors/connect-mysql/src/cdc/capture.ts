@@ -10,6 +10,7 @@ import {
   gapRemedyOf,
   gapWarning,
   reportGap,
+  resumeHeld,
   resumeOptions,
   reconnecting,
   START_OVER,
@@ -111,7 +112,7 @@ export class Capture {
     const captured = session.catalog.names.filter((name) => setup.captures(name));
     if (this.#offset === null) reportGap(session, captured.map(fullName));
     await checkUnusedPatterns(session);
-    if (setup.refusesCascades) await session.cascades.load();
+    if (setup.refusesCascades && this.#offset === undefined) await session.cascades.refuse();
     const moment = snapshotMoment(snapshot.place, session.nowMicros, 'true');
     // The offset is stored before the first row, so that the next attempt follows the log from here.
     yield [
@@ -136,6 +137,8 @@ export class Capture {
     else throw new Error(`the topic ${history.name} lacks the definitions of the tables at the stored offset. ${RECOVER}`);
     for (const { name } of await listTables(client))
       if (session.catalog.tableOf(name) === null && setup.captures(name)) session.undescribed.set(fullName(name), name);
+    const tables = [...session.catalog.names, ...session.undescribed.values()];
+    resumeHeld(session, tables.filter((name) => setup.captures(name)).map(fullName));
     if (!isStart) return;
     if (mode === 'always') progress.setWork({ all: true });
     if (offset['incremental_snapshot_collections']) setup.warn("Debezium's incremental snapshot is not continued. Send its signal again.");

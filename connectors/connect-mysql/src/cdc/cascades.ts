@@ -55,6 +55,12 @@ export class Cascades {
     this.#isOutdated = false;
   }
 
+  /** @throws Error if a foreign key can change captured rows without logging them */
+  async refuse(): Promise<void> {
+    await this.load();
+    this.#stale.refuse();
+  }
+
   /** Call it between transactions. */
   async repair(): Promise<void> {
     // Until then, the catalog may lack the names that the keys have.

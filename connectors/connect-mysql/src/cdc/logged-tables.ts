@@ -1,6 +1,6 @@
 /** Follows the definitions of tables along the log, and knows how to read the rows of each. */
 import type { SourcePosition } from '@millrace/connect';
-import { fullName, type TableName } from '@millrace/connect-sql/internal';
+import { fullName, guardTruncate, type TableName } from '@millrace/connect-sql/internal';
 import type { TableMap } from '../binlog/events.js';
 import { layoutOf } from '../binlog/layout.js';
 import { mismatchOf } from '../binlog/logged-definition.js';
@@ -137,7 +137,7 @@ export class LoggedTables {
     const described = last?.definition === definition && state.id !== ALTERED ? last : describe(session, name, definition);
     const mismatch = mismatchOf(definition, sighting.layout, server.isMariadb);
     if (mismatch !== null) throw new Mismatch(mismatch);
-    if (session.progress.incremental.awaitsTruncate(fullName(name))) await checkReadable(session.client, described);
+    await guardTruncate(session, fullName(name), () => checkReadable(session.client, described));
     const reader = await RowReader.of(definition, sighting.layout, charsets);
     return { ...described, fullName: fullName(name), reader, isCaptured: setup.captures(name), hasSignals: setup.hasSignals(name) };
   }

@@ -1,5 +1,5 @@
 /** Queries for the rows of a table. Each value has the same text as in a change. */
-import { emptyRow, fullName, type ChunkRange, type Row } from '@millrace/connect-sql/internal';
+import { emptyRow, fullName, Unreadable, type ChunkRange, type Row } from '@millrace/connect-sql/internal';
 import { kindOf, labelsOf, type Column } from '../ddl/table.js';
 import { quoted, textLiteral, type Client } from '../wire/client.js';
 import type { ServerError } from '../wire/packets.js';
@@ -21,7 +21,8 @@ const outdated = [1049, 1054, 1146];
 export async function checkReadable(client: Client, { name, table }: Described): Promise<void> {
   const list = ['1', ...table.columns.map((column) => quoted(column))].join(', ');
   await client.query(`SELECT ${list} FROM ${quoted(name.schema, name.table)} LIMIT 0`).catch((error: ServerError) => {
-    if (denied.includes(error.errno)) throw new Error(`${error.message}. Remedy: grant SELECT on ${fullName(name)}.`, { cause: error });
+    if (denied.includes(error.errno))
+      throw new Unreadable(`${error.message}. Remedy: grant SELECT on ${fullName(name)}.`, { cause: error });
     if (!outdated.includes(error.errno)) throw error;
   });
 }

@@ -15,7 +15,7 @@ export class Setup extends CaptureSetup<CdcOptions> {
   readonly historyClients: HistoryClientOptions;
   /** Whether records have the header by which a sink recognizes their server. */
   readonly namesOrigin: boolean;
-  /** Whether the task fails at a foreign key that changes rows without logging them, because the user has chosen no way to handle that. */
+  /** Whether the first start fails at a foreign key that changes rows without logging them, because the user has chosen no way to handle that. */
   readonly refusesCascades: boolean;
 
   /** @throws ConfigError */

@@ -20,8 +20,8 @@ const missing = [1049, 1146];
 
 export class StaleTables {
   readonly #session: Session;
-  /** The tables that the status names although they are not read again. */
-  readonly #warned = new Set<string>();
+  /** The tables that the status names although they are not read again, each with its problem. */
+  readonly #warned = new Map<string, string>();
   /** When each table that was read a short time ago can be read again. */
   readonly #pausedUntilMs = new Map<string, number>();
 
@@ -33,7 +33,7 @@ export class StaleTables {
   onKeys(keys: readonly ForeignKey[]): void {
     if (this.#session.setup.repairsCascades) return;
     const children = new Set(keys.map(({ child }) => fullName(child)));
-    for (const table of this.#warned) {
+    for (const table of this.#warned.keys()) {
       if (children.has(table)) continue;
       this.#warned.delete(table);
       this.#report(table, null);
@@ -64,14 +64,18 @@ export class StaleTables {
   #warn({ child, columns }: ForeignKey, action: string): void {
     if (!isFollowed(this.#session, child) || this.#warned.has(fullName(child))) return;
     const problem = `${fullName(child)} has ${causeOf(columns, action)}. The server does not log the rows that this changes, so no record shows them`;
-    // Reading the table again by default would empty its copies at each delete.
-    if (this.#session.setup.refusesCascades)
-      throw new Error(
-        `${problem}. Remedy: set ${LIMIT}=100000 to read the table again after each such change. If the copies have the same foreign key, or there are none, set ${NOTES}=false.`,
-      );
-    this.#warned.add(fullName(child));
+    this.#warned.set(fullName(child), problem);
     const remedy = `Give the copy the same foreign key. Or set keep.copies.equal=true and ${LIMIT}, to read the table again after each such change`;
     this.#report(fullName(child), `${problem}. ${remedy}.`);
+  }
+
+  /** Reading the table again by default would empty its copies at each delete. @throws Error if the status names a table */
+  refuse(): void {
+    const [problem] = this.#warned.values();
+    if (problem === undefined) return;
+    throw new Error(
+      `${problem}. Remedy: set ${LIMIT}=100000 to read the table again after each such change. If the copies have the same foreign key, or there are none, set ${NOTES}=false.`,
+    );
   }
 
   /** Nobody knows the actions of this key. */

@@ -3,7 +3,16 @@
  * later changes. So a snapshot never needs a new slot, and no change that waits in the slot is lost.
  */
 import type { SourcePosition } from '@millrace/connect';
-import { fullName, gapRemedyOf, gapWarning, resumeOptions, reconnecting, reportGap, withOrigin } from '@millrace/connect-sql/internal';
+import {
+  fullName,
+  gapRemedyOf,
+  gapWarning,
+  resumeOptions,
+  reconnecting,
+  reportGap,
+  resumeHeld,
+  withOrigin,
+} from '@millrace/connect-sql/internal';
 import { isTemporary } from '../connection.js';
 import { originOf } from '../origin.js';
 import { follow } from './follow.js';
@@ -125,11 +134,13 @@ export class Capture {
     }
     if (isStart) await checkUnusedPatterns(session);
     if (!progress.knowsTables) adoptTables(session);
+    resumeHeld(session, [...session.selection.captured].map(fullName));
     await trackProtectedColumns(session, isStart || progress.isNew);
     if (isStreaming) {
       if (isStart && !progress.isNew) await trackUnseenMigrations(session);
       trackTables(session);
-      await publishTables(session, isStart || progress.isNew);
+      const start = progress.isNew && progress.epoch === null ? 'first start' : 'restart';
+      await publishTables(session, isStart || progress.isNew ? start : 'running');
     }
     if (progress.isNew || (isStart && setup.options['snapshot.mode'] === 'always')) planSnapshot(session);
     if (!isStreaming) return;

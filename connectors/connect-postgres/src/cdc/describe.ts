@@ -2,6 +2,7 @@
 import { CapturedTable, fullName, type TableName } from '@millrace/connect-sql/internal';
 import type { Client } from 'pg';
 import { capturedColumn } from '../types/column.js';
+import { asText } from '../types/type.js';
 import { findAttributes, findKeys, findTypes, type Attribute, type Keys, type Table } from './catalog.js';
 import type { Moment } from './envelope.js';
 import { formerNamesOf, inheritedKey, sightedColumns } from './former-names.js';
@@ -192,8 +193,9 @@ async function describe(
     const isOptional = isDebezium ? !isRequired : !(index.includes(attribute.name) && key.includes(attribute.name));
     // Without one of its columns, a key would stand for several rows.
     const given = key.includes(attribute.name) ? { ...options, 'include.unknown.datatypes': true } : options;
+    const isText = [name, ...selection.ancestorsOf(name.oid)].some((table) => setup.isText(`${fullName(table)}.${attribute.name}`));
     const column = capturedColumn(
-      { ...attribute, type: types[place]!, isOptional },
+      { ...attribute, type: isText ? asText(types[place]!) : types[place]!, isOptional },
       { format, options: given, moneyScale: server.moneyScale },
     );
     if (column === null)

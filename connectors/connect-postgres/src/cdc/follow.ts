@@ -89,7 +89,7 @@ async function trackCatalog(session: Session): Promise<void> {
   session.selection = await Selection.read(session.client, session.setup);
   await trackProtectedColumns(session, false);
   trackTables(session);
-  await publishTables(session, false);
+  await publishTables(session, 'running');
   trackTables(session);
   await trackMigrations(session);
   reportMissedRenames(session, session.progress.shapes.vacated);

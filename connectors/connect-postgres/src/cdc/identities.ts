@@ -7,21 +7,24 @@ import type { Table } from './catalog.js';
 import type { Session } from './session.js';
 
 export const WITH_GENERATED = 'publish_generated_columns = stored';
-/** A migration often adds the key in a later statement. The table then gets a snapshot, so the wait loses no row. */
-const KEY_WAIT_MS = 60_000;
 const MAX_NAMED_TABLES = 20;
 
-/** @throws Error if a captured table lacks an identity at the first start, or has lacked it for too long */
+/** Call it at the first start. Later, the status names such a table, and the others go on. @throws Error if a captured table lacks an identity */
 export function checkIdentities(session: Session): void {
-  const { selection, setup, progress, context } = session;
-  const nowMs = context.platform.clock.monotonic();
+  const { selection } = session;
   const keyless = selection.missing.filter(
     (table) => selection.addsTables && !selection.hasIdentity(table) && selection.needsIdentity(table),
   );
-  setup.keylessSinceMs = new Map(keyless.map(({ oid }) => [oid, setup.keylessSinceMs.get(oid) ?? nowMs]));
-  const isFirstStart = progress.isNew && progress.position.lsn === 0n;
-  if (keyless.some(({ oid }) => isFirstStart || nowMs - setup.keylessSinceMs.get(oid)! >= KEY_WAIT_MS))
-    throw missingIdentity(session, keyless, 'exclude it with table.exclude.list');
+  if (keyless.length > 0) throw missingIdentity(session, keyless, 'exclude it with table.exclude.list');
+}
+
+/** Whether a published table has lost its identity. One that was published without any is meant to get only inserts. */
+export function isBlocked({ selection, progress }: Session, table: Table): boolean {
+  return selection.isFullyPublished(table) && !selection.hasIdentity(table) && progress.shapes.of(table.oid)?.hadIdentity === true;
+}
+
+export function blockedText(session: Session, table: Table): string {
+  return `PostgreSQL refuses to update and delete rows of ${fullName(table)} while it is published. ${identityRemedy(session, table)}.`;
 }
 
 export function missingIdentity(session: Session, tables: readonly Table[], alternative: string): Error {

@@ -1,5 +1,5 @@
 /** Compares captured tables with their last known shapes, and has those read again whose values DDL has changed. */
-import { fullName, report, storeNote, type Finding } from '@millrace/connect-sql/internal';
+import { fullName, guardTruncate, report, storeNote, type Finding } from '@millrace/connect-sql/internal';
 import { endOfLog, findKeys, select, type Table } from './catalog.js';
 import { generatedRemedy, readsGenerated } from './generated-columns.js';
 import type { Relation } from './pgoutput.js';
@@ -308,12 +308,12 @@ async function reportLogged(session: Session, table: Table, cause: string, touch
 }
 
 async function reportTable(session: Session, table: Table, finding: TableFinding): Promise<void> {
-  const { client, setup, progress } = session;
+  const { client, setup } = session;
   if (finding.causes.length === 0 || (finding.fact === 'values changed' && awaitsAllRows(session, table))) return;
   const { primary, identity } = await findKeys(client, table.oid);
   const hasKey = primary.length > 0 || identity.length > 0 || setup.filters.choosesKey(table);
   report(session, { ...finding, table: fullName(table), hasKey });
-  if (progress.incremental.awaitsTruncate(fullName(table))) await checkReadable(session, table);
+  await guardTruncate(session, fullName(table), () => checkReadable(session, table));
 }
 
 /** Every change of a row of the catalog gives it a new `xmin`. */

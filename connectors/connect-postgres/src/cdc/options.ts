@@ -108,6 +108,11 @@ const postgresOptions = {
     default: true,
     doc: 'Whether records have the columns of types that Debezium does not map, such as composite types.',
   },
+  'column.text.list': {
+    type: 'LIST',
+    default: '',
+    doc: "Patterns for columns whose values are PostgreSQL's text, as `schema.table.column`. That keeps arrays with several dimensions, and NaN in a decimal.",
+  },
   'extended.headers.enabled': {
     type: 'BOOLEAN',
     default: false,

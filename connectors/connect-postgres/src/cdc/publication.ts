@@ -1,13 +1,27 @@
 /** Keeps the publication and the states of tables in step with the catalog. */
-import { fullName, quoted, report, signalAdvice, storeNote, type TableName } from '@millrace/connect-sql/internal';
+import { ConfigError } from '@millrace/connect';
+import {
+  choiceIn,
+  fullName,
+  quoted,
+  report,
+  reportDamage,
+  returnObstacleOf,
+  signalAdvice,
+  storeNote,
+  type TableName,
+} from '@millrace/connect-sql/internal';
 import { literal } from '../connection.js';
 import type { Table } from './catalog.js';
 import { trackProtectedColumns } from './former-names.js';
-import { checkIdentities, identityRemedy, missingIdentity, WITH_GENERATED } from './identities.js';
+import { blockedText, checkIdentities, identityRemedy, isBlocked, missingIdentity, WITH_GENERATED } from './identities.js';
 import { noteCreation } from './migrations.js';
 import { forgetShapes } from './reused-names.js';
 import { OWN_PUBLICATION, Selection } from './selection.js';
 import type { Session } from './session.js';
+
+/** Only the first start fails for a table that cannot be published, because nothing flows yet that it could stop. */
+type Phase = 'first start' | 'restart' | 'running';
 
 const NOT_ALLOWED = '42501';
 const NO_SUCH_TABLE = '42P01';
@@ -90,62 +104,79 @@ export function trackName(session: Session, table: TableName & { readonly oid: n
   storeNote(session, 'values missing', { subject: `values in ${name}`, problem, advice, staleTable: name });
 }
 
-/**
- * Creates the publication, or adds tables. It removes only those that it would block, because other connectors may use it too.
- * @param isStart false while the task runs. Then a table that cannot be added does not stop the others.
- */
-export async function publishTables(session: Session, isStart: boolean): Promise<void> {
-  const { client, setup } = session;
+/** Creates the publication, or adds tables. It removes only those that it would block, because other connectors may use it too. */
+export async function publishTables(session: Session, phase: Phase): Promise<void> {
+  const { client, setup, progress } = session;
   const name = setup.publication;
   const known = session.selection.tables;
-  await setIdentities(session, isStart);
+  if (phase === 'first start') checkDeclinedSwaps(session);
+  await setIdentities(session, phase);
   await unpublishBlockedTables(session);
-  if (statementOf(session, isStart) !== null) {
+  if (statementOf(session, phase) !== null) {
     await client.query('BEGIN');
     // Connectors that start together would both create the publication, and one would fail.
     await client.query('SELECT pg_advisory_xact_lock(hashtext($1))', [`millrace publication ${name}`]);
     session.selection = await Selection.read(client, setup);
-    await client.query(statementOf(session, isStart) ?? '').catch((error: Error & { readonly code?: string }) => {
-      if (isStart || (error.code !== NOT_ALLOWED && error.code !== NO_SUCH_TABLE)) throw error;
+    await client.query(statementOf(session, phase) ?? '').catch((error: Error & { readonly code?: string }) => {
+      const isNeeded = phase === 'first start' || session.selection.publication === null;
+      if (isNeeded || (error.code !== NOT_ALLOWED && error.code !== NO_SUCH_TABLE)) throw error;
       setup.warn(`Cannot add tables to the publication ${name}: ${error.message}`);
     });
     await client.query('COMMIT');
     session.selection = await Selection.read(client, setup);
     await trackProtectedColumns(session, false);
   }
-  checkIdentities(session);
+  if (phase === 'first start' && progress.position.lsn === 0n) checkIdentities(session);
   const { selection } = session;
   reportMissing(session, known);
   for (const table of selection.captured)
-    if (selection.isFullyPublished(table) && !selection.hasIdentity(table))
-      setup.warn(
-        `PostgreSQL refuses to update and delete rows of ${fullName(table)} while it is published. ${identityRemedy(session, table)}.`,
-      );
-  checkDeferrableKeys(session);
+    if (selection.isFullyPublished(table) && !selection.hasIdentity(table)) setup.warn(blockedText(session, table));
+  checkDeferrableKeys(session, phase);
+}
+
+/** A table that replaces another one joins a publication of chosen tables only after the swap, so only a snapshot has its first rows. */
+function checkDeclinedSwaps({ setup, selection, context: { config } }: Session): void {
+  const hasChosen = config['snapshot.added.tables'] !== undefined || choiceIn(config, 'publication.autocreate.mode') === 'filtered';
+  if (!setup.isDebezium || !setup.declinesRepeats || setup.routesOutbox || !setup.takesSnapshots || !selection.addsTables || hasChosen)
+    return;
+  throw new ConfigError(
+    'snapshot.altered.tables=false cannot hold for a table that replaces another one, because the publication lacks its first changes. Set snapshot.added.tables=true to send all rows of such a table. To send no row again, set plugin.name=pgoutput and publication.autocreate.mode=all_tables, which needs a superuser.',
+  );
 }
 
 /** Such a key is unique only at the commit. After `SET id = id + 1`, the delete of one row's old key removes another row from a copy. */
-function checkDeferrableKeys({ selection, setup }: Session): void {
+function checkDeferrableKeys(session: Session, phase: Phase): void {
+  const { selection, setup } = session;
   for (const table of selection.captured) {
     if (!table.hasDeferrableKey || setup.filters.choosesKey(table)) continue;
-    const problem = `The primary key of ${fullName(table)} is deferrable. A statement that shifts or swaps keys then deletes rows in copies. Make it NOT DEFERRABLE, or choose another key with message.key.columns.`;
-    if (setup.ruleOf('deferrable key') === 'fail') throw new Error(`${problem} If its values never change, name its own columns there.`);
-    setup.warn(problem);
+    const name = fullName(table);
+    const problem = `The primary key of ${name} is deferrable. A statement that shifts or swaps keys then deletes rows in copies. Make it NOT DEFERRABLE`;
+    const otherKey = `${problem}, or choose another key with message.key.columns.`;
+    if (setup.ruleOf('deferrable key') === 'warn') setup.warn(otherKey);
+    else if (phase === 'first start') throw new Error(`${otherKey} If its values never change, name its own columns there.`);
+    else if (selection.isPublished(table)) {
+      const remedy =
+        'or name its columns in message.key.columns if their values never change. Then dismiss this note, and signal a snapshot';
+      reportDamage(session, `deferrable key of ${name}`, `${problem}, ${remedy}. ${signalAdvice(setup, name)}`);
+    }
   }
 }
 
 /**
- * PostgreSQL refuses the application's updates and deletes once a published table has lost its key. The table returns with a truncate event and
- * a snapshot when it has an identity again. One that was published without a key is meant to get only inserts.
+ * PostgreSQL refuses the application's updates and deletes once a published table has lost its key. The table returns with a snapshot when it
+ * has an identity again, in the copy mode after a truncate event.
+ * @throws Error if a table must stay in the publication, because nothing would bring the changes that it misses
  */
 async function unpublishBlockedTables(session: Session): Promise<void> {
-  const { client, setup, selection, progress } = session;
-  if (setup.ruleOf('table returned') !== 'replace' || !selection.addsTables) return;
+  const { client, setup, selection } = session;
+  if (!selection.addsTables) return;
   const named = new Set(selection.publication?.named);
-  const blocked = [...selection.captured].filter(
-    (table) =>
-      named.has(table.oid) && table.isOwned && !selection.hasIdentity(table) && progress.shapes.of(table.oid)?.hadIdentity === true,
-  );
+  const blocked = [...selection.captured].filter((table) => named.has(table.oid) && table.isOwned && isBlocked(session, table));
+  for (const table of blocked) {
+    const obstacle = returnObstacleOf(setup, fullName(table));
+    if (obstacle !== null)
+      throw new Error(`${blockedText(session, table)} Then restart the task. The table stays published, because ${obstacle}.`);
+  }
   if (blocked.length === 0) return;
   await client
     .query(`ALTER PUBLICATION ${quoted(setup.publication)} DROP TABLE ${listOf(blocked)}`)
@@ -158,23 +189,43 @@ async function unpublishBlockedTables(session: Session): Promise<void> {
   trackTables(session);
 }
 
-/** Shows the tables that the publication lacks in the status of the task. One that is newer than `known` has not had its turn to be added. */
+/** Shows the tables that the publication lacks or blocks in the status. One that is newer than `known` has not had its turn to be added. */
 function reportMissing(session: Session, known: Selection['tables']): void {
-  const { selection, setup } = session;
-  const missing = selection.missing.filter(({ oid }) => known.has(oid));
-  const names = new Set(selection.tables.size === 0 ? [NO_TABLES] : missing.map(fullName));
-  for (const name of setup.undelivered) if (!names.has(name)) session.context.reportUndelivered?.(name, null);
-  setup.undelivered = [...names];
+  const { selection, setup, context } = session;
+  const reasons = new Map<string, string>();
   if (selection.tables.size === 0)
-    session.context.reportUndelivered?.(NO_TABLES, `The database ${setup.options['database.dbname']} has none. The task waits for one.`);
-  for (const table of missing) {
-    const addition = `ALTER PUBLICATION ${quoted(setup.publication)} ADD TABLE ${quoted(table.schema, table.table)}`;
-    const remedy = selection.hasIdentity(table) ? `Run ${addition}, or exclude it.` : `${identityRemedy(session, table)}, or exclude it.`;
-    const lost = selection.isPublished(table) ? 'updates and deletes' : 'changes';
-    const leftovers = selection.isPublished(table) ? ' Copies keep the rows that are deleted until then.' : '';
-    const reason = `The publication ${setup.publication} lacks ${fullName(table)}, so its ${lost} are not captured. ${remedy}${leftovers}`;
-    session.context.reportUndelivered?.(fullName(table), reason);
+    reasons.set(NO_TABLES, `The database ${setup.options['database.dbname']} has none. The task waits for one.`);
+  for (const table of selection.captured) if (isBlocked(session, table)) reasons.set(fullName(table), blockedText(session, table));
+  for (const table of selection.missing.filter(({ oid }) => known.has(oid))) {
+    reasons.set(fullName(table), missingText(session, table));
+    if (!setup.undelivered.includes(fullName(table))) noteMissedRows(session, table);
   }
+  for (const name of setup.undelivered) if (!reasons.has(name)) context.reportUndelivered?.(name, null);
+  for (const [name, reason] of reasons) context.reportUndelivered?.(name, reason);
+  setup.undelivered = [...reasons.keys()];
+}
+
+function missingText(session: Session, table: Table): string {
+  const { selection, setup } = session;
+  const addition = `ALTER PUBLICATION ${quoted(setup.publication)} ADD TABLE ${quoted(table.schema, table.table)}`;
+  const remedy = selection.hasIdentity(table) ? `Run ${addition}, or exclude it.` : `${identityRemedy(session, table)}, or exclude it.`;
+  const lost = selection.isPublished(table) ? 'updates and deletes' : 'changes';
+  const leftovers = selection.isPublished(table) ? ' Copies keep the rows that are deleted until then.' : '';
+  return `The publication ${setup.publication} lacks ${fullName(table)}, so its ${lost} are not captured. ${remedy}${leftovers}`;
+}
+
+/** The status names a table only until it is published. If it gets no snapshot then, only this note shows that rows are missing. */
+function noteMissedRows(session: Session, table: Table): void {
+  const { selection, setup } = session;
+  const name = fullName(table);
+  const getsSnapshot = setup.takesSnapshots && setup.options['snapshot.added.tables'] && setup.isInSnapshots(name);
+  if (getsSnapshot || !selection.addsTables || !selection.captured.has(table) || selection.isPublished(table)) return;
+  const problem = `No record has the rows that ${name} gets before it is published, and no snapshot starts by itself`;
+  reportDamage(
+    session,
+    `snapshot of ${name}`,
+    `${problem}. If you need them, signal one when it is published. ${signalAdvice(setup, name)}`,
+  );
 }
 
 function listOf(tables: readonly Table[]): string {
@@ -182,16 +233,16 @@ function listOf(tables: readonly Table[]): string {
 }
 
 /** @throws Error if the publication is missing and cannot be created */
-function statementOf(session: Session, isStart: boolean): string | null {
+function statementOf(session: Session, phase: Phase): string | null {
   const { selection, setup, server } = session;
   const { options, publication: name, autocreateMode: mode } = setup;
   const { publication } = selection;
   const added = selection.missing.filter(
-    (table) => !publication?.named.includes(table.oid) && (isStart || table.isOwned) && selection.hasIdentity(table),
+    (table) => !publication?.named.includes(table.oid) && (phase === 'first start' || table.isOwned) && selection.hasIdentity(table),
   );
   const list = selection.addsTables ? listOf(added) : '';
   if (publication !== null) return list === '' ? null : `ALTER PUBLICATION ${quoted(name)} ADD TABLE ${list}`;
-  if (mode === 'disabled' || !isStart)
+  if (mode === 'disabled' || phase === 'running')
     throw new Error(
       `publication.name=${name}: the publication does not exist. Create it, or restart with publication.autocreate.mode=filtered.`,
     );
@@ -204,14 +255,15 @@ function statementOf(session: Session, isStart: boolean): string | null {
   return `CREATE PUBLICATION ${quoted(name)} ${tables} WITH (publish_via_partition_root = ${options['publish.via.partition.root']}${generated})${comment}`;
 }
 
-async function setIdentities(session: Session, isStart: boolean): Promise<void> {
+async function setIdentities(session: Session, phase: Phase): Promise<void> {
   const { client, setup, selection } = session;
+  const isStart = phase !== 'running';
   // A new table must not wait for a restart to be published.
   const tables = isStart
     ? selection.captured
     : selection.missing.filter(
         (table) =>
-          table.isOwned && (setup.ruleOf('only inserts published') === 'fail' || (selection.addsTables && !selection.isPublished(table))),
+          table.isOwned && (setup.ruleOf('only inserts published') === 'refuse' || (selection.addsTables && !selection.isPublished(table))),
       );
   let hasMatch = false;
   for (const captured of tables) {
@@ -224,7 +276,8 @@ async function setIdentities(session: Session, isStart: boolean): Promise<void> 
         await client
           .query(`ALTER TABLE ${quoted(schema, table)} REPLICA IDENTITY ${index === null ? kind : `USING INDEX ${quoted(index)}`}`)
           .catch((error: Error) => {
-            if (isStart) throw error;
+            // The status names a table that is not published.
+            if (phase === 'first start' || (isStart && selection.isPublished(captured))) throw error;
             setup.warn(`Cannot set the replica identity of ${schema}.${table}: ${error.message}`);
           });
   }

@@ -1,5 +1,5 @@
 /** Row-level security filters queries without an error, but not the log. */
-import { fullName, quoted, reportDamage, signalAdvice, type TableName } from '@millrace/connect-sql/internal';
+import { fullName, quoted, reportDamage, signalAdvice, Unreadable, type TableName } from '@millrace/connect-sql/internal';
 import { select } from './catalog.js';
 import type { Session } from './session.js';
 
@@ -24,9 +24,9 @@ export async function checkReadable(
   const isPublished = (column: string): boolean => known === undefined || selection.limitsOf(known).hasColumn(column);
   const isRead = (column: string): boolean => setup.filters.columns.has(`${name}.${column}`) && isPublished(column);
   if (access!.isDenied || (mayDestroy && access!.denied.some(isRead)))
-    throw new Error(`permission denied for table ${name}. Remedy: grant SELECT on it to ${user}.`);
+    throw new Unreadable(`permission denied for table ${name}. Remedy: grant SELECT on it to ${user}.`);
   const problem = `Row-level security may hide rows of ${name} from the connector. Remedy: run \`ALTER ROLE ${user} BYPASSRLS\``;
-  if (access!.isFiltered && mayDestroy) throw new Error(`${problem}, and restart the task.`);
+  if (access!.isFiltered && mayDestroy) throw new Unreadable(`${problem}, and restart the task.`);
   if (!access!.isFiltered) return;
   setup.wholeSnapshots.delete(name);
   reportDamage(session, `snapshot of ${name}`, `${problem}, and signal a snapshot. ${signalAdvice(setup, name)}`);

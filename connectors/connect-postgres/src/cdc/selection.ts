@@ -146,7 +146,7 @@ export class Selection {
 
   /** Whether the task needs more of a table that is not fully published than it gets. */
   needsIdentity(table: Table): boolean {
-    return !this.isPublished(table) || this.#setup.ruleOf('only inserts published') === 'fail';
+    return !this.isPublished(table) || this.#setup.ruleOf('only inserts published') === 'refuse';
   }
 
   /** Whether the server sends all changes of a table, under its name or under those of all its partitions. */

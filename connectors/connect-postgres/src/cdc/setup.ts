@@ -33,6 +33,8 @@ export class Setup extends CaptureSetup<CdcOptions> {
   readonly truncatesTopics: boolean = this.ruleOf('keys gone') === 'truncate';
   /** Whether records get the generated columns and the large values that a copy needs and the log lacks. */
   readonly readsUnlogged: boolean = this.ruleOf('value not logged') === 'read';
+  /** Matches the full names of the columns in `column.text.list`. */
+  readonly isText: Matcher;
   readonly reselections: readonly Reselection[];
   readonly identities: readonly WantedIdentity[];
   /** The prefixes of logical messages. Null if none is captured. */
@@ -52,8 +54,6 @@ export class Setup extends CaptureSetup<CdcOptions> {
   readonly readsLargeValues: boolean;
   /** Whether records have the header by which a sink recognizes their database. */
   readonly namesOrigin: boolean;
-  /** Since when each table that cannot be published has lacked an identity, by OID. */
-  keylessSinceMs: ReadonlyMap<number, number> = new Map();
   /** The tables that the status of the task shows as not delivered. */
   undelivered: readonly string[] = [];
   readonly #mayOwnPublication: boolean;
@@ -66,6 +66,7 @@ export class Setup extends CaptureSetup<CdcOptions> {
     this.isDebezium = isDebezium;
     const repeats = options['snapshot.altered.tables'];
     this.declinesRepeats = this.routesOutbox ? repeats !== true : repeats === false && this.ruleOf('values changed') !== 'snapshot';
+    this.isText = matcherOf('column.text.list', config['column.text.list']) ?? (() => false);
     this.reselections = reselectionsOf(options['post.processors'], config);
     this.identities = options['replica.identity.autoset.values']
       .split(',')

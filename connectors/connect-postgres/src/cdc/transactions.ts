@@ -4,6 +4,7 @@ import {
   completed,
   emptyRow,
   fullName,
+  guardTruncate,
   reportSkippedTruncate,
   TransactionCounts,
   type Change,
@@ -277,8 +278,8 @@ export class Transactions {
       if (formerKeyOf(session, target.oid, this.#open!.place.xid) !== formerKey) return this.#learn(relation);
     }
     // A change of a policy brings a new description too.
-    if (target !== null && (described!.generated !== null || progress.incremental.awaitsTruncate(fullName(target))))
-      await checkReadable(session, target);
+    if (target !== null && described!.generated !== null) await checkReadable(session, target);
+    if (target !== null) await guardTruncate(session, fullName(target), () => checkReadable(session, target));
     this.#typeNames.clear();
     const former = formerKey && { oid: target!.oid, key: formerKey };
     this.#relations.set(relation.oid, { relation, described, former, hasSignals: fullName(relation) === setup.signalTable });

@@ -18,6 +18,13 @@ export interface Type {
   readonly element: Type | null;
 }
 
+const TEXT_OID = 25;
+
+/** The type of a column whose values stay as the server prints them. */
+export function asText({ declared }: Type): Type {
+  return { oid: TEXT_OID, name: 'text', declared, mod: -1, isDomain: false, labels: null, element: null };
+}
+
 /** @param hasNulls whether the schema lets elements be null */
 export function arrayOf(element: ValueType, type: Type, hasNulls: boolean = true): ValueType {
   return {
@@ -25,7 +32,9 @@ export function arrayOf(element: ValueType, type: Type, hasNulls: boolean = true
     read(text) {
       // Only arrays of boxes have semicolons between their elements.
       const nested: unknown[] = parse(type.name === 'box' ? text.replaceAll(/\([^;}]+/g, '"$&"').replaceAll(';', ',') : text);
-      let problem = Array.isArray(nested[0]) ? 'an array has several dimensions, but its schema has one.' : null;
+      let problem = Array.isArray(nested[0])
+        ? 'an array has several dimensions, but its schema has one. To keep it as text, add the column to column.text.list.'
+        : null;
       const values = (nested.flat(Infinity) as (string | null)[]).map((one): Data => {
         try {
           return one === null ? null : element.read(one);

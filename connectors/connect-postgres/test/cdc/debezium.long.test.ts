@@ -94,6 +94,7 @@ describe.skipIf(missing !== null)(titled('Debezium', missing), () => {
     );
     const ours = new RunningCapture(debeziumPostgresSource, {
       'snapshot.altered.tables': 'false',
+      'snapshot.added.tables': 'true',
       ...config,
       ...options,
       'slot.name': `${name}_ours`,

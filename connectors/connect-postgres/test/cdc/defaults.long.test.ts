@@ -59,18 +59,47 @@ describe.skipIf(missingPostgres !== null)(titled('the defaults of change data ca
     [PARTITIONED, ['CREATE TABLE t3 PARTITION OF t FOR VALUES IN (3)', 'INSERT INTO t VALUES (3)', 'DROP TABLE t3'], [1, 2]],
   ];
 
-  test.each(doubts)('fails if keys may be gone, until the user decides, case %#', async (definitions, statements, ids) => {
-    const { capture, run, migrate } = await created(definitions);
+  const QUESTION = /public.t may have lost keys.*rewritten.tables=true.*rewritten.tables=false/;
+
+  test.each(doubts)('goes on if keys may be gone, and truncates when the user decides, case %#', async (definitions, statements, ids) => {
+    const { sql, capture, run, migrate } = await created(definitions);
     await run();
     await migrate(...statements);
-    expect(String(await capture.start())).toMatch(/public.t may have lost keys.*rewritten.tables=true.*rewritten.tables=false/);
-    expect(capture.events).not.toContain('t t');
+    // The question outlasts a restart, and the dismissal of its note.
+    for (let starts = 0; starts < 2; starts++) {
+      capture.notes.clear();
+      void capture.start();
+      await capture.until(() => capture.notes.has('keys of public.t'));
+      const [{ id }] = await sql('INSERT INTO marks DEFAULT VALUES RETURNING id');
+      await capture.untilEvent(`marks c${id}`);
+      await migrate();
+    }
+    expect(capture.reasons.get('keys of public.t')).toMatch(QUESTION);
+    expect(capture.events.filter((event) => /^t [rt]/.test(event))).toEqual(['t r1', 't r2']);
     await run({ 'truncate.rewritten.tables': 'true' });
     // If the source first reads the log for a TRUNCATE of the whole table, it decides at its next check, which can come after the mark.
     await capture.until(() => capture.events.includes('t t'));
     await migrate();
     await run();
-    expect(capture.copyOf('t')).toEqual(ids);
+    expect([capture.copyOf('t'), [...capture.notes]]).toEqual([ids, []]);
+  });
+
+  test.each([
+    [{ 'truncate.rewritten.tables': 'false' }, 'SELECT 1', ['t r1', 't r2', 't r3'], []],
+    [{ 'keep.copies.equal': 'false' }, 'SELECT 1', [], ['old keys in public.t', 'values in public.t']],
+    [{}, 'ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id, n)', ['t t', 't r1', 't r2', 't r3'], []],
+    [{}, 'DROP TABLE t', [], []],
+  ])('a table streams while its snapshot waits, until %j and %s', async (options, statement, events, notes) => {
+    const { sql, capture, run, migrate } = await created(TABLE);
+    await run();
+    await sql('ALTER TABLE t ALTER id TYPE bigint');
+    await capture.until(() => capture.notes.has('keys of public.t'));
+    await sql('ALTER TABLE t ADD vip bool DEFAULT true; INSERT INTO t VALUES (3, 3)');
+    await capture.untilEvent('t c3');
+    await migrate(statement);
+    await run(options);
+    expect(capture.events.filter((event) => event.startsWith('t '))).toEqual(['t r1', 't r2', 't c3', ...events]);
+    expect([...capture.notes]).toEqual(notes);
   });
 
   test.each([{ 'truncate.rewritten.tables': 'false' }, { 'skipped.operations': 't' }])('empties no copy with %j', async (options) => {
@@ -126,16 +155,152 @@ describe.skipIf(missingPostgres !== null)(titled('the defaults of change data ca
     expect(await sql('DELETE FROM links RETURNING id')).toEqual([{ id: 2 }]);
   });
 
-  test.each(classes)('$name waits for the key of a new table, and then fails', async (source) => {
-    const { sql, capture, run } = await created(TABLE, {}, source);
+  const remedyIn = (text: string) => /run `(ALTER TABLE .*? REPLICA IDENTITY FULL)`/.exec(text)[1];
+
+  test.each(classes)('$name goes on while a new table has no key', async (source) => {
+    const { sql, capture, run, migrate } = await created(TABLE, {}, source);
+    capture.undelivered = new Map();
     await run();
     await sql(KEYLESS);
-    await capture.until(() => capture.warnings.join().includes('lacks public.links'));
-    capture.skippedMs = 60_000;
-    await expect(capture.until(() => false)).rejects.toThrow('ALTER TABLE "public"."links" REPLICA IDENTITY FULL');
-    await sql('UPDATE links SET id = 2; ALTER TABLE links ADD PRIMARY KEY (id)');
+    await capture.until(() => capture.undelivered.has('public.links'));
+    capture.skippedMs = 3_600_000;
+    await sql('UPDATE links SET id = 2; INSERT INTO t VALUES (3)');
+    await capture.untilEvent('t c3');
+    await migrate();
     await run();
-    expect(capture.copyOf('links')).toEqual([2]);
+    await sql(remedyIn(capture.undelivered.get('public.links')));
+    await capture.untilEvent('links r2');
+    expect([capture.copyOf('links'), capture.undelivered.get('public.links'), [...capture.notes]]).toEqual([[2], null, []]);
+  });
+
+  const signalIn = (text: string) => `INSERT INTO signals (type, data) VALUES ('execute-snapshot', '${/the data (\{.*\})/.exec(text)[1]}')`;
+  const SIGNALS = 'CREATE TABLE signals (id serial PRIMARY KEY, type text, data text)';
+  const signalled = { 'signal.data.collection': 'public.signals' };
+
+  test('notes the rows that a table gets before its key if no snapshot will read them', async () => {
+    const { sql, capture, run } = await created(SIGNALS, { ...signalled, 'snapshot.mode': 'no_data' });
+    capture.undelivered = new Map();
+    await run();
+    await sql(KEYLESS);
+    await capture.until(() => capture.notes.has('snapshot of public.links'));
+    await sql(remedyIn(capture.undelivered.get('public.links')));
+    await capture.until(() => capture.undelivered.get('public.links') === null);
+    await sql(signalIn(capture.reasons.get('snapshot of public.links')));
+    await capture.untilEvent('links r1');
+    expect([capture.copyOf('links'), [...capture.notes]]).toEqual([[1], []]);
+  });
+
+  test('restarts although its user may not publish a new table', async () => {
+    const owner = `CREATE ROLE app LOGIN REPLICATION PASSWORD 'made-up'; GRANT CREATE ON SCHEMA public TO app;
+      DO $$ BEGIN EXECUTE format('GRANT CREATE ON DATABASE %I TO app', current_database()); END $$; SET ROLE app; ${TABLE}`;
+    const { sql, capture, run, migrate } = await created(owner, { 'database.user': 'app', 'database.password': 'made-up' });
+    capture.undelivered = new Map();
+    await run();
+    await migrate('RESET ROLE; CREATE TABLE other (id int PRIMARY KEY); INSERT INTO other VALUES (7); GRANT SELECT ON other TO app');
+    await run();
+    await sql(/Run (.*), or exclude/.exec(capture.undelivered.get('public.other'))[1]);
+    await capture.untilEvent('other r7');
+  });
+
+  test('notes a deferrable key that comes after the first start, with a remedy that brings the rows back', async () => {
+    const { sql, capture, run } = await created(SIGNALS, signalled);
+    await run();
+    await sql('CREATE TABLE t (id int PRIMARY KEY DEFERRABLE); ALTER TABLE t REPLICA IDENTITY FULL; INSERT INTO t VALUES (1), (2)');
+    await capture.untilEvent('t r2');
+    await sql('UPDATE t SET id = id + 1');
+    await capture.untilEvent('t c3');
+    await sql('ALTER TABLE t DROP CONSTRAINT t_pkey, ADD PRIMARY KEY (id) NOT DEFERRABLE');
+    await sql(signalIn(capture.reasons.get('deferrable key of public.t')));
+    await capture.untilEvent('t r3');
+    expect(capture.copyOf('t')).toEqual([2, 3]);
+  });
+
+  const DROP_KEY = 'ALTER TABLE t DROP CONSTRAINT t_pkey';
+
+  test.each([
+    [postgresCdcSource, [2, 3], []],
+    [debeziumPostgresSource, [1, 2, 3], ['deletes in public.t']],
+  ])('lets the application change a table that has lost its key, case %#', async (source, ids, notes) => {
+    const { sql, capture, run } = await created(TABLE, {}, source);
+    capture.undelivered = new Map();
+    await run();
+    await sql(DROP_KEY);
+    await capture.until(() => capture.undelivered.get('public.t')?.includes('lacks public.t'));
+    await sql('DELETE FROM t WHERE id = 1; INSERT INTO t VALUES (3)');
+    await sql(remedyIn(capture.undelivered.get('public.t')));
+    await capture.untilEvent('t r3');
+    expect([capture.copyOf('t'), [...capture.notes]]).toEqual([ids, notes]);
+  });
+
+  const outbox = { transforms: 'outbox', 'transforms.outbox.type': 'io.debezium.transforms.outbox.EventRouter' };
+
+  test.each([
+    outbox,
+    { ...outbox, 'keep.copies.equal': 'true', 'snapshot.altered.tables': 'true' },
+    { 'snapshot.mode': 'no_data' },
+    { 'snapshot.added.tables': 'false' },
+    { 'snapshot.altered.tables': 'false' },
+    { 'snapshot.include.collection.list': 'public.marks' },
+  ])('with %j, fails at a lost key, and loses no row', async (options) => {
+    const { sql, capture, run } = await created(TABLE, options);
+    await run();
+    await sql(DROP_KEY);
+    const error = String(await capture.until(() => false).catch((thrown) => thrown));
+    await sql('INSERT INTO t VALUES (3)');
+    await sql(`${remedyIn(error)}; DELETE FROM t WHERE id = 3`);
+    void capture.start();
+    expect(await capture.untilEvent('t d3')).toContain('t c3');
+  });
+
+  test('shows a table that has lost its key in a publication of all tables', async () => {
+    const { sql, capture, run } = await created(TABLE, { 'publication.autocreate.mode': 'all_tables' }, debeziumPostgresSource);
+    capture.undelivered = new Map();
+    await run();
+    await sql(DROP_KEY);
+    await capture.until(() => capture.undelivered.has('public.t'));
+    await sql(`${remedyIn(capture.undelivered.get('public.t'))}; DELETE FROM t WHERE id = 1`);
+    await capture.until(() => capture.undelivered.get('public.t') === null && capture.events.includes('t d1'));
+    expect(capture.copyOf('t')).toEqual([2]);
+  });
+
+  test.each([
+    ['false', 2],
+    ['true', 4],
+  ])('a new source that skips changes needs keep.copies.equal, here %s, and one with an offset does not', async (value, rows) => {
+    const { capture, run, migrate } = await created(TABLE, { 'skipped.operations': 'u,d,t' });
+    expect(String(await capture.start())).toContain(`keep.copies.equal=${value}`);
+    expect(capture.offset).toBeNull();
+    await run({ 'keep.copies.equal': value });
+    await migrate('ALTER TABLE t ADD gift bool DEFAULT false');
+    await run(value === 'true' ? { 'keep.copies.equal': 'auto' } : {});
+    expect(capture.events.filter((event) => event.startsWith('t '))).toHaveLength(rows);
+  });
+
+  test.each([
+    ['snapshot.added.tables', 'true', ['t r1', 't r2', 't r3']],
+    ['publication.autocreate.mode', 'all_tables', ['t c3']],
+  ])("Debezium's class with snapshot.altered.tables=false needs %s=%s at its first start", async (option, value, events) => {
+    const options = { 'snapshot.altered.tables': 'false', 'table.include.list': 'public.t,public.marks' };
+    const { capture, run, migrate } = await created(TABLE, options, debeziumPostgresSource);
+    expect(String(await capture.start())).toContain(`${option}=${value}`);
+    await run({ [option]: value });
+    await migrate(
+      'CREATE TABLE u (LIKE t INCLUDING ALL); INSERT INTO u TABLE t; DROP TABLE t; ALTER TABLE u RENAME TO t',
+      'INSERT INTO t VALUES (3)',
+    );
+    delete capture.config[option];
+    await run();
+    expect(capture.events.filter((event) => event.startsWith('t '))).toEqual(['t r1', 't r2', ...events]);
+  });
+
+  test('keeps an array with two dimensions and NaN as text on request', async () => {
+    const { sql, capture, run } = await created('CREATE TABLE t (id int PRIMARY KEY, grid int[], rate numeric(5, 2))');
+    await run();
+    await sql("INSERT INTO t VALUES (1, '{{1,2},{3,4}}', 'NaN')");
+    await expect(capture.until(() => false)).rejects.toThrow(/public.t.grid: .* column.text.list/);
+    await run({ 'column.text.list': 'public.t.grid,public.t.rate' });
+    const rows = capture.values.filter(({ source }) => source.table === 't').map(({ after }) => after);
+    expect(rows).toEqual([{ id: 1, grid: '{{1,2},{3,4}}', rate: 'NaN' }]);
   });
 
   test.each([

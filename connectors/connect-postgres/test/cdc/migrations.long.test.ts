@@ -396,9 +396,13 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
   ])('sends no truncate event until it can read the whole table: %s', async (user, obstacle, message, remedy) => {
     const running = await asReader(user, '', truncating);
     await running.sql(`${obstacle}; ALTER TABLE t ALTER id TYPE int USING id + 10; INSERT INTO t VALUES (2)`);
-    await expect(running.capture.until(() => false)).rejects.toThrow(message);
-    expect(running.capture.events).toEqual(['t r1']);
+    await running.capture.untilEvent('t c2');
+    await running.migrate();
+    await running.capture.until(() => running.capture.notes.has('repair of public.t'));
+    expect(running.capture.reasons.get('repair of public.t')).toMatch(new RegExp(`${message}|permission denied`));
+    expect(running.capture.events).toEqual(['t r1', 't c2', 'marks c1']);
     await expectCopies(running, [[[remedy], [2, 11], true]]);
+    expect([...running.capture.notes]).toEqual([]);
   });
 
   test.each([
@@ -469,11 +473,14 @@ describe.skipIf(missingPostgres !== null)(titled('migrations under change data c
     expect(await sql('DELETE FROM t RETURNING id')).toEqual([{ id: 1 }]);
   });
 
-  test('fails until a table with a used name can have a snapshot', async () => {
-    const { sql, capture } = await started(TABLE, { ...truncating, 'snapshot.altered.tables': 'false' });
+  test('goes on until a table with a used name can have a snapshot', async () => {
+    const { capture, migrate } = await started(TABLE, { ...truncating, 'snapshot.altered.tables': 'false' });
+    await migrate('DROP TABLE t; CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (2)');
+    expect(capture.reasons.get('repair of public.t')).toMatch(
+      /public\.t: .* because snapshot.altered.tables is false. Remedy: change that/,
+    );
+    expect(capture.events).toEqual(['t r1', 't c2', 'marks c1']);
     await capture.stop();
-    await sql('DROP TABLE t; CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (2)');
-    expect(String(await capture.start())).toMatch(/public\.t: .* because snapshot.altered.tables is false. Remedy: change that/);
     void capture.start({ 'snapshot.altered.tables': 'true' });
     await capture.untilEvent('t r2');
     expect(capture.copyOf('t')).toEqual([2]);

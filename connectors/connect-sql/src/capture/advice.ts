@@ -107,14 +107,26 @@ export function obstacleText(finding: Finding, obstacle: string): string {
   return `${problemOf(finding)}. No snapshot can start, because ${obstacle}. Remedy: change that, or set keep.copies.equal=false to go on with copies that are out of date.`;
 }
 
-/** Why the task may not read a table again. Null if it may. */
-export function obstacleOf(setup: Setup, table: string): string | null {
+/** Why a table that leaves the capture would not return with all its rows. Null if it would. */
+export function returnObstacleOf(setup: Setup, table: string): string | null {
+  if (setup.routesOutbox) return 'an outbox would lose events';
+  if (setup.ruleOf('table returned') === 'replace') return obstacleOf(setup, table);
+  return setup.options['snapshot.added.tables'] ? prohibitionOf(setup, table) : 'snapshot.added.tables is false';
+}
+
+function prohibitionOf(setup: Setup, table: string): string | null {
   if (setup.options['snapshot.altered.tables'] === false) return 'snapshot.altered.tables is false';
   const mode: string = setup.options['snapshot.mode'];
   if (!setup.takesSnapshots || mode.endsWith('recovery')) return `snapshot.mode is ${mode}`;
   if (!setup.isInSnapshots(table)) return 'snapshot.include.collection.list leaves the table out';
   // Chunks would publish the rows that this query leaves out.
-  if (setup.queries.has(table)) return 'the table is in snapshot.select.statement.overrides';
+  return setup.queries.has(table) ? 'the table is in snapshot.select.statement.overrides' : null;
+}
+
+/** Why the task may not read a table again after DDL. Null if it may. */
+export function obstacleOf(setup: Setup, table: string): string | null {
+  const prohibition = prohibitionOf(setup, table);
+  if (prohibition !== null) return prohibition;
   if (setup.options['snapshot.altered.tables'] === true) return null;
   if (setup.ruleOf('values changed') === 'snapshot')
     return 'EventRouter would send old events again (snapshot.altered.tables=true allows that)';
@@ -184,7 +196,7 @@ function problemOf({ table, causes }: Finding): string {
   return `${table}: ${textOf(causes)}, and the log has no rows for that`;
 }
 
-function textOf(causes: readonly string[]): string {
+export function textOf(causes: readonly string[]): string {
   const text = causes.join(', ');
   return text.length > MAX_CAUSES_LENGTH ? `${text.slice(0, MAX_CAUSES_LENGTH)}…` : text;
 }

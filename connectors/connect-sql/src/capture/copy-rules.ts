@@ -6,11 +6,14 @@
 /** `copy`: `keep.copies.equal=true`. `outbox`: all records become events, so no consumer can keep a copy. `events`: any other source. */
 export type CaptureMode = 'copy' | 'events' | 'outbox';
 
-/** `truncate` sends a truncate event before the snapshot, which removes no rows by itself. `ask` needs `truncate.rewritten.tables`. */
-export type Action = 'snapshot' | 'truncate' | 'ask' | 'fail' | 'note' | 'warn' | 'read' | 'ignore';
+/**
+ * `truncate` sends a truncate event before the snapshot, which removes no rows by itself. With `ask`, both wait for
+ * `truncate.rewritten.tables`, while the changes of all tables go on. `refuse` fails the first start, and later names the table.
+ */
+export type Action = 'snapshot' | 'truncate' | 'ask' | 'refuse' | 'fail' | 'note' | 'warn' | 'read' | 'ignore';
 
-/** `replace` is `truncate`, unless the user has chosen that copies keep their rows. */
-type Rule = Action | 'replace';
+/** `replace` is `truncate`, unless the user has chosen that copies keep their rows. `demand` is `ask` for a task that cannot go on meanwhile. */
+type Rule = Action | 'replace' | 'demand';
 
 /** Each row has the rules for `copy`, `events` and `outbox`. */
 const table = {
@@ -39,12 +42,12 @@ const table = {
   'table returned': ['replace', 'note', 'warn'],
   /** The copy mode skips a truncation only on request, or if it sends the table again. */
   'truncation skipped': ['ignore', 'note', 'warn'],
-  'gap in the log': ['ask', 'note', 'note'],
+  'gap in the log': ['demand', 'note', 'note'],
   /** A foreign key changes rows without logging them. */
   cascade: ['snapshot', 'note', 'warn'],
-  'deferrable key': ['fail', 'warn', 'warn'],
+  'deferrable key': ['refuse', 'warn', 'warn'],
   /** A table without a key is in the publication for inserts. */
-  'only inserts published': ['fail', 'ignore', 'ignore'],
+  'only inserts published': ['refuse', 'ignore', 'ignore'],
   /** The log lacks a generated column, or a large value under a new key. */
   'value not logged': ['read', 'warn', 'warn'],
 } as const;
@@ -75,8 +78,10 @@ export function decide(fact: Fact, mode: CaptureMode, { sendsTruncates, truncate
     case 'replace':
       return sendsTruncates && truncatesRewritten !== false ? 'truncate' : 'snapshot';
     case 'ask':
+    case 'demand':
       if (!sendsTruncates || truncatesRewritten === false) return 'ignore';
-      return truncatesRewritten === true ? 'truncate' : 'ask';
+      if (truncatesRewritten === true) return 'truncate';
+      return rule === 'ask' ? 'ask' : 'fail';
     default:
       return rule;
   }

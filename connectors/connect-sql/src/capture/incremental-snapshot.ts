@@ -4,6 +4,7 @@
  */
 import type { CapturedTable, Change } from './captured-table.js';
 import { completed, type Row } from './columns.js';
+import type { Finding } from './findings.js';
 
 export interface SnapshotJob {
   /** `schema.table` */
@@ -39,6 +40,8 @@ export interface Chunk {
 interface State {
   readonly jobs: readonly SnapshotJob[];
   readonly isPaused: boolean;
+  /** The findings whose snapshots wait for the user. */
+  readonly held?: readonly Finding[];
 }
 
 /** The state is a part of each offset, which must fit into a record. */
@@ -67,6 +70,28 @@ export class IncrementalSnapshot {
   /** Whether a truncate event and all rows of the table will follow. */
   readonly awaitsTruncate = (table: string): boolean => this.#state.jobs.some((job) => job.truncates === true && job.table === table);
 
+  get heldTables(): string[] {
+    return [...new Set(this.#state.held?.map(({ table }) => table))];
+  }
+
+  /** Keeps the first finding of each fact for a table. Returns false if too many wait. */
+  hold(finding: Finding): boolean {
+    const { held: earlier = [], jobs } = this.#state;
+    if (earlier.some(({ table, fact }) => table === finding.table && fact === finding.fact)) return true;
+    const held = [...earlier, finding];
+    if (Buffer.byteLength(JSON.stringify([jobs, held])) > MAX_STATE_BYTES) return false;
+    this.#set({ held });
+    return true;
+  }
+
+  /** Removes and returns the held findings of a table. */
+  takeHeld(table: string): Finding[] {
+    const { held = [] } = this.#state;
+    const taken = held.filter((finding) => finding.table === table);
+    if (taken.length > 0) this.#set({ held: held.filter((finding) => finding.table !== table) });
+    return taken;
+  }
+
   has(table: string): boolean {
     return this.#state.jobs.some((job) => job.table === table);
   }
@@ -74,7 +99,7 @@ export class IncrementalSnapshot {
   /** @throws Error if too many wait */
   add(added: readonly Omit<SnapshotJob, 'after' | 'upTo'>[]): void {
     const jobs = [...this.#state.jobs, ...added.map((job) => ({ ...job, after: null, upTo: null }))];
-    if (Buffer.byteLength(JSON.stringify(jobs)) > MAX_STATE_BYTES)
+    if (Buffer.byteLength(JSON.stringify([jobs, this.#state.held])) > MAX_STATE_BYTES)
       throw new Error('too many snapshots wait: name fewer tables, or send the signal later');
     this.#set({ jobs });
   }
@@ -84,7 +109,7 @@ export class IncrementalSnapshot {
     const others = this.#state.jobs.filter((job) => job.table !== table || job.filter !== null || job.surrogateKey !== null);
     const job: SnapshotJob = { table, filter: null, surrogateKey: null, after: null, upTo: null, mayBlock: true };
     const jobs = [...others, truncates || this.awaitsTruncate(table) ? { ...job, truncates: true } : job];
-    if (Buffer.byteLength(JSON.stringify(jobs)) > MAX_STATE_BYTES) return false;
+    if (Buffer.byteLength(JSON.stringify([jobs, this.#state.held])) > MAX_STATE_BYTES) return false;
     this.discard(table);
     this.#set({ jobs });
     return true;
@@ -165,10 +190,10 @@ export class IncrementalSnapshot {
   }
 
   #set(change: Partial<State>): void {
-    const { jobs, isPaused } = { ...this.#state, ...change };
-    this.#state = { jobs, isPaused: isPaused && jobs.length > 0 };
+    const { jobs, isPaused, held = [] } = { ...this.#state, ...change };
+    this.#state = { jobs, isPaused: isPaused && jobs.length > 0, ...(held.length > 0 && { held }) };
     const shown = jobs.map((job) => (job.isSecret === true ? { ...job, after: null, upTo: null } : job));
-    this.stored = jobs.length === 0 ? null : JSON.stringify({ ...this.#state, jobs: shown });
+    this.stored = jobs.length + held.length === 0 ? null : JSON.stringify({ ...this.#state, jobs: shown });
   }
 }
 

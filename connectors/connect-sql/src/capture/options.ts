@@ -117,7 +117,7 @@ export const captureOptions = {
     type: 'BOOLEAN',
     default: null,
     hasAuto: true,
-    doc: 'Whether the copy mode sends a truncate event when keys may be gone: after the loss of a partition, a conversion of the key, or a gap in the log. With `auto`, the task fails in these cases. `false` also leaves out the event for a replaced table.',
+    doc: 'Whether the copy mode sends a truncate event when keys may be gone: after the loss of a partition, a conversion of the key, or a gap in the log. With `auto`, a note asks for the decision while changes go on, and a gap fails the task. `false` also leaves out the event for a replaced table.',
   },
   'ordered.partitions': {
     type: 'BOOLEAN',

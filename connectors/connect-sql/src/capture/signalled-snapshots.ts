@@ -3,7 +3,7 @@ import type { SourceRecord } from '@millrace/connect';
 import type { CapturedTable } from './captured-table.js';
 import { ChunkReader, emptyChunk, type ChunkSource } from './chunks.js';
 import type { SnapshotJob } from './incremental-snapshot.js';
-import { reportDamage } from './findings.js';
+import { holdTruncate, reportDamage } from './findings.js';
 import { StartAgain, type CaptureSession } from './sessions.js';
 import { parseSignal, type Signal } from './signals.js';
 
@@ -73,20 +73,25 @@ export abstract class SignalledSnapshots<Session extends CaptureSession, Moment>
   }
 
   async openChunk(job: SnapshotJob): Promise<void> {
-    const { client, progress, setup, context } = this.session;
+    const { client } = this.session;
     if (!(await this.seesChanges())) return;
     await client.query('START TRANSACTION READ ONLY');
     try {
       await this.#read(job);
     } catch (error) {
-      // A truncate event stays in the offset until its table can be read.
-      if (this.isOutage(error) || error instanceof StartAgain || job.truncates === true) throw error;
-      context.logger.error('giving up an incremental snapshot', { table: job.table, error: (error as Error).message });
-      // Copies may be empty by now. A blocking snapshot needs no key, and fails the task if it cannot read the table either.
-      if (setup.ruleOf('values changed') === 'snapshot' && job.mayBlock === true) this.planBlocking(job.table, null);
-      progress.incremental.stop((one) => one === job);
+      if (this.isOutage(error) || error instanceof StartAgain) throw error;
+      this.#giveUp(job, error as Error);
     }
     await client.query('ROLLBACK');
+  }
+
+  #giveUp(job: SnapshotJob, error: Error): void {
+    const { progress, setup, context } = this.session;
+    if (job.truncates === true) return holdTruncate(this.session, job.table, error);
+    context.logger.error('giving up an incremental snapshot', { table: job.table, error: error.message });
+    // Copies may be empty by now. A blocking snapshot needs no key, and fails the task if it cannot read the table either.
+    if (setup.ruleOf('values changed') === 'snapshot' && job.mayBlock === true) this.planBlocking(job.table, null);
+    progress.incremental.stop((one) => one === job);
   }
 
   async #read(job: SnapshotJob): Promise<void> {
@@ -95,6 +100,8 @@ export abstract class SignalledSnapshots<Session extends CaptureSession, Moment>
     const source = await this.lock(job);
     if (progress.incremental.due !== job) return;
     if (source === null && job.mayBlock !== true) throw new Error('the table is not captured');
+    // The note is stored before the offset, so a task can still have the job that an earlier one has held.
+    if (job.truncates === true) reportDamage(this.session, `repair of ${job.table}`, null);
     const followsDdl = job.mayBlock === true && job.truncates !== true;
     if (followsDdl && source?.hasKey === false) {
       this.planBlocking(job.table, null);

@@ -1,4 +1,5 @@
 /** Some options are a part of the format of a topic, so offsets keep them. */
+import { ConfigError } from '@millrace/connect';
 import { isAuto } from '@millrace/connect/internal';
 import { signalAdvice } from './advice.js';
 import { reportDamage, storeNote } from './findings.js';
@@ -12,12 +13,23 @@ export function resumeOptions(task: CaptureTask, wasCopyMode: boolean | null): v
     throw new Error(
       'The stored offset is not from the copy mode, which is the default for this configuration. Set keep.copies.equal=true to send all rows of a table again after a migration, and truncate events. If a consumer must not get rows again, set keep.copies.equal=false.',
     );
+  if (offset === null) checkSkippedOperations(task);
   setup.ordersKeys = ordersKeys(task, wasCopyMode);
   const filter = offset?.['column_filter'];
   if (filter === undefined || filter === setup.storedOptions['column_filter']) return;
   const advice = 'If they capture more columns, copies lack those values until you signal a snapshot. Otherwise dismiss this note.';
   const problem = 'The lists of columns have changed';
   storeNote(task, 'values missing', { subject: 'older rows', problem, advice: `${advice} ${signalAdvice(setup, null)}` });
+}
+
+/** A source that skips changes keeps no copy equal, so the default does not show whether its consumers may get rows again. */
+function checkSkippedOperations({ context: { config }, setup }: CaptureTask): void {
+  const skipped = setup.options['skipped.operations'];
+  const isDefault = isAuto(config['keep.copies.equal']) && isAuto(config['snapshot.altered.tables']);
+  if (setup.mode !== 'copy' || !isDefault || !skipped.some((operation) => ['c', 'u', 'd'].includes(operation))) return;
+  throw new ConfigError(
+    `skipped.operations=${skipped.join()} leaves out changes that a copy needs, but the copy mode is the default. Set keep.copies.equal=false, or keep.copies.equal=true to send all rows of a table again after a migration.`,
+  );
 }
 
 /** Only `ordered.partitions` itself changes how the keys of a running connector are partitioned. */
