@@ -1,4 +1,7 @@
-/** An archive in data/ has the files that a release wrote, and what that release read from them. */
+/**
+ * An archive in data/ has the files that a release wrote, and what that release read from them. Its name begins with the release, whose
+ * commit is in the table of docs/upgrading.md.
+ */
 import { mkdirSync, readdirSync, readFileSync, statSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { gunzipSync, gzipSync } from 'node:zlib';

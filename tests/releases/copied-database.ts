@@ -45,7 +45,7 @@ export function sourceConfig(server: PostgresServer, table: CopiedTable): Record
 }
 
 /** A sink that began under 0.5 applies the deletes of a table without a key by its notes alone. Later ones need the option. */
-export function sinkConfig(server: PostgresServer, table: CopiedTable, commit: string): Record<string, string> {
+export function sinkConfig(server: PostgresServer, table: CopiedTable, release: string): Record<string, string> {
   return {
     ...converters,
     'connector.class': 'PostgresSink',
@@ -53,7 +53,7 @@ export function sinkConfig(server: PostgresServer, table: CopiedTable, commit: s
     topics: `shop.public.${table}`,
     'table.name.format': '${source.table}',
     ...(table === 'items' ? { 'truncate.enabled': 'true', 'merge.enabled': 'false' } : { 'pk.mode': 'record_value', 'pk.fields': 'tag' }),
-    ...(table === 'tags' && commit !== '96d88131' && { 'delete.enabled': 'true' }),
+    ...(table === 'tags' && release !== '0.5' && { 'delete.enabled': 'true' }),
   };
 }
 

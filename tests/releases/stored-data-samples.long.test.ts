@@ -6,35 +6,35 @@ import { expectToOpenWhole } from './stored-data.js';
 test('the data has several segments, marks, tiered segments, backups, processes, the state of Streams and schema histories', () => {
   const paths = archiveNames(/./).flatMap((archive) => Object.keys(readArchive(archive).files).map((path) => `${archive}/${path}`));
   for (const pattern of [
-    '^fc8ad32.*killed.*/orders-0/0+20\\.log$',
-    ...['56be7bc8', 'db212a05', '4be72aa1', '96d88131', 'a0cafbad', 'fac1091a', 'f3c3c2b3', '6eef651a', '13524cac'].flatMap((release) => [
+    '^0.1-.*killed.*/orders-0/0+20\\.log$',
+    ...['0.2', '0.3', '0.4', '0.5', '0.6', '0.7', '0.8', '0.9', '0.10'].flatMap((release) => [
       `^${release}-cluster-killed.*\\.unsynced\\.deleted$`,
       `^${release}-cluster-stopped.*/remote/tiered/.*\\.log$`,
       `^${release}-node-killed.*/backup/.*orders`,
       `^${release}-node-killed.*/state/.*data\\.mdb$`,
     ]),
-    ...['db212a05', '4be72aa1', '96d88131', 'a0cafbad', 'fac1091a', 'f3c3c2b3', '6eef651a', '13524cac'].flatMap((release) => [
+    ...['0.3', '0.4', '0.5', '0.6', '0.7', '0.8', '0.9', '0.10'].flatMap((release) => [
       `^${release}-processes-killed.*/millrace\\.processes/1001/orders-\\d/.*\\.log$`,
       `^${release}-streams-killed.*/state/.*data\\.mdb$`,
       `^${release}-mysql.*/history-0/.*\\.log$`,
       `^${release}-mariadb.*/history-0/.*\\.log$`,
       `^${release}-mongodb.*/connect-offset-\\d/.*\\.log$`,
     ]),
-    ...['4be72aa1', '96d88131', 'a0cafbad', 'fac1091a', 'f3c3c2b3', '6eef651a', '13524cac'].flatMap((release) => [
+    ...['0.4', '0.5', '0.6', '0.7', '0.8', '0.9', '0.10'].flatMap((release) => [
       `^${release}-stores-killed.*/state/.*data\\.mdb$`,
       `^${release}-damage-killed.*/damaged-0/.*\\.damaged$`,
       `^${release}-damage-killed.*/skipped-0/.*\\.aside$`,
     ]),
     ...['stopped', 'killed'].flatMap((end) => [
-      `^96d88131-node-${end}.*/orders-0/segment-.*\\.summary\\.deleted$`,
-      `^96d88131-node-${end}.*/orders-0/log-.*\\.summary\\.deleted$`,
-      `^a0cafbad-node-${end}.*/schemas\\.jsonl$`,
-      `^fac1091a-node-${end}.*/schemas\\.jsonl$`,
-      `^f3c3c2b3-node-${end}.*/schemas\\.jsonl$`,
-      `^6eef651a-node-${end}.*/schemas\\.jsonl$`,
-      `^13524cac-node-${end}.*/schemas\\.jsonl$`,
+      `^0.5-node-${end}.*/orders-0/segment-.*\\.summary\\.deleted$`,
+      `^0.5-node-${end}.*/orders-0/log-.*\\.summary\\.deleted$`,
+      `^0.6-node-${end}.*/schemas\\.jsonl$`,
+      `^0.7-node-${end}.*/schemas\\.jsonl$`,
+      `^0.8-node-${end}.*/schemas\\.jsonl$`,
+      `^0.9-node-${end}.*/schemas\\.jsonl$`,
+      `^0.10-node-${end}.*/schemas\\.jsonl$`,
     ]),
-    ...['fac1091a', 'f3c3c2b3', '6eef651a', '13524cac'].flatMap((release) => [
+    ...['0.7', '0.8', '0.9', '0.10'].flatMap((release) => [
       `^${release}-notes-standalone.*/offsets$`,
       `^${release}-notes-distributed.*/connect-offsets-\\d/.*\\.log$`,
       `^${release}-notes-exactly-once.*/connect-offsets-\\d/.*\\.log$`,
@@ -51,13 +51,13 @@ test.each([
   ['node-stopped', /meta\.properties$/, ['#crc32c']],
   ['sink-stopped', /connect-offset-.*\.log$/, ['columnType', 'key:shop', 'cutoff:shop', 'firstTopic', 'keyless:shop']],
 ])('the archive %s of 0.5 has checksums or notes in %s', (kind, paths, parts) => {
-  const files = Object.entries<string>(readArchive(`96d88131-${kind}.json.gz`).files).filter(([path]) => paths.test(path));
+  const files = Object.entries<string>(readArchive(`0.5-${kind}.json.gz`).files).filter(([path]) => paths.test(path));
   const contents = files.map(([, bytes]) => atob(bytes)).join();
   expect(parts.filter((part) => !contents.includes(part))).toEqual([]);
 });
 
 test.each(['mysql', 'mariadb', 'sink'])('the archive %s of 0.6 has the options of its source in the offsets', (kind) => {
-  const files = Object.entries<string>(readArchive(`a0cafbad-${kind}-stopped.json.gz`).files);
+  const files = Object.entries<string>(readArchive(`0.6-${kind}-stopped.json.gz`).files);
   const offsets = files.filter(([path]) => /connect-offset-.*\.log$/.test(path)).map(([, bytes]) => atob(bytes));
   expect(offsets.join()).toContain('ordered_partitions');
 });

@@ -9,7 +9,7 @@ test.each(archiveNames(/-(node-killed|cluster|processes)/))('%s opens whole, and
   expectToOpenWhole(archive),
 );
 
-test.each(archiveNames(/^(?!fc8ad32).*-node-stopped/))('%s has all that does not expire after five years', async (archive) => {
+test.each(archiveNames(/^(?!0\.1-).*-node-stopped/))('%s has all that does not expire after five years', async (archive) => {
   const { stored, directory, nodes, servers } = await openArchive(archive, 5 * 365 * DAY_MS);
   // The changelog of windows is the only topic with a retention time.
   const lasting = ({ topics: { 'sums-counts-changelog': _windows, ...topics }, ...rest }) => ({ topics, ...rest });

@@ -1,9 +1,9 @@
 /**
- * Lets a release write the files of data/. Build its commit in a directory of its own, then:
+ * Lets a release, such as 0.10, write the files of data/. Build its commit in a directory of its own, then:
  *
- *     node --import tsx tests/releases/write-data.ts <directory> <commit> <node|cluster|processes|streams|stores|damage|queue> <stopped|killed>
- *     node --import tsx tests/releases/write-data.ts <directory> <commit> <mysql|mariadb|mongodb|sink|profiles> stopped
- *     node --import tsx tests/releases/write-data.ts <directory> <commit> notes-<standalone|distributed|exactly-once> stopped
+ *     node --import tsx tests/releases/write-data.ts <directory> <release> <node|cluster|processes|streams|stores|damage|queue> <stopped|killed>
+ *     node --import tsx tests/releases/write-data.ts <directory> <release> <mysql|mariadb|mongodb|sink|profiles> stopped
+ *     node --import tsx tests/releases/write-data.ts <directory> <release> notes-<standalone|distributed|exactly-once> stopped
  */
 import { execFile, spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -35,7 +35,7 @@ import { startStores, STORE_EVENTS, storeEvent } from './processor-stores.js';
 import { events, EVENTS_IN_HALF, startOperators } from './stateful-operators.js';
 import { createProfiles, listProfiles } from './tool-profiles.js';
 
-const [clone = '', commit = '', kind, end] = process.argv.slice(2);
+const [clone = '', release = '', kind, end] = process.argv.slice(2);
 const entryOf = (name: string): string => join(clone, name.startsWith('connect-') ? 'connectors' : 'packages', name, 'dist/index.js');
 const load = async (name: string) => (existsSync(entryOf(name)) ? import(pathToFileURL(entryOf(name)).href) : undefined);
 const [admin, consumer, platform, producer, registry, streams, connect] = await Promise.all(
@@ -59,7 +59,7 @@ const isLasting = (path: string): boolean => !path.endsWith('.tmp');
 const stopNodes = () => Promise.all(nodes.map((node) => (isKilled ? node.kill() : node.stop())));
 
 const written = await write();
-writeArchive(`${commit}-${kind}-${end}.json.gz`, { shape, ...written });
+writeArchive(`${release}-${kind}-${end}.json.gz`, { shape, ...written });
 await Promise.all(nodes.map((node) => node.kill()));
 rmSync(directory, { recursive: true });
 process.exit(0);
@@ -207,7 +207,7 @@ async function writeSink(): Promise<object> {
     const worker = await startWorker(packages, bootstrapServers, [postgresCdcSource, postgresSink]);
     const sinks = copiedTables.map((table) => ({ table, url: `${worker.url}/connectors/${table}` }));
     for (const { table, url } of sinks) await call(`${url}-source/config`, 'PUT', sourceConfig(server, table));
-    for (const { table, url } of sinks) await call(`${url}/config`, 'PUT', sinkConfig(server, table, commit));
+    for (const { table, url } of sinks) await call(`${url}/config`, 'PUT', sinkConfig(server, table, release));
     await untilCopied(/eins.*klein/);
     await query(server, 'postgres', copiedStatements.whileSinkRuns);
     await untilCopied(/zwei/);
