@@ -43,8 +43,9 @@ const deserializerNames: OptionNames<AvroDeserializerOptions> = {
   references: {},
 };
 
+// `O` alone is the type of the caller's literal, so an editor would show no tooltips for the options.
 export function avroSerializer<const O extends AvroSerializerOptions & { schema: Exclude<AvroSchemaLiteral, string> }>(
-  options: O,
+  options: O & AvroSerializerOptions,
 ): Serializer<AvroType<O['schema'], AvroTypeLong<O['long']>>>;
 export function avroSerializer<T = unknown>(options: AvroSerializerOptions): Serializer<T>;
 export function avroSerializer(options: AvroSerializerOptions): Serializer<unknown> {
@@ -55,7 +56,7 @@ export function avroSerializer(options: AvroSerializerOptions): Serializer<unkno
 }
 
 export function avroDeserializer<const O extends AvroDeserializerOptions & { schema: Exclude<AvroSchemaLiteral, string> }>(
-  options: O,
+  options: O & AvroDeserializerOptions,
 ): Deserializer<AvroType<O['schema'], AvroTypeLong<O['long']>>>;
 export function avroDeserializer<T = unknown>(options: AvroDeserializerOptions): Deserializer<T>;
 export function avroDeserializer(options: AvroDeserializerOptions): Deserializer<unknown> {

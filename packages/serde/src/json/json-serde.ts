@@ -63,11 +63,10 @@ const serializerNames: OptionNames<JsonSerializerOptions> = {
 };
 const deserializerNames: OptionNames<JsonDeserializerOptions> = { ...deserializerOptionNames, ...valueNames, schema: {}, references: {} };
 
-export function jsonSerializer<S extends StandardSchema>(
-  options: Omit<JsonSerializerOptions, 'schema'> & { schema: S },
-): StandardSerializer<S>;
+// Each overload names the type of the options whole, or an editor would show no tooltips for them.
+export function jsonSerializer<S extends StandardSchema>(options: JsonSerializerOptions & { schema: S }): StandardSerializer<S>;
 export function jsonSerializer<const O extends JsonSerializerOptions & { schema: JsonSchemaLiteral }>(
-  options: O,
+  options: O & JsonSerializerOptions,
 ): Serializer<JsonType<O['schema']>>;
 export function jsonSerializer<T = unknown>(options: JsonSerializerOptions): Serializer<T>;
 export function jsonSerializer(options: JsonSerializerOptions): Serializer<unknown> {
@@ -126,10 +125,10 @@ function serializerOfStandard(schema: StandardSchema, options: JsonSerializerOpt
 }
 
 export function jsonDeserializer<S extends StandardSchema>(
-  options: Omit<JsonDeserializerOptions, 'schema'> & { schema: S },
+  options: JsonDeserializerOptions & { schema: S },
 ): Deserializer<StandardOutput<S>>;
 export function jsonDeserializer<const O extends JsonDeserializerOptions & { schema: JsonSchemaLiteral }>(
-  options: O,
+  options: O & JsonDeserializerOptions,
 ): Deserializer<JsonType<O['schema']>>;
 export function jsonDeserializer<T = unknown>(options: JsonDeserializerOptions): Deserializer<T>;
 export function jsonDeserializer(options: JsonDeserializerOptions): Deserializer<unknown> {
