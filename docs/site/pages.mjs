@@ -48,7 +48,8 @@ export function slugOf(heading) {
     .replaceAll(' ', '-');
 }
 
-function anchorsOf(text) {
+/** The anchors of the headings of a page. */
+export function anchorsOf(text) {
   const anchors = new Set();
   for (const [, heading] of text.replace(/^ *```[^]*?^ *```+$/gm, '').matchAll(/^#+ (.+)$/gm)) {
     const slug = slugOf(heading.replace(/\]\([^)]*\)/g, ''));

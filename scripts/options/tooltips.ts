@@ -1,7 +1,7 @@
 /**
  * Reads the comments of an options type, which an editor shows as tooltips. Each has this form, in which only the meaning is always there:
  *
- *     The meaning. Default: 5000 ms. See docs/guides/page.md.
+ *     The meaning. Default: 5000 ms. See docs/guides/retries.md.
  */
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
