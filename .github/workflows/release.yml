@@ -1,4 +1,4 @@
-# Publishes the tarballs, the packages and the site when `npm run release -- version` has made a tag. See docs/releasing.md.
+# Publishes the tarballs, the packages and the site when `npm run release -- version` has made a tag. See docs/internals/releasing.md.
 name: Release
 
 on:

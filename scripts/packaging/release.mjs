@@ -1,28 +1,29 @@
-/** `npm run release`: `version` makes the commit and the tag of a release, and `publish` sends it to npm. See docs/releasing.md. */
+/** `npm run release`: `version` makes the commit and the tag of a release, and `publish` sends it to npm. See docs/internals/releasing.md. */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { installPackages, npmCommand, root } from '../prepare.mjs';
 import { publishedPackages } from './published-packages.mjs';
 import { repositoryUrl } from './repository.mjs';
+import { setVersion } from './set-version.mjs';
 import { pack } from './tarballs.mjs';
 
-const USAGE = 'usage: npm run release -- version [--dry-run]\n       npm run release -- publish [--dry-run] [--no-provenance]';
+const USAGE = 'usage: npm run release -- version <x.y.z> [--dry-run]\n       npm run release -- publish [--dry-run] [--no-provenance]';
 
 const scratch = mkdtempSync(join(tmpdir(), 'millrace-release-'));
 try {
   const options = { 'dry-run': { type: 'boolean', default: false }, 'no-provenance': { type: 'boolean', default: false } };
   const { values, positionals } = parseArgs({ options, allowPositionals: true });
-  const step = positionals.join(' ');
-  if (step !== 'version' && step !== 'publish') throw new Error(USAGE);
+  if (!/^(version \d+\.\d+\.\d+(-[\da-z.]+)?|publish)$/.test(positionals.join(' '))) throw new Error(USAGE);
+  const [step, next] = positionals;
   // npm takes the flag for itself if `--` is missing. That mistake must not cause a real release.
   const isDryRun = values['dry-run'] || process.env['npm_config_dry_run'] === 'true';
   if (!isDryRun && output('git', 'status', '--porcelain') !== '')
     throw new Error('there are uncommitted changes; commit or stash them first');
   await installPackages();
-  if (step === 'version') version({ isDryRun });
+  if (step === 'version') version(next, { isDryRun });
   else await publish({ isDryRun, hasProvenance: !values['no-provenance'] });
 } catch (error) {
   console.error(error.message);
@@ -31,33 +32,19 @@ try {
   rmSync(scratch, { recursive: true, force: true });
 }
 
-function version({ isDryRun }) {
-  // Changesets resolves this path from the root, even if it is absolute.
-  const planFile = 'node_modules/.release-plan.json';
-  run('npm', 'exec', '--no', '--', 'changeset', 'status', `--output=${planFile}`);
-  const { changesets, releases } = JSON.parse(readFileSync(join(root, planFile), 'utf8'));
-  const next = releases.find(({ name }) => name === 'millrace');
-  // The tag has the common version, which `@millrace/kafkajs` does not share.
-  if (next === undefined && releases.some(({ type }) => type !== 'none'))
-    throw new Error('the changesets do not raise the common version, which the tag needs; name `millrace` in one of them too');
-  if (next === undefined) throw new Error('there is nothing to release; describe a change with `npx changeset`');
-  const tag = `v${next.newVersion}`;
-  console.log(`${changesets.length} changesets lead from ${next.oldVersion} to ${next.newVersion}.`);
+function version(next, { isDryRun }) {
+  const current = currentVersion();
+  const tag = `v${next}`;
   if (output('git', 'tag', '--list', tag) !== '') throw new Error(`the tag ${tag} exists already`);
+  console.log(next === current ? `The packages have the version ${next} already.` : `The version changes from ${current} to ${next}.`);
   if (isDryRun) return;
-  run('npm', 'exec', '--no', '--', 'changeset', 'version');
-  const replaceIn = (path, from, to) => writeFileSync(join(root, path), readFileSync(join(root, path), 'utf8').replaceAll(from, to));
-  for (const path of ['packages/config/src/version.ts', 'deploy/helm/millrace/Chart.yaml'])
-    replaceIn(path, next.oldVersion, next.newVersion);
-  for (const page of output('git', 'grep', '-lF', '.tgz', '--', '*.md', ':!docs/upgrading.md').split('\n')) {
-    replaceIn(page, `/releases/download/v${next.oldVersion}/`, `/releases/download/${tag}/`);
-    for (const { oldVersion, newVersion } of releases) replaceIn(page, `-${oldVersion}.tgz`, `-${newVersion}.tgz`);
+  if (next !== current) {
+    setVersion(root, current, next);
+    run('npm', 'install', '--package-lock-only', '--omit-lockfile-registry-resolved', '--loglevel=error');
+    run('npm', 'run', '-s', 'format');
   }
-  run('npm', 'install', '--package-lock-only', '--omit-lockfile-registry-resolved', '--loglevel=error');
-  run('npm', 'run', '-s', 'format');
-  run('git', 'add', '--all');
-  run('git', 'commit', '--quiet', '--message', `release: publish ${next.newVersion}`);
-  run('git', 'tag', '--annotate', '--message', `Millrace ${next.newVersion}`, tag);
+  run('git', 'commit', '--all', '--allow-empty', '--quiet', '--message', `release: publish ${next}`);
+  run('git', 'tag', '--annotate', '--message', `Millrace ${next}`, tag);
   console.log(`Committed and tagged. To publish it: git push --atomic origin main ${tag}`);
 }
 
@@ -65,9 +52,9 @@ async function publish({ isDryRun, hasProvenance }) {
   const repository = repositoryUrl();
   if (repository === null)
     throw new Error('the packages need the address of the repository; add the remote origin, or set MILLRACE_REPOSITORY');
-  const current = publishedPackages().find(({ manifest }) => manifest.name === 'millrace').manifest.version;
+  const current = currentVersion();
   if (!isDryRun && !output('git', 'tag', '--points-at', 'HEAD').split('\n').includes(`v${current}`))
-    throw new Error(`this commit does not have the tag v${current}; run \`npm run release -- version\` first`);
+    throw new Error(`this commit does not have the tag v${current}; run \`npm run release -- version ${current}\` first`);
   if (!isDryRun && hasProvenance && process.env['GITHUB_ACTIONS'] !== 'true')
     throw new Error('provenance requires the release workflow; push the tag, or pass --no-provenance');
 
@@ -80,6 +67,10 @@ async function publish({ isDryRun, hasProvenance }) {
     else run('npm', 'publish', file, ...flags, '--loglevel=error');
   }
   console.log(isDryRun ? `Dry run: ${tarballs.length} packages are ready, and none was published.` : `Millrace ${current} is published.`);
+}
+
+function currentVersion() {
+  return publishedPackages().find(({ manifest }) => manifest.name === 'millrace').manifest.version;
 }
 
 async function lint(tarballs) {

@@ -1,8 +1,9 @@
 /** The parts of `npm run docs` and `npm run release` that need no build. `.ci/run` builds the site, and fresh-clone.long.test.ts packs. */
-import { spawnSync } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { afterEach, describe, expect, test, vi } from 'vitest';
+import { execFileSync, spawnSync } from 'node:child_process';
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { afterEach, describe, expect, onTestFinished, test, vi } from 'vitest';
 
 const root = join(import.meta.dirname, '../..');
 /** The scripts are JavaScript without declarations. */
@@ -17,6 +18,7 @@ const { repositoryUrl } = await load<{ repositoryUrl(): string | null }>('script
 const { publishedPackages } = await load<{ publishedPackages(): { manifest: { name: string; dependencies?: object } }[] }>(
   'scripts/packaging/published-packages.mjs',
 );
+const { setVersion } = await load<{ setVersion(root: string, from: string, to: string): void }>('scripts/packaging/set-version.mjs');
 
 describe('the site', () => {
   const convert = (text: string, repository: string | null = null) => {
@@ -84,8 +86,32 @@ describe('a release', () => {
       );
   });
 
-  test('refuses an unknown step', () => {
-    const ended = spawnSync(process.execPath, ['scripts/run.cjs', 'release', 'now'], { cwd: root, encoding: 'utf8' });
+  test('sets the version in manifests, dependencies and docs, and keeps the kafkajs package at 2.x', () => {
+    const json = (manifest: object): string => `${JSON.stringify(manifest, null, 2)}\n`;
+    const filesOf = (version: string, kafkajs: string): Record<string, string> => ({
+      'package.json': json({ version: '0.0.0', workspaces: ['packages/*'] }),
+      'packages/a/package.json': json({ name: 'a', version, devDependencies: { '@millrace/kafkajs': kafkajs, other: '0.1.0' } }),
+      'packages/a/template/package.json': json({ name: 'template', version: '0.1.0' }),
+      'packages/kafkajs/package.json': json({ name: '@millrace/kafkajs', version: kafkajs, dependencies: { a: version } }),
+      'packages/config/src/version.ts': `'${version}'`,
+      'deploy/helm/millrace/Chart.yaml': `version: ${version}`,
+      'README.md': `/releases/download/v${version}/millrace-${version}.tgz millrace-kafkajs-${kafkajs}.tgz since 0.1.0`,
+      'docs/upgrading.md': 'millrace-0.1.0.tgz',
+    });
+    const directory = mkdtempSync(join(tmpdir(), 'millrace-version-'));
+    onTestFinished(() => rmSync(directory, { recursive: true }));
+    for (const [path, text] of Object.entries(filesOf('0.1.0', '2.6.9'))) {
+      mkdirSync(dirname(join(directory, path)), { recursive: true });
+      writeFileSync(join(directory, path), text);
+    }
+    execFileSync('git', ['init', '--quiet'], { cwd: directory });
+    execFileSync('git', ['add', '--all'], { cwd: directory });
+    setVersion(directory, '0.1.0', '0.2.0');
+    for (const [path, text] of Object.entries(filesOf('0.2.0', '2.6.10'))) expect(readFileSync(join(directory, path), 'utf8')).toBe(text);
+  });
+
+  test.each(['now', 'version', 'version v1'])('refuses the step "%s"', (step) => {
+    const ended = spawnSync(process.execPath, ['scripts/run.cjs', 'release', ...step.split(' ')], { cwd: root, encoding: 'utf8' });
     expect(ended).toMatchObject({ status: 1, stderr: expect.stringContaining('usage: npm run release') as string });
   });
 });

@@ -9,7 +9,7 @@ import { fakeIo } from './fake-io.js';
 
 const root = join(import.meta.dirname, '../../..');
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
-const pages = execFileSync('git', ['ls-files', '*.md', ':!.changeset', ':!*CHANGELOG.md', ':!*/template/*'], {
+const pages = execFileSync('git', ['ls-files', '*.md', ':!*CHANGELOG.md', ':!*/template/*'], {
   cwd: root,
   encoding: 'utf8',
 })
