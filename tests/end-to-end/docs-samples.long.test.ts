@@ -222,7 +222,7 @@ test('a test runs each block of TypeScript or JavaScript', () => {
     blocksOf('docs/guides/browser.md').find(({ language }) => language === 'javascript')!,
     blocksOf('docs/guides/testing.md').find(({ language }) => language === 'cjs')!,
   ].map(placeOf);
-  const files = execFileSync('git', ['ls-files', '*.md', ':!.changeset', ':!*CHANGELOG.md'], { cwd: root, encoding: 'utf8' });
+  const files = execFileSync('git', ['ls-files', '*.md', ':!*CHANGELOG.md'], { cwd: root, encoding: 'utf8' });
   const programs = files.trim().split('\n').flatMap(blocksOf).filter(isProgram).map(placeOf);
   expect(programs).toEqual(expect.arrayContaining(covered));
   expect(
