@@ -30,7 +30,7 @@ export function repartition(graph: TopologyGraph, prefix: string, options: Repar
     names.source,
     (topology, parents) => {
       topology.internalTopics.set(topic, partitions);
-      topology.addProcessor(names.filter, spec.dropsNullKeys ? withKey : all, ...parents);
+      topology.addProcessor(names.filter, filter(spec.dropsNullKeys), ...parents);
       topology.addSink(names.sink, topic, { key, value, partitioner }, names.filter);
       topology.addSource(names.source, topic, { key, value });
     },
@@ -38,14 +38,20 @@ export function repartition(graph: TopologyGraph, prefix: string, options: Repar
   );
 }
 
-const all: ProcessorSupplier = (context) => ({ process: (record) => context.forward(record) });
-
-const withKey: ProcessorSupplier = (context) => ({
-  process: (record) => {
-    if (record.key === null) (context as TaskContext).incomplete('key');
-    else context.forward(record);
-  },
-});
+/** If a table follows, the topic also gets truncate events. */
+function filter(dropsNullKeys: boolean): ProcessorSupplier {
+  return (given) => {
+    const context = given as TaskContext;
+    const { truncations } = context;
+    return {
+      process: (record) => {
+        const carried = truncations?.carried(record) ?? null;
+        if (carried === null && record.key === null && dropsNullKeys) context.incomplete('key');
+        else context.forward(carried ?? record);
+      },
+    };
+  };
+}
 
 /** Serdes as nodes keep them. */
 export function erased<K, V>({

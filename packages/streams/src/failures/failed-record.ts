@@ -94,8 +94,8 @@ const remedies: Readonly<Record<RecordPart, string>> = {
 export class IncompleteRecordError extends TypeError {
   override readonly name: string = 'IncompleteRecordError';
 
-  constructor(node: string, missing: RecordPart) {
-    super(`${node} needs a ${missing}, and the record has none${remedies[missing]}`);
+  constructor(node: string, missing: RecordPart, remedy: string = remedies[missing]) {
+    super(`${node} needs a ${missing}, and the record has none${remedy}`);
   }
 }
 

@@ -9,6 +9,7 @@ import type { KeyValueStore, ValueAndTimestamp } from '../state/key-value-store.
 import type { VersionedKeyValueStore } from '../state/versioned-store.js';
 import { StreamsError } from '../streams-error.js';
 import type { TaskContext } from '../task/stream-task.js';
+import { tableRoles } from '../truncation/table-paths.js';
 import { skippingChanges } from './skipped-changes.js';
 import { storedContext } from './stored-record.js';
 import { passOnChange, withPassingChanges } from './table-reader.js';
@@ -125,7 +126,7 @@ export function openTable<K, V>(context: TaskContext<K, Change<V>>, name: string
   };
 }
 
-/** Turns records into the values of a table. */
+/** Turns records into the values of a table. After a truncate event, the task gives it a deletion for each row. */
 export class TableSource<K, V> implements TableOperator<K, V> {
   readonly #store: string;
   isMaterialized: boolean;
@@ -134,17 +135,20 @@ export class TableSource<K, V> implements TableOperator<K, V> {
   constructor(store: string, isMaterialized: boolean) {
     this.#store = store;
     this.isMaterialized = isMaterialized;
+    tableRoles.set(this.supplier, { kind: 'table', store });
   }
 
   readonly supplier: ProcessorSupplier<K, V | null, K, Change<V>> = (given) => {
     const context = given as TaskContext<K, Change<V>>;
     const table = openTable(context, this.isMaterialized ? this.#store : null, this.#sendsOldValues);
+    const { truncations } = context;
     return {
       // A table follows its topic, whatever happens to its readers.
       keepsWrites: true,
       process: (record) => {
         const { key, value } = record;
-        if (key === null) return context.incomplete('key');
+        if (key === null) return truncations?.accept(context) === true ? undefined : context.incomplete('key');
+        if (truncations?.isCutOff() === true) return;
         table.update(record, value, this.#sendsOldValues ? (table.get(key)?.value ?? null) : null);
       },
     };
@@ -195,6 +199,7 @@ export class TableMap<K, VIn, V> implements TableOperator<K, V> {
     this.#isParentVersioned = isParentVersioned;
     this.#store = store;
     this.#otherStores = otherStores;
+    tableRoles.set(this.supplier, { kind: 'map', store });
     // With old values, a filter need not pass on that something is still filtered out.
     this.#sendsOldValues = isFilter && parent.sendOldValues(false);
   }

@@ -1,14 +1,16 @@
 /** Keeps the stores of global tables up to date. Every instance reads their topics as a whole. */
-import type { Admin } from '@millrace/admin';
-import { Consumer, type ConsumerOptions } from '@millrace/consumer';
-import { TimeSlice } from '@millrace/network-client';
+import { Admin } from '@millrace/admin';
+import { Consumer, type TopicPartition } from '@millrace/consumer';
+import { isRetriableFailure, TimeSlice, type ClientOptions } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
 import { StreamTask } from '../task/stream-task.js';
 import type { Topology } from '../topology/topology.js';
+import type { TopicLayout } from '../truncation/refusals.js';
 import { deletionFailure } from './accepted-gaps.js';
 import { RecordFailures } from './record-failures.js';
+import { layoutOf } from './restored-truncations.js';
 import type { StreamsSettings } from './streams-options.js';
 
 export class GlobalStores {
@@ -17,11 +19,14 @@ export class GlobalStores {
   readonly #topics: readonly string[];
   readonly #consumer: Consumer;
   readonly #failures: RecordFailures;
-  #isClosed = false;
+  readonly #admin: Admin;
+  /** The partitions whose rows a truncate event has deleted, although they follow it. */
+  readonly #toReadAgain: TopicPartition[] = [];
+  readonly #closing = new AbortController();
   #gap: Error | null = null;
   #reading: Promise<void> = Promise.resolve();
 
-  constructor(topology: Topology, settings: StreamsSettings, options: ConsumerOptions, platform: Platform, onDropped: () => void) {
+  constructor(topology: Topology, settings: StreamsSettings, options: ClientOptions, platform: Platform, onDropped: () => void) {
     // Every instance reads these records at every start, so they do not go to the dead-letter topic.
     this.#failures = new RecordFailures(settings, platform, () => null);
     const policy = this.#failures.policy(onDropped);
@@ -41,6 +46,8 @@ export class GlobalStores {
       openEntries: null,
       systemTimeMs: () => platform.clock.now(),
       emitIntervalMs: 0,
+      layoutOf: (topic) => this.#layoutOf(topic),
+      readAgain: (topic, partitions) => this.#toReadAgain.push(...partitions.map((partition) => ({ topic, partition }))),
       failures: policy === null ? null : { ...policy, rollsBack: false },
       requireCompleteRecords: settings.requireCompleteRecords,
       onDropped,
@@ -49,6 +56,7 @@ export class GlobalStores {
       warn: (message, fields) => platform.logger.warn(message, fields),
     });
     this.#task.start();
+    this.#admin = new Admin(options);
     this.#consumer = new Consumer({ ...options, ...settings.reader });
     this.#consumer.onMissedOffsets((gap) => (this.#gap ??= deletionFailure(topology, settings, gap)));
   }
@@ -77,12 +85,29 @@ export class GlobalStores {
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.#closing.abort();
     this.#task.abort();
     this.#consumer.wakeup();
     await this.#reading;
+    await this.#admin.close();
     // It has nothing to commit.
     await this.#consumer.close({ timeoutMs: 0 });
+  }
+
+  get #isClosed(): boolean {
+    return this.#closing.signal.aborted;
+  }
+
+  /** Unlike other tasks, this one cannot begin again, so it waits for the brokers, as its consumer does. */
+  async #layoutOf(topic: string): Promise<TopicLayout> {
+    for (let attempts = 0; ; attempts++) {
+      try {
+        return await layoutOf(this.#admin, topic);
+      } catch (error) {
+        if (this.#isClosed || !isRetriableFailure(error)) throw error;
+        await this.#failures.backOff(error as Error, attempts, this.#closing.signal);
+      }
+    }
   }
 
   async #readOn(): Promise<void> {
@@ -98,5 +123,6 @@ export class GlobalStores {
       if (this.#slice.isOver) await this.#slice.next();
       else if (!task.step() && !(task.canTake && task.process() !== null)) await task.progress();
     }
+    if (this.#toReadAgain.length > 0) this.#consumer.seekToBeginning(this.#toReadAgain.splice(0));
   }
 }

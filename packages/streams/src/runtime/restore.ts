@@ -4,6 +4,7 @@ import { Consumer, type ConsumerOptions, type ConsumerRecord, type TopicPartitio
 import type { TimeSlice } from '@millrace/network-client';
 import type { TaskState } from '../state/disk-state.js';
 import type { StateStore } from '../state/state-store.js';
+import type { RestoredTruncations } from './restored-truncations.js';
 import type { SkipCheck } from './skipped-rows.js';
 import type { RestoreProgress } from './streams-options.js';
 import { describeSettings, maxAgeMsOf, type TopicSettings } from './topic-settings.js';
@@ -19,6 +20,8 @@ export interface Changelog extends TopicPartition {
   readonly endOffset?: number | undefined;
   /** For an input topic: finds the records that are left out. */
   readonly skips?: SkipCheck | null;
+  /** For an input topic. */
+  readonly truncations?: RestoredTruncations;
   /** Stands in for the topic's settings if they cannot be read. */
   readonly logConfig?: TopicSettings;
   /** The committed `restoreMarkMs` of the store. */
@@ -107,7 +110,10 @@ export class Restoration {
         const kept = all.some(({ skips = null }) => skips !== null) ? await this.#withoutSkipped(polled, signal) : polled;
         if (signal.aborted) return;
         const records = kept[Symbol.iterator]();
-        while (this.#restoreSome(records)) if (slice.isOver) await slice.next();
+        for (let stop = this.#restoreSome(records); stop !== 'end'; stop = this.#restoreSome(records)) {
+          if (stop !== 'pause') await this.#restoring.get(stop.topic)!.truncations!.apply(stop, signal);
+          if (slice.isOver) await slice.next();
+        }
         for (const { topic, offset } of consumer.consumedOffsets()) {
           const restoring = this.#restoring.get(topic)!;
           restoring.offset = Math.max(restoring.offset, Math.min(offset, restoring.endOffset));
@@ -136,19 +142,20 @@ export class Restoration {
     return kept;
   }
 
-  /** Returns false after the last record. */
-  #restoreSome(records: Iterator<ConsumerRecord>): boolean {
+  /** Stops early at a record that can be a truncate event, and returns it. */
+  #restoreSome(records: Iterator<ConsumerRecord>): ConsumerRecord | 'pause' | 'end' {
     for (let left = STEP_RECORDS; left > 0; left--) {
       const next = records.next();
-      if (next.done === true) return false;
+      if (next.done === true) return 'end';
       const { topic, offset, key, value, timestamp } = next.value;
-      const { store, endOffset } = this.#restoring.get(topic)!;
+      const { store, endOffset, truncations } = this.#restoring.get(topic)!;
+      if (key === null && offset < endOffset && truncations !== undefined) return next.value;
       if (key === null || offset >= endOffset) continue;
       if (store.restoresPlainly === true) store.restore(key, value, timestamp, noHeaders);
       // Copies, because the store would hold on to the whole response.
       else store.restore(Buffer.from(key), value === null ? null : Buffer.from(value), timestamp, next.value.headers);
     }
-    return true;
+    return 'pause';
   }
 
   async #begin(changelogs: readonly Changelog[], signal: AbortSignal): Promise<void> {

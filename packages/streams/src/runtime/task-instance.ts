@@ -6,6 +6,7 @@ import { TimeSlice } from '@millrace/network-client';
 import type { Platform } from '@millrace/platform';
 import { sleep } from '@millrace/platform/waiting';
 import type { StateDirectory, TaskState } from '../state/disk-state.js';
+import type { RowStore } from '../state/keyed-store.js';
 import type { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
 import { changelogName, StreamTask, type RecordCollector } from '../task/stream-task.js';
@@ -16,6 +17,7 @@ import { prepareRestored } from './prepare-serdes.js';
 import { RecordFailures } from './record-failures.js';
 import { RestoreMarks } from './restore-marks.js';
 import { Restoration, type Changelog, type ChangelogPosition } from './restore.js';
+import { layoutOf, RestoredTruncations } from './restored-truncations.js';
 import { skipCheck } from './skipped-rows.js';
 import type { TaskMetrics, WorkerMetrics } from './streams-metrics.js';
 import type { RestoreProgress, StreamsSettings } from './streams-options.js';
@@ -99,6 +101,7 @@ export class TaskInstance {
       emitIntervalMs: 1_000,
       timeLimit: mixedTopics(stages, stage).length > 0 ? 'watermark' : 'wall-clock',
       hasTurns: true,
+      layoutOf: (topic) => layoutOf(admin, topic),
       punctuate: (punctuator) => metrics.punctuate(punctuator),
       observe: (node, hasChildren) => metrics.addNode(node, hasChildren),
       details: recordingLevel === 'INFO' ? undefined : metrics.addDetails(state !== null, recordingLevel === 'TRACE'),
@@ -137,6 +140,8 @@ export class TaskInstance {
       // Stores need the limit of their time, or the latest window of a changelog would expire those that are still open.
       await this.#restoreTimes(reset.length > 0);
       await this.#restoration.run(changelogs, signal);
+      for (const { topic, truncations } of changelogs)
+        if (!signal.aborted) await truncations?.resume(this.task.truncations.unfinished(topic));
       for (const store of reset) this.task.times.forget(store);
       const { topology, settings } = this.#surroundings;
       const stores = [...this.task.stores.keys()];
@@ -199,9 +204,11 @@ export class TaskInstance {
   }
 
   async #restoreTimes(isReset: boolean): Promise<void> {
-    const { queues, closedMs, timeLimit } = this.task;
-    for (const { topic, metadata } of await this.#surroundings.committed(this.partitions))
+    const { queues, closedMs, timeLimit, truncations } = this.task;
+    for (const { topic, offset, metadata } of await this.#surroundings.committed(this.partitions)) {
       queues.restoreTime(topic, readOffsetMetadata(metadata, closedMs));
+      truncations.restore(topic, offset, closedMs);
+    }
     timeLimit.restore(isReset ? -1 : closedMs.get(TIME_LIMIT_ENTRY), queues.streamTimeMs);
     closedMs.delete(TIME_LIMIT_ENTRY);
   }
@@ -250,7 +257,7 @@ export class TaskInstance {
   }
 
   async #changelogs(): Promise<Changelog[]> {
-    const { topology, settings, platform, committed } = this.#surroundings;
+    const { topology, settings, platform, admin, committed } = this.#surroundings;
     const { partition } = this;
     const stores = [...this.task.stores.values()];
     const fromSources = stores.filter(({ name }) => topology.sourceChangelogs.has(name));
@@ -265,7 +272,10 @@ export class TaskInstance {
       // Each restoration reads these records again, so they do not go to the dead-letter topic.
       const failures = new RecordFailures(settings, platform, () => null);
       const skips = skipCheck(this.id, source, failures, () => this.metrics.dropped.record(1));
-      return [{ topic, partition, store, skips, endOffset: offsets.find((found) => found.topic === topic)?.offset ?? 0 }];
+      const slice = new TimeSlice(platform);
+      // It is only used if the store is that of a table.
+      const truncations = new RestoredTruncations({ topology, source, store: store as RowStore, admin, failures, slice });
+      return [{ topic, partition, store, skips, truncations, endOffset: offsets.find((found) => found.topic === topic)?.offset ?? 0 }];
     });
   }
 }

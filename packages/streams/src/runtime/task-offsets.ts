@@ -100,6 +100,7 @@ export class TaskOffsets {
   async onCommitted(tasks: readonly TaskInstance[], offsets: readonly OffsetToCommit[]): Promise<void> {
     for (const { topic, partition, offset } of offsets) this.#committed.set(partitionKey(topic, partition), offset);
     this.#noteStarts(offsets);
+    for (const { task } of tasks) task.truncations.onCommitted();
     for (const task of tasks) await this.#advanceState(task);
   }
 
@@ -158,11 +159,12 @@ export class TaskOffsets {
         times.set(TIME_LIMIT_ENTRY, timeLimit.ms);
       return partitions.flatMap(({ topic, partition }): OffsetToCommit[] => {
         const key = partitionKey(topic, partition);
-        const metadata = encodeOffsetMetadata(task.queues.timeOf(topic), times, marks.current(task.times.stores));
+        const entries = task.truncations.entriesOf(topic, times);
+        const metadata = encodeOffsetMetadata(task.queues.timeOf(topic), entries, marks.current(task.times.stores));
         const next = task.queues.nextOffset(topic);
         const offset = next === null ? positions.get(key) : { topic, partition, offset: next };
         // Final results can come after the last record, and must not be repeated.
-        const isSame = offset?.offset === this.#committed.get(key) && times.size === 0 && marks.isEmpty;
+        const isSame = offset?.offset === this.#committed.get(key) && entries.size === 0 && marks.isEmpty;
         return offset === undefined || (isSame && !includesUnchanged) ? [] : [{ ...offset, metadata }];
       });
     });

@@ -2,7 +2,7 @@
 import type { Serde } from '@millrace/serialization';
 import { writeStored } from '../serdes.js';
 import type { Entry } from './entries.js';
-import { KeyedStore } from './keyed-store.js';
+import { KeyedStore, type StoredRow } from './keyed-store.js';
 import {
   keyText,
   type StateStore,
@@ -96,6 +96,10 @@ class EntriesKeyValueStore<K, V> extends KeyedStore<K, V> implements KeyValueSto
     const high = to === null ? undefined : `${this.keyText(to)}\0`;
     for (const [text, entry] of this.stored.entries.scan(from === null ? undefined : this.keyText(from), high))
       yield [this.readKey(text), this.format.read(entry)];
+  }
+
+  *rows(): IterableIterator<StoredRow> {
+    for (const [text, entry] of this.stored.entries.scan(undefined, undefined)) yield this.rowOf(text, entry, -1);
   }
 
   restore(key: Uint8Array, value: Uint8Array | null, timestamp: number): void {

@@ -2,10 +2,25 @@
 import type { KeySerializer, Serde } from '@millrace/serialization';
 import { writeNow, writeStored } from '../serdes.js';
 import type { Entry } from './entries.js';
-import type { EntryFormat } from './key-value-store.js';
-import { keyBytes, keyText, type StoreContext, type StoreFlushListener } from './state-store.js';
+import type { EntryFormat, ValueAndTimestamp } from './key-value-store.js';
+import { keyBytes, keyText, type StateStore, type StoreContext, type StoreFlushListener } from './state-store.js';
 import { readStored } from './stored-bytes.js';
 import type { StoredEntries } from './stored-entries.js';
+
+/** The store of a table without windows. */
+export interface RowStore extends StateStore {
+  /** The current rows in the order of their keys' bytes. */
+  rows(): IterableIterator<StoredRow>;
+}
+
+export interface StoredRow {
+  /** A versioned store keeps the row if its deletion has an earlier timestamp. */
+  readonly earliestDeletionMs: number;
+  keyBytes(): Uint8Array;
+  value(): unknown;
+  /** During `work`, the key stands for this row, also if its serde has since begun to write other bytes for it. */
+  withKey(work: (key: unknown) => void): void;
+}
 
 export abstract class KeyedStore<K, V> {
   readonly name: string;
@@ -17,6 +32,7 @@ export abstract class KeyedStore<K, V> {
   /** A key is usually written right after it was read. Only a string is remembered, because an object can change. */
   #lastKey: unknown = NaN;
   #lastText = '';
+  #keepsLastKey = false;
 
   constructor(
     { name, key }: { readonly name: string; readonly key: Serde<K> },
@@ -44,7 +60,7 @@ export abstract class KeyedStore<K, V> {
     if (key === this.#lastKey) return this.#lastText;
     (this.#key.serializer as KeySerializer<K>).checkKey?.(this.#changelogTopic, key);
     const text = keyText(write(this.#key, this.#changelogTopic, key));
-    if (typeof key === 'string') {
+    if (typeof key === 'string' && !this.#keepsLastKey) {
       this.#lastKey = key;
       this.#lastText = text;
     }
@@ -54,6 +70,26 @@ export abstract class KeyedStore<K, V> {
   /** For a key that the store will return. A lookup may have a `Date`, which finds the key with its text. */
   protected storedKeyText(key: K): string {
     return this.keyText(key, writeStored);
+  }
+
+  protected rowOf(text: string, entry: Entry, earliestDeletionMs: number): StoredRow {
+    return {
+      earliestDeletionMs,
+      keyBytes: () => keyBytes(text),
+      // The stores of tables keep a timestamp with each value.
+      value: () => (this.format.read(entry) as ValueAndTimestamp<unknown>).value,
+      withKey: (work) => {
+        this.#lastKey = this.readKey(text);
+        this.#lastText = text;
+        this.#keepsLastKey = true;
+        try {
+          work(this.#lastKey);
+        } finally {
+          this.#lastKey = NaN;
+          this.#keepsLastKey = false;
+        }
+      },
+    };
   }
 
   protected readKey(text: string): K {

@@ -5,7 +5,7 @@
 import type { Serde } from '@millrace/serialization';
 import type { Entry } from './entries.js';
 import { commonParts, timestamped, type ValueAndTimestamp } from './key-value-store.js';
-import { KeyedStore } from './keyed-store.js';
+import { KeyedStore, type StoredRow } from './keyed-store.js';
 import { LATEST_PREFIX, longText, segmentLayout, textLong } from './segment-keys.js';
 import { keyText, type StateStore, type StoreBuilder, type StoreContext, type StoreOptions } from './state-store.js';
 import { checkStoreOptions } from './store-options.js';
@@ -106,6 +106,11 @@ class SegmentedVersionedStore<K, V> extends KeyedStore<K, ValueAndTimestamp<V>> 
     const present = timestamp < this.#earliest ? null : this.get(key, timestamp);
     this.put(key, null, timestamp);
     return present;
+  }
+
+  *rows(): IterableIterator<StoredRow> {
+    for (const [text, entry] of this.stored.entries.scan(LATEST_PREFIX, undefined))
+      yield this.rowOf(text.slice(LATEST_PREFIX.length), entry, Math.max(entry.timestamp, this.#earliest));
   }
 
   restore(key: Uint8Array, value: Uint8Array | null, timestamp: number): void {

@@ -2,6 +2,7 @@
 import { warn } from '@millrace/platform/warnings';
 import { IncompleteRecordError, type LateRecord, type RecordPart } from '../failures/failed-record.js';
 import { isDeclaredAsync } from '../promises.js';
+import { truncationAdvice } from './frame.js';
 import type { NodeRunner } from './node-runner.js';
 import { RunningNode } from './running-node.js';
 import type { TaskOptions } from './task-options.js';
@@ -26,8 +27,8 @@ export class DroppedRecords {
 
   /** Programs filter with null, so nothing is rolled back for it. @throws IncompleteRecordError */
   incomplete(processor: string, missing: RecordPart, isOnPurpose: boolean): void {
-    if (!isOnPurpose || this.#options.requireCompleteRecords === true) throw new IncompleteRecordError(processor, missing);
-    this.#options.onDropped?.();
+    if (isOnPurpose && this.#options.requireCompleteRecords !== true) return this.#options.onDropped?.();
+    throw new IncompleteRecordError(processor, missing, truncationAdvice(this.#runner.cursor.frame));
   }
 
   late(node: RunningNode, record: Omit<LateRecord, 'taskId' | 'processor' | 'metadata'>, graceMs: number): void {

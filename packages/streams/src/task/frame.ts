@@ -1,9 +1,10 @@
 /** Where a task is in its work. A call that must wait keeps its frame, and continues in it. */
-import { errorOf, isPassing, type Origin } from '../failures/failed-record.js';
+import { errorOf, IncompleteRecordError, isPassing, type Origin } from '../failures/failed-record.js';
 import type { Unit } from '../failures/unit-of-work.js';
 import type { RecordContext } from '../processor.js';
 import { unreadableChangelogOf } from '../state/stored-bytes.js';
 import { NeedsReset, StreamsError, TasksLost } from '../streams-error.js';
+import { eventText, truncateEventOf } from '../truncation/truncate-event.js';
 import type { Call, Position } from './pending-calls.js';
 import type { Snapshot } from './snapshot.js';
 import type { TakenRecord } from './stream-time.js';
@@ -14,6 +15,9 @@ const noValues: readonly unknown[] = [];
 
 const RESTORED_INPUT =
   'the store is restored from this input topic. Use a serde that reads all its records, or let onFailedRecord skip them and delete the directory of the task in stateDir. Or give the store a changelog: build without topologyOptimization or addReadOnlyStateStore, and reset the application';
+
+const TRUNCATE_EVENT =
+  'which has no key and no row. Only a table applies it: use table(), or let the event reach toTable() with an undefined key, as in `key?.id`. To ignore such events, put filter((key) => key !== null) first in the stream';
 
 /** A change that a table is passing to its children. Some of them may not have got it yet. */
 export interface PassingChange {
@@ -110,12 +114,12 @@ export class Cursor {
       return this.within(frame, work);
     } catch (error) {
       this.fatal = null;
-      throw this.taskError(place ?? placeOf(metadata), error);
+      throw this.taskError(place ?? placeOf(metadata), error, frame);
     }
   }
 
   /** Returns the error with which the task stops. After a passing failure, the tasks begin again from their last commit. */
-  taskError(place: string, error: unknown): StreamsError {
+  taskError(place: string, error: unknown, frame: Frame = this.frame): StreamsError {
     if (isTaskError(error)) return error;
     const cause = errorOf(error);
     const changelog = unreadableChangelogOf(cause);
@@ -123,7 +127,8 @@ export class Cursor {
     const hint = changelog === undefined ? '' : ` (the state in ${changelog} cannot be read: ${remedy})`;
     const needsReset = cause instanceof NeedsReset || remedy === RESTORED_INPUT;
     const advice = needsReset && this.#resetAdvice !== undefined ? `. ${this.#resetAdvice}` : '';
-    const message = `task ${this.#taskId}, ${place}: ${cause.message}${hint}${advice}`;
+    const event = cause instanceof IncompleteRecordError ? '' : (truncationAdvice(frame) ?? '');
+    const message = `task ${this.#taskId}, ${place}: ${cause.message}${hint}${advice}${event}`;
     const failure = isPassing(cause) ? new TasksLost(message, { cause }) : new StreamsError(message, { cause });
     taskErrors.add(failure);
     return failure;
@@ -142,6 +147,12 @@ const taskErrors = new WeakSet<object>();
 /** Whether the error has its place already, and is on its way through the calls that have led to it. */
 export function isTaskError(error: unknown): error is StreamsError {
   return taskErrors.has(error as object);
+}
+
+/** The sentences for an error, if the input record of the frame is a truncate event. */
+export function truncationAdvice({ taken }: Frame): string | undefined {
+  const event = taken === null ? null : truncateEventOf(taken.input);
+  return event === null ? undefined : `. The record is ${eventText(event)}, ${TRUNCATE_EVENT}`;
 }
 
 export function placeOf(place: Pick<Origin, 'topic' | 'partition' | 'offset'> | null): string {

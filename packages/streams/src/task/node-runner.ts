@@ -3,7 +3,7 @@ import { isPromise } from '@millrace/platform/value-kinds';
 import { FailureHandling, originOfInput } from '../failures/failure-handling.js';
 import { Rollback } from '../failures/rollback.js';
 import { allKeys } from '../failures/unit-of-work.js';
-import type { RecordContext, StreamRecord } from '../processor.js';
+import type { RecordContext, RecordMetadata, StreamRecord } from '../processor.js';
 import { Continuation } from '../promises.js';
 import { ProgramError, StreamsError } from '../streams-error.js';
 import { nodesWithDecryptedValues } from '../topology/decrypted-values.js';
@@ -146,13 +146,13 @@ export class NodeRunner {
   }
 
   /** A punctuator that fails keeps what it has done, or it could never get past one bad entry of its store. @throws StreamsError */
-  punctuate(node: RunningNode, timestamp: number, work: () => unknown): void {
+  punctuate(node: RunningNode, timestamp: number, work: () => unknown, metadata: RecordMetadata | null = null): void {
     const begin = (): void => {
       if (node.isConcurrent || this.#mustWait(node, allKeys))
         this.calls.hold(new Call(node, this.cursor.frame, work, allKeys), punctuators);
       else this.#runNow(node, work, null, allKeys);
     };
-    this.run(`punctuator of ${node.name}`, begin, { timestamp, headers: [], metadata: null });
+    this.run(metadata === null ? `punctuator of ${node.name}` : placeOf(metadata), begin, { timestamp, headers: [], metadata });
   }
 
   /** Passes on the writes and outputs of the units that have succeeded. @throws StreamsError */

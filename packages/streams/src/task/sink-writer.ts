@@ -8,6 +8,7 @@ import type { StreamRecord } from '../processor.js';
 import { immediate } from '../promises.js';
 import { innerUses, refuseDate } from '../serdes.js';
 import type { SinkNode } from '../topology/topology.js';
+import { isCopyHeader } from '../truncation/event-copies.js';
 import type { RawRecord } from './record-queues.js';
 import type { OutputRecord, RecordCollector } from './stream-task.js';
 
@@ -78,14 +79,16 @@ export class SinkWriter {
 
   #writeTo(topic: string, record: StreamRecord, input: RawRecord | null): Written | Promise<Written> {
     if (this.#prepared?.has(topic) === false) return this.#after(this.#prepare(topic), record, (kept) => this.#writeTo(topic, kept, input));
-    const count = this.#sink.partitioner === undefined ? 0 : this.#options.collector.partitionCount(topic);
+    const count = this.#sink.partitioner === undefined && !this.#isForAll(record) ? 0 : this.#options.collector.partitionCount(topic);
     if (typeof count === 'number') return this.#serialize(topic, count, record, input);
     return this.#after(count, record, (kept, known) => this.#serialize(topic, known, kept, input));
   }
 
   #serialize(topic: string, partitionCount: number, record: StreamRecord, input: RawRecord | null): Written | Promise<Written> {
     const sink = this.#sink;
-    const chosen = sink.partitioner?.(topic, record.key, record.value, partitionCount);
+    const chosen = this.#isForAll(record)
+      ? Array.from({ length: partitionCount }, (_, partition) => partition)
+      : sink.partitioner?.(topic, record.key, record.value, partitionCount);
     if (typeof chosen === 'object') immediate(`the partitioner of ${sink.name}`, chosen);
     // The ID of a schema describes the bytes of the input, and would make other bytes unreadable.
     const pairs: HeaderPairs = [];
@@ -111,6 +114,11 @@ export class SinkWriter {
       return this.#after<Bytes>(key, record, async (kept, bytes) => complete(bytes, await this.#valueBytes(topic, kept.value, pairs)));
     const value = this.#valueBytes(topic, record.value, pairs);
     return isPromise(value) ? Promise.resolve(value).then((bytes) => complete(key, bytes)) : complete(key, value);
+  }
+
+  /** A truncate event goes to every partition of a repartition topic. */
+  #isForAll({ key, headers }: StreamRecord): boolean {
+    return key === null && this.#options.isInternal && headers.some(isCopyHeader);
   }
 
   #valueBytes(topic: string, value: unknown, headers: HeaderPairs): Bytes | Promise<Bytes> {

@@ -10,10 +10,12 @@ import type { Punctuation, PunctuationType, StreamRecord } from '../processor.js
 import { immediate, isDeclaredAsync } from '../promises.js';
 import { writeNow } from '../serdes.js';
 import { MemoryEntries } from '../state/entries.js';
+import type { RowStore } from '../state/keyed-store.js';
 import type { StoreCache } from '../state/record-cache.js';
 import type { StateStore, StoreContext } from '../state/state-store.js';
 import { ProgramError, StreamsError } from '../streams-error.js';
 import type { SinkNode, TopologyNode } from '../topology/topology.js';
+import { TaskTruncations, withoutOwnHeaders, type TaskHost } from '../truncation/task-truncations.js';
 import { milliseconds, type Duration } from '../windows.js';
 import { CallTrace } from './call-trace.js';
 import { DroppedRecords } from './dropped-records.js';
@@ -57,6 +59,7 @@ export class StreamTask {
   readonly queues: RecordQueues;
   readonly times: OperatorTimes = new OperatorTimes();
   readonly timeLimit: TimeLimit;
+  readonly truncations: TaskTruncations;
   readonly #options: TaskOptions;
   readonly #nodes = new Map<string, RunningNode>();
   readonly #sources = new Map<string, RunningNode>();
@@ -103,6 +106,7 @@ export class StreamTask {
     this.#runner = new NodeRunner(options, this.#time, this.#aborting.signal, onProgress);
     this.#dropped = new DroppedRecords(options, this.#runner);
     this.#calls = this.#runner.calls;
+    this.truncations = new TaskTruncations(topology, new Map(topics), this.#runner.cursor, this.#truncationHost());
     this.#processors = new ProcessorLifeCycle(options, this.#runner, this.#aborting.signal);
     const stores = new Set(nodes.flatMap((node) => (node.kind === 'processor' ? [...node.stores] : [])));
     for (const name of stores) {
@@ -165,7 +169,7 @@ export class StreamTask {
 
   /** Whether `process` may be called. A punctuator runs after all earlier records, and before all later ones. */
   get canTake(): boolean {
-    if (this.queues.isReading) return false;
+    if (this.queues.isReading || this.truncations.isWaiting) return false;
     if (this.isIdle) return true;
     return !this.#isPunctuating && !this.#runner.isFull && !this.#isPunctuationDueAt(this.#time.highestMs);
   }
@@ -196,8 +200,9 @@ export class StreamTask {
     const source = this.#sources.get(input.raw.topic)!;
     this.#isPunctuating = false;
     this.#flushing = null;
+    if (this.truncations.concerns(input) && this.#stepTruncation(input)) return input;
     if (input.failure !== null) this.#onUnreadable(source, input);
-    else this.#runner.process(source, this.queues.take()!);
+    else this.#runner.process(source, withoutOwnHeaders(this.queues.take()!));
     return input;
   }
 
@@ -323,6 +328,39 @@ export class StreamTask {
       else this.queues.readAgain(wait);
     }
     this.#runner.applyJournal();
+  }
+
+  /** Returns false if the record can be processed. A truncate event stays in its queue until its last step, or until one fails. */
+  #stepTruncation(input: InputRecord): boolean {
+    let outcome: ReturnType<TaskTruncations['step']> = 'done';
+    try {
+      outcome = this.truncations.step(input);
+    } finally {
+      if (outcome === 'done') this.queues.take();
+    }
+    return outcome !== 'no event';
+  }
+
+  #truncationHost(): TaskHost {
+    const { layoutOf, readAgain, partition } = this.#options;
+    return {
+      layoutOf,
+      readAgain,
+      isIdle: () => this.isIdle,
+      // Only the stores of tables are asked for.
+      storeOf: (name) => this.stores.get(name) as RowStore,
+      process: (input) => this.#runner.process(this.#sources.get(input.raw.topic)!, withoutOwnHeaders(input)),
+      deleteRow: (name, { topic, offset, timestamp }, work) => {
+        const node = this.#nodes.get(name)!;
+        const remove = (key: unknown): void => void node.processor.process({ key, value: null, timestamp, headers: [] });
+        // A join by foreign key sends its response to the partition in the metadata.
+        this.#runner.punctuate(node, timestamp, () => work(remove), { topic, partition, offset });
+      },
+      requestCommit: () => {
+        this.isCommitRequested = true;
+      },
+      onProgress: () => this.#onProgress(),
+    };
   }
 
   #closeNext(awaits: boolean): void {
@@ -496,6 +534,7 @@ export class StreamTask {
       },
       incomplete: (missing, isOnPurpose = missing === 'value' || cursor.frame.isNullKeyChosen) =>
         this.#dropped.incomplete(node.name, missing, isOnPurpose),
+      truncations: this.truncations.of(node.name),
       warn: (code, message, oncePer) => warnOfMistake(this.#options, node.name, code, message, oncePer),
       late: (record, window, graceMs) => this.#dropped.late(node, { ...record, window, streamTimeMs: streamTimeMs() }, graceMs),
       logAfterForward: (store) => {

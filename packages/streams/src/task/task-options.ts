@@ -8,6 +8,8 @@ import type { Entries } from '../state/entries.js';
 import type { RecordCache, StoreCache } from '../state/record-cache.js';
 import type { StateStore, StoreBuilder, StoreContext } from '../state/state-store.js';
 import type { Topology, TopologyNode } from '../topology/topology.js';
+import type { TopicLayout } from '../truncation/refusals.js';
+import type { NodeTruncations } from '../truncation/task-truncations.js';
 import type { Window } from '../windows.js';
 import type { PassingChange } from './frame.js';
 import type { OperatorTime } from './operator-times.js';
@@ -86,6 +88,10 @@ export interface TaskOptions {
   readonly onLate?: LateRecordHandler | undefined;
   readonly requireCompleteRecords?: boolean | undefined;
   readonly isExactlyOnce?: boolean;
+  /** For truncate events. Default: each topic has one partition. */
+  readonly layoutOf?: (topic: string) => Promise<TopicLayout>;
+  /** Lets the task of the global tables read these partitions from their start. */
+  readonly readAgain?: (topic: string, partitions: readonly number[]) => void;
   /** The sentences with the command that resets the application. */
   readonly resetAdvice?: string;
   /** Counts a record that is incomplete or late. */
@@ -111,6 +117,8 @@ export interface TaskContext<K = unknown, V = unknown> extends ProcessorContext<
    * @throws IncompleteRecordError otherwise
    */
   incomplete(missing: RecordPart, isOnPurpose?: boolean): void;
+  /** Null unless the node is a table, or writes a repartition topic that leads to one. */
+  readonly truncations: NodeTruncations | null;
   /** Logs a warning that names the operator. */
   warn(code: WarningCode, message: string, oncePer?: object): void;
   /** Reports a record whose window is closed, with the grace period that would have kept it open. */
