@@ -78,11 +78,12 @@ const builder = new StreamsBuilder();
 builder
   .stream('orders', { value: order })
   // `order` has no schema to write with. After `map`, the repartition topic has plain JSON.
-  .map((_id, { customer, total }) => [customer ?? 'unknown', total ?? 0])
+  .map((_id, { customer, total }) => [customer ?? 'unknown', Math.round((total ?? 0) * 100)])
   .groupByKey({ name: 'by-customer' })
   .aggregate(
     () => ({ orders: 0, total: 0 }),
-    (_customer, total, sum) => ({ orders: sum.orders + 1, total: sum.total + total }),
+    // A sum of fractions would drift, so it adds whole cents.
+    (_customer, cents, sum) => ({ orders: sum.orders + 1, total: (Math.round(sum.total * 100) + cents) / 100 }),
     { store: 'spending', value: spending },
   )
   .toStream()

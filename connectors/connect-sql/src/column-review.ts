@@ -162,7 +162,9 @@ export class ColumnReview {
   /** The error is one of the table, because a tolerant sink would otherwise lose the whole row instead of some digits. */
   async #refuse(field: string, cell: Cell, isKey: boolean): Promise<never> {
     const { type } = this.#table.columnOf(field)!.definition!;
-    const remedy = `${await this.#remedy(field, cell, isKey)}, or set rounding.enabled=true`;
+    const remedies = [await this.#remedy(field, cell, isKey), 'set rounding.enabled=true'];
+    // The extra digits of a number without a schema are usually the error of floating-point arithmetic, which no column should keep.
+    const remedy = (cell.schema === null && typeof cell.value === 'number' ? remedies.toReversed() : remedies).join(', or ');
     throw this.#errorOf(field, `the type ${type} would round the value of its field`, remedy, true);
   }
 
