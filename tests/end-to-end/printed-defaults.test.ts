@@ -98,7 +98,7 @@ const inWords = {
 const refused = {
   consumerOptionTable: ['heartbeatIntervalMs with groupProtocol', 'partitionAssignors with groupProtocol'],
   runOptionTable: ['partitionsConcurrentlyProcessed with recordsConcurrentlyProcessed', 'readAheadBytes alone'],
-  streamsOptionTable: ['autoOffsetReset with consumer', 'numStandbyReplicas with groupProtocol'],
+  streamsOptionTable: ['numStandbyReplicas with groupProtocol'],
 };
 
 /** Returns the text after "Default:" in each tooltip of the section that `isWanted` accepts. */

@@ -57,8 +57,8 @@ export interface StreamsOptions extends ClientOptions {
   stateDir?: string;
   /**
    * Where to begin without a committed offset: `'earliest'`, `'latest'` or `{ byDurationMs }`. With `'none'`, the application stops.
-   * Any other value that you set also skips input that was deleted before it was read. Default: `'earliest'`, and such a gap stops the
-   * application.
+   * Any other value that you set also skips input that was deleted before it was read. Default: automatic, which begins at the
+   * earliest record and stops the application at such a gap.
    */
   autoOffsetReset?: AutoOffsetReset;
   /**
