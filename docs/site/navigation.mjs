@@ -57,7 +57,7 @@ const sections = [
       { text: 'Programs and packages', paths: ['apps/*', 'packages/*'] },
     ],
   },
-  { text: 'Internals', paths: [...docs('architecture', 'internals/*'), 'CONTRIBUTING', 'docs/internals/releasing', '*'] },
+  { text: 'Internals', paths: [...docs('architecture', 'internals/*'), 'CONTRIBUTING', '*'] },
 ];
 
 const pathsOf = ({ paths, groups = [] }) => [...paths, ...groups.flatMap(pathsOf)];
