@@ -81,7 +81,7 @@ function runInstance(simulation: Simulation, name: string, program: Program, ran
   start();
 }
 
-const cases = kinds.flatMap((kind) => seeds({ ci: 3, short: 8, full: 200 }).map((seed) => ({ kind, seed })));
+const cases = kinds.flatMap((kind) => seeds({ ci: 2, short: 8, full: 200, failedOnce: [4] }).map((seed) => ({ kind, seed })));
 
 test.each(cases)('a topology with $kind gives the results of the sorted input: seed $seed', async ({ kind, seed }) => {
   const simulation = await simulatedBroker(seed, { properties: { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '500' } });

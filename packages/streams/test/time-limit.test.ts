@@ -1,7 +1,7 @@
 /** Time advances no further than the wall clock, and after a repartition no further than the watermark. */
 import { describe, expect, test } from 'vitest';
 import { JoinWindows, json, StreamsBuilder, Suppressed, TimeWindows } from '../src/index.js';
-import { mixedTopics, stagesOf, watermarkOf } from '../src/runtime/watermark-rule.js';
+import { heldMsOf, mixedTopics, sharedTimesOf, stagesOf, watermarkInputs, watermarkOf } from '../src/runtime/watermark-rule.js';
 import { runTask } from './run-task.js';
 
 const MINUTE_MS = 60_000;
@@ -18,10 +18,11 @@ function build(program) {
 function run(program, timeLimit) {
   const late = [];
   const options = { timeLimit, systemTimeMs: () => NOW_MS, emitIntervalMs: 0, onLate: ({ timestamp }) => late.push(timestamp) };
-  const running = runTask(build(program), options);
+  const topology = build(program);
+  const running = runTask(topology, { ...options, mixedNodes: new Set(timeLimit === 'watermark' ? topology.nodes.keys() : []) });
   const { task } = running;
-  const advance = (toMs, maxResults = Infinity) => {
-    task.timeLimit.advance(toMs, maxResults);
+  const advance = (toMs, maxResults = Infinity, shared?) => {
+    task.timeLimit.advance(toMs, maxResults, shared);
     while (!task.isSettled) if (!task.step()) task.flushOne();
     task.punctuateStreamTime();
   };
@@ -96,6 +97,52 @@ describe('a watermark', () => {
     expect([values(), task.timeLimit.holdsBack]).toEqual([[3, 2, 1], false]);
   });
 
+  const versioned = (b) => b.table('other', { store: 'rows', historyRetention: 10 * MINUTE_MS });
+
+  test.each([
+    ['final windows', finalCounts],
+    ['suppress', (b) => write(windows(b).count().suppress(Suppressed.untilWindowCloses()))],
+    [
+      'a left join',
+      (b) =>
+        b
+          .stream('in')
+          .leftJoin(b.stream('other'), () => 1, near)
+          .to('out'),
+    ],
+    [
+      'a join with a grace period',
+      (b) =>
+        b
+          .stream('in')
+          .leftJoin(versioned(b), () => 1, { gracePeriod: MINUTE_MS })
+          .to('out'),
+    ],
+  ])('lets %s follow the records of another partition', (_name, program) => {
+    const [quiet, busy] = [run(program, 'watermark'), run(program, 'watermark')];
+    quiet.pipe('in', 'town', 1, MINUTE_MS);
+    busy.pipe('in', 'capital', 1, 60 * MINUTE_MS);
+    const shared = busy.task.timeLimit.sharedTimes;
+    quiet.advance(MINUTE_MS + 1, Infinity, shared);
+    expect(quiet.values()).toEqual([]);
+    quiet.advance(900 * MINUTE_MS);
+    expect(quiet.values()).toEqual([]);
+    quiet.advance(900 * MINUTE_MS, 10, shared);
+    expect([quiet.values(), quiet.task.timeLimit.isBehind(shared, Infinity)]).toEqual([[1], false]);
+  });
+
+  test('limits the results that the time of another partition releases', () => {
+    const { pipe, values, advance, task } = run(finalCounts, 'watermark');
+    for (const key of ['a', 'b']) pipe('in', key, 1, MINUTE_MS);
+    advance(MINUTE_MS);
+    pipe('in', 'c', 1, 2 * MINUTE_MS);
+    const shared = new Map([...task.timeLimit.sharedTimes.keys()].map((name) => [name, 60 * MINUTE_MS]));
+    advance(60 * MINUTE_MS, 2, shared);
+    expect(values()).toHaveLength(2);
+    advance(60 * MINUTE_MS, 2, shared);
+    expect(values()).toHaveLength(3);
+  });
+
   test('lets the store drop what has expired', () => {
     const { pipe, advance, task } = run(finalCounts, 'watermark');
     backlog(pipe);
@@ -140,9 +187,42 @@ describe('the rule for watermarks', () => {
     ['the watermark of a mixed partition with lag', [partition('in', false, 90), partition('mixed', true, 10, 15)], 15],
     ['the watermark of a task that holds results back', [partition('in', false, 90), partition('mixed', false, 90, 15)], 15],
     ['a slow partition behind an idle repartition', [partition('in', true, 20), partition('mixed', false, 5, 8)], 20],
+    ['the time of an operator that is behind another partition', [{ ...partition('mixed', false, 10, 90), heldMs: 12 }], 12],
     ['the time of a task that commits no watermark', [partition('mixed', true, 25)], 25],
   ])('gives %s', (_name, upstream, expected) => {
     expect(watermarkOf(upstream, new Set(['mixed']), 50)).toBe(expected);
+  });
+
+  const committed = (timeMs, entries) => ({ timeMs, entries: new Map<string, number>(Object.entries(entries)) });
+
+  test.each([
+    ['the highest of each operator', [committed(90, { '~=a': 10, '~=b': 70 }), committed(30, { '~=a': 30 })], { '~=a': 30, '~=b': 70 }],
+    ['no time in the future', [committed(40, { '~=a': 5_000 }), committed(60, {})], { '~=a': 60 }],
+    ['no other entry', [committed(40, { '~a': 10, '=time': 20 })], {}],
+  ])('shares %s', (_name, partitions, expected) => {
+    expect(Object.fromEntries(sharedTimesOf(partitions))).toEqual(expected);
+  });
+
+  test.each([
+    ['at an operator that is behind', { '~=a': 10 }, 90, 10],
+    ['at its watermark, if that is behind', { '~=a': 60 }, 20, 20],
+    ['not if it has caught up', { '~=a': 60 }, 60, Infinity],
+    ['not if it has seen no record', {}, 5, Infinity],
+  ])('lets a task hold later stages back %s', (_name, entries, watermarkMs, expected) => {
+    expect(heldMsOf(committed(10, entries), watermarkMs, new Map([['~=a', 60]]))).toBe(expected);
+  });
+
+  test('lets the stages of a join by foreign key wait for offsets, and later ones for their watermarks', () => {
+    const topology = build((b) => {
+      const joined = b.table('orders').join(b.table('customers'), String, String, { name: 'j' });
+      joined.toStream().repartition({ name: 'after' }).to('out');
+    });
+    const stages = stagesOf(topology, 'app');
+    const [responses, requests] = ['response', 'registration'].map((name) => `app-j-subscription-${name}-topic`);
+    const inLoop = { upstream: [], loopInputs: ['customers', 'orders'], loopTopics: [requests, responses], rounds: 1 };
+    const [orders, , after] = stages.map((stage) => watermarkInputs(stages, stage));
+    expect(orders).toEqual({ ...inLoop, mixed: [responses] });
+    expect([after!.upstream.toSorted(), after!.rounds]).toEqual([[requests, responses, 'customers', 'orders'], 0]);
   });
 
   test('leaves out the topics that would make a join by foreign key wait for itself', () => {

@@ -89,6 +89,7 @@ export function joinByForeignKey<K, V, KForeign, VForeign, VOut>(
     byKey(options.otherPartitioner),
   );
   copartition({ graph, sources: new Set([subscriptionSource]) }, other.flow);
+  graph.topology.foreignTables.set(subscriptionTopic, other.flow.name);
   const subscriptions = { ...subscriptionStore({ name: store, key: bytes(), value: subscription }), mirrorsInput: true, isTable: true };
   graph.add(graph.root, new GraphNode(store, (topology) => void topology.addStateStore(subscriptions)));
   const receiveNode = addProcessor(at(other.flow, subscriptionNode), received, receive(join), {}, [store]);

@@ -439,6 +439,7 @@ export class KStream<K, V> {
     });
     const stores = buffer === null ? view.stores : [...view.stores, buffer];
     const node = addProcessor(this.flow, name, supplier, { acceptsNullKeys: isLeft }, stores);
+    graph.topology.tableJoins.push({ name, table: table.flow.name, stores: view.stores });
     return new KStream<K, VOut>({ graph, name, node, key, value: undefined, sources }, false);
   }
 

@@ -45,15 +45,15 @@ export class JoinBuffer<K, V> extends KeyedStore<K, V> implements StateStore {
   }
 
   /** When the records are due, in ascending order. */
-  *dueTimes(): Iterable<number> {
-    const high = `\0${longText(Math.max(0, this.latestMs - this.#graceMs + 1))}`;
+  *dueTimes(untilMs: number): Iterable<number> {
+    const high = `\0${longText(Math.max(0, untilMs - this.#graceMs + 1))}`;
     for (const [, { timestamp }] of this.stored.entries.scan('\0', high)) yield timestamp + this.#graceMs;
   }
 
   /** Takes the records whose time has come, the earliest first. */
-  *take(time: LimitedTime): IterableIterator<[context: RecordContext, read: () => StreamRecord<K, V>]> {
+  *take(timeMs: number): IterableIterator<[context: RecordContext, read: () => StreamRecord<K, V>]> {
     const { entries } = this.stored;
-    const dueMs = time.limited(this.latestMs) - this.#graceMs;
+    const dueMs = timeMs - this.#graceMs;
     if (dueMs < 0) return;
     for (const [text, { bytes, timestamp }] of entries.scan('\0', `\0${longText(dueMs + 1)}`)) {
       // First, so that a record that cannot be joined does not come back.

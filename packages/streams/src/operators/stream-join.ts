@@ -142,12 +142,10 @@ export class StreamJoin<K, VLeft, VRight, VOut> {
 
     const shortestWaitMs = (isOuter.right ? Math.min(beforeMs, afterMs) : windows.afterMs) + windows.graceMs;
     function* dueTimes(): Iterable<number> {
-      for (const [{ timestamp }] of unjoined!.all()) {
-        if (timestamp + shortestWaitMs >= time.stream.ms) return;
-        yield timestamp + shortestWaitMs + 1;
-      }
+      for (const [{ timestamp }] of unjoined!.all()) yield timestamp + shortestWaitMs + 1;
     }
-    const limit = context.limitTime(unjoined === null ? undefined : { dueTimes, emit: () => new Steps(null, () => emitUnjoined(true)) });
+    const follower = { store: names.own, highest: time.stream, dueTimes, emit: () => new Steps(null, () => emitUnjoined(true)) };
+    const limit = context.limitTime(unjoined === null ? undefined : follower);
     const timeMs = (): number => limit.limited(time.stream.ms);
     const isDue = (): boolean => time.earliest.ms + afterMs + windows.graceMs < timeMs();
     /** No further record may come after a new watermark, so its search does not depend on `earliest`. */

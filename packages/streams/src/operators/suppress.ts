@@ -312,10 +312,10 @@ export class TableSuppress<K, V> implements TableOperator<K, V> {
       const streamTime = context.committedTime(store);
       const isFull = (): boolean => buffer.size > maxRecords || buffer.bytes > maxBytes;
       const limit = context.limitTime({
+        store,
+        highest: streamTime,
         *dueTimes() {
-          for (const time of buffer.times())
-            if (time + waitMs <= streamTime.ms) yield time + waitMs;
-            else return;
+          for (const time of buffer.times()) yield time + waitMs;
         },
         emit: () => new Steps(null, evict),
       });

@@ -27,15 +27,19 @@ export function streamTableJoin<K, V, KTable, VTable, VOut>(
     const context = given as TaskContext<K, VOut>;
     const get = table.open(context);
     const held = buffer === undefined ? null : context.getStateStore<JoinBuffer<K, V>>(buffer);
-    const time = context.limitTime(held === null ? undefined : { dueTimes: () => held.dueTimes(), emit: () => new Steps(null, joinDue) });
+    const highest = held === null ? { ms: -1 } : context.localTime(held.name, held.latestMs);
+    const emit = (): Steps => new Steps(null, joinDue);
+    const time = context.limitTime(
+      held === null ? undefined : { store: held.name, highest, dueTimes: (untilMs) => held.dueTimes(untilMs), emit },
+    );
     // This tells the limit that it holds the operator back, also if no further record comes.
-    if (held !== null) time.limited(held.latestMs);
+    if (held !== null) time.limited(highest.ms);
     const joinWith = (tableKey: KTable | null, record: StreamRecord<K, V>): void => {
       const found = tableKey === null ? null : (get(tableKey, record.timestamp)?.value ?? null);
       if (isLeft || found !== null) context.forward({ ...record, value: join(record.key, record.value, found, tableKey) });
     };
     function* joinDue(): Work {
-      for (const [recordContext, read] of held!.take(time))
+      for (const [recordContext, read] of held!.take(time.limited(highest.ms)))
         yield context.detach(recordContext, () => {
           const due = read();
           joinWith(keyOf(due.key, due.value) ?? null, due);
@@ -50,7 +54,8 @@ export function streamTableJoin<K, V, KTable, VTable, VOut>(
         if (tableKey === null && !isLeft) return context.incomplete('key', selectsKey ? selected === null : undefined);
         // A record without a key has nothing to wait for.
         if (held === null || key === null || !held.put(record, time)) return joinWith(tableKey, record);
-        return new Steps(null, joinDue);
+        highest.ms = Math.max(highest.ms, record.timestamp);
+        return emit();
       },
     };
   };

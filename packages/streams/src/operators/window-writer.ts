@@ -49,7 +49,7 @@ export class WindowWriter<K, V> {
   readonly #options: WindowWriterOptions<K, V>;
   /** All before this time is closed. The grace is subtracted already, so a restart with a longer one reopens nothing. */
   readonly #close: OperatorTime;
-  /** The highest timestamp that the limit has kept from closing windows. */
+  /** The highest timestamp that the limit has kept from closing windows. If other partitions follow it, it is the highest of all. */
   readonly #ahead: OperatorTime;
   readonly #time: LimitedTime;
   readonly #nextEmit: OperatorTime;
@@ -59,7 +59,12 @@ export class WindowWriter<K, V> {
     this.#options = options;
     this.#close = context.committedTime(options.store);
     this.#ahead = context.committedTime(options.store, 'ahead');
-    this.#time = context.limitTime({ dueTimes: (untilMs) => this.#dueTimes(untilMs), emit: () => this.#closeUpToLimit() });
+    this.#time = context.limitTime({
+      store: options.store,
+      highest: this.#ahead,
+      dueTimes: (untilMs) => this.#dueTimes(untilMs),
+      emit: () => this.#closeUpToLimit(),
+    });
     // This tells the limit that it holds the operator back, also if no further record comes.
     this.#time.limited(this.#ahead.ms);
     this.#nextEmit = context.localTime(options.store, 0);
@@ -82,7 +87,8 @@ export class WindowWriter<K, V> {
 
   #advance(timestamp: number, closeMs: number): void {
     this.#close.ms = closeMs;
-    if (timestamp > this.#ahead.ms && timestamp - this.#options.delayMs > closeMs) this.#ahead.ms = timestamp;
+    if (timestamp > this.#ahead.ms && (timestamp - this.#options.delayMs > closeMs || this.#time.isShared === true))
+      this.#ahead.ms = timestamp;
   }
 
   #closeUpToLimit(): Steps {
@@ -93,7 +99,7 @@ export class WindowWriter<K, V> {
   *#dueTimes(untilMs: number): Iterable<number> {
     const { final, delayMs } = this.#options;
     if (final === null) return;
-    for (const [{ window }] of final.fetch(this.#firstUnsentMs, Math.min(untilMs, this.#ahead.ms) - delayMs - final.lengthMs))
+    for (const [{ window }] of final.fetch(this.#firstUnsentMs, untilMs - delayMs - final.lengthMs))
       yield window[final.foundBy] + final.lengthMs + delayMs;
   }
 

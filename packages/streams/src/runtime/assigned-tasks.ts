@@ -113,17 +113,21 @@ export class AssignedTasks {
       if (task === undefined || source === undefined) continue;
       if (toCheck-- > 0) joinedKeys.check(record);
       task.metrics.nodes.get(source.name)?.transferred(record);
-      task.task.queues.add(record);
+      task.input.add(record);
+    }
+    if (![...this.#tasks.values()].some(({ input }) => input.keepsOrder)) return;
+    for (const position of this.#consumer.consumedOffsets()) {
+      const owner = this.taskOf(position);
+      if (owner?.isRunning === true) owner.input.moveTo(position.topic, position.offset);
     }
   }
 
   /** Partitions with many waiting records are not read until the others have caught up. */
   pauseFull(): void {
-    const { bufferedRecordsPerPartition } = this.#options.settings;
     const paused = new Set(this.#consumer.paused().map(({ topic, partition }) => partitionKey(topic, partition)));
-    for (const { task, partitions } of this.running()) {
+    for (const { input, partitions } of this.running()) {
       for (const place of partitions) {
-        const isFull = task.queues.sizeOf(place.topic) >= bufferedRecordsPerPartition;
+        const isFull = !input.prepareRead(place, partitions, this.#consumer);
         if (isFull === paused.has(partitionKey(place.topic, place.partition))) continue;
         if (isFull) this.#consumer.pause([place]);
         else this.#consumer.resume([place]);

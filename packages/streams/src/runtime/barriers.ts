@@ -85,7 +85,11 @@ export class Barriers {
   /** Begins a barrier if records wait that none covers. */
   #begin(instance: TaskInstance): TaskBarriers {
     const { input, partitions, id } = instance;
-    const own = this.#tasks.get(instance) ?? { ...this.#stages.get(parseTaskId(id).subtopology)!, pending: [], covered: new Map() };
+    const own: TaskBarriers = this.#tasks.get(instance) ?? {
+      ...this.#stages.get(parseTaskId(id).subtopology)!,
+      pending: [],
+      covered: new Map(),
+    };
     this.#tasks.set(instance, own);
     if (input.size === 0 || own.pending.length >= MAX_PENDING_BARRIERS) return own;
     const covered = input.knownEnds(partitions, this.#surroundings.consumer);

@@ -50,10 +50,25 @@ export function joinOrderOf(topology: Topology, applicationId: string): JoinOrde
       if (awaited.length > 0) order.stages.set(one.id, awaited);
     }
     for (const topic of tableTopics) order.tableTopics.add(topic);
-    const passed = nodesBefore(topology, table, true).flatMap((node) => (node.kind === 'processor' ? [...node.stores] : []));
+    const passed = storesOf(nodesBefore(topology, table, true));
     for (const store of passed) if (!stores.includes(store)) order.uncachedStores.add(store);
   }
   return order;
+}
+
+/**
+ * By subscription topic: the stores of the foreign table, whose caches are emptied before a subscription is taken. Otherwise a row would
+ * get its result a second time from the cache, with the older timestamp of the foreign row.
+ */
+export function flushedStoresOf(topology: Topology, applicationId: string): Map<string, string[]> {
+  const flushed = new Map<string, string[]>();
+  for (const [topic, table] of topology.foreignTables)
+    flushed.set(topicName(topology, applicationId, topic), storesOf(nodesBefore(topology, table, false)));
+  return flushed;
+}
+
+function storesOf(nodes: readonly TopologyNode[]): string[] {
+  return nodes.flatMap((node) => (node.kind === 'processor' ? [...node.stores] : []));
 }
 
 /** The node and all whose records reach it. */

@@ -3,7 +3,7 @@
  * records that do not fit into memory are dropped and read again, and a commit has the offset of the first record that waits.
  */
 import type { RecordHeader } from '@millrace/protocol';
-import { sizeOf } from '../failures/held-bytes.js';
+import { copyOf, sizeOf } from '../failures/held-bytes.js';
 import type { RawRecord } from '../task/record-queues.js';
 import type { OutputRecord } from '../task/task-options.js';
 
@@ -81,7 +81,10 @@ export class Lanes {
 
   /** What to commit with this offset. `pendingOffset` is that of a record that has left its lane, and is not processed yet. */
   marks(offset: number, pendingOffset: number | null): LaneMark[] {
-    const marks = [...this.#lanes.values()].map(({ id, takenTo }): LaneMark => [id, takenTo - 1 === pendingOffset ? pendingOffset : takenTo]);
+    const marks = [...this.#lanes.values()].map(({ id, takenTo }): LaneMark => [
+      id,
+      takenTo - 1 === pendingOffset ? pendingOffset : takenTo,
+    ]);
     return marks.filter(([, takenTo]) => takenTo > offset);
   }
 
@@ -89,14 +92,14 @@ export class Lanes {
   pass(record: RawRecord): RawRecord | null {
     const id = laneOf(record);
     if (record.offset < (this.#lanes.get(id)?.takenTo ?? 0)) return null;
-    return id === UNKNOWN_LANE ? record : copyOf(record, id);
+    return id === UNKNOWN_LANE ? record : withoutLane(record, id);
   }
 
   add(record: RawRecord): void {
     const lane = this.#lane(laneOf(record));
     this.moveTo(record.offset + 1);
     if (!lane.isFollowing || record.offset < lane.readTo) return;
-    const copy = copyOf(record, lane.id);
+    const copy = copyOf(withoutLane(record, lane.id));
     lane.records.push(copy);
     lane.readTo = record.offset + 1;
     this.#count(lane, copy, 1);
@@ -162,12 +165,6 @@ function laneOf({ headers }: RawRecord): number {
   return (last?.key === LANE_HEADER ? last.value?.[0] : undefined) ?? UNKNOWN_LANE;
 }
 
-/** The bytes of a polled record are part of a whole response, which a few waiting records must not keep in memory. */
-function copyOf({ topic, partition, offset, key, value, timestamp, headers }: RawRecord, lane: number): RawRecord {
-  const own = (lane === UNKNOWN_LANE ? headers : headers.slice(0, -1)).map((one) => ({ key: one.key, value: copied(one.value) }));
-  return { topic, partition, offset, key: copied(key), value: copied(value), timestamp, headers: own };
-}
-
-function copied(bytes: Uint8Array | null): Uint8Array | null {
-  return bytes === null ? null : Buffer.from(bytes);
+function withoutLane({ topic, partition, offset, key, value, timestamp, headers }: RawRecord, lane: number): RawRecord {
+  return { topic, partition, offset, key, value, timestamp, headers: lane === UNKNOWN_LANE ? headers : headers.slice(0, -1) };
 }

@@ -12,6 +12,7 @@ import { StreamsError, TasksLost } from '../streams-error.js';
 import { deletionFailure } from './accepted-gaps.js';
 import { AssignedTasks } from './assigned-tasks.js';
 import { isMadeFor, reasonToWait } from './assignment-check.js';
+import { Barriers } from './barriers.js';
 import { warningOfExpiredChanges } from './expired-changes.js';
 import { PartitionCounts } from './partition-counts.js';
 import { RecordFailures } from './record-failures.js';
@@ -55,6 +56,7 @@ export class StreamsWorker {
   readonly #partitionCounts: PartitionCounts;
   readonly #turns: TaskTurns;
   readonly #watermarks: Watermarks;
+  readonly #barriers: Barriers;
   readonly #surroundings: TaskSurroundings;
   readonly #stopping = new AbortController();
   #plan: TaskPlan = { standby: [], instances: [], taskCounts: {} };
@@ -145,7 +147,9 @@ export class StreamsWorker {
       listener: { onRunning: () => this.#reportState(), onFailure: (error) => this.#fail(error) },
     });
     const running = (): TaskInstance[] => this.#tasks.running();
-    this.#watermarks = new Watermarks(options, { admin: this.#admin, consumer: this.#consumer, offsets: this.#offsets, running });
+    const progress = { admin: this.#admin, consumer: this.#consumer, offsets: this.#offsets, running };
+    this.#watermarks = new Watermarks(options, progress);
+    this.#barriers = new Barriers(options, progress);
     this.#committedAtMs = platform.clock.monotonic();
     this.#purgedAtMs = this.#committedAtMs;
     this.#createdAtMs = this.#committedAtMs;
@@ -200,6 +204,7 @@ export class StreamsWorker {
   async run(): Promise<void> {
     const endWatch = watchTopics(this.#surroundings, { onOtherTopics: () => this.stop(), onFailure: (error) => this.#fail(error) });
     this.#watermarks.start();
+    this.#barriers.start();
     try {
       const topics = [...this.#tasks.sources.keys()].filter((topic) => this.#tasks.reads(topic));
       if (topics.length > 0) {
@@ -221,6 +226,7 @@ export class StreamsWorker {
     }
     endWatch();
     this.#watermarks.stop();
+    this.#barriers.stop();
     try {
       await this.#endOutput();
       await this.#consumer.close({ timeoutMs: this.#leftMs(CLOSE_TIMEOUT_MS) });
@@ -304,7 +310,7 @@ export class StreamsWorker {
   }
 
   #toCommitMs(): number {
-    return this.#committedAtMs + this.#options.settings.commitIntervalMs - this.#options.platform.clock.monotonic();
+    return this.#committedAtMs + this.#barriers.commitIntervalMs - this.#options.platform.clock.monotonic();
   }
 
   #isCommitDue(running: readonly TaskInstance[]): boolean {

@@ -4,7 +4,7 @@ import type { Clock } from '@millrace/platform';
 import type { RecordQueues } from '../task/record-queues.js';
 
 /** The value of `maxTaskIdleMs` with which a task never waits. */
-const NEVER_WAITS = -1;
+export const NEVER_WAITS = -1;
 
 /** 'enforced': the task goes on although a partition has no record. */
 export type Readiness = 'waiting' | 'ready' | 'enforced';
@@ -24,7 +24,11 @@ export class TaskIdling {
    * Call it in every turn, also without records: the wait for a partition begins when it is first found empty.
    * @param consumer knows how many records the brokers have beyond those it returned; null before the first fetch
    */
-  check(queues: RecordQueues, partitions: readonly TopicPartition[], consumer: { lag(place: TopicPartition): number | null }): Readiness {
+  check(
+    queues: Pick<RecordQueues, 'size' | 'sizeOf'>,
+    partitions: readonly TopicPartition[],
+    consumer: { lag(place: TopicPartition): number | null },
+  ): Readiness {
     if (partitions.length === 1 || this.#maxIdleMs === NEVER_WAITS) return queues.size === 0 ? 'waiting' : 'ready';
     let [waits, isEnforced] = [queues.size === 0, false];
     for (const place of partitions) {

@@ -9,10 +9,13 @@ import type { StateDirectory, TaskState } from '../state/disk-state.js';
 import type { RowStore } from '../state/keyed-store.js';
 import type { RecordCache } from '../state/record-cache.js';
 import type { StateStore } from '../state/state-store.js';
-import { changelogName, StreamTask, type RecordCollector } from '../task/stream-task.js';
+import { SHARED_TIME_PREFIX } from '../task/operator-times.js';
+import { changelogName, StreamTask, topicName, type RecordCollector } from '../task/stream-task.js';
 import { TIME_LIMIT_ENTRY } from '../task/time-limit.js';
 import type { Subtopology, Topology } from '../topology/topology.js';
-import { readOffsetMetadata } from './offset-metadata.js';
+import { flushedStoresOf, joinOrderOf, noJoinOrder, type JoinOrder } from './join-order.js';
+import { inLane } from './lanes.js';
+import { readLaneMarks, readOffsetMetadata } from './offset-metadata.js';
 import { prepareRestored } from './prepare-serdes.js';
 import { RecordFailures } from './record-failures.js';
 import { RestoreMarks } from './restore-marks.js';
@@ -21,8 +24,9 @@ import { layoutOf, RestoredTruncations } from './restored-truncations.js';
 import { skipCheck } from './skipped-rows.js';
 import type { TaskMetrics, WorkerMetrics } from './streams-metrics.js';
 import type { RestoreProgress, StreamsSettings } from './streams-options.js';
-import { TaskIdling } from './task-idling.js';
-import { mixedTopics, stagesOf } from './watermark-rule.js';
+import { NEVER_WAITS, TaskIdling } from './task-idling.js';
+import { TaskInput } from './task-input.js';
+import { stagesOf, watermarkInputs } from './watermark-rule.js';
 
 /** How often a standby task reads the time of the active one. Its stores keep their expired entries until then. */
 const STANDBY_TIME_INTERVAL_MS = 10_000;
@@ -54,7 +58,7 @@ export class TaskInstance {
   readonly task: StreamTask;
   readonly state: TaskState | null;
   readonly metrics: TaskMetrics;
-  readonly idling: TaskIdling;
+  readonly input: TaskInput;
   readonly marks: RestoreMarks;
   readonly #surroundings: TaskSurroundings;
   readonly #restoration: Restoration;
@@ -73,18 +77,21 @@ export class TaskInstance {
     this.partition = partition;
     const state = stateDirectory?.task(this.id, topology.stores.size) ?? null;
     const metrics = surroundings.metrics.task(this.id, {
-      bufferedRecords: () => this.task.queues.size,
+      bufferedRecords: () => this.input.size,
       phase: () => (this.isRunning ? 'running' : this.partitions.length > 0 ? 'restoring' : 'standby'),
     });
     this.state = state;
     this.metrics = metrics;
-    this.idling = new TaskIdling(settings.maxTaskIdleMs, platform.clock);
     const { recordingLevel } = settings;
     const stages = stagesOf(topology, settings.applicationId);
     const stage = stages.find((one) => one.id === id)!;
     this.#topics = stage.reads;
+    const { mixed } = watermarkInputs(stages, stage);
+    const order = joinOrderWith(topology, settings);
+    const mergedTopics = stages.flatMap((one) => one.internal.filter((topic) => order.stages.get(one.id)?.includes(topic) === true));
     this.task = new StreamTask({
       ...surroundings,
+      collector: withLanes(surroundings.collector, mergedTopics, partition),
       applicationId: settings.applicationId,
       taskId: this.id,
       partition,
@@ -99,7 +106,10 @@ export class TaskInstance {
       onMistake: (message, fields) => platform.logger.warn(message, { taskId: this.id, ...fields }),
       backOff: (error, attempts, signal) => failures.backOff(error, attempts, signal),
       emitIntervalMs: 1_000,
-      timeLimit: mixedTopics(stages, stage).length > 0 ? 'watermark' : 'wall-clock',
+      timeLimit: mixed.length > 0 ? 'watermark' : 'wall-clock',
+      mixedNodes: nodesAfter(nodes, (topic) => mixed.includes(topicName(topology, settings.applicationId, topic))),
+      uncachedStores: order.uncachedStores,
+      flushedStores: flushedStoresOf(topology, settings.applicationId),
       hasTurns: true,
       layoutOf: (topic) => layoutOf(admin, topic),
       punctuate: (punctuator) => metrics.punctuate(punctuator),
@@ -107,6 +117,8 @@ export class TaskInstance {
       details: recordingLevel === 'INFO' ? undefined : metrics.addDetails(state !== null, recordingLevel === 'TRACE'),
       warn: (message, fields) => platform.logger.warn(message, fields),
     });
+    const idling = new TaskIdling(settings.maxTaskIdleMs, platform.clock);
+    this.input = new TaskInput(this.task, { stage, order, idling, bufferedRecordsPerPartition: settings.bufferedRecordsPerPartition });
     if (state === null) for (const store of this.task.stores.values()) metrics.addMemoryStore(store);
     this.marks = new RestoreMarks(this.task.stores.values(), topology);
     const offsets = new Map<string, RestoreProgress>();
@@ -208,9 +220,10 @@ export class TaskInstance {
     for (const { topic, offset, metadata } of await this.#surroundings.committed(this.partitions)) {
       queues.restoreTime(topic, readOffsetMetadata(metadata, closedMs));
       truncations.restore(topic, offset, closedMs);
+      this.input.restore(topic, readLaneMarks(metadata, offset));
     }
     timeLimit.restore(isReset ? -1 : closedMs.get(TIME_LIMIT_ENTRY), queues.streamTimeMs);
-    closedMs.delete(TIME_LIMIT_ENTRY);
+    for (const name of closedMs.keys()) if (name === TIME_LIMIT_ENTRY || name.startsWith(SHARED_TIME_PREFIX)) closedMs.delete(name);
   }
 
   /** A failure only delays the expiry of entries, so it does not end the standby task. */
@@ -278,4 +291,22 @@ export class TaskInstance {
       return [{ topic, partition, store, skips, truncations, endOffset: offsets.find((found) => found.topic === topic)?.offset ?? 0 }];
     });
   }
+}
+
+export function joinOrderWith(topology: Topology, { applicationId, maxTaskIdleMs }: StreamsSettings): JoinOrder {
+  return maxTaskIdleMs === NEVER_WAITS ? noJoinOrder : joinOrderOf(topology, applicationId);
+}
+
+function withLanes(collector: RecordCollector, topics: readonly string[], partition: number): RecordCollector {
+  if (topics.length === 0) return collector;
+  const marked = inLane(partition);
+  return { ...collector, send: (record, onRefused) => collector.send(topics.includes(record.topic) ? marked(record) : record, onRefused) };
+}
+
+/** The names of the nodes that get records of these topics. Parents come before their children in `nodes`. */
+function nodesAfter(nodes: Subtopology['nodes'], includes: (topic: string) => boolean): Set<string> {
+  const names = new Set<string>();
+  for (const node of nodes)
+    if (node.kind === 'source' ? node.topics.some(includes) : node.parents.some((parent) => names.has(parent))) names.add(node.name);
+  return names;
 }

@@ -6,6 +6,7 @@ import { createHash } from 'node:crypto';
 import { topicName } from '../task/stream-task.js';
 import type { Subtopology, Topology } from '../topology/topology.js';
 import { sourceTopics } from './internal-topics.js';
+import { joinOrderOf } from './join-order.js';
 import type { StreamsSettings } from './streams-options.js';
 
 /** What the tasks of a subtopology read. */
@@ -32,6 +33,8 @@ export function taskLayout(topology: Topology, { applicationId, isExactlyOnce, i
   const parts = subtopologies.flatMap((subtopology) => partsOf(topology, applicationId, subtopology));
   // @compat 0.10: its instances have this part, and a rolling deployment shares tasks only between equal layouts.
   if (isExactlyOnce && isDefaultGuarantee) parts.push('exactly-once as the default');
+  // An instance of 0.10 ignores the marks of lanes, and would process those records again if it got such a task.
+  if (joinOrderOf(topology, applicationId).stages.size > 0) parts.push('joins that wait for a repartition');
   return { groups, parts: [...new Set(parts)].toSorted() };
 }
 

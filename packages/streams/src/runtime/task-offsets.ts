@@ -7,7 +7,7 @@ import { warn } from '@millrace/platform/warnings';
 import { changelogName, topicName } from '../task/stream-task.js';
 import { TIME_LIMIT_ENTRY } from '../task/time-limit.js';
 import { inputSource } from './accepted-gaps.js';
-import { encodeOffsetMetadata } from './offset-metadata.js';
+import { encodeLaneMarks, encodeOffsetMetadata } from './offset-metadata.js';
 import type { TaskInstance } from './task-instance.js';
 import { offsetLookup } from './topic-records.js';
 import type { WorkerOptions } from './worker-options.js';
@@ -151,21 +151,22 @@ export class TaskOffsets {
     const positions = new Map(
       this.#consumer.consumedOffsets().map((position) => [partitionKey(position.topic, position.partition), position]),
     );
-    return tasks.flatMap(({ task, partitions, marks }) => {
+    return tasks.flatMap(({ task, input, partitions, marks }) => {
       const { timeLimit, queues } = task;
-      const times = new Map(task.closedMs);
+      const times = new Map([...task.closedMs, ...timeLimit.sharedTimes]);
       // Without the entry, the limit is the highest time of the partitions.
       if (timeLimit.isWatermark || (times.size + task.stores.size > 0 && timeLimit.ms > queues.streamTimeMs))
         times.set(TIME_LIMIT_ENTRY, timeLimit.ms);
       return partitions.flatMap(({ topic, partition }): OffsetToCommit[] => {
         const key = partitionKey(topic, partition);
         const entries = task.truncations.entriesOf(topic, times);
-        const metadata = encodeOffsetMetadata(task.queues.timeOf(topic), entries, marks.current(task.times.stores));
-        const next = task.queues.nextOffset(topic);
+        const next = input.nextOffset(topic);
         const offset = next === null ? positions.get(key) : { topic, partition, offset: next };
         // Final results can come after the last record, and must not be repeated.
         const isSame = offset?.offset === this.#committed.get(key) && entries.size === 0 && marks.isEmpty;
-        return offset === undefined || (isSame && !includesUnchanged) ? [] : [{ ...offset, metadata }];
+        if (offset === undefined || (isSame && !includesUnchanged)) return [];
+        const lanes = encodeLaneMarks(offset.offset, input.marks(topic, offset.offset));
+        return [{ ...offset, metadata: encodeOffsetMetadata(queues.timeOf(topic), entries, marks.current(task.times.stores), lanes) }];
       });
     });
   }

@@ -41,11 +41,11 @@ export class TaskTurns {
 
   hasWork(tasks: readonly TaskInstance[], mode: TurnMode): boolean {
     if (this.isBlocked) return false;
-    return tasks.some(({ task, idling, partitions }) => {
+    return tasks.some(({ task, input, partitions }) => {
       if (task.canStep) return true;
       if (mode !== 'process') return mode === 'flush' && task.canFlush;
       if (task.isIdle && task.isPunctuationDue) return true;
-      return idling.check(task.queues, partitions, this.#consumer) !== 'waiting' && task.canTake;
+      return input.check(partitions, this.#consumer) !== 'waiting' && task.canTake;
     });
   }
 
@@ -63,7 +63,7 @@ export class TaskTurns {
   }
 
   /** Returns the number of records that it has begun to process. */
-  #runOne({ task, metrics, partitions, idling }: TaskInstance, mode: TurnMode, endMs: number): number {
+  #runOne({ task, metrics, partitions, input }: TaskInstance, mode: TurnMode, endMs: number): number {
     let count = 0;
     if (mode === 'process' && !this.#output.isFull) task.punctuateSystemTime();
     for (let steps = 0; steps < STEPS_PER_TURN && !this.#output.isFull; steps++) {
@@ -72,7 +72,7 @@ export class TaskTurns {
         else {
           if (mode !== 'process') break;
           task.punctuateStreamTime();
-          const readiness = idling.check(task.queues, partitions, this.#consumer);
+          const readiness = input.check(partitions, this.#consumer);
           if (readiness === 'waiting' || !task.canTake || this.isAtLimit) break;
           if (readiness === 'enforced') metrics.enforced?.record(1);
           if (task.process()?.failure === null) count++;

@@ -4,19 +4,28 @@
  */
 import type { Admin } from '@millrace/admin';
 import type { Consumer, TopicPartition } from '@millrace/consumer';
-import { isRetriableFailure, partitionKey } from '@millrace/network-client';
-import type { Timer } from '@millrace/platform';
-import { WarningLimit } from '@millrace/platform/warnings';
-import { TIME_LIMIT_ENTRY } from '../task/time-limit.js';
+import { partitionKey, type CommittedOffset } from '@millrace/network-client';
+import { TIME_LIMIT_ENTRY, type SharedTimes } from '../task/time-limit.js';
+import { CatchUp, hasLag, type EndOffset } from './catch-up.js';
+import { GroupProgress } from './group-progress.js';
 import { readOffsetMetadata } from './offset-metadata.js';
 import { parseTaskId } from './task-assignor.js';
 import type { TaskInstance } from './task-instance.js';
 import type { TaskOffsets } from './task-offsets.js';
-import { mixedTopics, stagesOf, upstreamOf, watermarkOf, type PartitionProgress } from './watermark-rule.js';
+import {
+  heldMsOf,
+  sharedTimesOf,
+  stagesOf,
+  watermarkInputs,
+  watermarkOf,
+  type CommittedTimes,
+  type PartitionProgress,
+  type Stage,
+  type WatermarkInputs,
+} from './watermark-rule.js';
 import type { WorkerOptions } from './worker-options.js';
 
 const READ_INTERVAL_MS = 500;
-const WARNING_INTERVAL_MS = 60_000;
 /** Of one task. Beyond this, every other one is dropped, so that time advances in larger steps. */
 const MAX_WAITING_WATERMARKS = 256;
 /** The results that a watermark releases must fit into one transaction. The rest follows in the next ones. */
@@ -24,8 +33,14 @@ const MAX_RELEASED_RESULTS = 10_000;
 
 interface Watermark {
   readonly ms: number;
-  /** The offsets that the task must have reached. */
-  readonly ends: readonly (TopicPartition & { readonly offset: number })[];
+  readonly shared: SharedTimes;
+  /** The offsets that the task must have reached: those of its mixed topics for `ms`, and all for `shared`. */
+  readonly ends: readonly EndOffset[];
+}
+
+/** A watermark that waits for the records in a loop. */
+interface Candidate extends Omit<Watermark, 'ends'> {
+  readonly catchUp: CatchUp;
 }
 
 export interface WatermarkSurroundings {
@@ -38,42 +53,38 @@ export interface WatermarkSurroundings {
 export class Watermarks {
   readonly #options: WorkerOptions;
   readonly #surroundings: WatermarkSurroundings;
-  /** By subtopology: its mixed topics, and all topics that lead to them. */
-  readonly #inputs = new Map<number, { readonly mixed: readonly string[]; readonly upstream: readonly string[] }>();
+  readonly #progress: GroupProgress;
+  /** By subtopology. */
+  readonly #stages = new Map<number, Stage & WatermarkInputs>();
   readonly #mixed: ReadonlySet<string>;
   readonly #upstream: ReadonlySet<string>;
   readonly #waiting = new WeakMap<TaskInstance, Watermark[]>();
-  readonly #warnings: WarningLimit;
-  #timer: Timer | null = null;
+  readonly #candidates = new WeakMap<TaskInstance, Candidate[]>();
 
   constructor(options: WorkerOptions, surroundings: WatermarkSurroundings) {
     this.#options = options;
     this.#surroundings = surroundings;
-    this.#warnings = new WarningLimit(options.platform.clock, WARNING_INTERVAL_MS);
+    this.#progress = new GroupProgress(options, surroundings.admin);
     const stages = stagesOf(options.topology, options.settings.applicationId);
-    for (const stage of stages) {
-      const mixed = mixedTopics(stages, stage);
-      this.#inputs.set(stage.id, { mixed, upstream: upstreamOf(stages, mixed).flatMap(({ reads }) => reads) });
-    }
-    this.#mixed = new Set([...this.#inputs.values()].flatMap(({ mixed }) => mixed));
-    this.#upstream = new Set([...this.#inputs.values()].flatMap(({ upstream }) => upstream));
+    for (const stage of stages) this.#stages.set(stage.id, { ...stage, ...watermarkInputs(stages, stage) });
+    this.#mixed = new Set([...this.#stages.values()].flatMap(({ mixed }) => mixed));
+    this.#upstream = new Set([...this.#stages.values()].flatMap(watchedTopics));
   }
 
-  /** Reads in the background, so that a slow broker does not delay the tasks. */
   start(): void {
-    if (this.#mixed.size > 0) this.#timer = this.#options.platform.timers.schedule(READ_INTERVAL_MS, this.#read, { keepAlive: false });
+    const warning = 'cannot read the offsets before a repartition, so windows stay open';
+    if (this.#mixed.size > 0) this.#progress.repeat(READ_INTERVAL_MS, () => this.#addWatermarks(), warning);
   }
 
   stop(): void {
-    this.#timer?.cancel();
-    this.#timer = null;
+    this.#progress.stop();
   }
 
   /** Call it after each turn. A task that has no backlog follows a timestamp in the future up to the wall clock. */
   afterTurn(running: readonly TaskInstance[]): void {
     const { consumer } = this.#surroundings;
-    for (const { task, partitions } of running) {
-      if (!task.queues.endsInFuture || task.queues.size > 0 || partitions.some((place) => consumer.lag(place) !== 0)) continue;
+    for (const { task, input, partitions } of running) {
+      if (!task.queues.endsInFuture || input.size > 0 || partitions.some((place) => consumer.lag(place) !== 0)) continue;
       // The upstream task knows whether a record of a mixed topic was part of a backlog.
       task.queues.catchUp(this.#options.platform.clock.now(), (topic) => !this.#mixed.has(topic));
     }
@@ -84,15 +95,17 @@ export class Watermarks {
     if (this.#mixed.size === 0) return false;
     const { consumer, offsets } = this.#surroundings;
     const positions = new Map(consumer.consumedOffsets().map(({ topic, partition, offset }) => [partitionKey(topic, partition), offset]));
-    const positionOf = ({ task }: TaskInstance, { topic, partition }: TopicPartition): number | undefined =>
-      task.queues.nextOffset(topic) ?? positions.get(partitionKey(topic, partition));
+    const positionOf = ({ input }: TaskInstance, { topic, partition }: TopicPartition): number | undefined =>
+      input.nextOffset(topic) ?? positions.get(partitionKey(topic, partition));
     const maxResults = this.#options.settings.isExactlyOnce ? MAX_RELEASED_RESULTS : Infinity;
     for (const instance of this.#options.isPaused() ? [] : running) {
       const { timeLimit } = instance.task;
-      const waiting = (this.#waiting.get(instance) ?? []).filter(({ ms }) => ms > timeLimit.ms);
+      const waiting = (this.#waiting.get(instance) ?? []).filter((watermark) => advances(instance, watermark));
       this.#waiting.set(instance, waiting);
-      const reached = waiting.findLast(({ ends }) => ends.every((end) => (positionOf(instance, end) ?? 0) >= end.offset));
-      if (reached !== undefined) timeLimit.advance(reached.ms, maxResults);
+      const isReached = (end: EndOffset): boolean => (positionOf(instance, end) ?? 0) >= end.offset;
+      const reached = waiting.findLast(({ ends }) => ends.every((end) => !this.#mixed.has(end.topic) || isReached(end)));
+      const shared = waiting.findLast(({ ends }) => ends.every(isReached))?.shared;
+      if (reached !== undefined) timeLimit.advance(reached.ms, maxResults, shared);
     }
     // Transaction markers and aborted records move a position without a record. Until that is committed, they look like lag.
     return running.some((instance) =>
@@ -100,59 +113,69 @@ export class Watermarks {
     );
   }
 
-  readonly #read = (): void => {
-    void this.#addWatermarks()
-      .catch((error: Error) => {
-        if (this.#timer === null || isRetriableFailure(error) || !this.#warnings.allows()) return;
-        this.#options.platform.logger.warn('cannot read the offsets before a repartition, so windows stay open', { error: error.message });
-      })
-      .then(() => this.#timer !== null && this.start());
-  };
-
   async #addWatermarks(): Promise<void> {
-    const held = this.#surroundings.running().filter(({ task }) => task.timeLimit.holdsBack);
-    if (held.length === 0) return;
-    const { admin } = this.#surroundings;
-    const { settings } = this.#options;
-    const tasks = held.map((instance) => ({
-      instance,
-      seenMs: instance.task.timeLimit.pastMs,
-      ...this.#inputs.get(parseTaskId(instance.id).subtopology)!,
-    }));
-    // An input can have got partitions since the start.
-    const topics = await admin.describeTopics([...new Set(tasks.flatMap(({ mixed, upstream }) => [...mixed, ...upstream]))]);
-    const places = topics.flatMap(({ topic, partitions, error }) => {
-      if (error !== null) throw error;
-      return partitions.map((_, partition) => ({ topic, partition, at: 'latest' as const }));
+    const limited = this.#surroundings.running().filter(({ task: { timeLimit } }) => timeLimit.holdsBack || timeLimit.sharesTimes);
+    if (limited.length === 0) return;
+    const commits = await this.#progress.commits();
+    const times = new Map([...commits].map(([key, commit]) => [key, timesOf(commit)]));
+    const sharedByTopic = new Map<string, SharedTimes>();
+    for (const { reads } of this.#stages.values()) {
+      const shared = sharedTimesOf([...times.values()].filter(({ topic }) => reads.includes(topic)));
+      for (const topic of reads) sharedByTopic.set(topic, shared);
+    }
+    const tasks = limited.flatMap((instance) => {
+      const { timeLimit } = instance.task;
+      const stage = this.#stages.get(parseTaskId(instance.id).subtopology)!;
+      const shared = sharedByTopic.get(stage.reads[0]!)!;
+      const seenMs = Math.max(timeLimit.pastMs, ...shared.values());
+      return timeLimit.holdsBack || timeLimit.isBehind(shared, Infinity) ? [{ instance, stage, shared, seenMs }] : [];
     });
-    const commits = byPartition(await admin.listConsumerGroupOffsets(settings.applicationId));
-    // A transaction's offsets can be visible before its records are stable, so the application's own topics count up to their very end.
-    const readCommitted = settings.consumer.isolationLevel === 'read_committed';
-    const [own, inputs] = [places.filter(({ topic }) => this.#mixed.has(topic)), places.filter(({ topic }) => !this.#mixed.has(topic))];
-    const ends = (await Promise.all([admin.listOffsets(own), admin.listOffsets(inputs, { readCommitted })])).flat();
-    const progress = ends.map(({ topic, partition, offset }): PartitionProgress => {
-      const commit = commits.get(partitionKey(topic, partition));
-      const entries = new Map<string, number>();
-      const timeMs = readOffsetMetadata(commit?.metadata ?? '', entries);
-      return { topic, hasLag: (commit?.offset ?? 0) < offset, timeMs, watermarkMs: entries.get(TIME_LIMIT_ENTRY) };
+    if (tasks.length === 0) return;
+    const ends = await this.#progress.ends(tasks.flatMap(({ stage }) => [...stage.reads, ...watchedTopics(stage)]));
+    const progress = ends.map((end): PartitionProgress => {
+      const own = times.get(partitionKey(end.topic, end.partition)) ?? { timeMs: -1, entries: new Map<string, number>() };
+      const watermarkMs = own.entries.get(TIME_LIMIT_ENTRY);
+      const heldMs = heldMsOf(own, watermarkMs, sharedByTopic.get(end.topic)!);
+      return { topic: end.topic, hasLag: hasLag(commits, end), timeMs: own.timeMs, watermarkMs, heldMs };
     });
-    for (const { instance, seenMs, mixed, upstream } of tasks) {
-      const before = progress.filter(({ topic }) => upstream.includes(topic));
-      this.#add(instance, {
-        ms: watermarkOf(before, this.#mixed, seenMs),
-        ends: ends.filter(({ topic, partition }) => partition === instance.partition && mixed.includes(topic)),
-      });
+    for (const { instance, stage, shared, seenMs } of tasks) {
+      const before = progress.filter(({ topic }) => stage.upstream.includes(topic));
+      const inLoop = progress
+        .filter(({ topic }) => stage.loopInputs.includes(topic))
+        .map((one) => ({ ...one, watermarkMs: undefined, heldMs: Infinity }));
+      const ms = watermarkOf([...before, ...inLoop], this.#mixed, seenMs);
+      const earlier = thinned(this.#candidates.get(instance) ?? []);
+      const candidates = [...earlier, { ms, shared, catchUp: new CatchUp(stage.loopTopics, stage.rounds) }];
+      const complete = candidates.filter(({ catchUp }) => catchUp.advance(commits, ends));
+      this.#candidates.set(instance, candidates.slice(complete.length));
+      const own = ends.filter(({ topic, partition }) => partition === instance.partition && stage.reads.includes(topic));
+      for (const candidate of complete) this.#add(instance, { ms: candidate.ms, shared: candidate.shared, ends: own });
     }
   }
 
   #add(instance: TaskInstance, watermark: Watermark): void {
     const waiting = this.#waiting.get(instance) ?? [];
-    if (watermark.ms <= (waiting.at(-1)?.ms ?? -1)) return;
-    const kept = waiting.length < MAX_WAITING_WATERMARKS ? waiting : waiting.filter((_, index) => index % 2 === 0);
-    this.#waiting.set(instance, [...kept, watermark]);
+    const lastMs = waiting.at(-1)?.ms ?? -1;
+    const ms = Math.max(watermark.ms, lastMs, instance.task.timeLimit.ms);
+    if (ms > lastMs || instance.task.timeLimit.isBehind(watermark.shared, ms))
+      this.#waiting.set(instance, [...thinned(waiting), { ...watermark, ms }]);
   }
 }
 
-function byPartition<T extends TopicPartition>(items: readonly T[]): Map<string, T> {
-  return new Map(items.map((item) => [partitionKey(item.topic, item.partition), item]));
+/** The topics whose committed offsets the watermark of a stage depends on. */
+function watchedTopics({ upstream, loopInputs, loopTopics }: WatermarkInputs): string[] {
+  return [...upstream, ...loopInputs, ...loopTopics];
+}
+
+function advances({ task: { timeLimit } }: TaskInstance, { ms, shared }: Watermark): boolean {
+  return ms > timeLimit.ms || timeLimit.isBehind(shared, timeLimit.ms);
+}
+
+function thinned<T>(watermarks: readonly T[]): readonly T[] {
+  return watermarks.length < MAX_WAITING_WATERMARKS ? watermarks : watermarks.filter((_, index) => index % 2 === 0);
+}
+
+function timesOf({ topic, metadata }: CommittedOffset): CommittedTimes & { topic: string } {
+  const entries = new Map<string, number>();
+  return { topic, timeMs: readOffsetMetadata(metadata, entries), entries };
 }

@@ -22,6 +22,8 @@ export interface StoreContext {
   /** Of the record that is being processed. */
   record: RecordContext;
   readonly cache: RecordCache;
+  /** Whether the store must pass on each change, whatever its option `caching` says. */
+  readonly isUncached?: boolean | undefined;
   /** While it is set, stores pass their writes to it. It previews each at once, and again after it has undone an earlier write. */
   readonly journal?: { add(write: StoreWrite): void } | null;
   /** Entries expire by the latest time of the store, up to this limit. Default: there is none. */

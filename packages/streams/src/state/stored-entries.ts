@@ -76,7 +76,7 @@ export class StoredEntries {
     this.#context = context;
     this.#options = options;
     this.#cache =
-      options.caching && context.cache.maxBytes > 0
+      options.caching && context.isUncached !== true && context.cache.maxBytes > 0
         ? new StoreCache(context.cache, this.entries, options.valueBytes, (change) => this.#passOn(change))
         : null;
     if (this.#cache !== null) context.onCache?.(this.#cache);

@@ -4,6 +4,14 @@ import { createHash } from 'node:crypto';
 /** No name of a store begins with it. Java keeps the entries that it does not know, and commits them again. */
 export const OPERATOR_TIME_PREFIX = '~';
 
+/** Of the highest timestamps that the tasks of a subtopology share. No hash in the name of another time begins with its last character. */
+export const SHARED_TIME_PREFIX: string = `${OPERATOR_TIME_PREFIX}=`;
+
+/** The metadata of an offset has little room, and names are long. */
+export function entryName(prefix: string, text: string): string {
+  return prefix + createHash('sha256').update(text).digest('base64url').slice(0, 7);
+}
+
 export interface OperatorTime {
   /** -1 before the first record. */
   ms: number;
@@ -52,8 +60,7 @@ export class OperatorTimes {
   open(store: string, kind = ''): OperatorTime {
     this.stores.add(store);
     for (let index = 0; ; index++) {
-      // The metadata of an offset has little room, and names are long.
-      const key = OPERATOR_TIME_PREFIX + createHash('sha256').update(`${store} ${index}${kind}`).digest('base64url').slice(0, 7);
+      const key = entryName(OPERATOR_TIME_PREFIX, `${store} ${index}${kind}`);
       if (this.#times.has(key)) continue;
       if (this.#forgotten.has(store)) this.#committed.delete(key);
       const time = { ms: this.#committed.get(key) ?? -1 };

@@ -44,7 +44,7 @@ export interface QueueOptions {
 /** While a deserializer waits for one record, it gets this many. */
 const READ_AHEAD_RECORDS = 128;
 /** How many records after one in the future are searched for one that is not. */
-const FUTURE_SEARCH_RECORDS = 16;
+export const FUTURE_SEARCH_RECORDS = 16;
 
 interface Queue {
   readonly topic: string;
@@ -152,9 +152,24 @@ export class RecordQueues {
   /** The first record of a response becomes the head before the others are there. */
   #reconsiderHead(queue: Queue): void {
     if (queue.head?.timestamp !== queue.turnMs || !this.#blocksEarlierRecords(queue, queue.head)) return;
+    this.#setTurn(queue, queue.pastMs);
+  }
+
+  #setTurn(queue: Queue, turnMs: number): void {
     const all = Array.from({ length: this.#filled.size }, () => this.#filled.poll()!);
-    queue.turnMs = queue.pastMs;
+    queue.turnMs = turnMs;
     for (const one of all) this.#filled.offer(one);
+  }
+
+  /** The time by which the first record of a topic takes its turn. */
+  turnOf(topic: string): number {
+    return this.#queues.get(topic)!.turnMs;
+  }
+
+  /** Makes the first record of this topic the next one, whatever its time. */
+  prefer(topic: string): void {
+    const queue = this.#queues.get(topic)!;
+    if (queue.head !== null && this.#filled.peek() !== queue) this.#setTurn(queue, -Infinity);
   }
 
   /** The record that `take` returns next. */

@@ -192,11 +192,11 @@ export class StreamTask {
     return new Promise((resolve) => this.#waiters.push(resolve));
   }
 
-  /** Processes the next record, as far as that needs no waiting. Returns null if there is none. @throws StreamsError */
+  /** Processes the next record, as far as that needs no waiting. Returns null if there is none, or a cache came first. @throws StreamsError */
   process(): InputRecord | null {
     this.#catchUp();
     const input = this.queues.peek();
-    if (input === null) return null;
+    if (input === null || this.#flushBefore(input.raw.topic)) return null;
     const source = this.#sources.get(input.raw.topic)!;
     this.#isPunctuating = false;
     this.#flushing = null;
@@ -317,6 +317,15 @@ export class StreamTask {
   readonly #retry: Retry = (error, attempts) =>
     isPassing(error) && !this.isAborted ? (this.#options.backOff?.(error, attempts, this.#aborting.signal) ?? null) : null;
 
+  /** Passes on one change that must come before the records of this topic. Returns false if there is none. */
+  #flushBefore(topic: string): boolean {
+    const stores = this.#options.flushedStores?.get(topic);
+    if (stores === undefined) return false;
+    const next = this.#caches.find(({ store, cache }) => cache.hasChanges && stores.includes(store));
+    if (next !== undefined) this.#runner.run(`changes of store ${next.store}`, () => next.cache.flush(1));
+    return next !== undefined;
+  }
+
   #onUnreadable(source: RunningNode, input: InputRecord): void {
     const attempts = (this.#failedReads.get(input.raw) ?? 0) + 1;
     this.#failedReads.set(input.raw, attempts);
@@ -421,6 +430,7 @@ export class StreamTask {
     return {
       changelogTopic,
       cache,
+      isUncached: this.#options.uncachedStores?.has(name),
       timeLimit: this.#options.timeLimit === undefined ? undefined : this.timeLimit,
       get journal() {
         return access.journal;
@@ -549,7 +559,10 @@ export class StreamTask {
       limitTime: (follower) =>
         follower === undefined
           ? this.timeLimit
-          : this.timeLimit.follow({ ...follower, emit: () => this.#punctuate(node, systemTimeMs(), () => follower.emit()) }),
+          : this.timeLimit.follow(
+              { ...follower, emit: () => this.#punctuate(node, systemTimeMs(), () => follower.emit()) },
+              this.#options.mixedNodes?.has(node.name) === true,
+            ),
       localTime: (store, ms) => timeOf(store, { ms }),
       change,
       get isDetached() {

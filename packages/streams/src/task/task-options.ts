@@ -79,6 +79,12 @@ export interface TaskOptions {
   readonly emitIntervalMs: number;
   /** What time must not pass; see `TimeLimit`. Default: it follows every timestamp. */
   readonly timeLimit?: 'wall-clock' | 'watermark';
+  /** The nodes behind a repartition. Their operators share their time with those of the other partitions. Default: none. */
+  readonly mixedNodes?: ReadonlySet<string>;
+  /** The stores that must pass on each change. Default: none. */
+  readonly uncachedStores?: ReadonlySet<string>;
+  /** By topic: the stores whose caches must be empty before a record of it is taken. Default: none. */
+  readonly flushedStores?: ReadonlyMap<string, readonly string[]>;
   /** After how many steps the work for one record is paused. Default 64. */
   readonly stepsAtOnce?: number;
   /** Whether the collector may only be used in the task's turns, because there can be a commit or no transaction in between. */

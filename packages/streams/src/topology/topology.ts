@@ -128,6 +128,10 @@ export class Topology {
   readonly globalStores: Set<string> = new Set();
   /** @internal The names that the DSL has chosen for stores and operators. A program can also pass a name of that form. */
   readonly generatedNames: Set<string> = new Set();
+  /** @internal The processors that join a stream with a table, each with the last node of its table and the stores that it reads. */
+  readonly tableJoins: { readonly name: string; readonly table: string; readonly stores: readonly string[] }[] = [];
+  /** @internal The subscription topics of joins by foreign key, each with the last node of its foreign table. */
+  readonly foreignTables: Map<string, string> = new Map();
   readonly defaultSerdes: DefaultSerdes;
 
   constructor(options: TopologyOptions = {}) {
