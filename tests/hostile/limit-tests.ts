@@ -142,6 +142,8 @@ export const limitTests: readonly (readonly [row: string, test: string, ...more:
   ['Streams: writes and results that a task holds for rollback, before it takes a record', 'packages/streams/test/rollback.test.ts > stop the input at 8 MiB'],
   ['Streams: writes and results that a task holds for rollback, within a record', 'packages/streams/test/rollback.test.ts > take effect above 32 MiB, and then a failure of their record stops the task'],
   ['Streams: results of an operator that a watermark releases in one transaction', 'packages/streams/test/time-limit.test.ts > releases a limited number of results at once'],
+  ["Streams: records of a repartition's partition that wait in memory for a join", 'packages/streams/test/join-order.test.ts > hold at most 4 MiB, and read the rest again'],
+  ['Streams: upstream partitions that a join merges by timestamp', 'packages/streams/test/join-order.test.ts > have marks that fit into the metadata of an offset, and hold for that offset only'],
   ['Streams: output that waits for async calls, with exactly-once', 'tests/simulation/streams-transactions.long.test.ts > held output is committed early at half of its limit'],
   ['Streams: keys of subscribed rows that a join by foreign key remembers in a task', 'packages/streams/test/table-joins.test.ts > a join by foreign key forgets its subscribed rows at 4 MiB, but not those that await a response'],
   ['Streams: retried calls whose `attempts` survive a restart of their task', 'packages/streams/test/record-failures.test.ts > only the latest calls are remembered'],
