@@ -92,6 +92,20 @@ describe('a first start on a topic that has lost its first records', () => {
   });
 
   test.each([
+    [0, 3],
+    [1, expect.stringContaining('incomplete')],
+  ])('with %i rows before a truncate event and a snapshot', async (rowsBefore, expected) => {
+    const { simulation, operator, admin, run } = await scene();
+    await simulation.complete(admin.createTopics([{ topic: 'changes', partitions: 1 }]));
+    const source = { db: 'shop', schema: 'public', table: 'orders' };
+    const event = (op: string, key: string | null) => ({ key, value: JSON.stringify({ op, source, after: key && { id: key } }) });
+    const records = [event('c', 'a'), event('c', 'b'), event('t', null), ...['c', 'd', 'e'].map((key) => event('r', key))];
+    await simulation.complete(new Producer(operator).sendBatch('changes', records));
+    await simulation.complete(admin.deleteRecords([{ topic: 'changes', partition: 0, beforeOffset: 2 - rowsBefore }]));
+    expect(await run((builder) => builder.table('changes', { store: 'rows' }))).toEqual(expected);
+  });
+
+  test.each([
     ['compact', 4],
     ['compact,delete', expect.stringContaining('incomplete')],
   ])('depends on cleanup.policy=%s', async (value, expected) => {

@@ -1,12 +1,14 @@
 /** Refuses to start if a table would lack rows, or if input was deleted before the application read it. */
 import { ErrorCode, type CommittedOffset } from '@millrace/network-client';
 import { StreamsError } from '../streams-error.js';
+import { readInput } from '../task/record-queues.js';
 import { changelogName } from '../task/stream-task.js';
 import type { Topology } from '../topology/topology.js';
+import { truncateEventOf } from '../truncation/truncate-event.js';
 import { acceptingOption, acceptsDeletion, gapsText, globalTopics, inputSource, isListed, type Gap } from './accepted-gaps.js';
 import { offsetResetOf } from './reset-offsets.js';
 import { connectedNodes, inputTopicsOf } from './store-roles.js';
-import { hasMembers, offsetLookup, offsetRanges, stableOffsets, type OffsetRange, type StateCheck } from './topic-records.js';
+import { findRecord, hasMembers, offsetLookup, offsetRanges, stableOffsets, type OffsetRange, type StateCheck } from './topic-records.js';
 
 const SNAPSHOT = 'let the producer send all rows again (with change data capture, send the signal execute-snapshot)';
 
@@ -72,7 +74,7 @@ export async function refuseDeletedInput(check: StateCheck, missing: readonly st
   // A reset commits offsets too, so only an existing changelog shows that a table has the rows before them.
   const lacksEarlierRows = ({ topic }: Gap): boolean =>
     tablesOf(topic).some((store) => beginsEmpty(store) || !offsets.some((offset) => offset.topic === topic));
-  const partial = await withoutCompacted(check, shortened.filter(lacksEarlierRows));
+  const partial = await withoutCompacted(check, await withoutTruncated(check, shortened.filter(lacksEarlierRows)));
   const behind = shortened
     .filter((gap) => !partial.gaps.includes(gap))
     .map((gap): RangeWithGap => ({ ...gap, from: committedIn(gap) ?? gap.to }))
@@ -100,6 +102,17 @@ export async function refuseDeletedInput(check: StateCheck, missing: readonly st
       : []),
   ];
   throw new StreamsError(sentences.join('. '));
+}
+
+/** A truncate event deletes all earlier rows, so a partition that begins with one lacks nothing. */
+async function withoutTruncated(check: StateCheck, gaps: readonly RangeWithGap[]): Promise<RangeWithGap[]> {
+  const left: RangeWithGap[] = [];
+  for (const gap of gaps) {
+    const first = await findRecord(check, [gap], () => true);
+    const event = first?.key === null ? truncateEventOf(await readInput(inputSource(check.topology, gap.topic)!, first)) : null;
+    if (event === null) left.push(gap);
+  }
+  return left;
 }
 
 /** Compaction keeps the latest row of each key. With `compact,delete`, retention deletes that row too. */
