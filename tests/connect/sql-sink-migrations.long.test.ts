@@ -141,15 +141,6 @@ function testMigrations(start: () => Promise<Database>): void {
     expect(await sql(database, `SELECT n FROM ${table}`)).toEqual([digits]);
   });
 
-  test('first advises rounding for a number without a schema, and then writes its cents', async () => {
-    await sql(database, 'CREATE TABLE money (id int PRIMARY KEY, n decimal(12,2))');
-    const sink = await driveSink(database, 'money');
-    const failure = await Promise.resolve(sink.put(record(1, { n: 40 + 19.99 }))).then(() => sink.skipped[0], String);
-    expect(failure).toMatch(/column n: .*would round.*Remedy: set rounding.enabled=true, or /s);
-    await (await driveSink(database, 'money', { 'rounding.enabled': 'true' })).put(record(1, { n: 40 + 19.99 }));
-    expect(await sql(database, 'SELECT n FROM money')).toEqual(['59.99']);
-  });
-
   test('warns once of a column that rounds values without a schema, and never changes it', async () => {
     await sql(database, 'CREATE TABLE loose (id int PRIMARY KEY, n float4)');
     const sink = await driveSink(database, 'loose', { 'rounding.enabled': 'true' });
@@ -426,6 +417,15 @@ describe.skipIf(missingPostgres !== null)(titled('PostgreSQL', missingPostgres),
     await sql(database, /run `(.*)`/.exec(sink.skipped[0]!)![1]!);
     await (await driveSink(database, 'serials')).put(record(1, { n: 6, a: 'z' }));
     expect(await sql(database, 'TABLE serials')).toEqual(['1|6|z']);
+  });
+
+  test('first advises rounding for a number without a schema, and then writes its cents', async () => {
+    await sql(database, 'CREATE TABLE money (id int PRIMARY KEY, n decimal(12,2))');
+    const sink = await driveSink(database, 'money');
+    const failure = await Promise.resolve(sink.put(record(1, { n: 40 + 19.99 }))).then(() => sink.skipped[0], String);
+    expect(failure).toMatch(/column n: .*would round.*Remedy: set rounding.enabled=true, or /s);
+    await (await driveSink(database, 'money', { 'rounding.enabled': 'true' })).put(record(1, { n: 40 + 19.99 }));
+    expect(await sql(database, 'SELECT n FROM money')).toEqual(['59.99']);
   });
 });
 
