@@ -132,7 +132,8 @@ export async function runWithGaps(seed: number): Promise<void> {
 
   async function change(): Promise<void> {
     await write();
-    for (const topic of ['rows', 'events']) if (random.below(3) === 0) await expire(topic);
+    // A deletion forces a reset, which would hide a wrong store that was added.
+    for (const topic of seed % 3 === 0 ? [] : ['rows', 'events']) if (random.below(3) === 0) await expire(topic);
     if (next !== null && random.below(6) === 0) await reset();
     const unused = Object.keys(additions).filter((store) => !stores.includes(store));
     if (unused.length > 0 && random.below(3) === 0) stores.push(unused[random.below(unused.length)]!);
