@@ -240,7 +240,7 @@ describe('a share worker without deadLetter', () => {
     }));
 });
 
-test.each([false, true])('a share worker warns of a call that hangs, but not of a long backoff: with dead letters %s', (hasDeadLetters) =>
+test.each([false, true])('a share worker reports a call that hangs, but not a long backoff: with dead letters %s', (hasDeadLetters) =>
   inScene({}, async (scene) => {
     await scene.worker();
     const worker = newWorker(scene, { maxPollIntervalMs: 10_000 });
@@ -255,6 +255,9 @@ test.each([false, true])('a share worker warns of a call that hangs, but not of 
     expect(linesWith(scene, 'MLR_SLOW_HANDLER')).toEqual([
       expect.stringContaining('offset 0 of t-0 is still running after maxPollIntervalMs=10000'),
     ]);
-    expect((await worker.health()).isHealthy).toBe(true);
+    expect(await worker.health()).toMatchObject({
+      problemCodes: ['RECORD_STUCK'],
+      problems: [expect.stringContaining('offset 0 of t-0 is still running')],
+    });
   }),
 );

@@ -38,7 +38,7 @@ export interface ConsumerOptions extends ClientOptions {
   sessionTimeoutMs?: number | undefined;
   /** The time between heartbeats. Only with the classic protocol. Default: 3000 ms. */
   heartbeatIntervalMs?: number | undefined;
-  /** A consumer that does not poll for this long leaves its group. Default: 300000 ms. */
+  /** A consumer that does not poll for this long leaves its group. In `run`, a longer call counts as stuck. Default: 300000 ms. */
   maxPollIntervalMs?: number | undefined;
   /** How much data the broker waits for before it responds to a fetch. Default: 1 byte. */
   fetchMinBytes?: number | undefined;

@@ -114,10 +114,10 @@ test.each([
   ['eachMessage', { eachMessage: ({ message }) => message.offset === 1 && never() }, 1],
   ['eachMessage by key', { recordsConcurrentlyProcessed: 5, eachMessage: ({ message }) => message.offset === 2 && never() }, 2],
   ['eachBatch', { eachBatch: never }, 0],
-])('warns once of a call that outlasts maxPollIntervalMs, and stays healthy: %s', async (_name, options, offset) => {
+])('warns once of a call that outlasts maxPollIntervalMs, and reports it as stuck: %s', async (_name, options, offset) => {
   const { slow, health } = await runFor(20_000, () => options, { maxPollIntervalMs: 5_000 });
   expect(slow).toEqual([expect.stringContaining(`the handler for offset ${offset} of t-0 is still running after maxPollIntervalMs=5000`)]);
-  expect(health.isHealthy).toBe(true);
+  expect(health.problemCodes).toEqual(['RECORD_STUCK']);
 });
 
 test.each([
@@ -133,4 +133,16 @@ test.each([
   });
   const { slow, commits } = await runFor(70_000, optionsOf, { maxPollIntervalMs: 5_000 });
   expect([slow.length, commits.at(-1)]).toEqual([warnings, 3]);
+});
+
+test.each([
+  ['has returned late', 15_000, {}],
+  ['is within its own limit', Infinity, { handlerTimeoutMs: 60_000 }],
+])('a consumer is healthy if its slow handler %s', async (_state, callMs, options) => {
+  const optionsOf = (world) => ({
+    ...options,
+    eachMessage: ({ message }) => (message.offset !== 1 ? undefined : callMs === Infinity ? never() : world.wait(callMs)),
+  });
+  const { health, slow } = await runFor(30_000, optionsOf, { maxPollIntervalMs: 10_000 });
+  expect([health.problemCodes, slow.length]).toEqual([[], 1]);
 });

@@ -82,7 +82,11 @@ export function recordStrategy(
       ends?.onRound();
       return true;
     },
-    problems: () => problemsOf([...runner.lanes.values()], transactions?.commitWait.stuckMs ?? null),
+    problems: () => [
+      // A call with a time limit cannot hang.
+      ...(parts.settings.handlerTimeoutMs === null ? slowCalls.problems : []),
+      ...problemsOf([...runner.lanes.values()], transactions?.commitWait.stuckMs ?? null),
+    ],
     onEnding() {
       for (const lane of runner.lanes.values()) runner.stop(lane, lane.highestBegun);
     },

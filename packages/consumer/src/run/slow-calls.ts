@@ -1,8 +1,8 @@
 /**
- * Warns of a handler call that outlasts `maxPollIntervalMs`. A run polls by itself, so nothing else would notice a call that hangs. One timer
+ * Reports a handler call that outlasts `maxPollIntervalMs`. A run polls by itself, so nothing else would notice a call that hangs. One timer
  * counts how often it finds each call unfinished, so a record costs neither a timer nor a look at the clock.
  */
-import { partitionText, type TopicPartition } from '@millrace/network-client';
+import { partitionText, type HealthProblem, type TopicPartition } from '@millrace/network-client';
 import type { Logger, Timers } from '@millrace/platform';
 import { warn } from '@millrace/platform/warnings';
 
@@ -39,6 +39,13 @@ export class SlowCalls {
     this.#checksInLimit = Math.max(MIN_CHECKS, Math.ceil(parts.limitMs / LONGEST_INTERVAL_MS));
   }
 
+  /** One problem for each partition, however many of its calls hang. */
+  get problems(): HealthProblem[] {
+    const slow = [...this.#parts.calls()].filter((call) => call.watchedOffset >= 0 && call.checks > this.#checksInLimit);
+    const byPartition = new Map(slow.toReversed().map((call) => [partitionText(call.state), call]));
+    return Array.from(byPartition.values(), (call) => ({ code: 'RECORD_STUCK', text: this.#textOf(call) }));
+  }
+
   begin(call: WatchedCall, offset: number): void {
     call.watchedOffset = offset;
     call.checks = 0;
@@ -60,7 +67,7 @@ export class SlowCalls {
   readonly #check = (): void => {
     this.#isScheduled = false;
     for (const call of this.#parts.calls()) {
-      if (call.watchedOffset < 0) continue;
+      if (call.watchedOffset < 0 || call.checks > this.#checksInLimit) continue;
       call.checks++;
       // The first check can come right after the call has begun, so it does not count.
       if (call.checks > this.#checksInLimit) this.#report(call);
@@ -69,15 +76,13 @@ export class SlowCalls {
   };
 
   #report(call: WatchedCall): void {
-    const { logger, limitMs, option = 'maxPollIntervalMs', advice = 'Set handlerTimeoutMs of run to limit each call' } = this.#parts;
+    const { logger, advice = 'Set handlerTimeoutMs of run to limit each call' } = this.#parts;
     const { topic, partition } = call.state;
-    const offset = call.watchedOffset;
-    this.end(call);
-    warn(
-      logger,
-      'MLR_SLOW_HANDLER',
-      `the handler for offset ${offset} of ${partitionText(call.state)} is still running after ${option}=${limitMs}, and may hang. ${advice}`,
-      { fields: { topic, partition, offset } },
-    );
+    warn(logger, 'MLR_SLOW_HANDLER', `${this.#textOf(call)}. ${advice}`, { fields: { topic, partition, offset: call.watchedOffset } });
+  }
+
+  #textOf({ state, watchedOffset }: WatchedCall): string {
+    const { limitMs, option = 'maxPollIntervalMs' } = this.#parts;
+    return `the handler for offset ${watchedOffset} of ${partitionText(state)} is still running after ${option}=${limitMs}, and may hang`;
   }
 }

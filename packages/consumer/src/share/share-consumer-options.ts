@@ -34,7 +34,7 @@ export interface ShareConsumerOptions extends ClientOptions {
   acknowledgementCommitCallback?: (results: readonly AcknowledgementResult[]) => void;
   /** The maximum number of records that one `poll` returns. Default: 500. */
   maxPollRecords?: number | undefined;
-  /** A consumer that does not poll for this long leaves its group. Default: 300000 ms. */
+  /** A consumer that does not poll for this long leaves its group. In `run`, a longer call counts as stuck. Default: 300000 ms. */
   maxPollIntervalMs?: number | undefined;
   /** How much data the broker waits for before it responds to a fetch. Default: 1 byte. */
   fetchMinBytes?: number | undefined;

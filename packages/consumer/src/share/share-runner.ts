@@ -88,7 +88,9 @@ export class ShareRunner {
 
   get problems(): HealthProblem[] {
     const running = Array.from(this.#running, ({ job }) => job);
-    return [this.#loneWait.problem, ...stuckJobs(this.intake.waiting, running)].filter((problem) => problem !== null);
+    // A call with a time limit cannot hang.
+    const slow = this.settings.handlerTimeoutMs === null ? this.#slowCalls.problems : [];
+    return [this.#loneWait.problem, ...slow, ...stuckJobs(this.intake.waiting, running)].filter((problem) => problem !== null);
   }
 
   /** Fills the free slots. A handler can pause its worker, so `mustYield` is asked before each job. @throws as `ShareFetcher.next` does */
