@@ -84,6 +84,10 @@ export class Commits {
     return this.transactions !== null;
   }
 
+  get isAutomatic(): boolean {
+    return (this.#settings.enableAutoCommit || this.isTransactional) && this.#settings.groupId !== null;
+  }
+
   /** The member as its commits name it. */
   get committer(): Committer {
     return this.#source.membership()?.committer ?? withoutMember;
@@ -94,9 +98,18 @@ export class Commits {
     await this.#commit(offsets, this.#settings.defaultApiTimeoutMs, false, signal);
   }
 
+  /** Commits offsets that are known when `lookup` ends, even if it fails. Later commits wait, so that this one cannot undo them. */
+  async commitAfter(lookup: Promise<void>, offsets: () => OffsetToCommit[], signal?: AbortSignal): Promise<void> {
+    const ended = lookup.catch(() => {}); // it is awaited again below
+    this.#open = null;
+    this.#last = this.#last.then(() => ended);
+    await this.enqueue({ offsets, signal });
+    await lookup;
+  }
+
   /** Commits if that is automatic, and if it is possible now. */
   async autoCommit(timeoutMs: number = this.#client.settings.requestTimeoutMs): Promise<void> {
-    if (!(this.#settings.enableAutoCommit || this.isTransactional) || this.#settings.groupId === null || this.mustWait) return;
+    if (!this.isAutomatic || this.mustWait) return;
     const { platform, settings } = this.#client;
     this.#nextAutoCommitMs = platform.clock.monotonic() + this.#settings.autoCommitIntervalMs;
     const committing = this.transactions?.commitPositions() ?? this.#commit(this.#source.consumed(), timeoutMs, true);

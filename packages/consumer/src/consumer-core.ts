@@ -1,6 +1,6 @@
 /** The consumer under our own API and that of kafkajs: its membership, positions, fetches, commit queue and run loop. */
-import { ClientMetrics, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
-import { ChangeSignal, TimeSlice } from '@millrace/network-client';
+import { ClientMetrics, partitionKey, type NetworkClient, type OffsetToCommit } from '@millrace/network-client';
+import { abortable, ChangeSignal, TimeSlice } from '@millrace/network-client';
 import type { Measurement } from '@millrace/platform';
 import { Assignment } from './assignment.js';
 import type { GroupMembershipOperation } from './call-options.js';
@@ -111,7 +111,14 @@ export class ConsumerCore {
     const { assigned, poller } = this;
     this.handlerOffsets = new HandlerOffsets({ ...parts, assigned });
     const subscribed = (): GroupMembership | null => (subscription.kind === 'none' ? null : membership());
-    this.departure = new Departure({ ...parts, assigned, poller, membership: subscribed, consumed: (states) => this.consumed(states) });
+    this.departure = new Departure({
+      ...parts,
+      assigned,
+      poller,
+      membership: subscribed,
+      consumed: (states) => this.consumed(states),
+      commitLast: () => this.#commitLast(),
+    });
   }
 
   /** The positions after the records that are known to be processed. Every commit that the application does not spell out has these. */
@@ -132,6 +139,19 @@ export class ConsumerCore {
     return next === undefined || next.offset >= state.position ? { offset: state.position, leaderEpoch: state.positionEpoch } : next;
   }
 
+  /** Commits where the seeks of these partitions lead, and none of the records that polls return meanwhile. */
+  commitSeeks(seeking: readonly PartitionState[], signal?: AbortSignal): Promise<void> {
+    const found = new Map<string, number>();
+    const lookup = this.positions.finishSeeks(seeking, ({ topic, partition, offset }) => found.set(partitionKey(topic, partition), offset));
+    const offsets = (): OffsetToCommit[] =>
+      this.consumed(seeking.filter(({ key }) => found.has(key))).map((consumed) => {
+        const { topic, partition } = consumed;
+        const offset = found.get(partitionKey(topic, partition))!;
+        return offset < consumed.offset ? { topic, partition, offset } : consumed;
+      });
+    return this.commits.commitAfter(abortable(signal, lookup), offsets, signal);
+  }
+
   /** The topics for the group; null outside of it. */
   groupTopics(): readonly string[] | null {
     const { kind, topics } = this.subscription;
@@ -145,7 +165,7 @@ export class ConsumerCore {
       await this.runs.release();
       if (departing !== null) await departing;
       if (this.departure.hasLeft) await this.departure.commitSought();
-      if (this.subscription.kind === 'partitions') await this.commits.autoCommit();
+      if (this.subscription.kind === 'partitions') await this.#commitLast();
       else await this.membership?.release();
     } catch (error) {
       this.#client.platform.logger.warn('the rebalance listener failed while closing', { error: (error as Error).message });
@@ -157,6 +177,13 @@ export class ConsumerCore {
       remains ? this.membership?.remain() : this.membership?.leave('the consumer is being closed', operation === 'leave_group'),
       this.fetcher.close(this.#client.settings.retryBackoffMaxMs),
     ]);
+  }
+
+  /** The last automatic commit of these partitions. The others do not wait for the lookup of a seek, because that can fail. */
+  async #commitLast(states: Iterable<PartitionState> = this.assigned.values()): Promise<void> {
+    const seeking = this.commits.isAutomatic ? [...states].filter(({ isSeeking }) => isSeeking) : [];
+    if (seeking.length > 0) await Promise.all([this.commits.autoCommit(), this.positions.awaitSeeks(seeking)]);
+    await this.commits.autoCommit();
   }
 
   #newMembership(): GroupMembership | null {
@@ -177,7 +204,7 @@ export class ConsumerCore {
       beforeListener: (states) => (waitsForPositions ? this.positions.waitFor(states, () => owner.isFinishing()) : null),
       beforeRevoke: async (states) => {
         await this.runs.release(states);
-        await this.commits.autoCommit();
+        await this.#commitLast(states);
         await this.commits.flush();
       },
       metrics: this.rebalances,

@@ -103,6 +103,11 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const going = [...this.#core.assigned.values()].filter(({ key }) => !wanted.has(key));
     // The next automatic commit would lack these partitions.
     if (going.length > 0) void this.#core.commits.autoCommit();
+    const seeking = this.#commitsByItself ? going.filter(({ isSeeking }) => isSeeking) : [];
+    if (seeking.length > 0)
+      this.#core
+        .commitSeeks(seeking)
+        .catch((error: Error) => this.#client.platform.logger.warn('offsets could not be committed', { error: error.message }));
     for (const state of going) {
       this.#core.handed.forget(state);
       this.#core.assigned.delete(state.key);
@@ -314,7 +319,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   }
 
   /**
-   * Commits these offsets, or all records that you have received: in a loop, up to its current one.
+   * Commits these offsets, or all records that you have received: in a loop, up to its current one. After a seek, it commits the new position.
    * @throws KafkaError; after REBALANCE_IN_PROGRESS, ILLEGAL_GENERATION and UNKNOWN_MEMBER_ID the partitions may belong to another member.
    * In a handler of `run`, it waits for a rebalance, and without offsets it leaves out the handler's own records, which may only be
    * in a buffer.
@@ -328,12 +333,20 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
     const offsets = hasOnlyOptions ? undefined : (first as readonly OffsetToCommit[] | undefined);
     if (offsets !== undefined) checkOffsets('commit', offsets);
     const signal = signalOf('commit', hasOnlyOptions ? first : second);
-    const { commits, departure, handlerOffsets, runs } = this.#core;
+    const { commits, departure, handlerOffsets, positions, runs } = this.#core;
     if (commits.isTransactional && runs.runner !== null) throw new TypeError('commit: the transactions of this run commit the offsets');
     if (offsets !== undefined) this.#core.handed.acceptUpTo(offsets);
     const call = handlerOffsets.calls.current;
-    if (departure.acceptsCommitOf(call)) return abortable(signal, departure.commit(offsets, signal));
-    await abortable(signal, handlerOffsets.commit(call, offsets ?? this.#acceptedOffsets(), signal));
+    const takesPositions = offsets === undefined && this.#settings.groupId !== null;
+    const seeking = takesPositions ? [...this.#partitions.values()].filter(({ isSeeking }) => isSeeking) : [];
+    // These commits have their own checks before they enter the queue, so they cannot keep a place in it.
+    const looksUpFirst = call !== undefined || departure.hasLeft;
+    if (seeking.length > 0 && looksUpFirst) await abortable(signal, positions.finishSeeks(seeking));
+    const committed = departure.acceptsCommitOf(call)
+      ? departure.commit(offsets, signal)
+      : handlerOffsets.commit(call, offsets ?? this.#acceptedOffsets(), signal);
+    if (seeking.length === 0 || looksUpFirst) return abortable(signal, committed);
+    await abortable(signal, Promise.all([committed, this.#core.commitSeeks(seeking, signal)]));
   }
 
   /** The committed offsets of these partitions. Those without one are left out. */
@@ -371,7 +384,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /** Moves these partitions, or all assigned ones, to their first offset. @throws TypeError before the first assignment */
   seekToBeginning(partitions: readonly TopicPartition[] = this.#allForSeek('seekToBeginning', 'earliest')): void {
     checkPartitions('seekToBeginning', partitions);
-    for (const partition of partitions) this.#sought(partition, 'seekToBeginning').resetTo('earliest');
+    for (const partition of partitions) this.#sought(partition, 'seekToBeginning').seekTo('earliest');
     this.#core.changed.raise();
   }
 
@@ -393,7 +406,7 @@ export class Consumer implements AsyncIterable<ConsumerRecord> {
   /** Moves these partitions, or all assigned ones, behind their last record. @throws TypeError before the first assignment */
   seekToEnd(partitions: readonly TopicPartition[] = this.#allForSeek('seekToEnd', 'latest')): void {
     checkPartitions('seekToEnd', partitions);
-    for (const partition of partitions) this.#sought(partition, 'seekToEnd').resetTo('latest');
+    for (const partition of partitions) this.#sought(partition, 'seekToEnd').seekTo('latest');
     this.#core.changed.raise();
   }
 

@@ -38,6 +38,8 @@ export class PartitionState {
   topicId: string | null = null;
   /** Where to begin if the position is not known; null: at the committed offset. */
   reset: AutoOffsetReset | null = null;
+  /** The application has chosen `reset`, so its commits must wait for the position. */
+  isSeeking = false;
   /** The lowest record that was rewound while the position was not known. The position that is found must not be after it. */
   rewound: Place | null = null;
   /** `autoOffsetReset` chooses the position because there is no committed offset. It holds until the first fetch response, or a seek. */
@@ -157,6 +159,7 @@ export class PartitionState {
     this.minLeaderEpoch = -1;
     this.outOfRange = null;
     this.reset = null;
+    this.isSeeking = false;
     this.isStarting = false;
     this.fetched = null;
     if (this.rewound === null || !this.hasPosition) return;
@@ -210,5 +213,11 @@ export class PartitionState {
     this.reset = reset;
     this.beganAtCommitted = false;
     this.committedOffset = -1;
+  }
+
+  /** A reset that the application has asked for. */
+  seekTo(reset: AutoOffsetReset): void {
+    this.resetTo(reset);
+    this.isSeeking = true;
   }
 }

@@ -9,6 +9,7 @@ import {
   type ClusterView,
   type CommittedOffset,
   type NetworkClient,
+  type OffsetResponse,
 } from '@millrace/network-client';
 import { withTimeout, type ChangeSignal } from '@millrace/network-client';
 import { warn } from '@millrace/platform/warnings';
@@ -93,7 +94,7 @@ export class Positions {
   /** Resolves when these partitions have positions. A partition without a leader must not hold up the others, so the wait is limited. */
   async waitFor(states: readonly PartitionState[], isOver: () => boolean): Promise<void> {
     const { clock, logger } = this.#client.platform;
-    const deadlineMs = clock.monotonic() + Math.min(LOOKUP_MS, this.#settings.maxPollIntervalMs / 2);
+    const deadlineMs = clock.monotonic() + this.#longestWaitMs;
     // The poll throws the failure of a lookup.
     while (this.#failure === null && !isOver()) {
       const missing = states.find((state) => this.#isStillMissing(state));
@@ -103,6 +104,29 @@ export class Positions {
       this.find();
       await this.#changed.wait(leftMs);
     }
+  }
+
+  /**
+   * Looks up where the seeks of these partitions lead, even if they are given up meanwhile. It needs no poll, and shares no failure with one.
+   * @throws KafkaError after `defaultApiTimeoutMs`
+   */
+  async finishSeeks(states: readonly PartitionState[], onFound?: (found: OffsetResponse) => void): Promise<void> {
+    for (const state of states) this.#former.add(state);
+    await this.#reset(states, onFound);
+  }
+
+  /** For the last automatic commit of these partitions, which must not hold up the group. Never rejects. */
+  async awaitSeeks(states: readonly PartitionState[], limitMs: number = this.#longestWaitMs): Promise<void> {
+    const { timers, logger } = this.#client.platform;
+    const lookup = this.finishSeeks(states).catch((error: Error) => error.message);
+    const error = await withTimeout(timers, limitMs, lookup, () => `no offset within ${limitMs} ms`);
+    const missing = states.find(({ isSeeking }) => isSeeking);
+    if (missing !== undefined)
+      logger.warn(`${partitionText(missing)}: the seek is not committed`, { group: this.#settings.groupId, error });
+  }
+
+  get #longestWaitMs(): number {
+    return Math.min(LOOKUP_MS, this.#settings.maxPollIntervalMs / 2);
   }
 
   async #find(missing: PartitionState[]): Promise<void> {
@@ -192,7 +216,7 @@ export class Positions {
   }
 
   /** Uses each response when it comes, so that a partition without one does not delay the others. */
-  async #reset(states: PartitionState[]): Promise<void> {
+  async #reset(states: readonly PartitionState[], onFound?: (found: OffsetResponse) => void): Promise<void> {
     const nowMs = this.#client.platform.clock.now();
     const resets = new Map(states.map((state) => [state.key, { state, reset: state.reset!, askedEpoch: this.#leaderEpochOf(state) }]));
     const questions = states.map((state) => ({
@@ -219,6 +243,7 @@ export class Positions {
           state.validatedEpoch = askedEpoch ?? this.#leaderEpochOf(state) ?? -1;
           if (reset !== 'earliest') this.onStartChosen();
         }
+        onFound?.(found);
         this.#endLookup([state]);
       },
     });

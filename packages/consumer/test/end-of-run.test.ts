@@ -183,3 +183,35 @@ test("a replay that stops and runs again does not skip to the group's old offset
     await consumer.close();
   });
 });
+
+test.each([
+  ['subscribe', 'awaited'],
+  ['subscribe', 'not awaited'],
+  ['assign', 'awaited'],
+])('with %s, close keeps a commit that skips a failed record and is %s', async (way, commit) => {
+  const world = new GroupWorld(1, 1);
+  const consumer = world.consumer({ logger: { debug() {}, info() {}, warn() {}, error() {} } });
+  if (way === 'assign') consumer.assign([at]);
+  else consumer.subscribe('t');
+  await world.run(async () => {
+    const eachMessage = ({ message }) => (message.offset === 7 ? Promise.reject(new Error('bad record')) : undefined);
+    await expect(consumer.run({ eachMessage, retries: 0 })).rejects.toThrow('bad record');
+    const committed = consumer.commit([{ ...at, offset: 8 }]);
+    if (commit === 'awaited') await committed;
+    await consumer.close();
+  });
+  expect(world.commits.at(-1)).toMatchObject({ offset: 8 });
+});
+
+test.each<[Partial<ConsumerOptions>, number, number[]]>([
+  [{}, 4, [4]],
+  [{}, 1, [1, 2, 3, 4]],
+  [manual, 4, [4]],
+  [manual, 1, [3, 4]],
+])('with %j and a commit of offset %i right after a run, the next run gets %j', (options, offset, expected) =>
+  afterRun(options, {}, async (world, consumer) => {
+    world.end = 5;
+    await consumer.commit([{ ...at, offset }]);
+    expect(await runFor(world, consumer)).toEqual(expected);
+  }),
+);

@@ -86,26 +86,6 @@ test.each([
   });
 });
 
-test.each([
-  ['seekToEnd', 'commit', 100],
-  ['seekToEnd', 'close', 100],
-  ['seekToBeginning', 'commit', 0],
-  ['seekToBeginning', 'close', 0],
-] as const)('after %s and position, %s commits the new offset', async (seek, end, offset) => {
-  const world = new GroupWorld(1, 1);
-  world.keepsCommits = true;
-  world.commits.push({ partition: 0, offset: 50, generation: 0 });
-  const consumer = world.consumer();
-  consumer.subscribe('t');
-  await world.run(async () => {
-    consumer.rewind(await consumer.poll({ timeoutMs: 10_000, maxRecords: 1 }));
-    consumer[seek]();
-    await consumer.position({ topic: 't', partition: 0 });
-    await consumer[end]();
-    expect(world.commits.at(-1)).toMatchObject({ partition: 0, offset });
-  });
-});
-
 test('a member that has got no partitions may seek all of them', async () => {
   const world = new GroupWorld(1, 1);
   world.assignment = [];

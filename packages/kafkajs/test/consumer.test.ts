@@ -512,3 +512,21 @@ test.each(['eachMessage', 'eachBatch'])('warns with a code if %s outlasts rebala
     message: expect.stringContaining('after rebalanceTimeout=400'),
   });
 });
+
+// kafkajs commits no offset for a partition without new messages, so such a partition looks like one that was added later.
+test.each([
+  [false, ['1:3']],
+  [true, ['1:0', '1:1', '1:2', '1:3']],
+])('with fromBeginning %s, a partition that lacks an offset beside others gives %j', async (fromBeginning, expected) => {
+  await using world = await startWorld(ours);
+  await world.topic('orders', 2, 3);
+  await world.admin.setOffsets({ groupId: 'billing', topic: 'orders', partitions: [{ partition: 0, offset: '3' }] });
+  const consumer = world.kept(world.kafka().consumer({ groupId: 'billing', maxWaitTimeInMs: 50 }));
+  await consumer.subscribe({ topic: 'orders', fromBeginning });
+  const seen = [];
+  await consumer.run({ eachMessage: async ({ partition, message }) => void seen.push(`${partition}:${message.offset}`) });
+  await until(async () => (await world.committed('orders'))[1] === '3');
+  await (await world.producer()).send({ topic: 'orders', messages: [{ partition: 1, value: 'new' }] });
+  await until(() => seen.includes('1:3'));
+  expect(seen).toEqual(expected);
+});

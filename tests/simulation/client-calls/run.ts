@@ -9,6 +9,7 @@ import { jobs } from './jobs.js';
 import { loops } from './loops.js';
 import { sends, transactions } from './producers.js';
 import { Scene } from './scene.js';
+import { seeks } from './seeks.js';
 import { starts } from './starts.js';
 
 const stories = [sends, transactions, group];
@@ -18,7 +19,7 @@ export async function runClientCalls(seed: number): Promise<number> {
   await warmUp();
   // Only our own API has `stopAtEnd` and loops, and that has the odd seeds.
   const story = seed % 8 === 7 ? jobs : seed % 8 === 1 ? loops : stories[seed % stories.length]!;
-  const checked = (await tell(seed, story)) + (await tell(seed, batches));
+  const checked = (await tell(seed, story)) + (await tell(seed, batches)) + (seed % 3 === 0 ? await tell(seed, seeks) : 0);
   // The kafkajs package has fewer choices in this story, so half of its seeds suffice.
   return seed % 4 === 0 ? checked : checked + (await tell(seed, starts));
 }

@@ -12,9 +12,10 @@ import type { GroupMembership } from '../group/group-membership.js';
 import type { RebalanceTrace } from '../group/rebalance-trace.js';
 import type { PartitionState } from '../partition-state.js';
 import type { Poller } from '../poller.js';
+import type { Positions } from '../positions.js';
 import type { HandlerCall } from './handler-offsets.js';
 import { countShortRuns, type RunEnd } from './stay-rules.js';
-import { Stay } from './stay.js';
+import { moveToCommit, Stay } from './stay.js';
 
 export { LEAVE_DELAY_MS } from './stay-rules.js';
 
@@ -30,10 +31,13 @@ export interface DepartureParts {
   readonly assigned: Assignment;
   readonly commits: Commits;
   readonly poller: Poller;
+  readonly positions: Positions;
   readonly rebalanceTrace: RebalanceTrace;
   /** Null unless the consumer has a subscription. */
   membership(): GroupMembership | null;
   consumed(states?: Iterable<PartitionState>): OffsetToCommit[];
+  /** An automatic commit that includes the seeks. Never rejects. */
+  commitLast(): Promise<void>;
 }
 
 export class Departure {
@@ -107,7 +111,7 @@ export class Departure {
       this.#stay = new Stay({ ...this.#parts, membership, run, leave: () => void this.#leave(membership) });
       if (!this.#stay.begin()) return this.#leave(membership);
     }
-    await commits.autoCommit();
+    await this.#parts.commitLast();
     await commits.flush();
     if (this.#wasTransactional) for (const state of assigned.values()) state.forgetPosition();
   }
@@ -157,7 +161,7 @@ export class Departure {
       state.rewound = former.rewound;
       if (!this.#sought.has(former)) state.former = former.hasPosition && !this.#wasTransactional ? former : null;
       else if (former.hasPosition) state.continueFrom(former);
-      else if (former.reset !== null) state.resetTo(former.reset);
+      else if (former.reset !== null) state.seekTo(former.reset);
     }
     if (states.length > 0) this.forget();
   }
@@ -165,8 +169,15 @@ export class Departure {
   /** Commits these offsets, or the positions at the end of the run. */
   async commit(given: readonly OffsetToCommit[] | undefined, signal?: AbortSignal): Promise<void> {
     if (this.hasLeft) return this.#commitWithoutMember(given, signal);
-    await this.#parts.commits.commit(given ?? this.#parts.consumed(), signal);
-    this.#stay?.onCommit(given ?? []);
+    const { assigned, commits, settings } = this.#parts;
+    const committed = commits.commit(given ?? this.#parts.consumed(), signal);
+    // An automatic commit can follow before the response.
+    for (const { topic, partition, offset } of given ?? []) {
+      const state = assigned.get(partitionKey(topic, partition));
+      if (state !== undefined && !this.#sought.has(state)) moveToCommit(state, offset, settings);
+    }
+    await committed;
+    this.#stay?.onCommit();
   }
 
   /** Only an empty group accepts this, so only offsets that have changed are sent. */
@@ -200,8 +211,10 @@ export class Departure {
 
   /** The automatic commit of `close` includes the seeks since the run. Never rejects. */
   async commitSought(): Promise<void> {
-    const { client, settings } = this.#parts;
+    const { client, settings, positions } = this.#parts;
     if (!this.hasLeft || !settings.enableAutoCommit) return;
+    const seeking = [...this.#sought].filter(({ isSeeking }) => isSeeking);
+    if (seeking.length > 0) await positions.awaitSeeks(seeking);
     await this.commit(this.#parts.consumed(this.#sought)).catch((error: Error) =>
       client.platform.logger.warn('offsets could not be committed', { group: settings.groupId, error: error.message }),
     );

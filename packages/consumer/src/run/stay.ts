@@ -63,13 +63,8 @@ export class Stay {
     this.#sought.add(state);
   }
 
-  onCommit(given: readonly OffsetToCommit[]): void {
+  onCommit(): void {
     this.#hasCommitted = true;
-    if (this.#reason === 'delay' || this.#timer === null) return;
-    for (const { topic, partition, offset } of given) {
-      const state = this.#parts.assigned.get(partitionKey(topic, partition));
-      if (state !== undefined) this.#move(state, offset);
-    }
   }
 
   /** Ends without leaving. `next` is what the consumer is about to do. */
@@ -154,20 +149,19 @@ export class Stay {
       if (state === undefined || offset === state.committedOffset) continue;
       state.committedOffset = offset;
       // The offsets of the first response can be old, such as those ahead of a replay.
-      if (this.#hasLookedUp && !runsAgain(this.#parts.run)) this.#move(state, offset);
+      if (this.#hasLookedUp && !runsAgain(this.#parts.run) && !this.#sought.has(state)) moveToCommit(state, offset, this.#parts.settings);
     }
     this.#hasLookedUp = true;
-  }
-
-  /** A member that has left goes on at a late commit. One that has waited for it must too, or its automatic commit would undo it. */
-  #move(state: PartitionState, offset: number): void {
-    if (this.#sought.has(state) || offset === state.position) return;
-    // Manual commits can lag behind a run, so an earlier offset does not ask for its records again.
-    if (offset > state.position || this.#parts.settings.enableAutoCommit) state.seek(offset);
   }
 
   #leave(): void {
     this.end('leave');
     this.#parts.leave();
   }
+}
+
+/** A member that has left goes on at a late commit. One that stays must too, or its automatic commit would undo it. */
+export function moveToCommit(state: PartitionState, offset: number, { enableAutoCommit }: ConsumerSettings): void {
+  // Manual commits can lag behind a run, so an earlier offset does not ask for its records again.
+  if (offset > state.position || (offset < state.position && enableAutoCommit)) state.seek(offset);
 }

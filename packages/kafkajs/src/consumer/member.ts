@@ -162,7 +162,7 @@ export class Member implements RunStrategy {
       this.commits.noteResolved(state, offset);
       this.commits.sought.add(state);
       if (offset >= 0) state.seek(offset);
-      else state.resetTo(offset === EARLIEST ? 'earliest' : 'latest');
+      else state.seekTo(offset === EARLIEST ? 'earliest' : 'latest');
     }
     if (hasSought) void this.#commitOrWarn();
     this.#core.changed.raise();
@@ -236,6 +236,7 @@ export class Member implements RunStrategy {
   async onReleased(): Promise<void> {
     this.#commitStarts();
     await this.#commitOrWarn();
+    await this.#commitSeeks();
     await this.#core.commits.flush();
     if (this.#isRunning) this.#group.onRebalance(this.#core.membership!.memberId);
   }
@@ -298,6 +299,15 @@ export class Member implements RunStrategy {
         this.#startCommits--;
         this.#core.changed.raise();
       });
+  }
+
+  /** No further poll may come to find the offset of a seek to the start or the end. */
+  async #commitSeeks(): Promise<void> {
+    if (!this.#parts.run.rules.isAutomatic) return;
+    const seeking = [...this.#core.assigned.values()].filter(({ isSeeking }) => isSeeking);
+    if (seeking.length > 0) await this.#core.positions.awaitSeeks(seeking, FAREWELL_MS);
+    // The lookup of a poll can also have ended during the last commit.
+    if (this.commits.sought.size > 0 && this.commits.takeMoves()) await this.#commitOrWarn();
   }
 
   #commitOrWarn(): Promise<void> {
