@@ -41,6 +41,7 @@ class TypedSerializer extends KafkaRequestSerializer {
   }
 }
 
+const messageFields: ReadonlySet<string> = new Set(['key', 'value', 'headers', 'partition', 'timestamp']);
 const deserializer = new KafkaRequestDeserializer();
 const plainSerializer = new PlainSerializer();
 const typedSerializer = new TypedSerializer();
@@ -94,6 +95,12 @@ function headersOf(record: MessageProcessing['message']): Record<string, unknown
 /** `metadata` has the headers that the dispatch hook of NestJS 12 adds. */
 export function recordOf(topic: string, data: unknown, metadata: object | undefined, typed: TypedTopic | undefined): ProducerRecord {
   const message = (typed === undefined ? plainSerializer : typedSerializer).serialize(data) as OutgoingMessage;
+  // Early releases of NestJS 11 take any object with a key or a value for a message. Later ones write this object as the value.
+  const dropped = Object.keys(message).find((field) => !messageFields.has(field));
+  if (dropped !== undefined)
+    throw new TypeError(
+      `emit: NestJS takes this object for a message, and would drop its property ${dropped}. To send all of it, wrap it: { value: object }`,
+    );
   const { key = null, value, partition = null, timestamp = null } = message;
   const headers = Object.entries({ ...metadata, ...message.headers }).flatMap(([name, values]) =>
     [values].flat().map((one) => [name, one ?? null] as const),

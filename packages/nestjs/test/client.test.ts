@@ -3,8 +3,9 @@ import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { Logger, Module } from '@nestjs/common';
 import { NestFactory } from '@nestjs/core';
 import { ClientsModule } from '@nestjs/microservices';
+import { KafkaRequestSerializer } from '@nestjs/microservices/serializers/kafka-request.serializer.js';
 import { lastValueFrom } from 'rxjs';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { MillraceClient } from '../src/index.js';
 import { logged, settings } from './application.js';
 
@@ -39,6 +40,18 @@ test('emit writes a tombstone only for the value null', async () => {
   await lastValueFrom(client.emit('uploads', { value: { key: 'uploads/a.png' } }));
   await lastValueFrom(client.emit('uploads', { key: 'a', value: null }));
   expect(await broker.readRecords({ topic: 'uploads' })).toMatchObject([{ valueText: '{"key":"uploads/a.png"}' }, { value: null }]);
+});
+
+test('emit drops no property of an object with a value', async () => {
+  const client = newClient();
+  await lastValueFrom(client.emit('readings', { sensor: 'a', value: 1 }));
+  // NestJS 11.0 returns such an object as the message.
+  const serialize = vi.spyOn(KafkaRequestSerializer.prototype, 'serialize').mockReturnValueOnce({ sensor: 'b', value: '2', headers: {} });
+  await expect(lastValueFrom(client.emit('readings', { sensor: 'b', value: 2 }))).rejects.toThrow('would drop its property sensor');
+  serialize.mockRestore();
+  await lastValueFrom(client.emit('readings', { value: { sensor: 'b', value: 2 } }));
+  const records = await broker.readRecords({ topic: 'readings' });
+  expect(records.map(({ valueText }) => valueText)).toEqual(['{"sensor":"a","value":1}', '{"sensor":"b","value":2}']);
 });
 
 test('emit refuses a Uint8Array, and writes the bytes of a Buffer', async () => {
