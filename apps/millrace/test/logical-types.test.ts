@@ -138,7 +138,11 @@ test.each(seeds({ short: 2, full: 100 }))(
         2,
       ),
     );
-    expect((await produce(schema, typed)).stored).toEqual(meant.map(hex));
+    expect((await produce(schema, typed, '--logical-types', 'text')).stored).toEqual(meant.map(hex));
+
+    // Without a flag, all types but a decimal in quotes are read in both forms.
+    const unquoted = typed.map((line) => line.replaceAll(/"(-?\d+\.\d\d)"/g, '$1'));
+    expect((await produce(schema, unquoted)).stored).toEqual(meant.map(hex));
 
     const values = [...meant, ...rows(2).map((row) => record(row, 2))];
     const source = await produce(
@@ -155,31 +159,25 @@ test.each(seeds({ short: 2, full: 100 }))(
   120_000,
 );
 
-test('warns once about decimals that could be bytes, and prints them as text on request', async () => {
-  const { complaints, print } = await produce(price, ['"12.30"', '"1.5"', '1e3', '9999999999999999.99']);
-  expect(complaints).toEqual([expect.stringContaining('"12.30" is read as a number, not as the bytes of 2112952860.64')]);
+test('reads numbers without a flag, and prints decimals as text on request', async () => {
+  const { complaints, print } = await produce(price, ['12.30', '1.5', '1e3', '"9999999999999999.99"']);
+  expect(complaints).toEqual([]);
   expect(await print('--logical-types', 'text')).toEqual(['"12.30"', '"1.50"', '"1000.00"', '"9999999999999999.99"']);
 });
 
-test("reads digits as bytes in a consumer's JSON line and with Confluent's reader", async () => {
-  expect((await produce(price, ['{"value":"1","valueSchemaId":1}'], '--json')).stored).toEqual(['31']);
+test("reads digits as bytes with Confluent's reader", async () => {
   expect((await produce(price, ['"1"'], '--line-reader', 'AvroMessageReader')).stored).toEqual(['31']);
 });
 
-test('reads digits as bytes in a dump that has other decimals as bytes', async () => {
-  expect(await produce(price, ['"\\u0004Î"', '"12"', '"1"'])).toMatchObject({
-    stored: ['04ce', '3132', '31'],
-    complaints: [expect.stringContaining('"12" is read as the bytes of 125.94')],
-  });
-  expect(await produce(price, ['"\\u0001"', '"1.5"'])).toMatchObject({
-    stored: ['01', '312e35'],
-    complaints: [expect.stringContaining('"1.5" is read as the bytes of 32230.93')],
-  });
-});
-
-test('reads ahead if a dump begins with digits', async () => {
-  expect((await produce(price, ['"2"', '"7"', '"\\u0004Î"', '"1"'])).stored).toEqual(['32', '37', '04ce', '31']);
-  expect((await produce(price, ['1', '"2"', '"7"', '3'])).stored).toEqual([expect.stringMatching(/^line 2: .*could be a number/)]);
+test.each([
+  ['alone', ['"1.5"'], [], ['312e35'], ['0096']],
+  ['after an escaped one', ['"\\u0001"', '"1.5"'], [], ['01', '312e35'], ['01', '0096']],
+  ["in a consumer's JSON line", ['{"value":"1.5","valueSchemaId":1}'], ['--json'], ['312e35'], ['0096']],
+])('does not guess what a decimal in quotes means %s', async (_where, lines, flags, asBytes, asText) => {
+  const stored = async (...more) => (await produce(price, lines, ...flags, ...more)).stored;
+  expect(await stored()).toEqual([expect.stringMatching(`^line ${lines.length}: .*could be a number, or the bytes of 32230.93`)]);
+  expect(await stored('--logical-types', 'avro')).toEqual(asBytes);
+  expect(await stored('--logical-types', 'text')).toEqual(asText);
 });
 
 test.each([

@@ -29,8 +29,6 @@ export interface LogicalReading {
   readonly form: LogicalForm | ((decimal: AmbiguousDecimal) => LogicalForm);
   /** The JSON as it was written, because parsing loses the escapes. */
   readonly source: string;
-  /** Called for a decimal whose bytes nobody would type, which shows that a program printed the input. */
-  readonly onBytes?: () => void;
 }
 
 const allLogicalTypes = avroTypeOptions({});
@@ -65,9 +63,7 @@ export function logicalJson(logical: LogicalValue, base: AvroBase, form: Logical
 /** The value to store. Undefined if the JSON is in Avro's JSON encoding. @throws ValueError */
 export function logicalBase(logical: LogicalValue, json: Json, reading: LogicalReading): AvroBase | undefined {
   try {
-    if (isReadable(logical, json, reading)) return baseOfReadable(logical, json);
-    if (isDecimal(logical) && typeof json === 'string' && /[^ -~]/.test(json)) reading.onBytes?.();
-    return undefined;
+    return isReadable(logical, json, reading) ? baseOfReadable(logical, json) : undefined;
   } catch (error) {
     throw new ValueError([], `cannot read ${writeJson(json).slice(0, 100)} as ${logical.name}: ${messageOf(error)}`, error);
   }

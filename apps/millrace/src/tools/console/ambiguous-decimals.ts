@@ -2,28 +2,18 @@
 import type { AmbiguousDecimal, LogicalForm } from '@millrace/serde/internal';
 
 const ADVICE = "Give --logical-types text for numbers, or --logical-types avro for Avro's JSON encoding";
-const UNDECIDED = 'it could be a number, or the bytes of';
 
-/** Whether a line failed only because nothing shows yet which form the input has. */
-export function isUndecided(error: unknown): boolean {
-  return error instanceof Error && error.message.includes(UNDECIDED);
+/** A wrong amount cannot be taken back. `consume` prints such bytes as escapes, so its output never comes here. */
+export function refuseDecimal({ asBytes }: AmbiguousDecimal): never {
+  throw new RangeError(`it could be a number, or the bytes of ${asBytes}. ${ADVICE}, or write a number without quotes`);
 }
 
-/**
- * Input that a program printed has bytes. Bytes often look like "7" but hardly ever like "12.30", so in other input the second is a number,
- * and the first is an error, because a wrong amount cannot be taken back.
- *
- * @returns a function whose `isPrinted` says that the line comes from a consumer, or is meant for Confluent's reader
- */
-export function decimalChooser(warn: (line: string) => void): (decimal: AmbiguousDecimal, isPrinted: boolean) => LogicalForm {
-  const warned = new Set<LogicalForm>();
-  return ({ text, asBytes }, isPrinted) => {
-    if (!isPrinted && !/^[+-]?\d+\.\d+(?:e[+-]?\d+)?$/i.test(text))
-      throw new RangeError(`${UNDECIDED} ${asBytes}. ${ADVICE}, or write a number without quotes`);
-    const form = isPrinted ? 'avro' : 'text';
-    const chosen = form === 'text' ? `a number, not as the bytes of ${asBytes}` : `the bytes of ${asBytes}, not as a number`;
-    if (!warned.has(form)) warn(`The decimal "${text}" is read as ${chosen}. ${ADVICE}.`);
-    warned.add(form);
-    return form;
+/** Confluent's reader takes only Avro's JSON encoding, so its scripts mean bytes. */
+export function confluentDecimals(warn: (line: string) => void): (decimal: AmbiguousDecimal) => LogicalForm {
+  let hasWarned = false;
+  return ({ text, asBytes }) => {
+    if (!hasWarned) warn(`The decimal "${text}" is read as the bytes of ${asBytes}, not as a number. ${ADVICE}.`);
+    hasWarned = true;
+    return 'avro';
   };
 }

@@ -7,7 +7,6 @@ import { recordCounter } from '../../cli/progress.js';
 import { oneLine } from '../../cli/one-line.js';
 import { ToolError, type Tool } from '../../cli/tool.js';
 import { readSchemaFile } from '../schema/schema-type.js';
-import { isUndecided } from './ambiguous-decimals.js';
 import { consoleProducerOptions, producerCommand, type ConsoleProducerOptions } from './console-producer-options.js';
 import { linesOf, type Line } from './input-lines.js';
 import { recordOfJsonLine, type PartEncoder } from './json-line.js';
@@ -17,9 +16,6 @@ import { plainSerializers } from './serializers.js';
 
 /** Reading pauses while this many records are not acknowledged. */
 const MAX_UNACKNOWLEDGED = 10_000;
-/** How far the tool reads ahead to decide about an ambiguous decimal. */
-const MAX_HELD_LINES = 1_000;
-const MAX_HELD_BYTES = 16 * 1024 * 1024;
 
 export const consoleProducerTool: Tool = {
   run: async (args, io) => connectAndProduce(consoleProducerOptions(args, io), io),
@@ -173,39 +169,16 @@ export async function produceLines(
 
 async function* lineRecords(options: ConsoleProducerOptions, io: ToolIo, encoders: Encoders): AsyncGenerator<RecordToSend> {
   const prompt = (): void => void (io.isTerminal && io.write('>'));
-  /** The first of these has an ambiguous decimal. A later line may show that the input has decimals as bytes. */
-  let held: { line: Line; number: number }[] = [];
-  let heldBytes = 0;
   let number = 0;
-  const attempt = (line: Line, at: number): Promise<RecordToSend | Error> =>
-    encodeLine(line, at, options, encoders).catch((error: Error) => error);
   prompt();
   for await (const line of linesOf(io.input)) {
     if (++number === 1 && Buffer.from(line.slice(0, 4)).toString() === 'Obj\u0001')
       io.err('The input looks like an Avro container file, but is read as lines. To send its records, add --avro-container.');
     if (options.reader.otherKeySeparator !== undefined)
       options = { ...options, reader: withChosenSeparator(line, number, options.reader, io) };
-    if (isSkipped(line, options, encoders)) {
-      prompt();
-      continue;
-    }
-    const record = await attempt(line, number);
-    if (held.length === 0 && !(record instanceof Error)) {
-      yield record;
-      prompt();
-      continue;
-    }
-    held.push({ line, number });
-    heldBytes += line.length;
-    const first = held.length === 1 ? record : await attempt(held[0]!.line, held[0]!.number);
-    if (isUndecided(first) && !io.isTerminal && held.length < MAX_HELD_LINES && heldBytes < MAX_HELD_BYTES) continue;
-    if (first instanceof Error) throw first;
-    for (const one of held) yield await encodeLine(one.line, one.number, options, encoders);
-    held = [];
-    heldBytes = 0;
+    if (!isSkipped(line, options, encoders)) yield await encodeLine(line, number, options, encoders);
+    prompt();
   }
-  // The input has ended undecided, so this throws the error of the line.
-  for (const one of held) yield await encodeLine(one.line, one.number, options, encoders);
 }
 
 /** A blank line is a record only where a value may be any text. */

@@ -42,12 +42,8 @@ async function plainJson(bytes: Uint8Array | null, deserialize: Deserializer, re
 /** How the producer writes a key or a value. */
 export interface PartEncoder {
   readonly kind: 'string' | 'plain' | 'schema';
-  /** `line` is the JSON line that the text is a part of, and whether a consumer has printed it. */
-  encode(
-    text: string,
-    messageName?: string,
-    line?: { source: string; isPrinted: boolean },
-  ): string | Uint8Array | Promise<Uint8Array | null>;
+  /** `source` is the JSON line that the text is a part of. */
+  encode(text: string, messageName?: string, source?: string): string | Uint8Array | Promise<Uint8Array | null>;
 }
 
 export async function recordOfJsonLine(line: string, encoders: Readonly<Record<'key' | 'value', PartEncoder>>): Promise<RecordToSend> {
@@ -72,11 +68,7 @@ async function partOf(
   const message = record.get(`${part}Message`);
   if (encoder.kind === 'schema' && json instanceof Map && json.size === 1 && json.has('base64') && !record.has(`${part}SchemaId`))
     throw new ToolError(`the ${part} is bytes in base64, which need no schema: give --${part}-format string`);
-  if (encoder.kind === 'schema')
-    return encoder.encode(writeJson(json), typeof message === 'string' ? message : undefined, {
-      source,
-      isPrinted: record.has(`${part}SchemaId`),
-    });
+  if (encoder.kind === 'schema') return encoder.encode(writeJson(json), typeof message === 'string' ? message : undefined, source);
   if (record.has(`${part}SchemaId`))
     throw new ToolError(
       `the ${part} was written with a schema: give --schema-registry and --${part}-format avro, json or protobuf. A profile with a registry needs only the format`,

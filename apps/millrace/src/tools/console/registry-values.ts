@@ -13,7 +13,7 @@ import { oneLine } from '../../cli/one-line.js';
 import { refuseNewComments } from '../schema/key-comments.js';
 import { naming } from '../schema/schema-call.js';
 import { ToolError } from '../../cli/tool.js';
-import { decimalChooser } from './ambiguous-decimals.js';
+import { confluentDecimals, refuseDecimal } from './ambiguous-decimals.js';
 import type { SchemaFlags, SchemaFormat } from './console-producer-options.js';
 import type { Deserializer } from './deserializers.js';
 import type { PartEncoder } from './json-line.js';
@@ -56,14 +56,8 @@ export async function registrySerializer(
 ): Promise<PartEncoder['encode']> {
   const registry = await connect(access);
   const encode = await jsonTextEncoder({ registry, part }, topic, await chosenSchema(registry, `${topic}-${part}`, flags));
-  const choose = decimalChooser(warn);
-  let hasBytes = false;
-  return (text, messageName, line) =>
-    encode(text, messageName, {
-      form: flags.logicalTypes ?? ((decimal) => choose(decimal, hasBytes || flags.hasConfluentReader || line?.isPrinted === true)),
-      source: line?.source ?? text,
-      onBytes: () => void (hasBytes = true),
-    });
+  const form = flags.logicalTypes ?? (flags.hasConfluentReader ? confluentDecimals(warn) : refuseDecimal);
+  return (text, messageName, source = text) => encode(text, messageName, { form, source });
 }
 
 /** Registers the schema of an Avro container file, and returns its values as records. */
