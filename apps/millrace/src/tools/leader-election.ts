@@ -1,5 +1,5 @@
 /** `kafka-leader-election`: makes preferred replicas the leaders again, or elects any replica. */
-import type { Admin, TopicPartition, ItemResult } from '@millrace/admin';
+import type { Admin, TopicPartition } from '@millrace/admin';
 import { resultsOf } from '@millrace/admin/internal/results-of';
 import { InvalidArgumentError, type Command } from 'commander';
 import { withAdmin } from '../cli/cluster.js';
@@ -13,12 +13,17 @@ import { byTopicAndPartition } from '../cli/topic-filter.js';
 
 type ElectionType = 'preferred' | 'unclean';
 
+interface Outcome extends TopicPartition {
+  readonly error: Error | null;
+}
+
 export interface LeaderElectionOptions extends CommonOptions {
   electionType: ElectionType;
   topic?: string;
   partition?: number;
   allTopicPartitions?: true;
   pathToJsonFile?: string;
+  force?: true;
   'admin.config'?: string;
 }
 
@@ -40,7 +45,8 @@ function electionCommand(io: ToolIo): Command {
     .option('--topic <name>', 'the topic of the partition')
     .option('--partition <number>', 'the partition', wholeNumber)
     .option('--all-topic-partitions', 'all partitions that need an election')
-    .option('--path-to-json-file <file>', 'a file with partitions: {"partitions":[{"topic":"a","partition":0}]}');
+    .option('--path-to-json-file <file>', 'a file with partitions: {"partitions":[{"topic":"a","partition":0}]}')
+    .option('--force', 'elect an empty replica, which deletes the records of the replicas that are down');
 }
 
 function electionType(text: string): ElectionType {
@@ -68,12 +74,16 @@ export function leaderElectionOptions(args: readonly string[], io: ToolIo): Lead
 /** Returns the exit code: 1 if a partition got no leader. */
 export async function electLeaders(options: LeaderElectionOptions, admin: Admin, io: ToolIo): Promise<number> {
   const { electionType: type } = options;
-  const results = (await resultsOf(admin.electLeaders(type, chosenPartitions(options, io)))).toSorted(byTopicAndPartition);
+  const chosen = chosenPartitions(options, io);
+  const { allowed, refused } =
+    type === 'unclean' && options.force !== true ? await withoutEmptyReplicas(chosen, admin, io) : { allowed: chosen, refused: [] };
+  const held = allowed?.length === 0 && refused.length > 0 ? [] : await resultsOf(admin.electLeaders(type, allowed));
+  const results = [...held, ...refused].toSorted(byTopicAndPartition);
   const notNeeded = results.filter(({ error }) => error?.name === 'ELECTION_NOT_NEEDED');
   const elected = results.filter(({ error }) => error === null);
   const failed = results.filter(({ error }) => error !== null && error.name !== 'ELECTION_NOT_NEEDED');
   if (options.json) {
-    const error = (result: ItemResult): string | null => (result.error === null ? null : oneLine(result.error));
+    const error = (result: Outcome): string | null => (result.error === null ? null : oneLine(result.error));
     printJson(
       io,
       results.map((result) => ({ topic: result.topic, partition: result.partition, elected: result.error === null, error: error(result) })),
@@ -87,6 +97,30 @@ export async function electLeaders(options: LeaderElectionOptions, admin: Admin,
     io.out(`Error completing leader election (${kind}) for partition: ${topic}-${partition}: ${oneLine(error)}`);
   if (failed.length > 0) throw new ToolError(`${failed.length} replica(s) could not be elected`);
   return 0;
+}
+
+/** A user who may elect leaders need not be allowed to describe topics, so a failed check only warns. */
+async function withoutEmptyReplicas(
+  chosen: TopicPartition[] | null,
+  admin: Admin,
+  io: ToolIo,
+): Promise<{ allowed: TopicPartition[] | null; refused: Outcome[] }> {
+  // The rules would delay --help.
+  const { keyOf, offlinePartitions } = await import('./empty-replicas.js');
+  const offline = await offlinePartitions(admin, chosen).catch((error: unknown) => {
+    io.err(`WARN: Cannot check whether the running replicas are empty: ${oneLine(error)}`);
+    return [];
+  });
+  const refused = offline
+    .filter(({ awaited }) => awaited.length > 0)
+    .map(({ topic, partition, awaited }) => {
+      const remedy = `Start broker ${awaited.join(' or ')}, or add --force to give up all records of the partition`;
+      return { topic, partition, error: new ToolError(`every running replica is empty. ${remedy}`) };
+    });
+  if (refused.length === 0) return { allowed: chosen, refused };
+  const keys = new Set(refused.map(keyOf));
+  const allowed = (chosen ?? offline).filter((one) => !keys.has(keyOf(one))).map(({ topic, partition }) => ({ topic, partition }));
+  return { allowed, refused };
 }
 
 /** Null means all partitions. */
