@@ -519,20 +519,26 @@ test('the help begins with the short commands', async () => {
   expect((await millrace('kafka-topics.sh --help')).out).not.toContain('<topic>');
 });
 
-test('groups reset does not rewind the repartition topic of a Streams application unasked', async () => {
-  const names = ['tally-input', 'tally-words-repartition'];
+test.each([
+  ['tally', 'words-repartition'],
+  ['joiner', 'owner-subscription-registration-topic'],
+])('groups reset does not rewind the Streams application %s in its topic %s unasked', async (group, internal) => {
+  const names = [`${group}-input`, `${group}-${internal}`];
   await create(...names);
   await admin.alterConsumerGroupOffsets(
-    'tally',
+    group,
     names.map((topic) => ({ topic, partition: 0, offset: 7 })),
   );
   const offsets = async () =>
-    (await admin.listConsumerGroupOffsets('tally'))
+    (await admin.listConsumerGroupOffsets(group))
       .toSorted((one, other) => one.topic.localeCompare(other.topic))
       .map(({ offset }) => offset);
-  const refused = await millrace('groups reset tally --to-earliest --execute');
+  const refused = await millrace(`groups reset ${group} --to-earliest --execute`);
   expect([refused, await offsets()]).toEqual([{ code: 1, out: '', err: expect.stringContaining('streams-application-reset') }, [7, 7]]);
-  expect([(await millrace('groups reset tally --topic tally-input --to-earliest --execute')).code, await offsets()]).toEqual([0, [0, 7]]);
+  expect([(await millrace(`groups reset ${group} --topic ${names[0]} --to-earliest --execute`)).code, await offsets()]).toEqual([
+    0,
+    [0, 7],
+  ]);
 });
 
 test("consume skips aborted records and starts a new group at the beginning, unlike Kafka's tool", async () => {

@@ -7,6 +7,7 @@ export { missingVoters } from './node-checks.js';
 export {
   type GroupPosition,
   firstUnfinished,
+  isRepartitionTopicOf,
   resetCount,
   type ResetEffect,
   resetEffects,

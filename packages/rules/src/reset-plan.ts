@@ -99,6 +99,11 @@ export function firstUnfinished({ offset, lag }: Pick<GroupPosition, 'offset' | 
   return lag === 0 ? Math.max(offset, end) : offset;
 }
 
+/** Whether the topic is named like one through which this group, as a Streams application, passes records to itself. */
+export function isRepartitionTopicOf(groupId: string, topic: string): boolean {
+  return topic.startsWith(`${groupId}-`) && /-repartition$|-subscription-(registration|response)(-\d+)?-topic$/i.test(topic);
+}
+
 /** Such as `at most 5`. */
 export function resetCount(effects: readonly ResetEffect[], name: 'skipped' | 'repeated'): string {
   const total = effects.reduce((sum, effect) => sum + effect[name], 0);

@@ -1,6 +1,6 @@
 /** `millrace groups reset`. Unlike Kafka's tools, it fails whenever it has no offsets to set. */
 import type { Admin } from '@millrace/admin';
-import { resetCount, resetEffects, sharePositions } from '@millrace/rules';
+import { isRepartitionTopicOf, resetCount, resetEffects, sharePositions } from '@millrace/rules';
 import { describedConsumerGroups } from '../cli/admin-results.js';
 import type { ToolIo } from '../cli/io.js';
 import { ToolError } from '../cli/tool.js';
@@ -51,7 +51,7 @@ export async function resetGroup(groupId: string, type: string, options: GroupsO
 
 /** With the classic protocol, a Streams application is a consumer group. It would process its repartitioned records a second time. */
 function refuseRepartitionTopics(groupId: string, partitions: readonly { readonly topic: string }[]): void {
-  const found = partitions.find(({ topic }) => topic.startsWith(`${groupId}-`) && topic.endsWith('-repartition'));
+  const found = partitions.find(({ topic }) => isRepartitionTopicOf(groupId, topic));
   if (found === undefined) return;
   throw new ToolError(
     `Group '${groupId}' reads ${found.topic}, which is named like an internal topic of Streams. ` +

@@ -1,5 +1,5 @@
 /** Shows what new offsets of a group would skip and repeat, and sets exactly those. */
-import { resetCount } from '@millrace/rules';
+import { isRepartitionTopicOf, resetCount } from '@millrace/rules';
 import { useState } from 'react';
 import type { ConfirmedReset, GroupDetails, ResetPreview, ResetRequest } from '../../api.js';
 import { resetOffsets } from '../../commands.js';
@@ -27,7 +27,8 @@ const hints: Partial<Record<ResetRequest['to'], string>> = {
 };
 
 export function ResetDialog({ group, onClose }: { group: GroupDetails; onClose: () => void }) {
-  const [topics, setTopics] = useState(group.topics.slice(0, 1));
+  // A Streams application would process the records of a repartition topic twice.
+  const [topics, setTopics] = useState(group.topics.filter((topic) => !isRepartitionTopicOf(group.groupId, topic)).slice(0, 1));
   const [to, setTo] = useState<ResetRequest['to']>('earliest');
   const [value, setValue] = useState('');
   const needsValue = to === 'offset' || to === 'time' || to === 'shift';

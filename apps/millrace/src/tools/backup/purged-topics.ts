@@ -4,9 +4,8 @@
  */
 import { isScheduleTopic } from '@millrace/config/schedule-topics';
 import { partitionKey } from '@millrace/network-client';
+import { isRepartitionTopicOf } from '@millrace/rules';
 import type { Position } from './manifest.js';
-
-const repartitionSuffix: RegExp = /-repartition$|-subscription-(registration|response)(-\d+)?-topic$/i;
 
 /** Returns the first offset that a restore needs of each such partition, by `partitionKey`. */
 export function neededOffsets(positions: readonly Position[]): ReadonlyMap<string, number> {
@@ -14,5 +13,5 @@ export function neededOffsets(positions: readonly Position[]): ReadonlyMap<strin
 }
 
 function isOfOwnTopic({ group, topic }: Position): boolean {
-  return topic === group ? isScheduleTopic(topic) : topic.startsWith(`${group}-`) && repartitionSuffix.test(topic);
+  return topic === group ? isScheduleTopic(topic) : isRepartitionTopicOf(group, topic);
 }
