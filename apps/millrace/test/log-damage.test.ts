@@ -108,3 +108,20 @@ test('names the replicas that cannot append', async () => {
   freeBytes.mockRestore();
   await expect.poll(tool, { timeout: 60_000 }).toBe('0 No running broker knows of damage.');
 });
+
+test('says that a broker may have more replicas that cannot append than it lists', async () => {
+  expectLoggedErrors(...ofFullDisks);
+  await using cluster = await startPatientCluster(1, {});
+  const { logs } = cluster.nodes[0].running.node;
+  await using admin = new Admin({ bootstrapServers: cluster.bootstrapServers, logLevel: 'silent' });
+  await admin.createTopics([{ topic: 'orders', partitions: 101 }]);
+  await expect.poll(() => Array.from({ length: 101 }, (_, partition) => logs.get('orders', partition))).not.toContain(undefined);
+  const { files, space } = logs.get('orders', 0);
+  const freeBytes = vi.spyOn(files, 'freeBytes').mockReturnValue({ total: 2 ** 30, usable: 2 ** 20 });
+  expect(space.take(2 ** 25, false)).toBe(false);
+  const io = fakeIo();
+  await runTool(['log-damage', '--bootstrap-server', cluster.bootstrapServers], io);
+  freeBytes.mockRestore();
+  expect(io.printed().match(/cannot append/g)).toHaveLength(100);
+  expect(io.complaints).toEqual([expect.stringContaining('Broker 1 lists only its first 100')]);
+});

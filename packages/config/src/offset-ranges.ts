@@ -14,6 +14,8 @@ export const UNWRITABLE_PARTITIONS_ENTRY = 'millrace.log.unwritable.partitions';
 export const STRAY_DIRECTORIES_ENTRY = 'millrace.log.stray.directories';
 /** On request: what slows the node down, such as its disk, as a JSON list of clauses. */
 export const SLOWNESS_ENTRY = 'millrace.slowness';
+/** A broker lists at most this many ranges, replicas or paths in an entry, because old versions of the response limit a value to 32 KiB. */
+export const MAX_LISTED = 100;
 
 export interface PartitionOffsets {
   readonly topic: string;
@@ -48,4 +50,10 @@ export function reportedDamage(
 /** The names of the partitions that a broker has described as unwritable. */
 export function reportedUnwritable(entries: readonly { readonly name: string; readonly value: string | null }[]): string[] {
   return entries.find(({ name }) => name === UNWRITABLE_PARTITIONS_ENTRY)?.value?.split(',') ?? [];
+}
+
+/** Whether the broker may have more damaged ranges or unwritable replicas than it has described. */
+export function hasFullList(entries: readonly { readonly name: string; readonly value: string | null }[]): boolean {
+  const lists = [DAMAGED_OFFSETS_ENTRY, UNREPAIRABLE_OFFSETS_ENTRY, UNWRITABLE_PARTITIONS_ENTRY];
+  return entries.some(({ name, value }) => lists.includes(name) && value !== null && value.split(',').length >= MAX_LISTED);
 }

@@ -1,5 +1,5 @@
 /** Full and failed disks, and damaged logs. */
-import { formatOffsetRange, reportedDamage, reportedUnwritable, STRAY_DIRECTORIES_ENTRY } from '@millrace/config/offset-ranges';
+import { formatOffsetRange, MAX_LISTED, reportedDamage, reportedUnwritable, STRAY_DIRECTORIES_ENTRY } from '@millrace/config/offset-ranges';
 import { type ClusterFacts, isOnFailedDisk, machineOf, valueOf } from './cluster-facts.js';
 import { type Finding, named, remedy } from './finding.js';
 
@@ -90,7 +90,7 @@ function unwritableReplicas(facts: ClusterFacts): Finding[] {
         check: 'disks',
         severity: 'error',
         title: `Broker ${id}`,
-        detail: `its replicas of ${named(partitions)} cannot append, because their disk is full`,
+        detail: `its replicas of ${named(partitions, MAX_LISTED)} cannot append, because their disk is full`,
         advice: 'Enlarge the disk or its quota, or lower the retention of the largest topics.',
         remedy: remedy('To find them:', ['log-dirs', '--describe', '--broker-list', id]),
         nodeIds: [nodeId],
@@ -108,7 +108,7 @@ export function strayDirectories(facts: ClusterFacts): Finding[] {
         check: 'disks',
         severity: 'warning',
         title: `Broker ${machineOf(facts, nodeId)}`,
-        detail: `stray directories take up space that no retention frees: ${named(paths)}`,
+        detail: `stray directories take up space that no retention frees: ${named(paths, MAX_LISTED)}`,
         advice:
           'Usually their partition was deleted or moved while the broker was down. If no topic lacks records, delete them. The broker can keep running.',
         nodeIds: [nodeId],

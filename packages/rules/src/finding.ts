@@ -61,8 +61,10 @@ export function remedy(introduction: string, ...commands: readonly Arguments[]):
 
 const MAX_NAMED = 5;
 
-export function named(names: readonly (string | number)[]): string {
-  return names.slice(0, MAX_NAMED).join(', ') + (names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : '');
+/** @param limit the most names that their source lists */
+export function named(names: readonly (string | number)[], limit: number = Infinity): string {
+  const rest = ` and ${names.length >= limit ? 'at least ' : ''}${names.length - MAX_NAMED} more`;
+  return names.slice(0, MAX_NAMED).join(', ') + (names.length > MAX_NAMED ? rest : '');
 }
 
 export function counted(count: number, noun: string): string {

@@ -113,3 +113,12 @@ test('without an active controller, the advice also serves controllers that run 
       'Check that a majority of the controllers run and reach each other, and start those that are down. If they run, look in their logs for a slow disk or a lack of CPU. No command can help until a controller is active.',
   });
 });
+
+test.each([
+  [99, 'and 94 more'],
+  [100, 'and at least 95 more'],
+])('a list of %i replicas on a full disk ends with "%s"', (length, rest) => {
+  const names = Array.from({ length }, (_, partition) => `a-${partition}`);
+  const brokers = [broker(1, [setting('millrace.log.unwritable.partitions', names.join(','))])];
+  expect(findings({ brokers }).map(({ detail }) => detail)).toContainEqual(expect.stringContaining(`a-4 ${rest} cannot append`));
+});

@@ -4,6 +4,8 @@ import type { Admin } from '@millrace/admin';
 import { resultsOf } from '@millrace/admin/internal/results-of';
 import {
   formatOffsetRange,
+  hasFullList,
+  MAX_LISTED,
   type PartitionOffsets,
   parseOffsetRange,
   reportedDamage,
@@ -55,6 +57,8 @@ export const logDamageTool: Tool = {
     await withAdmin(options, io, async (admin) => {
       const reports = ranges === undefined ? await reportsOf(admin) : [];
       const damage = ranges === undefined ? damageIn(reports) : await skip(admin, ranges, decisions, options.force === true);
+      for (const { broker } of reports.filter(({ entries }) => hasFullList(entries)))
+        io.err(`WARN: Broker ${broker} lists only its first ${MAX_LISTED} ranges or replicas of each kind, and may have more.`);
       if (options.json) return printJson(io, damage);
       if (damage.length === 0) io.out('No running broker knows of damage.');
       for (const one of damage) {

@@ -14,6 +14,7 @@ import {
 import {
   DAMAGED_OFFSETS_ENTRY,
   formatOffsetRange,
+  MAX_LISTED,
   SLOWNESS_ENTRY,
   STRAY_DIRECTORIES_ENTRY,
   UNDECIDED_TRANSACTIONS_ENTRY,
@@ -62,8 +63,6 @@ interface Check {
 /** `grantedBy` has the operations on the cluster that allow a report, besides DescribeConfigs. */
 type Report = (State | Check) & { readonly grantedBy: 'everybody' | readonly number[] };
 
-/** Old versions of the response limit a value to 32 KiB. */
-const MAX_LISTED = 100;
 const MAX_TIMEOUT_MS = 60_000;
 const { ALTER, CLUSTER_ACTION, DESCRIBE } = AclOperation;
 
