@@ -128,6 +128,18 @@ test('skips the failure of a table only if a dead-letter topic keeps the records
   await expect.poll(() => taskOf('lost')).toEqual(['RUNNING', expect.stringMatching(/^Not delivered: topic lost: .*Remedy: add it$/)]);
 });
 
+test.each([
+  ['default', {}, [['__connect.errors.topic', 'default']]],
+  ['bare', { 'errors.deadletterqueue.context.headers.enable': 'false' }, []],
+])('a %s dead letter has the headers that its connector allows', async (name, more, expected) => {
+  const topic = `${name}.dead`;
+  await send(name, 'bad');
+  await startSink(name, { 'errors.deadletterqueue.topic.name': topic, ...more });
+  await expect.poll(() => broker.readRecords({ topic }).catch(() => [])).toHaveLength(1);
+  const [{ headers }] = await broker.readRecords({ topic });
+  expect(headers.map(({ key, value }) => [key, Buffer.from(value!).toString()])).toEqual(expected);
+});
+
 test('shows that a sink waits for its target', async () => {
   await send('waiting', 'good');
   await startSink('waiting');

@@ -2,7 +2,7 @@
  * Hides fields of records from some roles. Masking follows decoding and precedes all else, so that lists, searches and exports never
  * have the value.
  */
-import { isScheduleTopic, targetOf } from '@millrace/config/schedule-topics';
+import { isScheduleTopic, scheduleTopicOfPending, targetOf } from '@millrace/config/schedule-topics';
 import { parseJsonFile, writeJson } from '@millrace/text';
 import { roles, type Role } from './api.js';
 import { fieldPaths } from './field-paths.js';
@@ -20,8 +20,6 @@ interface Rule {
   readonly show: Paths | null;
 }
 
-/** A scheduler keeps its pending records in the topic that has the name of its schedule topic and this suffix. */
-const PENDING_SUFFIX = '-pending-changelog';
 const wholePart: PartMasks = { hidden: [], shown: [[]] };
 
 export class Masks {
@@ -49,7 +47,7 @@ export class Masks {
     if (rules.length === 0) return null;
     const headers = partMasks(rules, 'headers');
     // A pending record has its key, its value and its headers in one binary value.
-    if (names.some(isPendingTopic)) return { key: wholePart, value: wholePart, headers };
+    if (names.some((name) => scheduleTopicOfPending(name) !== null)) return { key: wholePart, value: wholePart, headers };
     return { key: partMasks(rules, 'key'), value: partMasks(rules, 'value'), headers };
   }
 
@@ -65,12 +63,8 @@ export class Masks {
 
 /** Scheduled records wait in other topics than the one that they are for. */
 function withScheduleTarget(topic: string): string[] {
-  const requests = isPendingTopic(topic) ? topic.slice(0, -PENDING_SUFFIX.length) : topic;
+  const requests = scheduleTopicOfPending(topic) ?? topic;
   return isScheduleTopic(requests) ? [topic, targetOf(requests)] : [topic];
-}
-
-function isPendingTopic(topic: string): boolean {
-  return topic.endsWith(PENDING_SUFFIX) && isScheduleTopic(topic.slice(0, -PENDING_SUFFIX.length));
 }
 
 function partMasks(rules: readonly Rule[], part: keyof TopicMasks): PartMasks | null {

@@ -1,6 +1,6 @@
 /** Masks follow a record into the topics to which Millrace itself copies it. */
 import { Kafka } from '@millrace/client';
-import { Scheduler } from '@millrace/streams';
+import { json, KafkaStreams, Scheduler, StreamsBuilder } from '@millrace/streams';
 import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
 import { HIDDEN } from '../src/api.js';
@@ -8,6 +8,7 @@ import { type Fixture, startFixture } from './record-fixture.js';
 
 const masks = JSON.stringify([
   { topics: ['*.cards'], fields: ['value.card'] },
+  { topics: ['listed-*'], fields: ['value.card'] },
   { topics: ['by-key'], fields: ['key'] },
   { topics: ['by-header'], fields: ['headers.token'] },
 ]);
@@ -86,6 +87,34 @@ test.each([
   await using scheduler = new Scheduler({ topic, bootstrapServers: fixture.bootstrapServers, logLevel: 'silent' });
   await scheduler.start();
   await expectMasked(`${topic}-millrace-schedule-pending-changelog`, 1);
+});
+
+test('a dead letter of a sink connector has the masks of the topic in its header', async () => {
+  const topic = await fixture.create('dlq.sink');
+  await fixture.producer.send({ topic, value: VALUE, headers: { '__connect.errors.topic': 'sink.cards' } });
+  await expectMasked(topic, 1);
+});
+
+test.each([
+  ['listed', true],
+  ['unlisted', false],
+])('the Streams application %s has masks in its dead letters, and in its internal topics: %s', async (applicationId, isMasked) => {
+  const topic = await fixture.create(`${applicationId}.cards`);
+  const deadLetterTopic = await fixture.create(`dlq.${applicationId}`);
+  await fixture.producer.sendBatch(
+    topic,
+    [VALUE, VALUE.slice(0, -1)].map((value) => ({ key: 'a', value })),
+  );
+  const builder = new StreamsBuilder();
+  builder.stream(topic, { value: json() }).repartition({ name: 'moved' }).toTable({ store: 'kept' });
+  const options = { applicationId, deadLetterTopic, bootstrapServers: fixture.bootstrapServers, logLevel: 'silent' } as const;
+  await using application = new KafkaStreams(builder.build(), options);
+  await application.start();
+  await expectMasked(deadLetterTopic, 1);
+  for (const internal of [`${applicationId}-moved-repartition`, `${applicationId}-kept-changelog`]) {
+    await expect.poll(() => exported(internal, 'ada')).toMatch(secret);
+    expect(secret.test(await exported(internal, 'vera')), internal).toBe(!isMasked);
+  }
 });
 
 knownBug('a dead letter without room for its origin has the masks of its topic', 'dlq.tight: expected', async () => {

@@ -2,6 +2,9 @@
 import { valueText } from './options.js';
 
 const SUFFIX = '-millrace-schedule';
+/** The store in which a scheduler keeps its pending records. */
+export const PENDING_STORE = 'pending';
+const PENDING_SUFFIX = `-${PENDING_STORE}-changelog`;
 /** The name of the scheduler's changelog is the longest, and must fit into Kafka's 249 characters. */
 const targetNames = /^[\w.-]{1,213}$/;
 
@@ -19,4 +22,14 @@ export function targetOf(scheduleTopic: string): string {
 
 export function isScheduleTopic(topic: string): boolean {
   return topic.endsWith(SUFFIX);
+}
+
+/** The changelog of the scheduler's store. */
+export function pendingTopicOf(scheduleTopic: string): string {
+  return scheduleTopic + PENDING_SUFFIX;
+}
+
+/** The schedule topic whose pending records are in this topic. Null for any other topic. */
+export function scheduleTopicOfPending(topic: string): string | null {
+  return topic.endsWith(SUFFIX + PENDING_SUFFIX) ? topic.slice(0, -PENDING_SUFFIX.length) : null;
 }

@@ -258,7 +258,7 @@ export const sinkOptions: typeof connectorOptions &
     order: 8,
     width: 'MEDIUM',
     displayName: 'Enable Error Context Headers',
-    doc: 'Whether headers with the reason are added to skipped records.',
+    doc: 'Whether headers with the reason are added to skipped records. Unless it is set, they get only the name of their topic.',
   },
 };
 

@@ -14,12 +14,15 @@ import { waitOutOutage, type TaskId, type TaskServices } from './task.js';
 
 const HEADER_PREFIX = '__connect.errors.';
 const FACTOR = 'errors.deadletterqueue.topic.replication.factor';
+const CONTEXT = 'errors.deadletterqueue.context.headers.enable';
 const SUBJECT = 'dead letters';
 
 export class DeadLetters {
   readonly #producer: Producer;
   readonly #topic: string;
   readonly #hasContext: boolean;
+  /** The console masks a dead letter by the name of its topic, so that is left out only on request. */
+  readonly #namesTopic: boolean;
   readonly #id: TaskId;
   readonly #services: TaskServices;
   readonly #signal: AbortSignal;
@@ -43,7 +46,8 @@ export class DeadLetters {
       ...connectorClientOptions<ProducerOptions>('producer', producerOptionTable, config, services),
     });
     this.#topic = options['errors.deadletterqueue.topic.name'].trim();
-    this.#hasContext = options['errors.deadletterqueue.context.headers.enable'];
+    this.#hasContext = options[CONTEXT];
+    this.#namesTopic = !(CONTEXT in config);
     this.#id = id;
     this.#services = services;
     this.#signal = signal;
@@ -55,7 +59,7 @@ export class DeadLetters {
   async write(record: ConsumerRecord, error: Error, progress: Progress): Promise<void> {
     await this.#ready;
     const { topic, partition, offset, key, value, headers } = record;
-    const context = this.#hasContext ? this.#context(record, error, progress) : { origin: {}, reason: {} };
+    const context = this.#hasContext ? this.#context(record, error, progress) : { origin: this.#namesTopic ? { topic } : {}, reason: {} };
     // It gets the present time: with that of an old original, retention would delete it at once.
     const omitted = await sendWhatFits({ key, value, headers, prefix: HEADER_PREFIX, ...context }, (parts) =>
       waitOutOutage(this.#services, this.#signal, SUBJECT, () => this.#producer.send({ topic: this.#topic, ...parts })),

@@ -3,6 +3,7 @@
  * record when it reads that request. So it has read each earlier cancellation, however large the backlog is. And each delivery commits an
  * offset, which the group refuses if another instance has taken over.
  */
+import { PENDING_STORE } from '@millrace/config/schedule-topics';
 import type { Platform } from '@millrace/platform';
 import { logFailure } from '@millrace/platform/log-failure';
 import { WarningLimit } from '@millrace/platform/warnings';
@@ -22,7 +23,6 @@ import { Topology } from '../topology/topology.js';
 import { bufferOf, PendingRecords, REFUSED, WAITING, type PendingRecord, type QueuedRecord } from './pending-records.js';
 import type { TargetTopic } from './target-topic.js';
 
-export const STORE = 'pending';
 const CHECK_INTERVAL_MS = 100;
 /** A request for a delivery is sent again after this time, because it can be lost. */
 const RESEND_MS = 500;
@@ -75,7 +75,10 @@ export class Delivery {
       .addSource('requests', scheduleTopicOf(topic), { ...raw, offsetReset: 'earliest' })
       .addProcessor('scheduler', (context: Context) => this.#processor(context), 'requests')
       .setBuffers('scheduler', true)
-      .addStateStore(keyValueStore({ name: STORE, ...raw, caching: false, logConfig: { 'max.message.bytes': '1048588' } }), 'scheduler')
+      .addStateStore(
+        keyValueStore({ name: PENDING_STORE, ...raw, caching: false, logConfig: { 'max.message.bytes': '1048588' } }),
+        'scheduler',
+      )
       .addSink('target', topic, { key: bytes(), value: valueAndHeaders, partitioner }, 'scheduler');
   }
 
@@ -87,7 +90,7 @@ export class Delivery {
 
   #processor(context: Context): Processor<Uint8Array | null, Uint8Array | null> {
     if (!context.taskId.endsWith('_0')) return { process: () => this.#skip(context, new Error('expected partition 0')) };
-    const pending = (this.pending = new PendingRecords(context.getStateStore(STORE)));
+    const pending = (this.pending = new PendingRecords(context.getStateStore(PENDING_STORE)));
     context.schedule(CHECK_INTERVAL_MS, 'wall-clock-time', () => void this.#requestDelivery(pending));
     return {
       process: (request) => this.#process(context, pending, request),

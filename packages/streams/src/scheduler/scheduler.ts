@@ -1,6 +1,7 @@
 /** Runs the delivery of scheduled records, and looks after the topics that it needs. */
 import { Admin } from '@millrace/admin';
 import { checkOptions, type OptionTable } from '@millrace/config/options';
+import { pendingTopicOf } from '@millrace/config/schedule-topics';
 import { checkHealth, clientOptionTable, clientSettings, mbeanValue, NetworkClient } from '@millrace/network-client';
 import type { ClientOptions, Health, HealthOptions } from '@millrace/network-client';
 import { logFailure } from '@millrace/platform/log-failure';
@@ -10,7 +11,7 @@ import { ensureScheduleTopic, scheduleTopicOf } from '@millrace/producer/interna
 import { KafkaStreams } from '../runtime/kafka-streams.js';
 import { withProblems } from '../runtime/streams-health.js';
 import { StreamsError } from '../streams-error.js';
-import { Delivery, STORE } from './delivery.js';
+import { Delivery } from './delivery.js';
 import { watchMemory } from './memory-watch.js';
 import { WAITING } from './pending-records.js';
 import { TargetTopic } from './target-topic.js';
@@ -188,7 +189,7 @@ export class Scheduler {
     const topic = this.#scheduleTopic;
     await ensureScheduleTopic(this.#network, topic, TOPIC_TIMEOUT_MS);
     return this.#network.retry(`describing topic '${topic}'`, TOPIC_TIMEOUT_MS, async () => {
-      const [requests, changelog] = await this.#admin.describeTopics([topic, `${topic}-${STORE}-changelog`]);
+      const [requests, changelog] = await this.#admin.describeTopics([topic, pendingTopicOf(topic)]);
       if (requests!.error !== null) throw requests!.error;
       const [fewer, more] = [requests!, changelog!].sort((left, right) => left.partitions.length - right.partitions.length);
       const count = more!.partitions.length;
