@@ -38,6 +38,8 @@ export type Step =
   | { readonly action: 'stop source' | 'resume source' | 'restart sink' }
   /** PostgreSQL logs the deletes of a table only from then on. */
   | { readonly published: string }
+  /** PostgreSQL cannot publish this table. The status must name it, and the other tables must go on, however long that lasts. */
+  | { readonly unpublished: string }
   /** The copy must become equal to these tables. */
   | { readonly tables: readonly Table[] };
 
@@ -119,7 +121,26 @@ export class Application {
     this.#backfill(model);
     if (this.#random.below(2) === 0) useGeneratedFields(this);
     if (this.#random.below(3) === 0) useLogTable(this);
+    this.#disturbOneTable();
     return this.#storyAfter(setup);
+  }
+
+  /** Routine work on one table: a backup and a wider key in PostgreSQL, and the loss of a partition in the others. */
+  #disturbOneTable(): void {
+    if (this.dialect === 'mysql') {
+      if (this.#random.below(2) === 0) return;
+      this.hidesDeletes = true;
+      return usePartitionedTable(this);
+    }
+    const id: Column = { name: 'id', type: 'int', isRequired: true, role: 'serial' };
+    const table = this.createTable([id], [id]);
+    const backup = this.newName('backup');
+    this.run(`CREATE TABLE ${backup} AS SELECT * FROM ${table.name}`);
+    this.compareAsIs([table]);
+    this.#steps.push({ unpublished: backup });
+    this.#widenKey(table);
+    this.insert(table);
+    this.compareAsIs([table]);
   }
 
   #storyAfter(setup: readonly string[]): Story {

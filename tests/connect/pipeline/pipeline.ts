@@ -26,6 +26,10 @@ const POLL_MS = 60;
 /** Only a failing seed waits this long. */
 const PATIENCE_MS = 90_000;
 
+const HOUR_MS = 3_600_000;
+/** The subject of the note that asks for `truncate.rewritten.tables`. */
+const QUESTION = 'keys of ';
+
 /** A row in this table shows how far the source has read its log. */
 const MARKS = 'table_marks';
 
@@ -59,6 +63,7 @@ export async function startServices(offsetsFile: string) {
   });
   const platform = nodePlatform();
   const warnings: string[] = [];
+  const skippedMs = new Map<string, number>();
   const worker = await startWorker({
     platform: { ...platform, logger: recording(platform.logger, warnings) },
     properties: {
@@ -69,8 +74,8 @@ export async function startServices(offsetsFile: string) {
       listeners: 'http://127.0.0.1:0',
     },
     connectors: [
-      postgresCdcSource,
-      debeziumPostgresSource,
+      skippingTime(postgresCdcSource, skippedMs),
+      skippingTime(debeziumPostgresSource, skippedMs),
       mysqlCdcSource,
       debeziumMysqlSource,
       debeziumMariadbSource,
@@ -87,7 +92,17 @@ export async function startServices(offsetsFile: string) {
     await registry.stop();
     await broker.stop();
   };
-  return { bootstrapServers, registry, worker, admin, producer, warnings, stop };
+  return { bootstrapServers, registry, worker, admin, producer, warnings, skippedMs, stop };
+}
+
+/** @param skippedMs how far the clock of each source is ahead, by its name */
+function skippingTime(source, skippedMs: ReadonlyMap<string, number>) {
+  const read = (context) => {
+    const { platform, config } = context;
+    const monotonic = () => platform.clock.monotonic() + (skippedMs.get(config['name']) ?? 0);
+    return source.read({ ...context, platform: { ...platform, clock: { now: () => platform.clock.now(), monotonic } } });
+  };
+  return { ...source, read };
 }
 
 function recording(logger, warnings: string[]) {
@@ -147,10 +162,12 @@ export class Pipeline {
       if ('sql' in step) await this.#source.query(step.sql);
       else if ('tables' in step) await this.#untilEqual(step.tables);
       else if ('published' in step) await this.#untilPublished(step.published);
+      else if ('unpublished' in step) await this.#leaveUnpublished(step.unpublished);
       else if (step.action === 'restart sink') await this.#restart(`${name}-sink`);
       else if (step.action === 'stop source') await this.#stop(`${name}-source`);
       else await this.#call('PUT', `/${name}-source/resume`);
     }
+    await this.#repairUntil(async () => !(await this.#hasQuestion()));
   }
 
   get #topics(): string[] {
@@ -182,8 +199,8 @@ export class Pipeline {
       ...converters,
       'topic.prefix': 'db',
       ...(source['connector.class'].startsWith('io.debezium') && { 'keep.copies.equal': 'true' }),
-      // A copy must need the value true only if migrations remove keys.
-      ...(this.#story.hidesDeletes && { 'truncate.rewritten.tables': 'true' }),
+      // A copy must need the value true only if migrations remove keys. With the other seeds, the operator waits to be asked.
+      ...(this.#story.hidesDeletes && (this.#seed % 4 > 1 || this.#setup !== 'declared') && { 'truncate.rewritten.tables': 'true' }),
       ...(this.#seed % 2 === 0 && { 'column.optional': 'true' }),
       ...(this.#setup === 'undeclared truncates' && { ...signals, 'truncate.rewritten.tables': 'auto' }),
       ...(this.#setup === 'no copy mode' && { ...signals, 'keep.copies.equal': 'false', 'ordered.partitions': 'true' }),
@@ -220,6 +237,36 @@ export class Pipeline {
     }
   }
 
+  async #leaveUnpublished(table: string): Promise<void> {
+    const source = `${this.#name}-source`;
+    await this.#repairUntil(async () => (await this.#call('GET', `/${source}/status`)).includes(`lacks ${this.#name}.${table},`));
+    this.#services.skippedMs.set(source, HOUR_MS);
+  }
+
+  async #hasQuestion(): Promise<boolean> {
+    const { notes } = JSON.parse(await this.#call('GET', `/${this.#name}-source/notes`));
+    return notes.some(({ subject }) => subject.startsWith(QUESTION));
+  }
+
+  /** The operator decides only after a restart, and after a later change of another table has reached its topic. */
+  async #answerQuestion(): Promise<void> {
+    const source = `${this.#name}-source`;
+    const config = this.#configs.get(source);
+    if ((config['truncate.rewritten.tables'] ?? 'auto') !== 'auto' || !(await this.#hasQuestion())) return;
+    const { admin } = this.#services;
+    const [{ topic, partitions }] = await admin.describeTopics([this.#topics.at(-1)]);
+    const places = partitions.map(({ partition }) => ({ topic, partition, at: 'latest' }));
+    const countMarks = async () => (await admin.listOffsets(places)).reduce((sum, { offset }) => sum + offset, 0);
+    await this.#restart(source);
+    const known = await countMarks();
+    await this.#source.query(`INSERT INTO ${MARKS} VALUES (${++this.#marks})`);
+    const hasGoneOn = async () => (await countMarks()) > known || (await this.#errorOf(source)) !== undefined;
+    await expect.poll(hasGoneOn, { timeout: PATIENCE_MS, interval: POLL_MS }).toBe(true);
+    // A failure of another kind has its own remedy, which comes first.
+    if ((await countMarks()) === known) return;
+    await this.#configure(source, { ...config, 'truncate.rewritten.tables': String(this.#story.hidesDeletes) });
+  }
+
   async #untilEqual(tables: readonly Table[]): Promise<void> {
     const expected = await rowsOf(this.#source, tables);
     const deadline = performance.now() + PATIENCE_MS;
@@ -244,7 +291,8 @@ export class Pipeline {
     const connector = `${this.#name}-${this.#setup === 'tolerant sink' ? 'sink' : 'source'}`;
     const notesOf = async () => {
       const { notes } = JSON.parse(await this.#call('GET', `/${connector}/notes`));
-      const about = differing.map(({ name }) => notes.filter(({ subject }) => subject.match(/\w+/g).includes(name)));
+      const lasting = notes.filter(({ subject }) => !subject.startsWith(QUESTION));
+      const about = differing.map(({ name }) => lasting.filter(({ subject }) => subject.match(/\w+/g).includes(name)));
       return about.some((own) => own.length === 0) ? [] : about.flat();
     };
     if ((await notesOf()).length === 0) return false;
@@ -329,12 +377,9 @@ export class Pipeline {
 
   async #repair(connector: string): Promise<void> {
     const error = await this.#errorOf(connector);
-    if (error === undefined) return;
+    if (error === undefined) return connector.endsWith('-source') ? this.#answerQuestion() : undefined;
     const config = this.#configs.get(connector);
-    if (error.includes('may have lost keys')) {
-      expect(config['truncate.rewritten.tables'] ?? 'auto', error).toBe('auto');
-      return this.#configure(connector, { ...config, 'truncate.rewritten.tables': String(this.#story.hidesDeletes) });
-    }
+    expect(error, 'the problem of one table has stopped all').not.toMatch(/may have lost keys|would make its updates and deletes fail/);
     // The shadow table of a swap stands for its table.
     const words = error
       .split('oldSchema')[0]
