@@ -51,6 +51,16 @@ withEachServer('the defaults of change data capture in', (stack) => {
       expect(capture.copyOf('u')).toEqual([3]);
     });
 
+  test('MySqlCdcSource sends a truncate event before the first key that is text instead of a number', async () => {
+    const capture = await own(TABLE);
+    void capture.start();
+    await capture.untilEvent('t r2');
+    await stack.sql("ALTER TABLE t MODIFY id varchar(9); INSERT INTO t VALUES ('a')");
+    await capture.untilEvent('t ra');
+    expect(capture.events.slice(0, 3)).toEqual(['t r1', 't r2', 't t']);
+    expect([new Set(capture.copyOf('t')), [...capture.notes]]).toEqual([new Set(['1', '2', 'a']), []]);
+  });
+
   test.each([
     [{}, [], ['u r3']],
     [{ 'snapshot.added.tables': 'false' }, [], []],

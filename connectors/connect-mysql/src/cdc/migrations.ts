@@ -114,6 +114,7 @@ function unloggedDeletes(session: Session, { name, previous = name, table, sourc
     if (cause === null) continue;
     if (source.oldName !== column.name) return { fact: 'keys gone', causes: [cause.text] };
     const old = earlier.columns.find((one) => one.name === column.name)!;
+    if (isExactNumber(old) && !isExactNumber(column)) return { fact: 'key retyped', causes: [cause.text] };
     if (source.isComputed || !keepsKeys(old, column)) doubts.push(cause.text);
   }
   return inDoubt(doubts);
@@ -147,6 +148,10 @@ function known(text: string): Cause {
 
 function suspected(text: string): Cause {
   return { text, isCertain: false };
+}
+
+function isExactNumber(column: Column): boolean {
+  return [...widening[0], 'decimal'].includes(kindOf(column));
 }
 
 /** Only a session without the strict SQL mode could change a value by giving it another sign or character set. */

@@ -9,6 +9,7 @@ import { Selection } from './selection.js';
 import type { Session } from './session.js';
 import {
   addedGenerated,
+  hasRetypedKey,
   hasWiderKey,
   keyNamesOf,
   misnamedColumn,
@@ -158,6 +159,7 @@ function unloggedDeletes(session: Session, table: Table, earlier: Shape, found: 
   const causes = unloggedKeyChanges(earlier, successorOf(earlier, found), identifiers);
   const hasOtherColumns = found.columns.some(({ name }, index) => identifiers.includes(name!) && name !== earlier.columns[index]?.name);
   if (causes.length > 0 && earlier.key !== undefined && hasOtherColumns) return { fact: 'keys gone', causes };
+  if (causes.length > 0 && hasRetypedKey(earlier, found, identifiers)) return { fact: 'key retyped', causes };
   const files = new Set(found.partitions);
   const lostFiles = earlier.partitions?.filter((file) => !files.has(file)) ?? [];
   // ALTER TABLE gives all partitions new files, and keeps their rows.

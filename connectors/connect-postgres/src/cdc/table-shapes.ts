@@ -63,6 +63,7 @@ interface Stored {
 /** An offset must fit into a record. */
 const MAX_STORED_BYTES = 192 << 10;
 const MAX_FORMER_NAMES = 1_600;
+const numbers = /^(?:smallint|integer|bigint|numeric[(\d,)-]*)$/;
 const widening = /^(?:smallint|integer) to (?:integer|bigint)$|^character varying[(\d)]* to text$/;
 
 export class TableShapes {
@@ -194,6 +195,14 @@ export function hasWiderKey(earlier: Shape, today: Shape, identifiers: readonly 
     return type !== null && type !== old && identifiers.includes(name!) ? `${old} to ${type}` : [];
   });
   return changes.length > 0 && changes.every((change) => widening.test(change));
+}
+
+/** Whether a column that identifies rows had numbers, and has another type today. */
+export function hasRetypedKey(earlier: Shape, today: Shape, identifiers: readonly string[]): boolean {
+  return today.columns.some(
+    ({ name, type }, index) =>
+      type !== null && identifiers.includes(name!) && numbers.test(earlier.columns[index]?.type ?? '') && !numbers.test(type),
+  );
 }
 
 export function keyNamesOf({ columns }: Pick<Shape, 'columns'>, key: readonly number[]): string[] {

@@ -51,6 +51,15 @@ describe.skipIf(missingPostgres !== null)(titled('the defaults of change data ca
     if (!truncates) expect(capture.values.findLast(({ source }) => source.table === 't').after.vip).toBe(true);
   });
 
+  test('sends a truncate event before the first key that is text instead of a number', async () => {
+    const { sql, capture, run } = await created(TABLE);
+    await run();
+    await sql("ALTER TABLE t ALTER id TYPE text; INSERT INTO t VALUES ('a')");
+    await capture.untilEvent('t ra');
+    expect(capture.events.filter((event) => event.startsWith('t ')).slice(0, 3)).toEqual(['t r1', 't r2', 't t']);
+    expect([new Set(capture.copyOf('t')), [...capture.notes]]).toEqual([new Set(['1', '2', 'a']), []]);
+  });
+
   const doubts = [
     [TABLE, ['ALTER TABLE t ALTER id TYPE bigint USING id + 10'], [11, 12]],
     [PARTITIONED, ['DROP TABLE t1'], [2]],

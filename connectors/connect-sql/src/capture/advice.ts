@@ -41,6 +41,7 @@ export function noteOf(setup: Setup, finding: Finding, obstacle: string | null):
   const deletes = `deletes in ${table}`;
   switch (fact) {
     case 'keys gone':
+    case 'key retyped':
     case 'keys may be gone': {
       const state = fact === 'keys gone' ? 'has other keys now' : 'may have lost keys';
       // A SQL copy can have the right rows even under a new key.

@@ -29,6 +29,8 @@ const table = {
   'keys gone': ['truncate', 'note', 'ignore'],
   /** A table often loses its key for only one statement of a migration. */
   'key dropped': ['truncate', 'ignore', 'ignore'],
+  /** A key of numbers has got another type. No later record has the key of an earlier one, and a copy cannot hold both kinds. */
+  'key retyped': ['replace', 'note', 'ignore'],
   /** Neither the log nor the catalog shows whether the topic has keys that the table lacks. */
   'keys may be gone': ['ask', 'note', 'ignore'],
   /** The topic has the rows of an earlier table with this name. */

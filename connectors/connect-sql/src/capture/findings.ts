@@ -86,7 +86,7 @@ function act(reporter: Reporter, finding: Finding): boolean {
   let obstacle = obstacleOf(setup, table);
   const action = decide(fact, setup.mode, { ...choices, readsAltered: obstacle === null });
   // The note is stored before the offset, so it can be there although nothing is held.
-  if (fact === 'keys may be gone' && action !== 'ask') reportDamage(reporter, `keys of ${table}`, null);
+  if (fact === 'keys may be gone' && (action === 'ignore' || action === 'truncate')) reportDamage(reporter, `keys of ${table}`, null);
   if (action === 'snapshot' && progress.incremental.heldTables.includes(table)) {
     hold(reporter, finding);
     return false;
