@@ -26,7 +26,7 @@ import type { TaskMetrics, WorkerMetrics } from './streams-metrics.js';
 import type { RestoreProgress, StreamsSettings } from './streams-options.js';
 import { NEVER_WAITS, TaskIdling } from './task-idling.js';
 import { TaskInput } from './task-input.js';
-import { stagesOf, watermarkInputs } from './watermark-rule.js';
+import { mixedTopics, stagesOf, watermarkInputs } from './watermark-rule.js';
 
 /** How often a standby task reads the time of the active one. Its stores keep their expired entries until then. */
 const STANDBY_TIME_INTERVAL_MS = 10_000;
@@ -87,6 +87,13 @@ export class TaskInstance {
     const stage = stages.find((one) => one.id === id)!;
     this.#topics = stage.reads;
     const { mixed } = watermarkInputs(stages, stage);
+    const mixedNodes = nodesAfter(nodes, (topic) => mixed.includes(topicName(topology, settings.applicationId, topic)));
+    // A join by foreign key does not hold back the windows of its stage, unless its results reach one.
+    const isLimited =
+      mixedTopics(stages, stage).length > 0 ||
+      nodes.some(
+        (node) => node.kind === 'processor' && mixedNodes.has(node.name) && [...node.stores].some((store) => this.#expires(store)),
+      );
     const order = joinOrderWith(topology, settings);
     const mergedTopics = stages.flatMap((one) => one.internal.filter((topic) => order.stages.get(one.id)?.includes(topic) === true));
     this.task = new StreamTask({
@@ -106,8 +113,9 @@ export class TaskInstance {
       onMistake: (message, fields) => platform.logger.warn(message, { taskId: this.id, ...fields }),
       backOff: (error, attempts, signal) => failures.backOff(error, attempts, signal),
       emitIntervalMs: 1_000,
-      timeLimit: mixed.length > 0 ? 'watermark' : 'wall-clock',
-      mixedNodes: nodesAfter(nodes, (topic) => mixed.includes(topicName(topology, settings.applicationId, topic))),
+      timeLimit: isLimited ? 'watermark' : 'wall-clock',
+      passesWatermark: mixed.length > 0,
+      mixedNodes,
       uncachedStores: order.uncachedStores,
       flushedStores: flushedStoresOf(topology, settings.applicationId),
       hasTurns: true,
@@ -169,11 +177,7 @@ export class TaskInstance {
   standBy(onError: (error: Error) => void): void {
     this.#begin(async (signal) => {
       const changelogs = await this.#changelogs();
-      const expires = (store: string): boolean => {
-        const { retentionMs, historyRetentionMs } = this.#surroundings.topology.stores.get(store)!;
-        return retentionMs !== null || historyRetentionMs !== undefined;
-      };
-      if ([...this.task.stores.keys()].some(expires)) void this.#followTime(signal);
+      if ([...this.task.stores.keys()].some((store) => this.#expires(store))) void this.#followTime(signal);
       await this.#restoration.follow(
         changelogs.filter(({ endOffset }) => endOffset === undefined),
         signal,
@@ -206,6 +210,11 @@ export class TaskInstance {
       if (!stopping.signal.aborted) onError(error);
     });
     this.#work = { stopping, done };
+  }
+
+  #expires(store: string): boolean {
+    const { retentionMs, historyRetentionMs } = this.#surroundings.topology.stores.get(store)!;
+    return retentionMs !== null || historyRetentionMs !== undefined;
   }
 
   async #stop(): Promise<void> {

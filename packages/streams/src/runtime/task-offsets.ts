@@ -155,8 +155,8 @@ export class TaskOffsets {
       const { timeLimit, queues } = task;
       const times = new Map([...task.closedMs, ...timeLimit.sharedTimes]);
       // Without the entry, the limit is the highest time of the partitions.
-      if (timeLimit.isWatermark || (times.size + task.stores.size > 0 && timeLimit.ms > queues.streamTimeMs))
-        times.set(TIME_LIMIT_ENTRY, timeLimit.ms);
+      if (timeLimit.hasWatermark) times.set(TIME_LIMIT_ENTRY, timeLimit.watermarkMs);
+      else if (times.size + task.stores.size > 0 && timeLimit.ms > queues.streamTimeMs) times.set(TIME_LIMIT_ENTRY, timeLimit.ms);
       return partitions.flatMap(({ topic, partition }): OffsetToCommit[] => {
         const key = partitionKey(topic, partition);
         const entries = task.truncations.entriesOf(topic, times);

@@ -156,7 +156,7 @@ export class Watermarks {
   #add(instance: TaskInstance, watermark: Watermark): void {
     const waiting = this.#waiting.get(instance) ?? [];
     const lastMs = waiting.at(-1)?.ms ?? -1;
-    const ms = Math.max(watermark.ms, lastMs, instance.task.timeLimit.ms);
+    const ms = Math.max(watermark.ms, lastMs, instance.task.timeLimit.watermarkMs);
     if (ms > lastMs || instance.task.timeLimit.isBehind(watermark.shared, ms))
       this.#waiting.set(instance, [...thinned(waiting), { ...watermark, ms }]);
   }
@@ -168,7 +168,7 @@ function watchedTopics({ upstream, loopInputs, loopTopics }: WatermarkInputs): s
 }
 
 function advances({ task: { timeLimit } }: TaskInstance, { ms, shared }: Watermark): boolean {
-  return ms > timeLimit.ms || timeLimit.isBehind(shared, timeLimit.ms);
+  return ms > timeLimit.watermarkMs || timeLimit.isBehind(shared, timeLimit.watermarkMs);
 }
 
 function thinned<T>(watermarks: readonly T[]): readonly T[] {

@@ -95,7 +95,8 @@ export class StreamTask {
     const sources = nodes.filter((node) => node.kind === 'source');
     const topics = sources.flatMap((source) => source.topics.map((topic) => [topicName(topology, applicationId, topic), source] as const));
     const onProgress = (): void => this.#onProgress();
-    this.timeLimit = new TimeLimit(options.timeLimit === undefined ? null : options.systemTimeMs, options.timeLimit === 'watermark');
+    const clock = options.timeLimit === undefined ? null : options.systemTimeMs;
+    this.timeLimit = new TimeLimit(clock, options.timeLimit === 'watermark', options.passesWatermark);
     this.queues = new RecordQueues(new Map(topics), {
       onDropped: options.requireCompleteRecords === true ? null : () => options.onDropped?.(),
       retry: this.#retry,

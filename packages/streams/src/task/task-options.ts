@@ -79,6 +79,8 @@ export interface TaskOptions {
   readonly emitIntervalMs: number;
   /** What time must not pass; see `TimeLimit`. Default: it follows every timestamp. */
   readonly timeLimit?: 'wall-clock' | 'watermark';
+  /** Whether the task has a watermark for later stages, although its own time does not depend on it. */
+  readonly passesWatermark?: boolean;
   /** The nodes behind a repartition. Their operators share their time with those of the other partitions. Default: none. */
   readonly mixedNodes?: ReadonlySet<string>;
   /** The stores that must pass on each change. Default: none. */

@@ -40,7 +40,9 @@ interface Following extends TimeFollower {
 }
 
 export class TimeLimit implements LimitedTime {
-  readonly isWatermark: boolean;
+  readonly hasWatermark: boolean;
+  /** False if the watermark is only for later stages. */
+  readonly #isWatermark: boolean;
   /** The highest timestamp that was not in the future when the task saw it. */
   pastMs = -1;
   readonly #clock: (() => number) | null;
@@ -52,18 +54,23 @@ export class TimeLimit implements LimitedTime {
   #advance: { readonly toMs: number; readonly shared: SharedTimes; readonly waiting: Following[] } | null = null;
 
   /** Without a clock, no timestamp is in the future. */
-  constructor(clock: (() => number) | null, isWatermark: boolean) {
+  constructor(clock: (() => number) | null, isWatermark: boolean, hasWatermark: boolean = isWatermark) {
     this.#clock = clock;
-    this.isWatermark = isWatermark;
+    this.#isWatermark = isWatermark;
+    this.hasWatermark = hasWatermark;
+  }
+
+  get watermarkMs(): number {
+    return this.#watermarkMs;
   }
 
   get ms(): number {
-    return this.isWatermark ? this.#watermarkMs : this.#clock === null ? Infinity : this.pastMs;
+    return this.#isWatermark ? this.#watermarkMs : this.#clock === null ? Infinity : this.pastMs;
   }
 
   /** Whether a higher watermark would advance the time of anything. */
   get holdsBack(): boolean {
-    return this.isWatermark && this.#highestMs > this.#watermarkMs;
+    return this.hasWatermark && this.#highestMs > this.#watermarkMs;
   }
 
   get isAdvancing(): boolean {
@@ -110,7 +117,7 @@ export class TimeLimit implements LimitedTime {
   follow(follower: TimeFollower, isShared: boolean): LimitedTime {
     const index = this.#followers.filter(({ store }) => store === follower.store).length;
     const following = { ...follower, name: isShared ? entryName(SHARED_TIME_PREFIX, `${follower.store} ${index}`) : null, limitMs: -1 };
-    this.#followers.push(following);
+    if (this.#isWatermark) this.#followers.push(following);
     return {
       isShared,
       see: (timestamp) => this.see(timestamp),
