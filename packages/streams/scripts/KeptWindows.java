@@ -14,7 +14,7 @@ import org.apache.kafka.streams.state.*;
 
 /**
  * Gives Apache's operators stores that keep windows as those of this package do. These are the deliberate differences of
- * docs/guides/streams-for-java.md: with them, all topics must be equal.
+ * docs/internals/streams.md: with them, all topics must be equal.
  *
  * <p>Closed windows stay for final results, and for joins after a cache or `suppress`. A session stays one millisecond longer. The search of an
  * aggregation for sessions and sliding windows ends at the retention, also where Java's cache has older ones.

@@ -1,4 +1,4 @@
-/** Kafka Streams; see README.md. */
+/** Kafka Streams; see docs/guides/streams.md. */
 export type { Health, HealthCode, HealthOptions } from '@millrace/network-client';
 export { Materialized } from './dsl/options.js';
 export type {

@@ -41,7 +41,7 @@ export async function compare(apache: ApacheDriver, program: Program): Promise<C
   return { verdict: difference === null ? 'equal if Java keeps closed windows' : 'different', records, difference };
 }
 
-/** Each is listed in docs/guides/streams-for-java.md. */
+/** Each is listed in docs/internals/streams.md. */
 function isKnownFailure({ steps, optimization }: Program, error: string): boolean {
   if (error.includes('suppress() is only supported for non-versioned')) return steps.some(([operator]) => operator === 'cogroup');
   // A repartition topic that has moved before a branch gives the other branch the classes of its serde.

@@ -146,7 +146,7 @@ class ProgramWriter {
   #afterTable(flow: Flow): Flow {
     const computed = (operator: string, name: string): Flow => {
       const store = this.#store(flow.windows === undefined);
-      // With serdes but no store, Java forgets that the table has versions; see docs/guides/streams-for-java.md.
+      // With serdes but no store, Java forgets that the table has versions; see docs/internals/streams.md.
       const options = { ...(flow.historyMs !== undefined && store.materialized === true ? {} : store), ...windowedKeys(flow) };
       return this.#add(flow, { ...flow, historyMs: options.store === undefined ? flow.historyMs : options.history }, [
         operator,
@@ -188,7 +188,7 @@ class ProgramWriter {
     const [operator, adder] = [this.pick(['count', 'reduce', 'aggregate']), this.#adder(flow)];
     const result = { isTable: true, windows, isLong: operator !== 'count' && adder !== 'sum', historyMs: store.history };
     const windowing: Step[] = windows === undefined ? [] : [['windowedBy', windows]];
-    // With serdes but no name, this store has another number than in Java; see docs/guides/streams-for-java.md.
+    // With serdes but no name, this store has another number than in Java; see docs/internals/streams.md.
     const isRenumbered = operator === 'count' && windows?.difference !== undefined && store.materialized === true;
     return this.#add(flow, result, this.#grouping(flow), ...windowing, [operator, adder, isRenumbered ? {} : store]);
   }

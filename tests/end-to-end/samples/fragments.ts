@@ -67,15 +67,7 @@ const streams: Fragment[] = [
       await app.close();`,
   },
   {
-    page: readme('streams'),
-    has: 'TopologyTestDriver',
-    before: revenueTopology,
-    edits: { 'revenue.readKeyValues()': 'const sums = revenue.readKeyValues()' },
-    after: `const key = { key: 'ann', window: { start: 0, end: 300_000 } };
-      expect(sums).toEqual([[key, 5], [key, 12]]);`,
-  },
-  {
-    page: readme('streams'),
+    page: 'docs/reference/streams.md',
     has: 'priceOf',
     before: `import { StreamsBuilder, TopologyTestDriver } from '@millrace/streams';
       const builder = new StreamsBuilder();
@@ -85,7 +77,7 @@ const streams: Fragment[] = [
       expect(driver.createOutputTopic('priced-orders').readKeyValues()).toEqual([['ann', { sku: 'lamp', price: 4 }]]);`,
   },
   {
-    page: readme('streams'),
+    page: 'docs/reference/streams.md',
     has: 'historyRetention',
     before: `import { StreamsBuilder, TopologyTestDriver } from '@millrace/streams';
       const builder = new StreamsBuilder();`,
@@ -97,7 +89,7 @@ const streams: Fragment[] = [
       expect(driver.createOutputTopic('totals').readKeyValues()).toEqual([['lamp', 30]]);`,
   },
   {
-    page: readme('streams'),
+    page: 'docs/reference/streams.md',
     has: 'serveQueries',
     before: `${withTopics(['lines', 'word-counts'], ['river river'])}
       import { KafkaStreams, serveQueries } from '@millrace/streams';
@@ -113,7 +105,7 @@ const streams: Fragment[] = [
       await app.close();`,
   },
   {
-    page: readme('streams'),
+    page: 'docs/reference/streams.md',
     has: "groupProtocol: 'streams'",
     before: withTopics(['orders', 'revenue-by-customer'], ['{"total":5}']) + revenueTopology,
     after: `await app.start();
