@@ -1,4 +1,4 @@
-/** Kafka's controller as a pure state machine. README.md describes how a node drives it. */
+/** Kafka's controller as a pure state machine. docs/internals/packages.md describes how a node drives it. */
 export { Controller } from './controller.js';
 export type { ControllerEvent } from './decision.js';
 export type { ConfigKnowledge, ConfigValidator, ControllerOptions, DelegationTokenOptions } from './controller-options.js';
