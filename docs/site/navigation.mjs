@@ -42,7 +42,6 @@ const sections = [
     paths: [
       ...guides('streams', 'streams-state', 'streams-*'),
       ...guides('connect*'),
-      'packages/connect/README',
       ...guides('*change-data-capture', 'copy-a-database'),
     ],
     groups: [{ text: 'Connectors', paths: ['apps/*connect*', 'connectors/connect-*'] }],

@@ -106,7 +106,7 @@ test('serves the metrics that the README and the alert rules name', async () => 
   const server = await serveMetrics(platform, { setting: 'metrics.port', host: '127.0.0.1', port: 0 });
   const text = await request({ url: `http://127.0.0.1:${server.port}` }, 'GET', '/metrics');
   await server.close();
-  const names = readFileSync(new URL('../../packages/connect/README.md', import.meta.url), 'utf8').match(/(?<=`)kafka_\w+/g)!;
+  const names = readFileSync(new URL('../../docs/guides/connect.md', import.meta.url), 'utf8').match(/(?<=`)kafka_\w+/g)!;
   names.push(...monitoringFile('rules.yml').match(/kafka_connect_\w+/g)!);
   expect(names.filter((name) => !text.includes(`\n${name}{connector=`))).toEqual([]);
 });

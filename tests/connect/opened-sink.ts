@@ -75,6 +75,11 @@ export function recordsOf(
 
 /** The configs in the curl commands of the README of a package. */
 export function readmeConfigs(name: string): Config[] {
-  const readme = readFileSync(new URL(`../../connectors/${name}/README.md`, import.meta.url), 'utf8');
-  return Array.from(readme.matchAll(/-d '([^']+)'/g), ([, json]) => JSON.parse(json!) as Config);
+  return configsOfPage(`connectors/${name}/README.md`);
+}
+
+/** The configs in the curl commands of a page, whose path is relative to the repository. */
+export function configsOfPage(page: string): Config[] {
+  const text = readFileSync(new URL(`../../${page}`, import.meta.url), 'utf8');
+  return Array.from(text.matchAll(/-d '([^']+)'/g), ([, json]) => JSON.parse(json!) as Config);
 }

@@ -103,7 +103,7 @@ describe.skipIf(missing !== null)(titled('the plugins of Apache Kafka and Debezi
   });
 
   test('the manual lists each deliberate difference', () => {
-    const manual = readFileSync(new URL('../../docs/reference/connect-transformations.md', import.meta.url), 'utf8');
+    const manual = readFileSync(new URL('../../docs/reference/connectors.md', import.meta.url), 'utf8');
     expect(Object.keys(deliberate).filter((title) => !manual.includes(`**${title}.**`))).toEqual([]);
   });
 });

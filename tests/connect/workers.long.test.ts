@@ -165,12 +165,12 @@ test('a standalone worker continues at the offsets in its file', async () => {
   await second.stop();
 });
 
-test('the connectors in the README work', async () => {
-  const readme = readFileSync(new URL('../../packages/connect/README.md', import.meta.url), 'utf8');
+test('the connectors in the guide work', async () => {
+  const guide = readFileSync(new URL('../../docs/guides/connect.md', import.meta.url), 'utf8');
   const samples = readFileSync(new URL('readme-connectors.ts', import.meta.url), 'utf8')
     .split(/^(?=export )/m)
     .slice(1);
-  expect(samples.map((sample) => readme.includes(sample.trim()))).toEqual([true, true]);
+  expect(samples.map((sample) => guide.includes(sample.trim()))).toEqual([true, true]);
 
   const bodies: string[] = [];
   const server = createServer((request, response) => {

@@ -216,9 +216,7 @@ test('a test runs each block of TypeScript or JavaScript', () => {
     blockWith('docs/migrating-from-kafkajs.md', 'OTLPTraceExporter'),
     // In tarballs/nestjs.long.test.ts.
     ...['docs/guides/nestjs.md', 'docs/reference/nestjs.md', 'packages/nestjs/README.md'].flatMap(blocksOf).filter(isProgram),
-    // In workers.test.ts, browser.long.test.ts and fresh-clone.long.test.ts.
-    blockWith('packages/connect/README.md', 'defineSource({'),
-    blockWith('packages/connect/README.md', 'defineSink({'),
+    // In browser.long.test.ts and fresh-clone.long.test.ts.
     blocksOf('docs/guides/browser.md').find(({ language }) => language === 'javascript')!,
     blocksOf('docs/guides/testing.md').find(({ language }) => language === 'cjs')!,
   ].map(placeOf);

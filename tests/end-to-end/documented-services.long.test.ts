@@ -61,7 +61,7 @@ function newRegistry({ bootstrapServers }: RunningBroker): Promise<RunningRegist
   return untilEnd(startRegistry({ properties: { ...given, 'kafkastore.timeout.ms': 30_000, 'millrace.log.level': 'silent' } }));
 }
 
-const CONNECT = 'packages/connect/README.md';
+const CONNECT = 'docs/guides/connect.md';
 const workerFile = ({ bootstrapServers }: RunningBroker): string =>
   edited(fileOf(CONNECT, 'worker.properties'), { 'localhost:9092': bootstrapServers });
 /** No fixed port, and no rebalance when the machine is busy. */
@@ -72,7 +72,7 @@ test('a distributed worker copies a file and changes its log level', async () =>
   const { url } = await untilEnd(startWorker({ text: workerFile(broker), properties: ofTest, platform }));
   await curl(codeWith(CONNECT, '"FileStreamSource"'), { 'localhost:8083': url, '/var/log/syslog': syslog });
   expect(await distinctValues(broker, 'lines', 'last')).toEqual(['first', 'last']);
-  await curl(codeWith(CONNECT, '/admin/loggers'), { 'localhost:8083': url });
+  await curl(codeWith('docs/reference/connectors.md', '/admin/loggers'), { 'localhost:8083': url });
   await expect.poll(() => request({ url }, 'GET', '/admin/loggers/root')).toContain('DEBUG');
 });
 

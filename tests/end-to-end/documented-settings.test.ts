@@ -8,7 +8,7 @@ import { readOptions } from '@millrace/connect/internal';
 import { mysqlCdcSource, mysqlSink, mysqlSource } from '@millrace/connect-mysql';
 import { postgresCdcSource, postgresSink, postgresSource } from '@millrace/connect-postgres';
 import { sqliteSink, sqliteSource } from '@millrace/connect-sqlite';
-import { readmeConfigs } from '../connect/opened-sink.js';
+import { configsOfPage, readmeConfigs } from '../connect/opened-sink.js';
 
 const read = (path: string): string => readFileSync(join(import.meta.dirname, '../..', path), 'utf8');
 const blocksOf = (page: string): Config[] =>
@@ -49,13 +49,14 @@ test('the nodes of deploy/compose.yaml', () => {
   }
 });
 
-test('the connectors for SQL databases in their READMEs', () => {
+test('the connectors for SQL databases in their READMEs and guides', () => {
   const connectors = [mysqlCdcSource, mysqlSink, mysqlSource, postgresCdcSource, postgresSink, postgresSource, sqliteSink, sqliteSource];
   const configs = [
     ...['connect-mysql', 'connect-postgres', 'connect-sqlite'].flatMap(readmeConfigs),
+    ...['docs/guides/change-data-capture.md', 'docs/guides/mysql-change-data-capture.md'].flatMap(configsOfPage),
     ...blocksOf('connectors/connect-sql/README.md'),
   ];
-  expect(configs.length).toBeGreaterThanOrEqual(8);
+  expect(configs.length).toBeGreaterThanOrEqual(10);
   const ofWorker = [
     'name',
     'connector.class',

@@ -166,9 +166,8 @@ test('the README names the converters and their options', () => {
   const readme = readFileSync(new URL('../README.md', import.meta.url), 'utf8');
   const plugins = [avroConverter, jsonSchemaConverter, protobufConverter];
   expect(readme.match(/io\.confluent\.connect\.\w+\.\w+Converter/g)!.toSorted()).toEqual(plugins.map(({ name }) => name).toSorted());
-  const table = readme.split('\n').flatMap((line) => (line.startsWith('| `') ? [line.split('|')[1]!] : []));
-  const options = table.flatMap((cell) => Array.from(cell.matchAll(/`([\w.]+)/g), ([, name]) => name));
-  expect(options).toHaveLength(7);
+  const options = Array.from(readme.matchAll(/`value\.converter\.([\w.]+)`/g), ([, name]) => name);
+  expect(options).toHaveLength(2);
   for (const name of options) expect(plugins.some((plugin) => name! in plugin.options)).toBe(true);
 });
 

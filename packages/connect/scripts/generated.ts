@@ -32,7 +32,7 @@ const summaries: Readonly<Record<string, string>> = {
   'PATCH /connectors/:name/offsets': 'Changes offsets of a stopped connector. The body has the form that `GET` returns.',
   'DELETE /connectors/:name/offsets': 'Deletes the offsets of a stopped connector.',
   'GET /connectors/:name/notes':
-    'Only in Millrace: the [notes about missing or stale data](../../packages/connect/README.md#notes-about-missing-data).',
+    'Only in Millrace: the [notes about missing or stale data](../guides/connect.md#notes-about-missing-data).',
   'DELETE /connectors/:name/notes': 'Only in Millrace: dismisses all notes of a connector.',
   'DELETE /connectors/:name/notes/:id': 'Only in Millrace: dismisses one note.',
   'GET /connector-plugins': 'The installed connectors. `?connectorsOnly=false` adds converters, transformations and predicates.',
@@ -64,7 +64,7 @@ function page(): string {
 
 const HEAD = `# REST API of Connect
 
-Paths, status codes and bodies are those of Apache Kafka 4.4. Send a request to any [worker](../../packages/connect/README.md), by default on port
+Paths, status codes and bodies are those of Apache Kafka 4.4. Send a request to any [worker](../guides/connect.md), by default on port
 8083. If necessary, it forwards the request to the leader or to the worker that runs the connector or task. An error has the body \`{"error_code": 404, "message": "…"}\`. \`npm run generate\` writes this page.
 
 | request | meaning |

@@ -179,7 +179,7 @@ const connect: Fragment[] = [
       await worker.stop();`,
   },
   {
-    page: readme('connect'),
+    page: 'docs/reference/connectors.md',
     has: 'testSource',
     before: `${CONNECTORS}
       import { serveHttp } from '@millrace/platform';
