@@ -81,7 +81,9 @@ test.each([
   for (let count = 0; count < 5; count++) await producer.send({ topic: 't', partition: 0, value: 'a' });
   await full.stop();
   await empty.start();
-  await expect.poll(async () => (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId).toSorted()).toEqual([1, 3]);
+  await expect
+    .poll(async () => (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId).toSorted((left, right) => left - right))
+    .toEqual([1, 3]);
 
   expect(await run()).toMatch(/^1 Successfully .* t-1\n.* t-0: every running replica is empty. Start broker 2, or add --force/);
   await expect.poll(leaders).toEqual([undefined, 3]);
@@ -109,7 +111,9 @@ test.each([
   await away.stop();
   await (isReplaced ? files.removeDirectory('/memory/data') : files.remove('/memory/data/.kafka_cleanshutdown'));
   await returning.start();
-  await expect.poll(async () => (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId).toSorted()).toEqual([1, 3]);
+  await expect
+    .poll(async () => (await admin.describeCluster()).brokers.map(({ nodeId }) => nodeId).toSorted((left, right) => left - right))
+    .toEqual([1, 3]);
   const io = fakeIo();
   const options = leaderElectionOptions(['--election-type', 'unclean', '--topic', 't', '--partition', '0'], io);
   expect(await electLeaders(options, admin, io).catch(() => 1)).toBe(isReplaced ? 1 : 0);
