@@ -27,7 +27,14 @@ const sharedPages = new Map([
   ['MySqlConnector', /^io\.debezium\.connector\.(?:mysql|mariadb)\.|\.MySqlCdcSource/],
   ['MirrorMaker', /\.Mirror\w+Connector$/],
   ['ElasticsearchSinkConnector', /\.(?:Elasticsearch|Opensearch)SinkConnector$/],
+  ['HttpConnectors', /\.Http(?:Sink|Source)Connector$/],
+  ['MongoConnectors', /\.Mongo(?:Sink|Source)Connector$/],
+  ['RedisConnectors', /\.Redis\w+Connector$/],
 ]);
+
+/** These pages are long enough on their own, so the rows that all their connectors have stand on another page. */
+const capturePages = ['PostgresConnector', 'MySqlConnector'];
+const captureConnectors = plugins.connectors.all.filter((connector) => capturePages.includes(titleOf(connector)));
 
 const sharedSections = new Map([
   ['Converters for the schema registry', /\.(?:Avro|JsonSchema|Protobuf)Converter$/],
@@ -43,6 +50,7 @@ export function generatedFiles(): Map<string, string | null> {
     ['worker.md', page('Settings of a worker', workerTables())],
     ['transformations.md', page('Transformations and predicates', sections([...plugins.transformations.all, ...plugins.predicates.all]))],
     ['converters.md', page('Converters', sections(plugins.converters.all))],
+    ['change-data-capture.md', capturePage()],
     ...[...new Set(plugins.connectors.all.map(titleOf))].map((title) => [`${title}.md`, connectorPage(title)] as const),
   ];
   return new Map(pages.map(([file, text]) => [join(directory, file), text]));
@@ -51,19 +59,37 @@ export function generatedFiles(): Map<string, string | null> {
 function connectorPage(title: string): string {
   const connectors = plugins.connectors.all.filter((connector) => titleOf(connector) === title);
   const classes = connectors.map(({ name }) => `\`connector.class=${name}\``).join(' or ');
+  const kinds = [...new Set(connectors.map(({ kind }) => kind))].join(' or ');
+  const intro = `${classes}. It also takes the [options of every ${kinds}](README.md)`;
+  if (!capturePages.includes(title)) return page(title, [`${intro}.`, ...sharedTables(connectors, '##')]);
   return page(title, [
-    `${classes}. It also takes the [options of every ${connectors[0]!.kind}](README.md).`,
-    ...sharedTables(connectors, '##'),
+    `${intro}, and the [shared options of change data capture](change-data-capture.md), such as those for signals, masks and heartbeats.`,
+    ...sharedTables(connectors, '##', (row) => !isOfAllCaptureConnectors(row)),
   ]);
 }
 
+function capturePage(): string {
+  return page('Shared options of change data capture', [
+    `These apply in addition to the options of ${capturePages.map((title) => `[${title}](${title}.md)`).join(' and ')}.`,
+    ...sharedTables(captureConnectors, '##', isOfAllCaptureConnectors),
+  ]);
+}
+
+function isOfAllCaptureConnectors(row: string): boolean {
+  return captureConnectors.every((connector) => hasRow(connector, row));
+}
+
+function hasRow(plugin: Plugin, row: string): boolean {
+  return tables(plugin).some((one) => one.split('\n').includes(row));
+}
+
 /** Each row stands once: first those of all plugins, and then the others under the names of the plugins that have them. */
-function sharedTables(all: readonly Plugin[], level: string): string[] {
-  const ownersOf = (row: string): Plugin[] => all.filter((plugin) => tables(plugin).some((one) => one.split('\n').includes(row)));
+function sharedTables(all: readonly Plugin[], level: string, isShown = (_row: string): boolean => true): string[] {
+  const ownersOf = (row: string): Plugin[] => all.filter((plugin) => hasRow(plugin, row));
   const headingOf = (owners: Plugin[]): string => (owners.length === all.length ? '' : `${level} Only ${owners.map(shortName).join(', ')}`);
   const groups = new Map<string, Map<string, Set<string>>>([['', new Map()]]);
   for (const [head, rule, ...rows] of all.flatMap(tables).map((one) => one.split('\n'))) {
-    for (const row of rows) {
+    for (const row of rows.filter(isShown)) {
       const heading = headingOf(ownersOf(row));
       const group = groups.get(heading) ?? new Map<string, Set<string>>();
       groups.set(heading, group.set(head!, (group.get(head!) ?? new Set([head!, rule!])).add(row)));
@@ -111,7 +137,39 @@ function workerTables(): string[] {
 }
 
 function page(title: string, blocks: readonly string[]): string {
-  return `${[`# ${title}`, ...blocks, '`npm run generate` writes this page.'].join('\n\n')}\n`;
+  return `${[`# ${title}`, ...withoutRepeatedTexts(blocks), '`npm run generate` writes this page.'].join('\n\n')}\n`;
+}
+
+/** Shorter texts are quicker to read again than to look up. */
+function isLong(text: string): boolean {
+  return text.split(' ').length > 11;
+}
+
+/** A row refers to the row above if that has the same text, or else to the section in which its option first has that text. */
+function withoutRepeatedTexts(blocks: readonly string[]): string[] {
+  const firstSections = new Map<string, string>();
+  let section = '';
+  return blocks.map((block) => {
+    section = /^#+ (.+)/.exec(block)?.[1] ?? section;
+    let above = '';
+    return block.replaceAll(/^(\| `.*? \| (?:.* \| )?)(.+) \|$/gm, (row, start: string, text: string) => {
+      const isAsAbove = text === above;
+      above = text;
+      if (!isLong(text)) return row;
+      const key = `${start.split(' | ')[0]} ${text}`;
+      const first = firstSections.get(key) ?? section;
+      firstSections.set(key, first);
+      if (first !== section && first !== '') return `${start}[Same meaning as above](#${anchorOf(first)}). |`;
+      return isAsAbove ? `${start}As above. |` : row;
+    });
+  });
+}
+
+function anchorOf(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replaceAll(/[^\w ]/g, '')
+    .replaceAll(' ', '-');
 }
 
 function simpleName(name: string): string {
@@ -163,9 +221,12 @@ function tables({ options, unsupported = [] }: OptionRules): string[] {
 
 function optionCells(name: string, row: OptionRow): string[] {
   const fallback = row.default === undefined ? 'required' : row.default === null ? '' : codes([String(row.default)]);
-  const values = row.type.toLowerCase() + (row.check === undefined ? '' : ` ${codes([row.check])}`);
-  if (row.hasAuto === true) return [codes([name]), `${values}, or \`auto\``, '`auto`', row.doc];
-  return [codes([name]), values, fallback, row.doc];
+  // Debezium's classes list their choices in the text. In the same column as for other classes, their rows are equal and stand once.
+  const [doc = '', choices] = row.check === undefined ? row.doc.split(/ One of: (.+)\.$/) : [row.doc];
+  const check = choices === undefined ? row.check : `[${choices}]`;
+  const values = row.type.toLowerCase() + (check === undefined ? '' : ` ${codes([check])}`);
+  if (row.hasAuto === true) return [codes([name]), `${values}, or \`auto\``, '`auto`', doc];
+  return [codes([name]), values, fallback, doc];
 }
 
 function codes(texts: readonly string[]): string {

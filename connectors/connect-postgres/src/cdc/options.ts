@@ -21,7 +21,7 @@ const postgresOptions = {
     check: '[0,...]',
     doc: 'How often the task waits for another reader to leave the slot before it fails.',
   },
-  'slot.retry.delay.ms': { type: 'LONG', default: 10_000, check: '[0,...]', doc: 'How long each of these waits is.' },
+  'slot.retry.delay.ms': { type: 'LONG', default: 10_000, check: '[0,...]', doc: 'How long each wait of `slot.max.retries` is.' },
   'slot.stream.params': {
     type: 'STRING',
     default: '',

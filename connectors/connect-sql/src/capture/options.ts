@@ -98,7 +98,11 @@ export const captureOptions = {
     doc: 'Makes all columns in values optional and without a default, so that schemas stay compatible when columns are added, renamed or dropped.',
   },
   'column.propagate.source.type': { type: 'LIST', default: '', doc: 'Patterns for columns whose schemas name their type in the database.' },
-  'datatype.propagate.source.type': { type: 'LIST', default: '', doc: 'The same by type, as `schema.table.type`.' },
+  'datatype.propagate.source.type': {
+    type: 'LIST',
+    default: '',
+    doc: 'Like `column.propagate.source.type`, but by type, as `schema.table.type`.',
+  },
   'message.key.columns': { type: 'STRING', default: '', doc: 'Other keys than the primary keys, as patterns: `public.a:x,y;public.b:z`.' },
   'tombstones.on.delete': { type: 'BOOLEAN', default: true, doc: 'Whether a tombstone follows each delete.' },
   'skipped.operations': {
