@@ -32,7 +32,7 @@ const shapes = {
   'restored from its topic': (builder) => builder.table(ORDERS, { store: 'orders' }).mapValues(afterOf),
   'changed key': (builder) =>
     watched(builder)
-      .selectKey((key) => key?.toUpperCase())
+      .selectKey((key) => String(key?.toUpperCase()))
       .mapValues(afterOf)
       .toTable({ name: 'rekeyed' }),
   'two repartitions': (builder) => watched(builder).repartition({ partitions: 2 }).mapValues(afterOf).repartition().toTable(),

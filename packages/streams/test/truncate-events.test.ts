@@ -51,6 +51,20 @@ const tables = {
       .selectKey((key) => key?.padStart(3, '0'))
       .mapValues(afterOf)
       .toTable(),
+  ...Object.fromEntries(
+    [(key) => String(key?.trim()), (key) => JSON.stringify({ order: key?.trim() }), (key) => key && key.trim()].flatMap((select) => [
+      [`selectKey(${select.toString()})`, (builder) => builder.stream(TOPIC).selectKey(select).toTable().mapValues(afterOf)],
+      [
+        `map() with ${select.toString()}`,
+        (builder) =>
+          builder
+            .stream(TOPIC)
+            .map((key, event) => [select(key), afterOf(event)])
+            .repartition()
+            .toTable(),
+      ],
+    ]),
+  ),
   'two repartitions': (builder) => builder.stream(TOPIC).repartition().mapValues(afterOf).repartition().toTable(),
 };
 
@@ -160,7 +174,6 @@ describe('keeps the rows', () => {
           .repartition()
           .filterNot((_key, { op }) => op === 't'),
     ],
-    ['a key selector that returns null', (builder) => builder.stream(TOPIC).selectKey((key) => key ?? null)],
     ['an extractor', (builder) => builder.stream(TOPIC, { timestampExtractor: ({ key, timestamp }) => (key === null ? -1 : timestamp) })],
   ])('if %s skips the event', async (_name, streamOf) => {
     const { input, totals } = totalsOf((builder) => streamOf(builder).toTable().mapValues(afterOf));

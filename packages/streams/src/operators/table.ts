@@ -147,7 +147,8 @@ export class TableSource<K, V> implements TableOperator<K, V> {
       keepsWrites: true,
       process: (record) => {
         const { key, value } = record;
-        if (key === null) return truncations?.accept(context) === true ? undefined : context.incomplete('key');
+        if (truncations?.accept(context) === true) return;
+        if (key === null) return context.incomplete('key');
         if (truncations?.isCutOff() === true) return;
         table.update(record, value, this.#sendsOldValues ? (table.get(key)?.value ?? null) : null);
       },

@@ -11,7 +11,10 @@ import { TopicTruncations, type EventSteps, type TruncationHost } from './topic-
 import { truncateEventOf } from './truncate-event.js';
 import { progressEntry, takeProgress, type CurrentEvent } from './truncation-progress.js';
 
-/** What the node of a table, or that before a repartition topic, does about truncate events. */
+/**
+ * What the node of a table, or that before a repartition topic, does about truncate events. It knows an event by its input record, because
+ * the program's functions can give it any key, such as `String(key?.id)`.
+ */
 export interface NodeTruncations {
   /** Lets the table be emptied. Returns false unless the current record is a truncate event. @throws IncompleteRecordError */
   accept(context: Pick<TaskContext, 'change'>): boolean;
@@ -90,17 +93,21 @@ export class TaskTruncations {
     const placeOfEvent = (): typeof first => places.find(({ name }) => name === cursor.frame.record.metadata?.topic) ?? first;
     return {
       accept: (context) => {
+        if (this.#work.size === 0) return false;
         const { topic, target } = placeOfEvent();
-        const change = cursor.frame.isNullKeyChosen ? null : topic.accept(target, rawInputOf(cursor.frame));
+        const change = topic.accept(target, rawInputOf(cursor.frame));
         if (change !== null) context.change(null, change);
         return change !== null;
       },
       isCutOff: () =>
         first.topic.cutsOffRows && cursor.frame.taken !== null && first.topic.isCutOff(first.target, cursor.frame.taken.input),
       carried: (record) => {
-        if (record.key !== null) return first.topic.marked(record, cursor.frame.taken?.input.raw ?? null);
-        const { topic, target } = placeOfEvent();
-        return cursor.frame.isNullKeyChosen ? null : topic.copyFor(target, record, rawInputOf(cursor.frame));
+        if (this.#work.size > 0) {
+          const { topic, target } = placeOfEvent();
+          const copy = topic.copyFor(target, record, rawInputOf(cursor.frame));
+          if (copy !== null) return copy;
+        }
+        return record.key === null ? null : first.topic.marked(record, cursor.frame.taken?.input.raw ?? null);
       },
     };
   }

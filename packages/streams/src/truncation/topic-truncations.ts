@@ -149,7 +149,7 @@ export class TopicTruncations {
     // After another repartition, each copy comes by way of every task of this stage.
     const tasks = layout?.startOffsets.length ?? 1;
     const copy = { epoch, index: index * tasks + raw.partition, count: count * tasks, topic: event.topic, table: event.table };
-    return { ...record, headers: [...record.headers, copyHeader(copy)] };
+    return { ...record, key: null, headers: [...record.headers, copyHeader(copy)] };
   }
 
   /** The row as a repartition topic gets it. `raw` is its input record. */
