@@ -9,21 +9,30 @@ const parse = (code, file) =>
 export function findImports(code, file) {
   if (!/(from|import)[ (]['"]@millrace\//.test(code)) return [];
   const source = parse(code, file);
+  return specifierNodes(source).flatMap((specifier) => {
+    const [, name, rest] = /^(@millrace\/[^/]+)(.*)$/.exec(specifier.text) ?? [];
+    return name === undefined ? [] : { name, subpath: `.${rest}`, start: specifier.getStart(source), end: specifier.end };
+  });
+}
+
+/**
+ * Returns the specifier of each import of a module or of a declaration file, also of those in `import()`. TypeScript's `preProcessFile`
+ * is faster, but misses the imports after a regular expression with a quote.
+ */
+export function specifiersOf(code, file) {
+  return specifierNodes(parse(code, file)).map(({ text }) => text);
+}
+
+function specifierNodes(source) {
   const found = [];
   const visit = (node) => {
     const isImportCall = ts.isCallExpression(node) && node.expression.kind === ts.SyntaxKind.ImportKeyword;
     const specifier = isImportCall ? node.arguments[0] : ts.isImportTypeNode(node) ? node.argument.literal : node.moduleSpecifier;
-    const [, name, rest] = /^(@millrace\/[^/]+)(.*)$/.exec(specifier?.text ?? '') ?? [];
-    if (name !== undefined) found.push({ name, subpath: `.${rest}`, start: specifier.getStart(source), end: specifier.end });
+    if (specifier !== undefined && ts.isStringLiteralLike(specifier)) found.push(specifier);
     ts.forEachChild(node, visit);
   };
   visit(source);
   return found;
-}
-
-/** Returns the specifier of each import of a module or of a declaration file, also of those in `import()`. */
-export function specifiersOf(code) {
-  return ts.preProcessFile(code).importedFiles.map(({ fileName }) => fileName);
 }
 
 /**

@@ -102,7 +102,7 @@ function withoutUnusedCopies(files) {
   // The set grows while it is read.
   for (const file of used) {
     if (!/\.(js|d\.ts)$/.test(file)) continue;
-    for (const target of specifiersOf(String(files.get(file))).flatMap((specifier) => targetsOf(specifier, file, files)))
+    for (const target of specifiersOf(String(files.get(file)), file).flatMap((specifier) => targetsOf(specifier, file, files)))
       used.add(file.endsWith('.d.ts') ? target.replace(/\.js$/, '.d.ts') : target);
   }
   return new Map([...files].filter(([file]) => used.has(file)));

@@ -230,6 +230,17 @@ test("a user's minified bundle of one send stays small and works", async () => {
   expect(await alone.producer.node('bundle.mjs', broker.bootstrapServers, 'bundled')).toBe(outputs[0]);
 });
 
+test.each(Object.keys(alone))('the tarball of %s has every module that it loads on demand', (name) => {
+  const directory = join(alone[name].directory, 'node_modules/@millrace', name);
+  const modules = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.js'));
+  const loaded = modules.flatMap((file) => {
+    const calls = readFileSync(join(directory, file), 'utf8').matchAll(/\bimport\(['"](\.[^'"]+)['"]\)/g);
+    return Array.from(calls, ([, specifier]) => join(directory, file, '..', specifier));
+  });
+  expect(loaded.length).toBeGreaterThan(0);
+  expect(loaded.filter((file) => !existsSync(file))).toEqual([]);
+});
+
 /** Returns the modules of Node.js that a bundle for browsers would import. */
 async function builtInsOf(specifier: string, resolveDir: string, conditions: string[] = []): Promise<string[]> {
   const stdin = { contents: `export * from '${specifier}';`, resolveDir };
