@@ -167,7 +167,7 @@ export class GroupSettings {
 export function lossText(groupId: string, reason: string): string {
   return (
     `share group '${groupId}' would lose a record that fails, because ${reason}. ` +
-    `Pass deadLetter: { topic, producer } to run, or create a topic dlq.<name> with ${TOPIC_IS_ENABLED}=true and run: ` +
+    `Pass deadLetter: { topic, producer } to run, or create a topic dlq.<name> with ${TOPIC_IS_ENABLED}=true and retention.ms=-1, and run: ` +
     groupCommand(groupId, `${TOPIC}=dlq.<name>,${COPY}=true`)
   );
 }
