@@ -45,7 +45,7 @@ test.skipIf(missing !== null)(titled('each record is joined once, in an upgrade 
   let app = await start('earlier');
   const feeding = feed();
   onTestFinished(() => void (isFeeding = false));
-  for (const [version, own] of [['today'], ['today', { maxTaskIdleMs: -1 }], ['earlier']] as const) {
+  for (const [version, own] of [['today'], ['today', { waitForRepartitions: false }], ['earlier']] as const) {
     await untilCaughtUp();
     const next = await start(version, own);
     await untilCaughtUp();

@@ -107,3 +107,23 @@ test('a partition without further records emits its final results, and the next 
   for (let minute = 0; minute < 50; minute++) await send('orders', 'order', 'capital', startMs + minute * MINUTE_MS + 20);
   expect([(await results(6)).toSorted(), late]).toEqual([['capital 30', 'towns 12'], []]);
 });
+
+test.each([
+  [{ waitForRepartitions: false }, 'c1 city-199'],
+  [{ maxTaskIdleMs: -1 }, expect.not.stringContaining('city-199')],
+])('with %j, only maxTaskIdleMs decides whether a record overtakes the backlog of its table', async (options, expected) => {
+  const join = (builder: StreamsBuilder) =>
+    builder
+      .stream('orders')
+      .repartition()
+      .leftJoin(builder.table('customers'), (_order, city) => String(city))
+      .to('results');
+  // Each fetch has one row, so the order comes through the repartition while the table is still behind.
+  const smallReads = { bufferedRecordsPerPartition: 1, consumer: { maxPartitionFetchBytes: 1 }, commitIntervalMs: 1 };
+  const { app, nowMs, send, results } = await running(join, { ...options, ...smallReads });
+  app.pause();
+  for (let row = 0; row < 200; row++) await send('customers', 'c1', `city-${row}`, nowMs - 1_000 + row);
+  await send('orders', 'c1', 1, nowMs);
+  app.resume();
+  expect(await results(30)).toEqual([expected]);
+});

@@ -76,6 +76,11 @@ export interface StreamsOptions extends ClientOptions {
    */
   maxTaskIdleMs?: number;
   /**
+   * Whether a join of a stream with a table waits for a repartition before it. With `false`, it can miss rows that are still in a
+   * repartition. Set that only to share the group with instances that cannot wait, such as Java's. Default: true.
+   */
+  waitForRepartitions?: boolean;
+  /**
    * How long `close` or a rebalance waits for async functions. Then their `signal` is aborted, and their records are processed again.
    * Default: 5000 ms.
    */
@@ -128,6 +133,7 @@ export const streamsOptionTable: OptionTable<StreamsOptions> = {
   replicationFactor: { type: 'number', min: 1 },
   bufferedRecordsPerPartition: { type: 'number', default: 1_000, min: 1 },
   maxTaskIdleMs: { type: 'number', default: 0, min: -1 },
+  waitForRepartitions: { type: 'boolean', default: true, kafka: '–' },
   stopTimeoutMs: { type: 'number', default: 5_000, min: 0, kafka: '–' },
   consumer: { type: 'Partial<ConsumerOptions>', kafka: 'consumer.*' },
   producer: { type: 'Partial<ProducerOptions>', kafka: 'producer.*' },
@@ -163,6 +169,7 @@ export interface StreamsSettings extends ClientSettings {
   readonly replicationFactor: number | undefined;
   readonly bufferedRecordsPerPartition: number;
   readonly maxTaskIdleMs: number;
+  readonly waitForRepartitions: boolean;
   readonly recordingLevel: RecordingLevel;
   readonly metadataMaxAgeMs: number;
 }
@@ -211,6 +218,7 @@ export function streamsSettings(options: StreamsOptions, topology: Topology): St
     replicationFactor: replicationFactor === undefined ? undefined : numberOption(streamsOptionTable, options, 'replicationFactor'),
     bufferedRecordsPerPartition: numberOption(streamsOptionTable, options, 'bufferedRecordsPerPartition'),
     maxTaskIdleMs: numberOption(streamsOptionTable, options, 'maxTaskIdleMs'),
+    waitForRepartitions: booleanOption(streamsOptionTable, options, 'waitForRepartitions'),
     recordingLevel,
     metadataMaxAgeMs: numberOption(streamsOptionTable, options, 'metadataMaxAgeMs'),
   };

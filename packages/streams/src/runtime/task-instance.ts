@@ -302,8 +302,8 @@ export class TaskInstance {
   }
 }
 
-export function joinOrderWith(topology: Topology, { applicationId, maxTaskIdleMs }: StreamsSettings): JoinOrder {
-  return maxTaskIdleMs === NEVER_WAITS ? noJoinOrder : joinOrderOf(topology, applicationId);
+export function joinOrderWith(topology: Topology, { applicationId, maxTaskIdleMs, waitForRepartitions }: StreamsSettings): JoinOrder {
+  return waitForRepartitions && maxTaskIdleMs !== NEVER_WAITS ? joinOrderOf(topology, applicationId) : noJoinOrder;
 }
 
 function withLanes(collector: RecordCollector, topics: readonly string[], partition: number): RecordCollector {
