@@ -94,6 +94,47 @@ export function testSource(database: () => Database): void {
     expect(idsOf(await poll('SELECT id, id + 1 AS from_id\nFROM asked\n  where id>1 ;', stored))).toEqual([3]);
   });
 
+  test.each([
+    ['incrementing', 'incrementing.column.name', '', 'seq'],
+    ['incrementing', 'incrementing.column.name', 'seq', ''],
+    ['timestamp', 'timestamp.column.name', 'created', 'changed'],
+    ['timestamp+incrementing', 'timestamp.column.name', 'created', 'changed,created'],
+  ])(
+    'with mode=%s uses the offset only if it may keep it, after %s has changed from "%s" to "%s"',
+    async (mode, option, earlier, later) => {
+      await run(
+        'DROP TABLE IF EXISTS followed',
+        'CREATE TABLE followed (id int PRIMARY KEY, seq int, created timestamp(6) NULL, changed timestamp(6) NULL)',
+        `INSERT INTO followed VALUES (5, 5, '${times[1]}', '${times[1]}')`,
+      );
+      const poll = (column: string, offset, more = {}) =>
+        driveSource(database(), { mode, 'table.whitelist': 'followed', [option]: column, ...more }, offset).poll();
+      const stored = (await poll(earlier, null)).at(-1)!.sourceOffset;
+      await run(`INSERT INTO followed VALUES (1, 1, '${times[0]}', '${times[0]}'), (9, 9, '${times[4]}', '${times[4]}')`);
+      await expect(poll(later, stored)).rejects.toThrow(new RegExp(`${option} has changed.*delete its offsets.*keeps.offset=true`));
+      expect(idsOf(await poll(later, null))).toEqual([1, 5, 9]);
+      const kept = await poll(later, stored, { 'query.change.keeps.offset': 'true' });
+      expect(idsOf(kept)).toEqual([9]);
+      expect(await poll(later, kept[0]!.sourceOffset)).toEqual([]);
+      expect(idsOf(await poll(earlier.toUpperCase(), stored))).toEqual([9]);
+      // Offsets of users, of Confluent's source and of release 0.10 name no column.
+      expect(idsOf(await poll(later, { incrementing: 5, timestamp: stored!['timestamp'] ?? null }))).toEqual([9]);
+    },
+  );
+
+  test('keeps the offset of the primary key when that is named in the config, or renamed', async () => {
+    await run('CREATE TABLE keyed_rows (id int PRIMARY KEY)', 'INSERT INTO keyed_rows VALUES (1)');
+    const poll = (offset, more = {}) =>
+      driveSource(database(), { mode: 'incrementing', 'table.whitelist': 'keyed_rows', ...more }, offset).poll();
+    const [first] = await poll(null);
+    await run('INSERT INTO keyed_rows VALUES (2)');
+    const named = await poll(first!.sourceOffset, { 'incrementing.column.name': 'id' });
+    expect(idsOf(named)).toEqual([2]);
+    expect(await poll(named[0]!.sourceOffset)).toEqual([]);
+    await run('ALTER TABLE keyed_rows RENAME COLUMN id TO code');
+    expect(await poll(first!.sourceOffset)).toMatchObject([{ value: { code: 2 } }]);
+  });
+
   test.each(['incrementing', 'bulk'])('with mode=%s ends a batch at 16 MiB', async (mode) => {
     const ids = Array.from({ length: 70 }, (_, id) => id);
     await run(`CREATE TABLE wide_${mode} (id int PRIMARY KEY)`, `INSERT INTO wide_${mode} VALUES (${ids.join('), (')})`);

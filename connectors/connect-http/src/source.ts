@@ -9,7 +9,7 @@ import {
   type SourceContext,
   type SourceRecord,
 } from '@millrace/connect';
-import { MILLRACE_VERSION, queryChangeOption, queryStamp } from '@millrace/connect/internal';
+import { checkFollowed, MILLRACE_VERSION, queryChangeOption, queryStamp } from '@millrace/connect/internal';
 import { JsonNumber, parseJsonKeepingDigits } from '@millrace/text';
 import { textOfBody } from './body.js';
 import { compareOffsets, type Offset } from './offsets.js';
@@ -76,7 +76,9 @@ export const httpSource: SourceConnector = defineSource({
     const valueOf = given['records.format'] === 'string' ? jsonText : (json: unknown) => json as Data;
     const partition = given['offset.pointer'] === null ? null : { url: withoutQuery(given['http.url']) };
     const stored = partition === null ? null : offsetOf(partition);
-    const stamp = queryStamp(given['http.url'], stored, given);
+    const pointers = { 'records.pointer': given['records.pointer'], 'offset.pointer': given['offset.pointer'] ?? '' };
+    for (const [option, pointer] of Object.entries(pointers)) checkFollowed(option, stored?.[option], pointer, given);
+    const stamp = { ...queryStamp(given['http.url'], stored, given), ...pointers };
     const progress = new Progress(stored, (offset) =>
       logger.warn('too many records have the same offset, so later ones with that offset are missed', { offset, limit: MAX_SEEN }),
     );

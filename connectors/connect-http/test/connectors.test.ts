@@ -357,6 +357,25 @@ test('the source uses the offset of another query only if it may keep it', async
   }
 });
 
+test.each([
+  ['offset.pointer', '/seq'],
+  ['records.pointer', '/closed'],
+])('the source uses the offset of another %s only if it may keep it', async (option, pointer) => {
+  const page = (...ids: number[]): Reply => {
+    const items = ids.map((id) => ({ id, seq: id }));
+    return { body: JSON.stringify({ open: items, closed: items }) };
+  };
+  const earlier = { 'offset.pointer': '/id', 'records.pointer': '/open' };
+  const later = { ...earlier, [option]: pointer };
+  const stored = (await read(earlier, [page(2)])).flat().at(-1)!.sourceOffset;
+  await expect(read(later, [page(1, 2, 3)], stored)).rejects.toThrow(`${option} has changed`);
+  expect(idsOf(await read(later, [page(1, 2, 3)]))).toEqual([1, 2, 3]);
+  expect(idsOf(await read(later, [page(1, 2, 3)], { offset: 2 }))).toEqual([3]);
+  const kept = await read({ ...later, 'query.change.keeps.offset': 'true' }, [page(1, 3)], stored);
+  expect(idsOf(kept)).toEqual([3]);
+  expect(idsOf(await read(later, [page(3, 4)], kept.flat().at(-1)!.sourceOffset))).toEqual([4]);
+});
+
 test('without offsets, the source writes each response', async () => {
   const batches = await read({}, [{ body: '{"load":0.5}' }, { body: '{"load":0.5}' }]);
   expect(batches.flat().map(({ value, sourcePartition }) => [value, sourcePartition])).toEqual([

@@ -1,6 +1,6 @@
 /** Reads the new rows of one table or query. The offset of a record never covers a row that comes after it. */
 import { RetriableError, type SourcePosition, type SourceRecord } from '@millrace/connect';
-import { queryStamp } from '@millrace/connect/internal';
+import { checkFollowed, queryStamp } from '@millrace/connect/internal';
 import { Bound, nowMsOf } from './bound.js';
 import { Calendar } from './calendar.js';
 import { standardType } from './cells.js';
@@ -20,6 +20,8 @@ const CLOCK_MARGIN_MS = 1_000;
 const MAX_PAGES = 50;
 /** As seconds this is the year 5138, and as milliseconds 1973. */
 const MAX_EPOCH_SECONDS = 1e11;
+const ID_OPTION = 'incrementing.column.name';
+const TIME_OPTION = 'timestamp.column.name';
 
 /** @throws Error if a source with this mode cannot continue at the offset */
 export function checkOffset(mode: string, offset: SourcePosition): void {
@@ -41,8 +43,8 @@ export class RowReader {
   readonly #options: SourceSettings;
   /** The worker has all rows up to here. */
   #position: SourcePosition | null;
-  /** Null for a table. */
-  readonly #stamp: SourcePosition | null;
+  /** Ties offsets to the query, and to the columns that the source follows. */
+  #stamp: SourcePosition;
   #initialMs: number | null;
   /** Of the timestamps. Null until the first one is read. */
   #calendar: Calendar | null = null;
@@ -62,7 +64,7 @@ export class RowReader {
     const rows = options.query.replace(/^.*?\bFROM\b|;$/gis, '');
     // Spaces and case matter only in quotes.
     const plain = rows.replace(/('[^']*'|"[^"]*")|[^'"]+/g, (part, quoted?: string) => quoted ?? part.toLowerCase().replace(/\s+/g, ''));
-    this.#stamp = origin.name === null ? queryStamp(plain, this.#position, options) : null;
+    this.#stamp = origin.name === null ? queryStamp(plain, this.#position, options) : {};
     this.#initialMs = options['timestamp.initial'];
   }
 
@@ -160,7 +162,7 @@ export class RowReader {
   #offsetOf(position: SourcePosition | null): SourcePosition | null {
     if (position === null) return null;
     const offset = this.#options.isJdbc && this.#calendar !== null ? jdbcOffsetOf(position, this.#calendar) : position;
-    return this.#stamp === null ? offset : { ...offset, ...this.#stamp };
+    return { ...offset, ...this.#stamp };
   }
 
   /** A limit could end between rows with the same timestamp, and the offset would then skip the rest of them. */
@@ -193,12 +195,24 @@ export class RowReader {
     const find = (option: string, wanted: string): string => {
       const found = names.includes(wanted) ? wanted : names.find((one) => one.toLowerCase() === wanted.toLowerCase());
       if (found === undefined) throw new Error(`${option}=${wanted}: expected one of the columns ${names.join(', ')}`);
-      return `t.${this.#dialect.quoted(found)}`;
+      return found;
     };
-    const id = mode.includes('incrementing')
-      ? find('incrementing.column.name', idName === '' && keyNames.length === 1 ? keyNames[0]! : idName)
-      : null;
-    const times = mode.includes('timestamp') ? timeNames.map((one) => find('timestamp.column.name', one)) : [];
+    const orKey = (column: string): string => (column === '' && keyNames.length === 1 ? keyNames[0]! : column);
+    const idColumn = mode.includes('incrementing') ? find(ID_OPTION, orKey(idName)) : null;
+    const timeColumns = mode.includes('timestamp') ? timeNames.map((one) => find(TIME_OPTION, one)) : [];
+    if (idColumn !== null) {
+      const stored = this.#position?.[ID_OPTION];
+      checkFollowed(ID_OPTION, typeof stored === 'string' ? orKey(stored) : null, idColumn, this.#options);
+      // An empty name stands for the primary key, so the offset still fits after a rename that needs no new config.
+      this.#stamp = { ...this.#stamp, [ID_OPTION]: idName === '' ? '' : idColumn };
+    }
+    if (timeColumns.length > 0) {
+      checkFollowed(TIME_OPTION, this.#position?.[TIME_OPTION], timeColumns.join(), this.#options);
+      this.#stamp = { ...this.#stamp, [TIME_OPTION]: timeColumns.join() };
+    }
+    const expressionOf = (column: string): string => `t.${this.#dialect.quoted(column)}`;
+    const id = idColumn === null ? null : expressionOf(idColumn);
+    const times = timeColumns.map(expressionOf);
     const time = times.length > 1 ? `COALESCE(${times.join()})` : (times[0] ?? null);
     return { keyNames, required, time, id, order: [time, id].filter((one) => one !== null) };
   }

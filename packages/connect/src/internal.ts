@@ -2,7 +2,7 @@
 export { MILLRACE_VERSION } from '@millrace/config/version';
 export { connectorOptions, sinkOptions, sourceOptions } from './options/connector-options.js';
 export { Plugins } from './plugins.js';
-export { queryChangeOption, queryStamp } from './query-offsets.js';
+export { checkFollowed, queryChangeOption, queryStamp } from './query-offsets.js';
 export { compareDecimals, plainText, withScale } from '@millrace/text/decimal';
 export { cutoffHeader, cutoffOf, type Cutoff } from './cutoff.js';
 export { requireDecimal } from './data/decimal.js';

@@ -6,12 +6,13 @@ import type { OptionRow, OptionsOf } from './options/option.js';
 
 const KEEPS_OFFSET = 'query.change.keeps.offset';
 const HASH_LENGTH = 8;
+const REMEDY = `To read all rows, stop the connector, delete its offsets, and resume it. To continue at the offset, set ${KEEPS_OFFSET}=true.`;
 
 export const queryChangeOption: { readonly [KEEPS_OFFSET]: OptionRow & { readonly type: 'BOOLEAN' } } = {
   [KEEPS_OFFSET]: {
     type: 'BOOLEAN',
     default: false,
-    doc: 'Whether the source continues at the offset of another query, and so skips earlier rows that only the new one returns. Otherwise the task fails.',
+    doc: 'Whether the source continues at the offset of another query, column or pointer, and so skips the rows before that offset. Otherwise the task fails.',
   },
 };
 
@@ -24,6 +25,21 @@ export function queryStamp(query: string, stored: SourcePosition | null, options
   const hash = createHash('sha256').update(query).digest('base64url').slice(0, HASH_LENGTH);
   if ((stored?.['query_hash'] ?? hash) === hash || options[KEEPS_OFFSET]) return { query_hash: hash };
   throw new ConfigError(
-    `The query has changed, so the stored offset would skip the earlier rows that only the new query returns. To read all rows, stop the connector, delete its offsets, and resume it. To continue at the offset, set ${KEEPS_OFFSET}=true.`,
+    `The query has changed, so the stored offset would skip the earlier rows that only the new query returns. ${REMEDY}`,
   );
+}
+
+/**
+ * An offset is a value of the column or pointer that an option names, and says nothing about the values of another one.
+ * @param stored what the offset names. Those of users and of other connectors name nothing, and fit any value of the option.
+ * @throws ConfigError if the stored offset belongs to another column or pointer
+ */
+export function checkFollowed(
+  option: string,
+  stored: SourcePosition[string] | undefined,
+  current: string,
+  options: OptionsOf<typeof queryChangeOption>,
+): void {
+  if ((stored ?? current) === current || options[KEEPS_OFFSET]) return;
+  throw new ConfigError(`${option} has changed from "${stored}" to "${current}", so the stored offset could skip rows. ${REMEDY}`);
 }
