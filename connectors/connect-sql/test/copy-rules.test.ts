@@ -22,6 +22,7 @@ test.each([
   ['gap in the log', 'fail', 'note', 'note'],
   ['cascade', 'snapshot', 'note', 'warn'],
   ['deferrable key', 'refuse', 'warn', 'warn'],
+  ['key not logged', 'refuse', 'note', 'ignore'],
   ['only inserts published', 'refuse', 'ignore', 'ignore'],
   ['value not logged', 'read', 'warn', 'warn'],
 ])('%s gives %s in a copy, %s for events, and %s in an outbox', (fact, ...actions) => {

@@ -13,6 +13,8 @@ export interface Table extends TableName {
   readonly identityIndex: string | null;
   readonly isOwned: boolean;
   readonly hasDeferrableKey: boolean;
+  /** Whether the index of the replica identity lacks a column of the primary key. */
+  readonly hasUnloggedKey: boolean;
   /** The generated columns of the replica identity. Empty before PostgreSQL 18, which requires that they are published. */
   readonly generatedIdentity: readonly { readonly name: string; readonly isStored: boolean }[];
 }
@@ -56,6 +58,8 @@ export async function findTables(client: Client, oid: number | null): Promise<Ma
     `SELECT c.oid::int8, n.nspname AS schema, c.relname AS "table", c.relkind = 'p' AS "isPartitioned", h.inhparent::int8 AS parent,
        c.relreplident AS identity, x.relname AS "identityIndex", pg_has_role(c.relowner, 'USAGE') AS "isOwned",
       EXISTS (SELECT FROM pg_index WHERE indrelid = c.oid AND indisprimary AND NOT indimmediate) AS "hasDeferrableKey",
+      EXISTS (SELECT FROM pg_index k WHERE k.indrelid = c.oid AND k.indisprimary
+        AND NOT k.indkey[0:k.indnkeyatts - 1] <@ i.indkey[0:i.indnkeyatts - 1]) AS "hasUnloggedKey",
       array(SELECT json_build_object('name', attname, 'isStored', attgenerated = 's')
         FROM pg_attribute WHERE current_setting('server_version_num')::int >= 180000 AND attrelid = c.oid
         AND attgenerated <> '' AND (c.relreplident = 'f' OR attnum = ANY (i.indkey[0:i.indnkeyatts - 1]))) AS "generatedIdentity"

@@ -2,7 +2,7 @@
  * PostgreSQL refuses the updates and deletes of a published table without a replica identity, so the connector never publishes one. Nor does it
  * set an identity unasked: that takes an exclusive lock, and on PostgreSQL 18 it can block updates too.
  */
-import { fullName, quoted } from '@millrace/connect-sql/internal';
+import { fullName, quoted, signalAdvice, storeNote } from '@millrace/connect-sql/internal';
 import type { Table } from './catalog.js';
 import type { Session } from './session.js';
 
@@ -16,6 +16,29 @@ export function checkIdentities(session: Session): void {
     (table) => selection.addsTables && !selection.hasIdentity(table) && selection.needsIdentity(table),
   );
   if (keyless.length > 0) throw missingIdentity(session, keyless, 'exclude it with table.exclude.list');
+}
+
+/**
+ * The log has only the replica identity of an old row. Without the primary key in it, a tombstone has another key than its row, and a change
+ * of the primary key deletes nothing. Record format 1 has the identity as its key. @throws Error at the first start of the copy mode
+ */
+export function checkLoggedKeys(session: Session, isFirstStart: boolean): void {
+  const { selection, setup, progress } = session;
+  const rule = setup.ruleOf('key not logged');
+  if (rule === 'ignore' || progress.format === 1) return;
+  for (const table of selection.captured) {
+    const leaves = selection.leavesOf(table).filter((leaf) => leaf.hasUnloggedKey);
+    if (leaves.length === 0 || setup.filters.choosesKey(table)) continue;
+    const name = fullName(table);
+    const problem = `The replica identity of ${name} lacks a column of its primary key, so copies can keep rows that were deleted or got another key`;
+    const statements = leaves.map((leaf) => `ALTER TABLE ${quoted(leaf.schema, leaf.table)} REPLICA IDENTITY DEFAULT`);
+    const remedy = `Run \`${statements.join('; ')}\``;
+    if (rule === 'refuse' && isFirstStart)
+      throw new Error(`${problem}. ${remedy}, or name the columns of the index ${leaves[0]!.identityIndex} in message.key.columns.`);
+    const repair = 'If a copy has such rows, empty the copies when they have caught up, and signal a snapshot';
+    const advice = `${remedy}, and dismiss this note. ${repair}. ${signalAdvice(setup, name)}`;
+    if (selection.isPublished(table)) storeNote(session, 'key not logged', { subject: `replica identity of ${name}`, problem, advice });
+  }
 }
 
 /** Whether a published table has lost its identity. One that was published without any is meant to get only inserts. */

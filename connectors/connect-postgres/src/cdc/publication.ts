@@ -14,7 +14,7 @@ import {
 import { literal } from '../connection.js';
 import type { Table } from './catalog.js';
 import { trackProtectedColumns } from './former-names.js';
-import { blockedText, checkIdentities, identityRemedy, isBlocked, missingIdentity, WITH_GENERATED } from './identities.js';
+import { blockedText, checkIdentities, checkLoggedKeys, identityRemedy, isBlocked, missingIdentity, WITH_GENERATED } from './identities.js';
 import { noteCreation } from './migrations.js';
 import { forgetShapes } from './reused-names.js';
 import { OWN_PUBLICATION, Selection } from './selection.js';
@@ -132,6 +132,7 @@ export async function publishTables(session: Session, phase: Phase): Promise<voi
   for (const table of selection.captured)
     if (selection.isFullyPublished(table) && !selection.hasIdentity(table)) setup.warn(blockedText(session, table));
   checkDeferrableKeys(session, phase);
+  checkLoggedKeys(session, phase === 'first start');
 }
 
 /** A table that replaces another one joins a publication of chosen tables only after the swap, so only a snapshot has its first rows. */

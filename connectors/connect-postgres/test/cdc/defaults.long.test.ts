@@ -224,6 +224,56 @@ describe.skipIf(missingPostgres !== null)(titled('the defaults of change data ca
     expect(capture.copyOf('t')).toEqual([2, 3]);
   });
 
+  const INDEXED = 'CREATE TABLE t (id int PRIMARY KEY, u int NOT NULL UNIQUE); INSERT INTO t VALUES (1, 1), (2, 2), (3, 3)';
+  const USE_INDEX = 'ALTER TABLE t REPLICA IDENTITY USING INDEX t_u_key';
+  const identityIn = (text: string) => /`(ALTER TABLE .*? REPLICA IDENTITY DEFAULT)`/.exec(text)[1];
+  /** The IDs that compaction leaves in the topic. */
+  const compacted = ({ records }: RunningCapture) =>
+    [...new Map(records.filter(({ topic }) => topic === 'shop.public.t').map(({ key, value }) => [JSON.stringify(key), value])).values()]
+      .flatMap((value) => value?.after?.id ?? [])
+      .toSorted((left, right) => left - right);
+
+  test.each(['statement', 'option'])(
+    'refuses a replica identity without the primary key, and accepts the %s in its error',
+    async (remedy) => {
+      const { sql, capture, run } = await created(`${INDEXED}; ${USE_INDEX}`);
+      const error = await run().then(() => 'started', String);
+      expect(error).toMatch(/replica identity of public.t lacks.*message.key.columns/);
+      if (remedy === 'statement') await sql(identityIn(error));
+      await run(remedy === 'option' ? { 'message.key.columns': 'public.t:u' } : {});
+      await sql('DELETE FROM t WHERE id = 1; UPDATE t SET id = 4 WHERE id = 2; INSERT INTO t VALUES (5, 5)');
+      await capture.untilEvent('t c5');
+      expect([compacted(capture), [...capture.notes]]).toEqual([[3, 4, 5], []]);
+    },
+  );
+
+  test.each([
+    'CREATE TABLE t (id int PRIMARY KEY, u int NOT NULL); CREATE UNIQUE INDEX t_u_key ON t (u, id)',
+    'CREATE TABLE t (id int, u int NOT NULL UNIQUE)',
+  ])('accepts a replica identity that has the key of the records, case %#', async (table) => {
+    const { sql, capture, run } = await created(`${table}; ${USE_INDEX}; INSERT INTO t VALUES (1, 1), (2, 2)`);
+    await run();
+    await sql('DELETE FROM t WHERE id = 1; INSERT INTO t VALUES (3, 3)');
+    await capture.untilEvent('t c3');
+    expect([compacted(capture), [...capture.notes]]).toEqual([[2, 3], []]);
+  });
+
+  test.each(classes)('goes on with a note if a replica identity loses the primary key later, case %#', async (source) => {
+    const { sql, capture, run, migrate } = await created(`${INDEXED}; ${SIGNALS}`, signalled, source);
+    await run();
+    await migrate(USE_INDEX, 'DELETE FROM t WHERE id = 1');
+    await run();
+    expect(compacted(capture)).toEqual([1, 2, 3]);
+    const note = capture.reasons.get('replica identity of public.t');
+    await sql(identityIn(note));
+    capture.records.length = 0;
+    await sql(signalIn(note));
+    await capture.untilEvent('t r3');
+    await sql('DELETE FROM t WHERE id = 2; INSERT INTO t VALUES (4, 4)');
+    await capture.untilEvent('t c4');
+    expect(compacted(capture)).toEqual([3, 4]);
+  });
+
   const DROP_KEY = 'ALTER TABLE t DROP CONSTRAINT t_pkey';
 
   test.each([

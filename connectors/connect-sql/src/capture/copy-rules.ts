@@ -48,6 +48,8 @@ const table = {
   /** A foreign key changes rows without logging them. */
   cascade: ['snapshot', 'note', 'warn'],
   'deferrable key': ['refuse', 'warn', 'warn'],
+  /** The log has other columns than the key for a deleted row. */
+  'key not logged': ['refuse', 'note', 'ignore'],
   /** A table without a key is in the publication for inserts. */
   'only inserts published': ['refuse', 'ignore', 'ignore'],
   /** The log lacks a generated column, or a large value under a new key. */
