@@ -9,7 +9,7 @@ import { Capture } from './cdc/capture.js';
 import { PostgresEnvelope } from './cdc/envelope.js';
 import { debeziumOptions, normalized, ownOptions } from './cdc/options.js';
 import { otherOptions } from './cdc/other-options.js';
-import { positionOf, Progress } from './cdc/progress.js';
+import { keptMembers, positionOf, Progress } from './cdc/progress.js';
 import { Setup } from './cdc/setup.js';
 
 export const postgresCdcSource: SourceConnector = defineCapture('millrace.postgres.PostgresCdcSourceConnector', ownOptions, false);
@@ -36,6 +36,7 @@ function defineCapture(name: string, table: OptionTable, isDebezium: boolean): S
       const envelope = new PostgresEnvelope(options, isDebezium, context.platform);
       return new Capture({ context, setup, envelope, partition: { server: options['topic.prefix'] } }).read();
     },
+    keptMembers,
     checkOffset(_options, _partition, offset) {
       if (offset !== null && new Progress(offset, null).isNew) positionOf(offset);
     },

@@ -94,6 +94,8 @@ export interface DamageOptions {
 export interface SourceContext<Table extends OptionTable> extends TaskContext<Table> {
   /** The last stored offset of this partition; null if there is none. */
   offsetOf(partition: SourcePosition): SourcePosition | null;
+  /** @internal The `keptMembers` of the last offset of this partition that a user has deleted or altered. Null if there are none. */
+  keptOf?(partition: SourcePosition): SourcePosition | null;
   /** @internal The stored offsets of all partitions. */
   storedOffsets?(): readonly { readonly partition: SourcePosition; readonly offset: SourcePosition | null }[];
   /** The names of the sinks in this cluster that subscribe to a topic. Only a worker has it. */
@@ -158,6 +160,8 @@ export interface SourceConnector<Table extends OptionTable = OptionTable> extend
   readonly definesTransactions?: boolean;
   /** @internal Says what stays in the other system when the connector is deleted, and how to remove it. Null if nothing does. */
   cleanup?(options: OptionsOf<Table>, config: Config): string | null;
+  /** @internal The members of an offset that the source still needs after a user has deleted or altered it. */
+  readonly keptMembers?: readonly string[];
   /** Checks offsets before a user stores them. @throws Error if the source could not continue there */
   checkOffset?(options: OptionsOf<Table>, partition: SourcePosition, offset: SourcePosition | null): void;
 }

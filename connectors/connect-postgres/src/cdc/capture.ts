@@ -99,6 +99,7 @@ export class Capture {
       reportGap(session, [...session.selection.captured].map(fullName));
     }
     const { progress } = session;
+    progress.inherit(context.keptOf?.(partition) ?? null, log.identity);
     progress.identity = log.identity;
     progress.logEnd = log.ends.get(log.identity.timeline)!;
     if (gap !== null) this.#epoch = context.platform.random.uint32();

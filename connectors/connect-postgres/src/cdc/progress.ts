@@ -37,6 +37,9 @@ export interface SnapshotState {
   readonly queries?: Readonly<Record<number, string>>;
 }
 
+/** The names of hidden columns, and the server whose OIDs they have. Without them, a reset would publish a column that was renamed. */
+export const keptMembers: readonly string[] = ['protected_columns', 'system'];
+
 export class Progress {
   readonly format: Format;
   readonly tables: TableStates;
@@ -96,6 +99,13 @@ export class Progress {
     next.protectedColumns = this.protectedColumns;
     if (system !== this.identity?.system) next.protectedColumns.forgetOids();
     return next;
+  }
+
+  /** Takes the names of hidden columns from an offset that a user has deleted or altered, until the source has stored one again. */
+  inherit(kept: SourcePosition | null, { system }: Identity): void {
+    if (kept === null || this.identity !== null || this.protectedColumns.stored !== null) return;
+    this.protectedColumns = new ProtectedColumns(kept['protected_columns']?.toString() ?? null);
+    if (system !== kept['system']) this.protectedColumns.forgetOids();
   }
 
   /** Moves to a place between transactions, unless it is there already. */

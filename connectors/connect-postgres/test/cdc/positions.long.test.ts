@@ -150,6 +150,63 @@ describe.skipIf(missingPostgres !== null)(titled('positions of change data captu
     expect(ids).toEqual(Array.from({ length: 1200 }, (_, index) => index + 1));
   });
 
+  test('hides a renamed column after its offsets are deleted or altered, until its pattern is removed', async () => {
+    const { sql, config } = await newDatabase(server, "CREATE TABLE t (id int PRIMARY KEY, secret text); INSERT INTO t VALUES (1, 'x')");
+    const broker = await startBroker();
+    onTestFinished(() => broker.stop());
+    const properties = {
+      ...workerProperties(broker.bootstrapServers),
+      'key.converter': 'JsonConverter',
+      'value.converter': 'JsonConverter',
+    };
+    const worker = await startWorker({ properties, connectors: [postgresCdcSource] });
+    onTestFinished(() => worker.stop());
+    const call = (method: string, path: string, body?: object) =>
+      fetch(`${worker.url}/connectors/${config.name}/${path}`, { method, body: body && JSON.stringify(body) });
+    const offsets = async () => (await (await call('GET', 'offsets')).json()).offsets;
+    const stop = async () => {
+      await call('PUT', 'stop');
+      await expect.poll(async () => (await (await call('GET', 'status')).json()).tasks, { timeout: 20_000 }).toEqual([]);
+    };
+    await using consumer = new Consumer({
+      bootstrapServers: broker.bootstrapServers,
+      groupId: 'hidden',
+      enableAutoCommit: false,
+      autoOffsetReset: 'earliest',
+    });
+    consumer.subscribe('shop.public.t');
+    const rows: object[] = [];
+    const untilRows = async (count: number) => {
+      while (rows.length < count) for (const { valueText } of await consumer.poll()) rows.push(JSON.parse(valueText!).payload.after);
+    };
+    const plain = { ...config, 'connector.class': postgresCdcSource.name, 'keep.copies.equal': 'false' };
+    await call('PUT', 'config', { ...plain, 'column.exclude.list': 'public.t.secret' });
+    await untilRows(1);
+    await stop();
+    await sql('ALTER TABLE t RENAME secret TO token');
+    expect([(await call('DELETE', 'offsets')).status, (await call('DELETE', 'offsets')).status, await offsets()]).toEqual([200, 200, []]);
+    await call('PUT', 'resume');
+    await untilRows(2);
+    expect(rows).toEqual([{ id: 1 }, { id: 1 }]);
+
+    await stop();
+    await sql("ALTER TABLE t RENAME token TO pin; INSERT INTO t VALUES (2, 'y')");
+    const [{ partition, offset }] = await offsets();
+    expect((await call('PATCH', 'offsets', { offsets: [{ partition, offset: { lsn: offset.lsn } }] })).status).toBe(200);
+    await call('PUT', 'resume');
+    await untilRows(3);
+    expect(rows[2]).toEqual({ id: 2 });
+
+    await stop();
+    await call('DELETE', 'offsets');
+    await call('PUT', 'config', { ...plain, 'column.exclude.list': 'public.t.other' });
+    await call('PUT', 'resume');
+    // The slot can repeat the insert before the snapshot.
+    do await untilRows(rows.length + 1);
+    while (!rows.slice(3).some((row) => row['id'] === 1));
+    expect(rows.slice(3)).toContainEqual({ id: 1, pin: 'x' });
+  });
+
   test('obeys each signal of a topic once, in any partition and through a restart', async () => {
     const broker = await startBroker({ logLevel: 'error', properties: { 'num.partitions': 2 } });
     const { bootstrapServers } = broker;

@@ -72,7 +72,7 @@ async function alterOffsets(call: Call, context: ApiContext): Promise<Reply> {
   if (connector.kind === 'sink') return withGroup(entry, context, (admin, group) => alterSink(entry, given, admin, group));
   const options = context.providers.with(entry.config, (resolved) => readOptions(connector.options, resolved));
   for (const { partition, offset } of given) connector.checkOffset?.(options, partition, offset);
-  await withOffsets(entry, context, (offsets) => offsets.store(given));
+  await withOffsets(entry, context, (offsets) => offsets.replace(given, connector.keptMembers));
   return changed('altered', connector.checkOffset !== undefined);
 }
 
@@ -85,7 +85,10 @@ async function resetOffsets(call: Call, context: ApiContext): Promise<Reply> {
     await deleteSinkNotes(context.offsets, entry.name);
     return changed('reset', true);
   }
-  await withOffsets(entry, context, (offsets) => offsets.store(offsets.all().map(({ partition }) => ({ partition, offset: null }))));
+  await withOffsets(entry, context, (offsets) => {
+    const deleted = offsets.all().map(({ partition }) => ({ partition, offset: null }));
+    return offsets.replace(deleted, connector.keptMembers);
+  });
   return changed('reset', connector.checkOffset !== undefined);
 }
 

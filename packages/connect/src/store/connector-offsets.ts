@@ -17,12 +17,15 @@ export class ConnectorOffsets {
   /** Null if the source has only the store of the worker. */
   readonly topic: string | null;
   readonly #connector: string;
+  /** Kept members stand under a name of their own, so that no worker lists or resets them as offsets. */
+  readonly #keptName: string;
   readonly #services: Services;
   readonly #own: SourceOffsets | null = null;
 
   constructor(connector: string, config: Config, services: Services) {
     this.topic = config['offsets.storage.topic']?.trim() ?? null;
     this.#connector = connector;
+    this.#keptName = `millrace.kept/${connector}`;
     this.#services = services;
     const client = connectorClientOptions('producer', {}, config, services);
     const isOfWorker =
@@ -59,6 +62,20 @@ export class ConnectorOffsets {
     const shared = this.#services.offsets.allOf(this.#connector);
     const own = this.#own;
     return [...(own?.allOf(this.#connector) ?? []), ...shared.filter(({ partition }) => !own?.of(this.#connector, partition))];
+  }
+
+  keptOf(partition: SourcePosition): SourcePosition | null {
+    return this.#services.offsets.of(this.#keptName, partition);
+  }
+
+  /** Stores the offsets of a user. An offset without any of the kept members leaves those of an earlier one in place. */
+  async replace(offsets: readonly SourceOffset[], keptMembers: readonly string[] = []): Promise<void> {
+    const kept = offsets.flatMap(({ partition }) => {
+      const members = Object.entries(this.of(partition) ?? {}).filter(([name]) => keptMembers.includes(name));
+      return members.length === 0 ? [] : { partition, offset: Object.fromEntries(members) };
+    });
+    if (kept.length > 0) await this.#services.offsets.store(this.#keptName, kept);
+    await this.store(offsets);
   }
 
   /** Resolves when the offsets are stored. `write` replaces the append, for a transaction. */

@@ -308,6 +308,7 @@ export class SourceTask implements Task {
       sinksOf: this.#services.sinksOf,
       offsetOf: (partition: SourcePosition) => this.#offsets.of(partition),
       storedOffsets: () => this.#offsets.all(),
+      keptOf: (partition: SourcePosition) => this.#offsets.keptOf(partition),
       onWritten: (listener: (record: SourceRecord, offset: number) => void, onEnd?: () => Promise<void>) => {
         this.#onEnd = onEnd;
         this.#listener = listener;
