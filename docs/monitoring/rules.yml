@@ -228,3 +228,11 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: '{{ $labels.connector }} has {{ $value }} notes about missing or stale data: see GET /connectors/{{ $labels.connector }}/notes'
+
+      # A task reports each retry, so a short outage must not fire this.
+      - alert: KafkaConnectNotDelivered
+        expr: sum by (cluster, namespace, job, connector) (kafka_connect_undelivered_count) > 0
+        for: 10m
+        labels: { severity: warning }
+        annotations:
+          summary: '{{ $labels.connector }} is running, but does not deliver {{ $value }} tables or topics: see GET /connectors/{{ $labels.connector }}/status'

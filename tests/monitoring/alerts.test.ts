@@ -9,7 +9,7 @@ test('each rule of doctor that a metric shows has an alert, and each alert about
   // These are about a trend or a past event, and doctor sees one moment.
   const overTime = ['KafkaUncleanLeaderElection', 'KafkaConsumerLagGrows', 'KafkaDeadLetters', 'KafkaConnectMissingData'];
   // No request of Kafka's protocol returns these values.
-  const onlyInMetrics = ['KafkaHeapAlmostFull', 'KafkaTooManyProducers', 'KafkaDeadLettersHeld'];
+  const onlyInMetrics = ['KafkaHeapAlmostFull', 'KafkaTooManyProducers', 'KafkaDeadLettersHeld', 'KafkaConnectNotDelivered'];
   expect(new Set([...rules.flatMap(({ alerts }) => alerts), ...overTime, ...onlyInMetrics])).toEqual(shipped);
   const withoutMetric = [
     'leftoverThrottles',

@@ -115,6 +115,8 @@ test.skipIf(missing !== null)('the rules keep two clusters apart, and stay quiet
     series('server_sharepartitionmetrics_helddeadlettercount', 'production', 0, 2, ',group="mailer"'),
     series('connect_note_count', 'laptop', 0, 2, ',connector="shop"'),
     series('connect_note_count', 'production', 0, 0, ',connector="shop"'),
+    series('connect_undelivered_count', 'production', 0, 1, ',connector="shop",task="0"'),
+    { ...series('connect_undelivered_count', 'laptop', 0, 0, ',connector="shop",task="0"'), values: '0x60 1x9' },
     series('server_nodesecurity_loginproblems', 'lost', 0, 1),
     series('server_nodesecurity_certificateexpiring', 'laptop', 0, 1),
     ...Object.entries({ production: 81, laptop: 74 }).flatMap(([cluster, used]) => [
@@ -148,6 +150,7 @@ test.skipIf(missing !== null)('the rules keep two clusters apart, and stay quiet
       firing('KafkaHeapAlmostFull', 'production'),
       firing('KafkaTooManyProducers', 'production'),
       firing('KafkaConnectMissingData', 'laptop'),
+      firing('KafkaConnectNotDelivered', 'production'),
       firing('KafkaCertificateExpiring', 'laptop'),
     ]),
   ];
