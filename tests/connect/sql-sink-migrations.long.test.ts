@@ -3,6 +3,7 @@ import { decimalSchema, schemaOf } from '@millrace/connect';
 import { cutoffHeader } from '@millrace/connect/internal';
 import { beforeAll, describe, expect, test } from 'vitest';
 import { titled } from '../compatibility/foreign-programs.js';
+import { knownBug } from '../settings/known-bug.js';
 import { seeds } from '../settings/seeds.js';
 import { missingMariadb } from './mariadb-server.js';
 import { openSink } from './opened-sink.js';
@@ -465,4 +466,14 @@ describe.skipIf(missingMariadb !== null)(titled('MariaDB', missingMariadb), () =
 
 describe('SQLite', () => {
   testMigrations(startSqlite);
+
+  knownBug('a table without a key does not fail the task for the other tables', 'keyless.skip.topics', async () => {
+    await sql(database, 'CREATE TABLE beside_backup (id int PRIMARY KEY, n int)');
+    // With the default errors.tolerance, a worker fails the task for a record that the sink passes to `skip`.
+    const skip = (_record, error) => Promise.reject(error);
+    const { task } = await openSink(database.sink, { 'connection.url': database.url }, Infinity, new Map(), { skip });
+    const keyless = { ...enveloped(event('c', 1, { id: 1 })), topic: 'backup', key: null };
+    await task.put([keyless, { ...record(1, { n: 5 }), topic: 'beside_backup' }]);
+    expect(await sql(database, 'SELECT n FROM beside_backup')).toEqual(['5']);
+  });
 });

@@ -13,7 +13,7 @@ import { bytes, JoinWindows, StreamsBuilder, Suppressed, TimeWindows, TopologyTe
 import { afterAll, describe, expect, test } from 'vitest';
 import { patiently, streamsSetup } from './streams-setup.js';
 
-const { bootstrapServers, scene, read } = await streamsSetup();
+const { admin, bootstrapServers, producer, scene, read } = await streamsSetup();
 const server = await startRegistry({ bootstrapServers });
 afterAll(() => server.stop());
 
@@ -146,4 +146,41 @@ test.each(['table', 'globalTable'] as const)('a %s with useLatestVersion uses th
     await expect.poll(() => app.keyValueStore('rows').get('k0'), patiently).toEqual({ to: 'a' });
     await app.close();
   }
+});
+
+test('a table with useLatestVersion for its keys stops after a new version of them, and is right after the reset', async () => {
+  const { input, applicationId, application, untilCommitted } = await scene();
+  const part = common({ part: 'key' });
+  const send = async (type: string, round: number) => {
+    const schema = { type: 'record', name: 'Key', fields: [{ name: 'id', type }] };
+    const serializer = avroSerializer({ ...part, schema, autoRegister: true });
+    for (const id of [1, 2, 3]) await producer.send({ topic: input, key: await serializer.serialize(input, { id }), value: `${round}` });
+  };
+  const start = async () => {
+    const options = common({ part: 'key' });
+    const key = { serializer: avroSerializer({ ...options, useLatestVersion: true }), deserializer: avroDeserializer(options) };
+    const app = application((builder) => builder.table(input, { key, store: 'rows' }));
+    await app.start();
+    return app;
+  };
+  const expectRows = async (round: number) => {
+    const app = await start();
+    await untilCommitted(3 * round);
+    expect([...app.keyValueStore('rows').all()].map(([, value]) => value)).toEqual([round, round, round]);
+    await app.close();
+  };
+  await send('int', 1);
+  await expectRows(1);
+  await send('int', 2);
+  await expectRows(2);
+
+  await send('long', 3);
+  await expect(start()).rejects.toThrow(/store rows has keys of an older schema version.*streams-application-reset/);
+  // These are the steps of that tool.
+  await expect
+    .poll(async () => (await admin.listGroups()).find(({ groupId }) => groupId === applicationId)?.state, patiently)
+    .toBe('Empty');
+  await admin.alterConsumerGroupOffsets(applicationId, [{ topic: input, partition: 0, offset: 0 }]);
+  await admin.deleteTopics([`${applicationId}-rows-changelog`]);
+  await expectRows(3);
 });

@@ -15,6 +15,7 @@ import { TIME_LIMIT_ENTRY } from '../task/time-limit.js';
 import type { Subtopology, Topology } from '../topology/topology.js';
 import { flushedStoresOf, joinOrderOf, noJoinOrder, type JoinOrder } from './join-order.js';
 import { inLane } from './lanes.js';
+import { refuseMovedKeys } from './moved-keys.js';
 import { readLaneMarks, readOffsetMetadata } from './offset-metadata.js';
 import { prepareRestored } from './prepare-serdes.js';
 import { RecordFailures } from './record-failures.js';
@@ -167,6 +168,8 @@ export class TaskInstance {
       const stores = [...this.task.stores.keys()];
       await this.#surroundings.failures.retrying(() => prepareRestored(topology, settings.applicationId, stores), signal);
       if (signal.aborted) return;
+      const { resetAdvice } = this.#surroundings;
+      refuseMovedKeys({ topology, applicationId: settings.applicationId, stores: this.task.stores.values(), resetAdvice });
       this.task.start();
       this.isRunning = true;
       onEnd(null);
