@@ -5,7 +5,7 @@ import { rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { promisify } from 'node:util';
-import { build } from 'esbuild';
+import { build, transformSync } from 'esbuild';
 import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { type RunningBroker, startBroker } from '@millrace/broker';
 import { serveHttp } from '@millrace/platform';
@@ -234,7 +234,9 @@ test.each(Object.keys(alone))('the tarball of %s has every module that it loads 
   const directory = join(alone[name].directory, 'node_modules/@millrace', name);
   const modules = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.js'));
   const loaded = modules.flatMap((file) => {
-    const calls = readFileSync(join(directory, file), 'utf8').matchAll(/\bimport\(['"](\.[^'"]+)['"]\)/g);
+    // The comments of bundled libraries name types in the same way.
+    const { code } = transformSync(readFileSync(join(directory, file), 'utf8'), { minifyWhitespace: true, legalComments: 'none' });
+    const calls = code.matchAll(/\bimport\(['"](\.[^'"]+)['"]\)/g);
     return Array.from(calls, ([, specifier]) => join(directory, file, '..', specifier));
   });
   expect(loaded.length).toBeGreaterThan(0);
