@@ -120,7 +120,8 @@ async function writeOperators(): Promise<object> {
 /** Copies the files, and then records what this release makes of one more event. */
 async function writeStores(): Promise<object> {
   await create('events', 1);
-  const endMs = Date.now();
+  // A timestamp in the future expires nothing, so the event after `endMs` must be in the past here, as it is when a test sends it.
+  const endMs = Date.now() - 60_000;
   const writer = new packages.producer.Producer({ bootstrapServers });
   const feed = async (from: number, to: number): Promise<void> => {
     for (let number = from; number < to; number++) await writer.send({ topic: 'events', ...storeEvent(number, endMs) });
