@@ -71,7 +71,7 @@ describe.each(['classic', 'consumer'] as const)('a commit of another offset afte
     { end: 'stop', enableAutoCommit: false, pauseMs: 8_000, offset: 1, next: 4 },
     { end: 'stop', enableAutoCommit: false, pauseMs: 400_000, offset: 1, next: 4 },
     { end: 'stop', enableAutoCommit: false, pauseMs: 400_000, offset: 6, next: 6 },
-    { end: 'stop', enableAutoCommit: false, pauseMs: 0, offset: 6, next: 4 },
+    { end: 'stop', enableAutoCommit: false, pauseMs: 0, offset: 6, next: 6 },
     { end: 'stop', enableAutoCommit: true, pauseMs: 8_000, offset: 1, next: 1 },
     { end: 'failure', enableAutoCommit: true, pauseMs: 8_000, offset: 1, next: 1 },
     { end: 'failure', enableAutoCommit: false, pauseMs: 8_000, offset: 1, next: 3 },
