@@ -230,7 +230,8 @@ test("a user's minified bundle of one send stays small and works", async () => {
   expect(await alone.producer.node('bundle.mjs', broker.bootstrapServers, 'bundled')).toBe(outputs[0]);
 });
 
-test.each(Object.keys(alone))('the tarball of %s has every module that it loads on demand', (name) => {
+// The kafkajs package is one bundle, and loads no module of its own later.
+test.each(['producer', 'consumer', 'client'])('the tarball of %s has every module that it loads on demand', (name) => {
   const directory = join(alone[name].directory, 'node_modules/@millrace', name);
   const modules = readdirSync(directory, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.js'));
   const loaded = modules.flatMap((file) => {
