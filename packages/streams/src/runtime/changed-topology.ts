@@ -6,7 +6,7 @@ import { changelogName } from '../task/stream-task.js';
 import { sourceTopics } from './internal-topics.js';
 import { readOffsetMetadata } from './offset-metadata.js';
 import { storedWindowSize } from './restore-marks.js';
-import { storesOf } from './task-layout.js';
+import { storesOf } from '../topology/topology.js';
 import { hasCommittedRecord, offsetLookup, offsetRanges, stableOffsets, type StateCheck } from './topic-records.js';
 import { unusedRepartitions } from './topic-warnings.js';
 
@@ -17,7 +17,7 @@ export function refuseResizedWindows(check: StateCheck, offsets: readonly Commit
     const inputs = sourceTopics(topology, applicationId, subtopology);
     const marks = new Map<string, number>();
     for (const { topic, metadata } of offsets) if (inputs.includes(topic)) readOffsetMetadata(metadata, new Map(), marks);
-    for (const store of storesOf(subtopology)) {
+    for (const store of storesOf(subtopology.nodes)) {
       const { logging, windowSizeMs } = topology.stores.get(store)!;
       if (!logging || windowSizeMs === undefined || missing.includes(changelogName(topology, applicationId, store))) continue;
       const storedMs = storedWindowSize(store, marks) ?? windowSizeMs;

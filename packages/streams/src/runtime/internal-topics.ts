@@ -8,7 +8,7 @@ import { DAY_MS } from '@millrace/text/time-units';
 import type { StoreBuilder } from '../state/state-store.js';
 import { StreamsError, TopologyError } from '../streams-error.js';
 import { changelogName, topicName } from '../task/stream-task.js';
-import type { Subtopology, Topology } from '../topology/topology.js';
+import { storesOf, type Subtopology, type Topology } from '../topology/topology.js';
 import { updateSettings } from './topic-settings.js';
 
 const LONGEST_RETENTION = '9223372036854775807';
@@ -37,8 +37,8 @@ export function changelogTopics(
   applicationId: string,
   { nodes }: Subtopology,
 ): { topic: string; configs: Record<string, string> }[] {
-  const stores = new Set(nodes.flatMap((node) => (node.kind === 'processor' ? [...node.stores] : [])));
-  return [...stores].flatMap((store) => {
+  const stores = storesOf(nodes);
+  return stores.flatMap((store) => {
     const builder = topology.stores.get(store)!;
     if (!builder.logging && !topology.sourceChangelogs.has(store)) return [];
     const configs = { ...cleanupConfigs(builder), 'message.timestamp.type': 'CreateTime', ...builder.logConfig };

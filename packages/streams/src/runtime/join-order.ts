@@ -3,7 +3,7 @@
  * upstream partitions by their timestamps, as if it read those partitions itself. Everything here is pure.
  */
 import { topicName } from '../task/topic-names.js';
-import type { Topology, TopologyNode } from '../topology/topology.js';
+import { storesOf, type Topology, type TopologyNode } from '../topology/topology.js';
 import { mixedTopics, stagesOf, upstreamOf } from './watermark-rule.js';
 
 export interface JoinOrder {
@@ -65,10 +65,6 @@ export function flushedStoresOf(topology: Topology, applicationId: string): Map<
   for (const [topic, table] of topology.foreignTables)
     flushed.set(topicName(topology, applicationId, topic), storesOf(nodesBefore(topology, table, false)));
   return flushed;
-}
-
-function storesOf(nodes: readonly TopologyNode[]): string[] {
-  return nodes.flatMap((node) => (node.kind === 'processor' ? [...node.stores] : []));
 }
 
 /** The node and all whose records reach it. */

@@ -4,7 +4,7 @@ import type { StateDirectory } from '../state/disk-state.js';
 import type { StoredStore } from '../state/stored-stores.js';
 import { changelogTopics } from './internal-topics.js';
 import { parseTaskId } from './task-assignor.js';
-import { storesOf } from './task-layout.js';
+import { storesOf } from '../topology/topology.js';
 import { describeSettings, maxAgeMsOf } from './topic-settings.js';
 import type { TopicCheck } from './topic-records.js';
 
@@ -21,7 +21,7 @@ export async function deleteOldState(check: TopicCheck, directory: StateDirector
   for (const taskId of tasks) {
     const { subtopology: id } = parseTaskId(taskId);
     const subtopology = subtopologies[id];
-    const used = subtopology === undefined || subtopology.isGlobal ? [] : storesOf(subtopology);
+    const used = subtopology === undefined || subtopology.isGlobal ? [] : storesOf(subtopology.nodes);
     const unlogged = used.filter((name) => !topology.stores.get(name)!.logging && !topology.sourceChangelogs.has(name));
     const ageMs = directory.ageMs(taskId);
     const damage = await directory.damage(taskId);

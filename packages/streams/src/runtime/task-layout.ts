@@ -4,7 +4,7 @@
  */
 import { createHash } from 'node:crypto';
 import { topicName } from '../task/stream-task.js';
-import type { Subtopology, Topology } from '../topology/topology.js';
+import { storesOf, type Subtopology, type Topology } from '../topology/topology.js';
 import { sourceTopics } from './internal-topics.js';
 import { joinOrderOf } from './join-order.js';
 import type { StreamsSettings } from './streams-options.js';
@@ -28,7 +28,11 @@ const NAMED_PARTS = 4;
 export function taskLayout(topology: Topology, { applicationId, isExactlyOnce, isDefaultGuarantee }: StreamsSettings): TaskLayout {
   const subtopologies = topology.subtopologies().filter(({ isGlobal }) => !isGlobal);
   const groups = subtopologies.map((subtopology): TaskGroup => {
-    return { id: subtopology.id, topics: sourceTopics(topology, applicationId, subtopology), hasState: storesOf(subtopology).length > 0 };
+    return {
+      id: subtopology.id,
+      topics: sourceTopics(topology, applicationId, subtopology),
+      hasState: storesOf(subtopology.nodes).length > 0,
+    };
   });
   const parts = subtopologies.flatMap((subtopology) => partsOf(topology, applicationId, subtopology));
   // @compat 0.10: its instances have this part, and a rolling deployment shares tasks only between equal layouts.
@@ -53,12 +57,8 @@ export function differenceText(own: readonly string[], running: readonly string[
   return clauses.join('; ');
 }
 
-export function storesOf({ nodes }: Subtopology): string[] {
-  return [...new Set(nodes.flatMap((node) => (node.kind === 'processor' ? [...node.stores] : [])))];
-}
-
 function partsOf(topology: Topology, applicationId: string, subtopology: Subtopology): string[] {
-  const parts = storesOf(subtopology).map((store) => `store ${store}`);
+  const parts = storesOf(subtopology.nodes).map((store) => `store ${store}`);
   for (const node of subtopology.nodes) {
     if (node.kind === 'source' && node.pattern !== null) parts.push(`input ${String(node.pattern)}`);
     else if (node.kind === 'source') parts.push(...node.topics.map((topic) => `input ${topicName(topology, applicationId, topic)}`));

@@ -14,7 +14,7 @@ import type { RowStore } from '../state/keyed-store.js';
 import type { StoreCache } from '../state/record-cache.js';
 import type { StateStore, StoreContext } from '../state/state-store.js';
 import { ProgramError, StreamsError } from '../streams-error.js';
-import type { SinkNode, TopologyNode } from '../topology/topology.js';
+import { storesOf, type SinkNode, type TopologyNode } from '../topology/topology.js';
 import { TaskTruncations, withoutOwnHeaders, type TaskHost } from '../truncation/task-truncations.js';
 import { milliseconds, type Duration } from '../windows.js';
 import { CallTrace } from './call-trace.js';
@@ -109,8 +109,7 @@ export class StreamTask {
     this.#calls = this.#runner.calls;
     this.truncations = new TaskTruncations(topology, new Map(topics), this.#runner.cursor, this.#truncationHost());
     this.#processors = new ProcessorLifeCycle(options, this.#runner, this.#aborting.signal);
-    const stores = new Set(nodes.flatMap((node) => (node.kind === 'processor' ? [...node.stores] : [])));
-    for (const name of stores) {
+    for (const name of storesOf(nodes)) {
       const builder = topology.stores.get(name)!;
       const context = this.#storeContext(name);
       this.stores.set(name, options.details?.buildStore(builder, context) ?? builder.build(context));

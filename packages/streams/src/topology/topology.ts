@@ -350,3 +350,8 @@ export class Topology {
     }
   }
 }
+
+/** The names of the stores that these nodes use, each once. */
+export function storesOf(nodes: readonly TopologyNode[]): string[] {
+  return [...new Set(nodes.flatMap((node) => (node.kind === 'processor' ? [...node.stores] : [])))];
+}
