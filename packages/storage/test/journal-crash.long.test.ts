@@ -14,6 +14,7 @@ import { contentOf, lasting, overwrite, parseBatch, wordsOf } from './simulated-
 const LIVES = 6;
 const STEPS_PER_LIFE = 150;
 const JOURNAL = '/data/sync-journal';
+const RECOVERY_POINTS = '/data/recovery-point-offset-checkpoint';
 const DAMAGED = 'the sync journal is damaged';
 const topics = ['plain', 'other', 'compacted'];
 const owner = { clusterId: 'cluster', nodeId: 1 };
@@ -92,6 +93,7 @@ class Story {
       node.disk.forgetFailures();
       node.restart();
       if (random.below(8) === 0) this.#damageJournal();
+      else if (random.below(4) === 0 && node.platform.files.exists(RECOVERY_POINTS)) node.platform.files.removeSync(RECOVERY_POINTS);
     }
     const { lines } = node.logger;
     this.counts.restored = lines.filter((line) => line.includes('restored writes')).length;

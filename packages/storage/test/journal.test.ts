@@ -195,6 +195,43 @@ test.for<[string, (files: Logs['files']) => void, string]>([
   }),
 );
 
+const RECOVERY_POINTS = '/a/recovery-point-offset-checkpoint';
+
+/** Writes a batch that is too large for the journal, and a small one behind it. Returns the position between them. */
+async function behindLargeWrite(logs: Logs): Promise<number> {
+  const large = words(WARM + 3, WARM + 4, 'x'.repeat(200_000));
+  await write(await journaled(logs), `${large} ${words(WARM + 4, WARM + 5)}`);
+  await logs.manager.directories[0].checkpointAll();
+  return size(WARM + 3) + parseBatch(large).length;
+}
+
+test.for<[string, (files: Logs['files'], lastSector: number) => void]>([
+  ['is missing', (files, lastSector) => cut(files, SEGMENT, lastSector)],
+  ['is incomplete', (files, lastSector) => cut(files, SEGMENT, lastSector + 1)],
+  ['has zeros', (files, lastSector) => overwrite(files, SEGMENT, lastSector, new Uint8Array(SECTOR_BYTES))],
+])('a torn write whose last sector %s does not look like damage after a replay, even without a recovery point', ([, tear]) =>
+  withLogs(async (logs) => {
+    const end = await behindLargeWrite(logs);
+    const manager = await afterPowerFailure(logs, (files) => {
+      tear(files, end - (end % SECTOR_BYTES));
+      files.removeSync(RECOVERY_POINTS);
+    });
+    expect([manager.get('t', 0)!.damage.ranges, await contentIn(manager)]).toEqual([[], words(0, WARM + 3)]);
+  }),
+);
+
+test('a replay restores the records behind a damaged batch', () =>
+  withLogs(async (logs) => {
+    expectLoggedErrors('found damaged records');
+    const end = await behindLargeWrite(logs);
+    const manager = await afterPowerFailure(logs, (files) => {
+      cut(files, SEGMENT, end);
+      overwrite(files, SEGMENT, end - 2, Uint8Array.of(0));
+    });
+    const { damage, logEndOffset } = manager.get('t', 0)!;
+    expect([damage.ranges, logEndOffset]).toMatchObject([[{ firstOffset: WARM + 3, endOffset: WARM + 4 }], WARM + 5]);
+  }));
+
 /** The position of the block with the record at this offset. */
 function blockOf(files: Logs['files'], offset: number): number {
   const at = Buffer.from(files.readAll(JOURNAL)).indexOf(parseBatch(`${offset}:k=v`));

@@ -143,7 +143,8 @@ function applyEntry(file: File, { position, previous, batches }: JournalEntry): 
   const stored = bytesAt(file, position, batches.length);
   if (stored === null) return 'unfit';
   if (stored.equals(batches)) return 'present';
-  if (bytesAt(file, position - batchSizeInBytes(previous, 0), previous.length)?.equals(previous) !== true) return 'unfit';
+  const previousAt = position - batchSizeInBytes(previous, 0);
+  if (bytesAt(file, previousAt, previous.length)?.equals(previous) !== true || lacksEnd(file, previousAt, position)) return 'unfit';
   let at = 0;
   for (let end = batchSizeInBytes(batches, 0); stored.subarray(at, end).equals(batches.subarray(at, end));) {
     at = end;
@@ -153,6 +154,17 @@ function applyEntry(file: File, { position, previous, batches }: JournalEntry): 
   if (hasOtherBatch(file, position + at, missing)) return 'unfit';
   writeFully(file, missing, missing.length, position + at);
   return 'restored';
+}
+
+/**
+ * Whether a power failure has taken the last sector of this batch. Nothing behind it was acknowledged then, and a write into that sector
+ * would make the torn batch look like a damaged one.
+ */
+function lacksEnd(file: File, position: number, endPosition: number): boolean {
+  if (file.size() < endPosition) return true;
+  const batch = bytesAt(file, position, endPosition - position);
+  const inLastSector = endPosition % SECTOR_BYTES || SECTOR_BYTES;
+  return batch !== null && batch.subarray(-inLastSector).every((byte) => byte === 0) && batchDamage(batch, 0) !== '';
 }
 
 /** The CRC does not cover the start of a batch. So a batch is intact only if it differs by more than the zeros of an unwritten sector. */
