@@ -136,14 +136,17 @@ test.each([
   }),
 );
 
-test('a roll carries out the deferred cut of an empty segment before the name of the next one is durable', () =>
+test('after a roll, the next segment gets its file only when the deferred cut of an empty one is done', () =>
   withLogs(async ({ create, files }) => {
     const log = await create('0:a | 1:b | 2:c');
     log.truncateTo(1);
-    const batchesInFile: number[] = [];
-    vi.spyOn(files, 'syncDirectory').mockImplementation(() => {
-      if (files.exists(segmentPath(log, 5))) batchesInFile.push(files.stat(segmentPath(log, 1)).size / parseBatch('1:b').length);
+    const sizes: number[] = [];
+    const open = files.open.bind(files);
+    vi.spyOn(files, 'open').mockImplementation((path, ...rest) => {
+      if (path === segmentPath(log, 5)) sizes.push(files.stat(segmentPath(log, 1)).size);
+      return open(path, ...rest);
     });
     log.roll(5);
-    expect(batchesInFile).toEqual([0]);
+    await fill(log, '5:d');
+    expect([sizes, await contentOf(log)]).toEqual([[0], '0:a 5:d']);
   }));

@@ -131,21 +131,13 @@ function deferCut(log: Log, segment: LogSegment): void {
   segment.deferredCuts++;
   log.barrier.add(async () => {
     await log.writer.withoutTruncatedWrite();
-    shortenFile(segment);
+    // The segment already has the size of its last cut, and the steps that must precede that one are still to come.
+    if (segment.deferredCuts === 1 && !segment.isClosed && segment.held.isOpen) {
+      segment.held.file.truncate(segment.writtenSize);
+      segment.isDirty = true;
+    }
     segment.deferredCuts--;
   });
-}
-
-/** Carries out a deferred cut at once, and blocks for the sync that it waits for. */
-export function cutNow(log: Log, segment: LogSegment): void {
-  log.files.syncDirectory(log.directory);
-  shortenFile(segment);
-}
-
-function shortenFile(segment: LogSegment): void {
-  if (segment.isClosed || !segment.held.isOpen) return;
-  segment.held.file.truncate(segment.writtenSize);
-  segment.isDirty = true;
 }
 
 function settleAt(log: Log, offset: number): void {

@@ -33,7 +33,7 @@ import { LogSummary } from './log-summary.js';
 import { LogTail } from './log-tail.js';
 import { endTiering } from './log-tiering.js';
 import { findMaxTimestamp, findTimestamp, type TimestampOffset } from './timestamp-lookup.js';
-import { cutNow, restartAt, removeUnwritten, truncateLog } from './log-truncation.js';
+import { restartAt, removeUnwritten, truncateLog } from './log-truncation.js';
 import { ReadPace } from './read-pace.js';
 import { LogWriter } from './log-writer.js';
 import { OffsetWaiters, whenReached } from './offset-waiters.js';
@@ -475,9 +475,10 @@ export class Log {
     extendLastSummary(this, baseOffset);
     this.addSegment(baseOffset);
     const next = this.segments.active;
-    next.predecessor = active.size === 0 ? active.predecessor : active;
-    if (active.size === 0) {
-      if (active.deferredCuts > 0) cutNow(this, active);
+    // The file of a truncated segment can still have batches. So it stays, and is synced before the next one is written.
+    const isReplaced = active.size === 0 && active.truncations === 0;
+    next.predecessor = isReplaced ? active.predecessor : active;
+    if (isReplaced) {
       // The name of an empty segment may be all that says where the log ends, so the new one must be durable first.
       if (next.mayBeWritten) next.makeNameDurable();
       this.segments.remove(active);
