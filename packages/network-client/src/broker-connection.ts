@@ -14,6 +14,7 @@ import { requestFrame } from './request-frame.js';
 import type { SaslOptions } from './sasl-options.js';
 import type { SupportedVersions } from './supported-versions.js';
 import type { ConnectionTraffic, Traffic } from './traffic.js';
+import { LARGE_UPLOAD_BYTES, type Upload, UploadProgress } from './upload-progress.js';
 
 /**
  * What `requestTimeoutMs` limits.
@@ -56,6 +57,8 @@ export interface SendOptions {
   timeoutMs?: number;
   /** How long the request allows the broker to wait for data, as a fetch does. It is added to `requestTimeoutMs`. */
   maxWaitMs?: number;
+  /** How long a large request may take to leave the buffers of the system or a proxy, before `requestTimeoutMs` begins. Default: 0. */
+  maxBufferedMs?: number;
   /** Use no version above this one. */
   maxVersion?: number;
   /** Part of a login, so `holdWhile` does not hold it back. */
@@ -73,14 +76,11 @@ const API_VERSIONS_KEY = 18;
 const SIZE_PREFIX_BYTES = 4;
 /** How long `finish` waits for written bytes to leave. */
 const LINGER_MS = 1_000;
-/** Any usable link carries fewer bytes within a request timeout. */
-const LARGE_UPLOAD_BYTES = 65_536;
 
-interface Call {
+interface Call extends Upload {
   readonly api: Api<unknown, unknown>;
   readonly version: number;
   readonly message: unknown;
-  readonly startedMs: number;
   deadlineMs: number;
   /** Without a timeout of its own, the time behind requests that get their responses does not count. */
   readonly usesRequestTimeout: boolean;
@@ -89,10 +89,6 @@ interface Call {
   isOverdue: boolean;
   readonly memory: SendOptions['memory'];
   correlationId: number;
-  /** The size of the request; 0 until it is written. */
-  bytes: number;
-  /** Where the request ends among all bytes that the connection has written. */
-  endByte: number;
   readonly resolve: (response: unknown) => void;
   readonly reject: (error: Error) => void;
 }
@@ -111,11 +107,8 @@ export class BrokerConnection {
   readonly #onClose: ((error: Error) => void)[] = [];
   readonly #onDrain: (() => void)[] = [];
   readonly #traffic: ConnectionTraffic | undefined;
+  readonly #uploads = new UploadProgress();
   #lastReadMs = -Infinity;
-  #lastUploadMs = -Infinity;
-  #writtenBytes = 0;
-  /** How many of the written bytes the system had taken at the last look. */
-  #passedBytes = 0;
   #roundTripMs = Infinity;
   #supported: SupportedVersions | null = null;
   #correlationId = 0;
@@ -191,9 +184,9 @@ export class BrokerConnection {
     return this.#lastReadMs;
   }
 
-  /** @internal When the oldest request in flight last made progress in a large upload. */
+  /** @internal Until when the oldest request in flight made progress in a large upload, or may still do so unseen. */
   get lastUploadMs(): number {
-    return this.#lastUploadMs;
+    return this.#uploads.busyUntilMs(this.#inFlight[0], this.#lastReadMs);
   }
 
   /** @internal How much of the response that is arriving has yet to come; 0 between responses. */
@@ -265,6 +258,7 @@ export class BrokerConnection {
         deadlineMs: startedMs + this.throttledMs + (options.timeoutMs ?? this.#settings.requestTimeoutMs + (options.maxWaitMs ?? 0)),
         usesRequestTimeout: options.timeoutMs === undefined,
         maxWaitMs: options.maxWaitMs,
+        maxBufferedMs: options.maxBufferedMs ?? 0,
         isOverdue: false,
         memory: options.memory,
         correlationId: -1,
@@ -296,7 +290,8 @@ export class BrokerConnection {
     const frame = requestFrame(api.request, versioned(message, version), version, this.#nextCorrelationId(), this.#settings.clientId);
     this.#hasSentOneWay = true;
     const bytes = sizeOf(frame);
-    const hasRoom = this.#writeFrame(frame, bytes);
+    const hasRoom = this.#socket.writeAll(frame);
+    this.#uploads.onWritten(bytes, this.#socket.bufferedBytes);
     this.#lastUsedMs = this.#settings.platform.clock.monotonic();
     this.#traffic?.sent(bytes);
     return hasRoom ? Promise.resolve() : new Promise((resolve) => this.#onDrain.push(resolve));
@@ -398,29 +393,20 @@ export class BrokerConnection {
     }
     this.#inFlight.push(call);
     call.bytes = sizeOf(frame);
-    this.#writeFrame(frame, call.bytes);
-    call.endByte = this.#writtenBytes;
+    this.#socket.writeAll(frame);
+    call.endByte = this.#uploads.onWritten(call.bytes, this.#socket.bufferedBytes);
     this.#traffic?.sent(call.bytes);
     this.#watch(call.deadlineMs);
     this.#settings.onOwed?.();
     hooksOf(this.#settings)?.onSent(this, call);
   }
 
-  #writeFrame(frame: readonly Uint8Array[], bytes: number): boolean {
-    const hasRoom = this.#socket.writeAll(frame);
-    this.#writtenBytes += bytes;
-    this.#passedBytes = this.#writtenBytes - this.#socket.bufferedBytes;
-    return hasRoom;
-  }
-
-  /** Only the oldest request counts. The system also takes the bytes of later ones while the broker is unreachable, until its buffer is full. */
   #onProgress(): void {
-    if (this.#passedBytes < (this.#inFlight[0]?.endByte ?? 0)) this.#lastUploadMs = this.#settings.platform.clock.monotonic();
-    this.#passedBytes = this.#writtenBytes - this.#socket.bufferedBytes;
+    this.#uploads.onProgress(this.#inFlight[0], this.#socket.bufferedBytes, this.#settings.platform.clock.monotonic());
   }
 
   get #lastTransferMs(): number {
-    return Math.max(this.#lastReadMs, this.#lastUploadMs);
+    return Math.max(this.#lastReadMs, this.lastUploadMs);
   }
 
   /** Loops because a request that cannot be encoded fails without taking a place: the next one must not wait for a response. */
@@ -492,6 +478,7 @@ export class BrokerConnection {
     const { throttleTimeMs = 0 } = response as { throttleTimeMs?: number };
     this.#lastUsedMs = platform.clock.monotonic();
     this.#roundTripMs = Math.min(this.#roundTripMs, this.#lastUsedMs - startedMs);
+    this.#uploads.onResponse(call, this.#lastUsedMs);
     this.#traffic?.responded(api.name, this.#lastUsedMs - startedMs, throttleTimeMs);
     if (throttleTimeMs > 0 && clientWaits(api.name, version)) this.#holdBack(this.#lastUsedMs, throttleTimeMs);
     if (throttleTimeMs > 0 && events?.isObserved('throttle') === true)

@@ -37,11 +37,34 @@ test.each([
   expect([(await failuresOf(world, 1, 900_000)).length, Math.round(world.simulation.timeMs / 1000)]).toEqual([1, endSeconds]);
 });
 
-test('names a slow upload whose progress a large buffer hides, also for the batches behind it', async () => {
-  const world = slowLink(20_000);
+function bufferedLink(bytesPerSecond) {
+  const world = slowLink(bytesPerSecond);
   world.simulation.network.faults.windowBytes = 1 << 22;
+  return world;
+}
+
+test.each([1, 5])('writes records whose upload a large buffer hides once each, with %i requests in flight', async (requests) => {
+  const world = bufferedLink(20_000);
+  const failures = await failuresOf(world, 3, 900_000, { maxInFlightRequestsPerConnection: requests });
+  expect([failures, world.requests, Math.round(world.simulation.timeMs / 1000)]).toEqual([[], 3, 135]);
+});
+
+test('names such an upload if it outlasts a requestTimeoutMs that is given, also for the batches behind it', async () => {
   const advice = /within 120000 ms.*no response to Produce.*A slow upload causes this if its 900 kB get less than 241 kbit\/s/;
-  expect(await failuresOf(world, 3, 900_000)).toEqual(Array(3).fill(expect.stringMatching(advice)));
+  const failures = await failuresOf(bufferedLink(20_000), 3, 900_000, { requestTimeoutMs: 30_000 });
+  expect(failures).toEqual(Array(3).fill(expect.stringMatching(advice)));
+});
+
+test.each([
+  ['a small request', 0, 1_000, {}, 30],
+  ['a large request on a link that was fast', 1, 900_000, {}, 30],
+  ['the first large request', 0, 900_000, {}, 90],
+  ['the first large request with a short deliveryTimeoutMs', 0, 900_000, { deliveryTimeoutMs: 45_000 }, 30],
+])('if %s gets no response, its retry comes in time', async (_, answered, bytes, options, seconds) => {
+  const world = bufferedLink(100_000_000);
+  let seen = 0;
+  world.beforeResponse = () => (seen++ === answered ? new Promise(() => {}) : undefined);
+  expect([await failuresOf(world, answered + 1, bytes, options), Math.round(world.simulation.timeMs / 1000)]).toEqual([[], seconds]);
 });
 
 test('names a slow upload that does not carry the backlog in time', async () => {
