@@ -552,9 +552,10 @@ export class BrokerConnection {
   #uploadAdvice(late: Call, nowMs: number): string {
     const bytes = this.#inFlight.slice(0, this.#inFlight.indexOf(late) + 1).reduce((sum, call) => sum + call.bytes, 0);
     if (bytes < LARGE_UPLOAD_BYTES) return '';
-    const kilobitsPerSecond = Math.ceil((8 * bytes) / Math.max(1, nowMs - late.startedMs));
+    const waitedMs = Math.max(1, nowMs - late.startedMs);
+    const kilobitsPerSecond = Math.ceil((8 * bytes) / waitedMs);
     const cause = `A slow upload causes this if its ${Math.round(bytes / 1000)} kB get less than ${kilobitsPerSecond} kbit/s`;
-    return `. ${cause}: then raise the request timeout, or send smaller requests`;
+    return `. ${cause}: then raise the request timeout above ${Math.round(waitedMs)} ms, or send smaller requests`;
   }
 
   #end(error: Error): void {

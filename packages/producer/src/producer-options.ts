@@ -124,8 +124,8 @@ export interface ProducerSettings {
   deliveryTimeoutMs: number;
   /** `deliveryTimeoutMs` is not given, so it does not end an upload that makes progress. */
   finishesUploads: boolean;
-  /** The extra time for a request whose upload a buffer may hide. It leaves time for a retry, because the connection may be dead instead. */
-  maxBufferedMs: number;
+  /** No timeout is given, and no transaction can expire, so a large request gets extra time. */
+  waitsForBuffers: boolean;
   retries: number;
   maxInFlightRequests: number;
   bufferMemory: number;
@@ -176,8 +176,6 @@ export function producerSettings<K, V>(given: ProducerOptions<K, V>): ProducerSe
     if (options[name] !== undefined && typeof options[name] !== 'function')
       throw new TypeError(`${name}: expected a function, but got ${typeof options[name]}`);
   if (options.compressionLevel !== undefined) checkedNumber('compressionLevel', options.compressionLevel, Number.MIN_SAFE_INTEGER);
-  const transactionTimeoutMs = number('transactionTimeoutMs');
-  const limitMs = Math.min(deliveryTimeoutMs, transactionalId === null ? Infinity : transactionTimeoutMs);
   return {
     acks,
     isIdempotent,
@@ -187,7 +185,7 @@ export function producerSettings<K, V>(given: ProducerOptions<K, V>): ProducerSe
     requestTimeoutMs,
     deliveryTimeoutMs,
     finishesUploads: (options.deliveryTimeoutMs ?? null) === null,
-    maxBufferedMs: (options.requestTimeoutMs ?? null) === null ? Math.max(0, limitMs - 2 * requestTimeoutMs) : 0,
+    waitsForBuffers: (options.deliveryTimeoutMs ?? options.requestTimeoutMs ?? transactionalId) === null,
     batchSize: number('batchSize'),
     growsBatches: isIdempotent && (options.batchSize ?? null) === null,
     maxRequestSize: number('maxRequestSize'),
@@ -201,7 +199,7 @@ export function producerSettings<K, V>(given: ProducerOptions<K, V>): ProducerSe
     availabilityTimeoutMs: number('partitionerAvailabilityTimeoutMs'),
     isAdaptive: boolean('partitionerAdaptivePartitioningEnable'),
     transactionalId,
-    transactionTimeoutMs,
+    transactionTimeoutMs: number('transactionTimeoutMs'),
   };
 }
 

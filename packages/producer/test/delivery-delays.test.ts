@@ -50,21 +50,28 @@ test.each([1, 5])('writes records whose upload a large buffer hides once each, w
 });
 
 test('names such an upload if it outlasts a requestTimeoutMs that is given, also for the batches behind it', async () => {
-  const advice = /within 120000 ms.*no response to Produce.*A slow upload causes this if its 900 kB get less than 241 kbit\/s/;
+  const advice = /within 120000 ms.*no response to Produce.*A slow upload causes this if its 900 kB get less than 241 kbit.*above 30000 ms/;
   const failures = await failuresOf(bufferedLink(20_000), 3, 900_000, { requestTimeoutMs: 30_000 });
   expect(failures).toEqual(Array(3).fill(expect.stringMatching(advice)));
 });
 
+test('gives the last attempt the time that 64 kbit/s need', async () => {
+  const world = bufferedLink(10_000);
+  expect(await failuresOf(world, 1, 900_000)).toEqual([]);
+});
+
 test.each([
-  ['a small request', 0, 1_000, {}, 30],
-  ['a large request on a link that was fast', 1, 900_000, {}, 30],
-  ['the first large request', 0, 900_000, {}, 90],
-  ['the first large request with a short deliveryTimeoutMs', 0, 900_000, { deliveryTimeoutMs: 45_000 }, 30],
-])('if %s gets no response, its retry comes in time', async (_, answered, bytes, options, seconds) => {
-  const world = bufferedLink(100_000_000);
+  ['a small request', [0], 1, 1_000, {}, 30],
+  ['a large request on a link that was fast', [1], 2, 900_000, {}, 30],
+  ['the first large request', [0], 1, 900_000, {}, 50],
+  ['the first large request, and its retry,', [0, 1], 1, 900_000, {}, 100],
+  ['the first large request of more than the buffer holds', [0], 50, 900_000, {}, 50],
+  ['the first large request with a deliveryTimeoutMs', [0], 1, 900_000, { deliveryTimeoutMs: 120_000 }, 30],
+])('if %s gets no response, a retry comes in time', async (_, unanswered, count, bytes, options, seconds) => {
+  const world = bufferedLink(1e9);
   let seen = 0;
-  world.beforeResponse = () => (seen++ === answered ? new Promise(() => {}) : undefined);
-  expect([await failuresOf(world, answered + 1, bytes, options), Math.round(world.simulation.timeMs / 1000)]).toEqual([[], seconds]);
+  world.beforeResponse = () => (unanswered.includes(seen++) ? new Promise(() => {}) : undefined);
+  expect([await failuresOf(world, count, bytes, options), Math.round(world.simulation.timeMs / 1000)]).toEqual([[], seconds]);
 });
 
 test('names a slow upload that does not carry the backlog in time', async () => {
