@@ -61,7 +61,7 @@ export async function refuseCommentedVersions(registry: SchemaRegistry, subject:
   for (const version of versions) if ((await meaningOf(version).catch(undefinedIfUnusable)) === own) same.push(version);
   if (same.every(({ id }) => id === chosen.id)) return;
   throw new TypeError(
-    `subject ${subject} has versions of the keys' schema that differ only in comments or spelling: ${choiceAdvice(same)}. Or delete the version that no key has, and give the program the text of the other`,
+    `subject ${subject} has versions of the keys' schema that differ only in comments or spelling: ${choiceAdvice(same)}. Or permanently delete the version that no key has, and give the program the text of the other`,
   );
 }
 

@@ -143,7 +143,7 @@ describe.each([
     async (options) => {
       const { fake, write, id, registered } = withComment();
       await expect(write(create, options, key)).rejects.toMatchObject({
-        message: expect.stringMatching(/only in comments.*useSchemaId.*delete the version/),
+        message: expect.stringMatching(/only in comments.*useSchemaId.*permanently delete the version/),
         isBadRecord: false,
       });
       expect(await write(create, { useSchemaId: id }, key)).toBe(registered);
