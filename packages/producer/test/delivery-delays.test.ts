@@ -1,4 +1,5 @@
 import { produceApi } from '@millrace/protocol/messages/produce';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { expect, test } from 'vitest';
 import { ProducerWorld } from './producer-world.js';
 
@@ -58,6 +59,14 @@ test('names such an upload if it outlasts a requestTimeoutMs that is given, also
 test('gives the last attempt the time that 64 kbit/s need', async () => {
   const world = bufferedLink(10_000);
   expect(await failuresOf(world, 1, 900_000)).toEqual([]);
+});
+
+knownBug('writes a record whose hidden upload is slower than that', 'to deeply equal []', async () => {
+  expect(await failuresOf(bufferedLink(5_000), 1, 900_000)).toEqual([]);
+});
+
+test('writes that record with the request timeout that its upload needs', async () => {
+  expect(await failuresOf(bufferedLink(5_000), 1, 900_000, { requestTimeoutMs: 200_000 })).toEqual([]);
 });
 
 test.each([
