@@ -1,5 +1,5 @@
 /** The JSON that the server sends to the pages. Times are milliseconds since the epoch. */
-import type { ResetEffect } from '@millrace/rules';
+import type { ResetEffect } from '@millrace/rules/reset-plan';
 
 export interface ApiError {
   /** Such as `UNKNOWN_TOPIC_OR_PARTITION`, `UNREACHABLE` or `READ_ONLY`. */

@@ -1,6 +1,6 @@
 /** Checks the request for a reset, and reads its plan from the cluster. */
 import type { Admin, TopicPartition } from '@millrace/client';
-import { resetEffects, resetOffsets, type ResetSource, type ResetTarget, sharePositions } from '@millrace/rules';
+import { resetEffects, resetOffsets, type ResetSource, type ResetTarget, sharePositions } from '@millrace/rules/reset-plan';
 import type { ConfirmedReset, GroupRow, ResetPreview, ResetRequest } from './api.js';
 import { ConsoleError } from './errors.js';
 import { describeTopic } from './record-reader.js';

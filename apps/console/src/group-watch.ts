@@ -2,7 +2,7 @@
 import type { Admin, GroupListing } from '@millrace/client';
 import type { Clock } from '@millrace/platform';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
-import { firstUnfinished } from '@millrace/rules';
+import { firstUnfinished } from '@millrace/rules/reset-plan';
 import type { GroupPartition, GroupRow, History } from './api.js';
 import type { BrokerWatch } from './broker-watch.js';
 import { type ClusterWatch, sum, unlessSlow } from './cluster-watch.js';

@@ -4,19 +4,6 @@ export * from './cluster-facts.js';
 export { type Arguments, counted, incomplete, named } from './finding.js';
 export { type CheckedQuorum, liveReplicas, recentlyFetching } from './live-replicas.js';
 export { missingVoters } from './node-checks.js';
-export {
-  type GroupPosition,
-  firstUnfinished,
-  isRepartitionTopicOf,
-  resetCount,
-  type ResetEffect,
-  resetEffects,
-  type ResetOffset,
-  resetOffsets,
-  type ResetSource,
-  type ResetTarget,
-  sharePositions,
-} from './reset-plan.js';
 export { findingsOf, rules } from './rules.js';
 export { riskOfFactor, riskSentence, stopsWritesWhileCopied } from './spare-replicas.js';
 export {

@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { type GroupPosition, resetCount, resetEffects, resetOffsets, type ResetSource, type ResetTarget } from '../src/index.js';
+import { type GroupPosition, resetCount, resetEffects, resetOffsets, type ResetSource, type ResetTarget } from '../src/reset-plan.js';
 
 const place = { topic: 'jobs', partition: 0 };
 

@@ -1,6 +1,6 @@
 /** `millrace groups reset`. Unlike Kafka's tools, it fails whenever it has no offsets to set. */
 import type { Admin } from '@millrace/admin';
-import { isRepartitionTopicOf, resetCount, resetEffects, sharePositions } from '@millrace/rules';
+import { isRepartitionTopicOf, resetCount, resetEffects, sharePositions } from '@millrace/rules/reset-plan';
 import { describedConsumerGroups } from '../cli/admin-results.js';
 import type { ToolIo } from '../cli/io.js';
 import { ToolError } from '../cli/tool.js';

@@ -1,5 +1,5 @@
 /** Shows what new offsets of a group would skip and repeat, and sets exactly those. */
-import { isRepartitionTopicOf, resetCount } from '@millrace/rules';
+import { isRepartitionTopicOf, resetCount } from '@millrace/rules/reset-plan';
 import { useState } from 'react';
 import type { ConfirmedReset, GroupDetails, ResetPreview, ResetRequest } from '../../api.js';
 import { resetOffsets } from '../../commands.js';

@@ -4,7 +4,7 @@
  */
 import { isScheduleTopic } from '@millrace/config/schedule-topics';
 import { partitionKey } from '@millrace/network-client';
-import { isRepartitionTopicOf } from '@millrace/rules';
+import { isRepartitionTopicOf } from '@millrace/rules/reset-plan';
 import type { Position } from './manifest.js';
 
 /** Returns the first offset that a restore needs of each such partition, by `partitionKey`. */

@@ -6,7 +6,7 @@ import type { ShareGroupOffset } from '@millrace/admin';
 import { partitionKey, type TopicPartition } from '@millrace/network-client';
 import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { ErrorCode, KafkaError } from '@millrace/protocol/internal';
-import { firstUnfinished } from '@millrace/rules';
+import { firstUnfinished } from '@millrace/rules/reset-plan';
 import { ToolError } from '../../cli/tool.js';
 import { NOT_STARTED, type SavedShareGroup, type SharePosition } from './manifest.js';
 import { offsetsAt, type Transfer } from './transfer.js';

@@ -1,6 +1,6 @@
 /** Turns the flags of a reset into the offset of each partition, with the messages of Kafka's tools. */
 import type { Admin, TopicPartition } from '@millrace/admin';
-import { type ResetOffset, resetOffsets, type ResetSource, type ResetTarget } from '@millrace/rules';
+import { type ResetOffset, resetOffsets, type ResetSource, type ResetTarget } from '@millrace/rules/reset-plan';
 import type { ToolIo } from '../../cli/io.js';
 import { offsetsOrErrors } from '../../cli/log-offsets.js';
 import { ToolError } from '../../cli/tool.js';
