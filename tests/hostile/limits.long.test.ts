@@ -331,7 +331,7 @@ describe('the broker', () => {
 
   test('limits a batch after decompression, and the refused records that it lists', async () => {
     await ensureCodec(4);
-    const configs = { 'max.decompressed.message.bytes': '150000000' };
+    const configs = { 'max.decompressed.message.bytes': '150000000', 'retention.ms': '-1' };
     await admin.createTopics([
       { topic: 'large', configs },
       { topic: 'compacted', configs: { 'cleanup.policy': 'compact' } },
@@ -340,7 +340,7 @@ describe('the broker', () => {
       const builder = new RecordBatchBuilder({ codec: 4, maxBytes: 2e9 });
       for (let index = 0; index < count; index++) builder.append(1_760_000_000_000, null, new Uint8Array(bytes));
       const topicData = [{ name, partitionData: [{ index: 0, records: builder.build() }] }];
-      return (await send('Produce', 9, { acks: 1, timeoutMs: 60_000, topicData })).responses[0].partitionResponses[0];
+      return (await send('Produce', 9, { acks: -1, timeoutMs: 60_000, topicData })).responses[0].partitionResponses[0];
     };
     expect((await produce('t', 134, 1e6)).errorCode).toBe(ErrorCode.NONE);
     expect((await produce('t', 135, 1e6)).errorCode).toBe(ErrorCode.INVALID_RECORD);
