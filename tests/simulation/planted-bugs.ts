@@ -189,7 +189,7 @@ export const plantedBugs: readonly PlantedBug[] = [
   },
   {
     name: 'what is written during a sync counts as synced',
-    likelySeed: 21,
+    likelySeed: 104,
     found: /the log ends at \d+, and \d+ was (acknowledged|synced)|the disk has offset|the disk ends at|is not there|record batch/,
     plant: () =>
       replaced(
