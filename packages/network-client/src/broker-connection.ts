@@ -290,8 +290,7 @@ export class BrokerConnection {
     const frame = requestFrame(api.request, versioned(message, version), version, this.#nextCorrelationId(), this.#settings.clientId);
     this.#hasSentOneWay = true;
     const bytes = sizeOf(frame);
-    const hasRoom = this.#socket.writeAll(frame);
-    this.#uploads.onWritten(bytes, this.#socket.bufferedBytes);
+    const hasRoom = this.#writeFrame(frame, bytes);
     this.#lastUsedMs = this.#settings.platform.clock.monotonic();
     this.#traffic?.sent(bytes);
     return hasRoom ? Promise.resolve() : new Promise((resolve) => this.#onDrain.push(resolve));
@@ -393,12 +392,18 @@ export class BrokerConnection {
     }
     this.#inFlight.push(call);
     call.bytes = sizeOf(frame);
-    this.#socket.writeAll(frame);
-    call.endByte = this.#uploads.onWritten(call.bytes, this.#socket.bufferedBytes);
+    this.#writeFrame(frame, call.bytes);
+    call.endByte = this.#uploads.writtenBytes;
     this.#traffic?.sent(call.bytes);
     this.#watch(call.deadlineMs);
     this.#settings.onOwed?.();
     hooksOf(this.#settings)?.onSent(this, call);
+  }
+
+  #writeFrame(frame: readonly Uint8Array[], bytes: number): boolean {
+    const hasRoom = this.#socket.writeAll(frame);
+    this.#uploads.onWritten(bytes, this.#socket.bufferedBytes);
+    return hasRoom;
   }
 
   #onProgress(): void {

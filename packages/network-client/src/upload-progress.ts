@@ -25,11 +25,14 @@ export class UploadProgress {
   #progressMs = -Infinity;
   #msPerByte = SLOW_LINK_MS_PER_BYTE;
 
-  /** Returns where these bytes end among all that were written. @param waitingBytes those that the system has not taken */
-  onWritten(bytes: number, waitingBytes: number): number {
+  get writtenBytes(): number {
+    return this.#writtenBytes;
+  }
+
+  /** @param waitingBytes those that the system has not taken */
+  onWritten(bytes: number, waitingBytes: number): void {
     this.#writtenBytes += bytes;
     this.#passedBytes = this.#writtenBytes - waitingBytes;
-    return this.#writtenBytes;
   }
 
   /** Only the oldest request counts. The system also takes the bytes of later ones while the broker is unreachable, until its buffer is full. */

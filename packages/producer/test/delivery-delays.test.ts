@@ -51,7 +51,8 @@ test.each([1, 5])('writes records whose upload a large buffer hides once each, w
 });
 
 test('names such an upload if it outlasts a requestTimeoutMs that is given, also for the batches behind it', async () => {
-  const advice = /within 120000 ms.*no response to Produce.*A slow upload causes this if its 900 kB get less than 241 kbit.*above 30000 ms/;
+  const advice =
+    /within 120000 ms.*no response to Produce.*A slow upload causes this if its 900 kB get less than 241 kbit\/s.*above 30000 ms/;
   const failures = await failuresOf(bufferedLink(20_000), 3, 900_000, { requestTimeoutMs: 30_000 });
   expect(failures).toEqual(Array(3).fill(expect.stringMatching(advice)));
 });
