@@ -1,6 +1,7 @@
 /** The journal through which the logs of a directory share a sync. `journal-crash.long.test.ts` combines these cases at random. */
 import { memoryFiles } from '@millrace/platform/memory';
 import { formatDirectory, type Log, LogManager } from '@millrace/storage';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 import { expect, test } from 'vitest';
@@ -260,6 +261,18 @@ test.for<[string, (files: Logs['files']) => void, number]>([
       ),
     ).toHaveLength(1);
     expect(logs.node.platform.files.exists(`${JOURNAL}.damaged`)).toBe(what !== 'no file');
+  }),
+);
+
+knownBug('reports a journal that is cut off after its first block', 'to have a length of 1', () =>
+  withLogs(async (logs) => {
+    await journaled(logs);
+    const manager = await afterPowerFailure(logs, (files) => {
+      cut(files, SEGMENT, size(WARM));
+      cut(files, JOURNAL, SECTOR_BYTES);
+    });
+    expect(await contentIn(manager)).toBe(words(0, WARM));
+    expect(logs.node.logger.lines.filter((line) => line.includes('journal is damaged'))).toHaveLength(1);
   }),
 );
 
