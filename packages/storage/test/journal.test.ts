@@ -1,7 +1,6 @@
 /** The journal through which the logs of a directory share a sync. `journal-crash.long.test.ts` combines these cases at random. */
 import { memoryFiles } from '@millrace/platform/memory';
 import { formatDirectory, type Log, LogManager } from '@millrace/storage';
-import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 import { expect, test } from 'vitest';
@@ -244,6 +243,7 @@ test.for<[string, (files: Logs['files']) => void, number]>([
   ['zeros in the place of its last block', (files) => overwrite(files, JOURNAL, blockOf(files, WARM + 2), new Uint8Array(512)), WARM + 2],
   ['zeros in the middle', (files) => overwrite(files, JOURNAL, blockOf(files, WARM + 1), new Uint8Array(512)), WARM + 1],
   ['its end cut off', (files) => cut(files, JOURNAL, blockOf(files, WARM + 2)), WARM + 2],
+  ['only its first block', (files) => cut(files, JOURNAL, SECTOR_BYTES), WARM],
   ['no content', (files) => cut(files, JOURNAL, 0), WARM],
   ['no file', (files) => files.removeSync(JOURNAL), WARM],
 ])('reports a journal with %s as damaged, and restores what it can', ([what, change, end]) =>
@@ -261,18 +261,6 @@ test.for<[string, (files: Logs['files']) => void, number]>([
       ),
     ).toHaveLength(1);
     expect(logs.node.platform.files.exists(`${JOURNAL}.damaged`)).toBe(what !== 'no file');
-  }),
-);
-
-knownBug('reports a journal that is cut off after its first block', 'to have a length of 1', () =>
-  withLogs(async (logs) => {
-    await journaled(logs);
-    const manager = await afterPowerFailure(logs, (files) => {
-      cut(files, SEGMENT, size(WARM));
-      cut(files, JOURNAL, SECTOR_BYTES);
-    });
-    expect(await contentIn(manager)).toBe(words(0, WARM));
-    expect(logs.node.logger.lines.filter((line) => line.includes('journal is damaged'))).toHaveLength(1);
   }),
 );
 

@@ -1,4 +1,8 @@
-/** The ring of sectors on the disk. It owns one rule: a block never overwrites one whose entries may be missing from their segments. */
+/**
+ * The ring of sectors on the disk. It owns two rules:
+ * - A block never overwrites one whose entries may be missing from their segments.
+ * - The block that first states a new size begins in the old part of the file. So damage to the new part cannot pass for an unfinished growth.
+ */
 import type { File } from '@millrace/platform';
 import type { DiskSpace } from '../directory/disk-space.js';
 import type { LogEnvironment } from '../log/log-config.js';
@@ -67,7 +71,7 @@ export class JournalFile {
     const size = this.#sizeFor(sectors);
     // The last block stays in any case, because a journal without a complete block counts as damaged.
     if (Math.max(this.#usedSectors, this.#lastBlockSectors) + sectors > size) return false;
-    if (size > this.#fileSectors) await this.#writePooled(emptySectors(size - this.#fileSectors), this.#fileSectors);
+    if (size > this.#fileSectors) await this.#growTo(size);
     // A failed write uses up its number, so that its sectors never complete another block.
     const header = { sequence: this.#nextSequence++, oldestSequence: this.#oldestSequence, fileSectors: this.#fileSectors };
     const block = sealBlock(buffer, length, header);
@@ -80,9 +84,8 @@ export class JournalFile {
     } else writeFully(this.#file, block, block.length, this.#head * SECTOR_BYTES);
     this.#isSlow = clock.monotonic() - begunMs > SLOW_WRITE_MS;
     await this.#file.sync();
-    const wraps = this.#head + sectors > size;
+    const wraps = this.#head + sectors >= size;
     this.#head += wraps ? sectors - size : sectors;
-    this.#fileSectors = size;
     this.#usedSectors += sectors;
     this.#peakSectors = Math.max(wraps ? 0 : this.#peakSectors, this.#usedSectors);
     this.#lastBlockSectors = sectors;
@@ -96,10 +99,16 @@ export class JournalFile {
   #sizeFor(sectors: number): number {
     const size = this.#fileSectors;
     const peak = Math.max(this.#peakSectors, this.#usedSectors + sectors);
-    if (this.#head + sectors <= size || this.#isWrapped || peak * 4 <= size) return size;
+    if (this.#head + sectors < size || this.#isWrapped || peak * 4 <= size) return size;
     const step = Math.min(Math.max(size, FIRST_SECTORS), MAX_GROWTH_SECTORS);
-    const wanted = Math.min(Math.max(size + step, this.#head + sectors), this.#maxSectors);
+    const wanted = Math.min(Math.max(size + step, this.#head + sectors + 1), this.#maxSectors);
     return wanted > size && this.#space.hasRoomFor((wanted - size) * SECTOR_BYTES, false) ? wanted : size;
+  }
+
+  async #growTo(size: number): Promise<void> {
+    await this.#writePooled(emptySectors(size - this.#fileSectors), this.#fileSectors);
+    await this.#file.sync();
+    this.#fileSectors = size;
   }
 
   async #writePooled(bytes: Uint8Array, sector: number): Promise<void> {

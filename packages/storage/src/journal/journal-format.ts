@@ -11,6 +11,7 @@ const SECTOR_HEADER_BYTES = 12;
 const PAYLOAD_BYTES = SECTOR_BYTES - SECTOR_HEADER_BYTES;
 /** A block begins with its length (4), the version (2), the oldest sequence number in use (6) and the sectors of the file (4). */
 export const BLOCK_HEADER_BYTES = 16;
+const FILE_SECTORS_AT = 12;
 export const JOURNAL_VERSION = 0;
 
 /** The start of a batch, with its base offset, length, leader epoch, magic and CRC. */
@@ -40,7 +41,7 @@ export interface BlockHeader {
   readonly fileSectors: number;
 }
 
-export interface Block extends BlockHeader {
+export interface Block extends Omit<BlockHeader, 'fileSectors'> {
   readonly version: number;
   readonly entries: Buffer;
 }
@@ -73,7 +74,7 @@ export function sealBlock(buffer: Buffer, length: number, { sequence, oldestSequ
   buffer.writeUInt32BE(length, 0);
   buffer.writeUInt16BE(JOURNAL_VERSION, 4);
   buffer.writeUIntBE(oldestSequence, 6, 6);
-  buffer.writeUInt32BE(fileSectors, 12);
+  buffer.writeUInt32BE(fileSectors, FILE_SECTORS_AT);
   const sectors = sectorsFor(length);
   buffer.fill(0, length, sectors * PAYLOAD_BYTES);
   for (let index = sectors - 1; index >= 0; index--) {
@@ -101,6 +102,7 @@ function checksumAt(bytes: Uint8Array, at: number): number {
 export function* readBlocks(file: Buffer): Generator<void, { blocks: Block[]; damage: string | null }, void> {
   const positions = new Map<number, number[]>();
   let firstInvalid = Math.floor(file.length / SECTOR_BYTES);
+  let syncedSectors = 0;
   for (let sector = 0, at = 0; at + SECTOR_BYTES <= file.length; sector++, at += SECTOR_BYTES) {
     if (sector % 1024 === 0) yield;
     if (file.readUInt32BE(at) !== checksumAt(file, at)) {
@@ -110,7 +112,10 @@ export function* readBlocks(file: Buffer): Generator<void, { blocks: Block[]; da
     const sequence = file.readUIntBE(at + 4, 6);
     if (sequence === 0) continue;
     const known = positions.get(sequence) ?? [];
-    known[file.readUInt16BE(at + 10)] = at + SECTOR_HEADER_BYTES;
+    const index = file.readUInt16BE(at + 10);
+    known[index] = at + SECTOR_HEADER_BYTES;
+    // The size is true even if the rest of its block is missing.
+    if (index === 0) syncedSectors = Math.max(syncedSectors, file.readUInt32BE(at + SECTOR_HEADER_BYTES + FILE_SECTORS_AT));
     positions.set(sequence, known);
   }
   const blocks: Block[] = [];
@@ -120,10 +125,9 @@ export function* readBlocks(file: Buffer): Generator<void, { blocks: Block[]; da
     if (block !== null) blocks.push(block);
     yield;
   }
-  const [newest] = blocks;
-  if (newest === undefined) return { blocks, damage: 'it has no complete block' };
-  // The sectors after `fileSectors` may never have been synced.
-  const damage = firstInvalid < newest.fileSectors ? `the sector at position ${firstInvalid * SECTOR_BYTES} is invalid or missing` : null;
+  if (blocks.length === 0) return { blocks, damage: 'it has no complete block' };
+  // Later sectors belong to a growth that may never have been synced.
+  const damage = firstInvalid < syncedSectors ? `the sector at position ${firstInvalid * SECTOR_BYTES} is invalid or missing` : null;
   return { blocks: blocks.reverse(), damage };
 }
 
@@ -140,7 +144,6 @@ function joinBlock(file: Buffer, sequence: number, positions: readonly (number |
     sequence,
     version: bytes.readUInt16BE(4),
     oldestSequence: bytes.readUIntBE(6, 6),
-    fileSectors: bytes.readUInt32BE(12),
     entries: bytes.subarray(BLOCK_HEADER_BYTES),
   };
 }
