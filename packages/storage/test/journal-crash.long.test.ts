@@ -282,7 +282,7 @@ class Story {
 
 test('logs that share a journal keep what was durable, and get nothing back that was removed', { timeout: 3_600_000 }, async () => {
   allowLoggedErrors(...ofFailedDisks, ...ofFullDisks, DAMAGED);
-  const all = seeds({ ci: 60, short: 200, full: 10_000, failedOnce: [492] });
+  const all = seeds({ ci: 60, short: 200, full: 10_000, failedOnce: [96, 492] });
   const sums = { restored: 0, damaged: 0, failed: 0 };
   for (const seed of all) {
     const story = new Story(seed);

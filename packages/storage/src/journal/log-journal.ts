@@ -3,7 +3,8 @@
  * durable only when all earlier writes do, because a replay cannot continue behind a hole.
  *
  * A replay applies an entry only to the segment that has its tag, an empty file with a random number in its name. So whoever changes a
- * segment other than by an append removes the tag first. Apache Kafka and earlier releases do that too, because the name ends in `.deleted`.
+ * segment in place, other than by an append, removes the tag first. Apache Kafka and earlier releases do that too, because the name ends in
+ * `.deleted`.
  */
 import { syncLogFile } from '../log/log-flusher.js';
 import type { Log } from '../log/log.js';

@@ -111,6 +111,8 @@ function deleteWhile({ log, makeStartDurable }: Pass, reason: string, maxSegment
   if (first.hasNewName && !makeStartDurable(first)) return 0;
   const start = first.baseOffset;
   const removed = log.segments.removeFirst(count);
+  // If such a segment came back torn, recovery would delete the later ones. So no later record is durable before its removal is.
+  if (removed.some((segment) => !segment.isDurable)) log.durability.noteNewNames();
   const [fromOffset, bytes] = [removed[0]!.baseOffset, removed.reduce((sum, { size }) => sum + size, 0)];
   const { topic, partition } = log;
   log.environment.logger.info('segments deleted', { topic, partition, segments: count, fromOffset, beforeOffset: start, bytes, reason });

@@ -302,7 +302,7 @@ export class LogSegment {
 
   /** Creates the file and syncs its name. Call it only if the previous segment is durable or about to be removed. */
   makeNameDurable(): void {
-    void this.held.file;
+    this.#createFile();
     this.#files.syncDirectory(this.#directory);
     this.hasNewName = false;
   }
@@ -310,9 +310,16 @@ export class LogSegment {
   /** The same with the sync in the thread pool. Does nothing if the segment was removed, because its name may belong to another one. */
   async makeNameDurableAsync(): Promise<void> {
     if (this.isClosed) return;
-    void this.held.file;
+    this.#createFile();
     await this.#files.syncDirectoryAsync(this.#directory);
     this.hasNewName = false;
+  }
+
+  #createFile(): void {
+    const { predecessor } = this;
+    // A power failure can undo the removal of the previous segment. Without a mark, its torn end would then count as damage.
+    if (predecessor !== null && !predecessor.isClosed && !predecessor.isSynced && !predecessor.hasMark) predecessor.mark();
+    void this.held.file;
   }
 
   /**
@@ -500,14 +507,14 @@ export class LogSegment {
   }
 
   renameWithSuffix(suffix: string): void {
-    // Another segment may get this name, and a replay must not write to it.
-    this.untag();
     this.setSummary(null);
     const from = segmentSuffixes.map((name) => this.pathOf(name));
     this.#nameSuffix = suffix;
     for (const [index, name] of segmentSuffixes.entries()) {
       if (this.#files.exists(from[index]!)) this.#files.rename(from[index]!, this.pathOf(name));
     }
+    // A power failure that undoes the renames must find the tag and the mark. Another segment that gets this name must not.
+    this.untag();
     this.unmark();
     this.#takeNames();
   }
