@@ -380,7 +380,7 @@ describe('the packages', { timeout: 1_800_000 }, () => {
       types: './dist/index.d.ts',
     });
     expect(read('LICENSE')).toContain('Apache License');
-    expect(read('README.md')).toContain(`(${REPOSITORY}/blob/main/packages/producer/README.md)`);
+    expect(read('README.md')).toContain(`(${REPOSITORY}/blob/main/docs/guides/producing.md)`);
   });
 
   test('import only what they depend on, so that each installs alone', () => {
