@@ -282,13 +282,11 @@ class Story {
 
 test('logs that share a journal keep what was durable, and get nothing back that was removed', { timeout: 3_600_000 }, async () => {
   allowLoggedErrors(...ofFailedDisks, ...ofFullDisks, DAMAGED);
-  const all = seeds({ ci: 60, short: 200, full: 10_000, failedOnce: [96, 492] });
+  const all = seeds({ ci: 60, short: 200, full: 10_000, failedOnce: [96, 226, 492] });
   const sums = { restored: 0, damaged: 0, failed: 0 };
   for (const seed of all) {
     const story = new Story(seed);
-    await story.run().catch((error: Error) => {
-      throw new Error(`seed ${seed}: ${error.message}`, { cause: error });
-    });
+    await story.run().catch((error: Error) => expect.soft(error, `seed ${seed}: ${error.message}`).toBeNull());
     for (const name of ['restored', 'damaged', 'failed'] as const) sums[name] += story.counts[name];
   }
   console.log(JSON.stringify(sums));

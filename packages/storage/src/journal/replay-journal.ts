@@ -3,6 +3,7 @@
  * and recovery needs to know nothing of the journal. A crash at any step leaves the next start the same work, or a part of it.
  */
 import { type File, FileError } from '@millrace/platform';
+import { mapConcurrently } from '@millrace/platform/map-concurrently';
 import { BATCH_HEADER_BYTES, batchDamage, batchSizeInBytes } from '@millrace/protocol/internal';
 import { METADATA_TOPIC, parseDirectoryName } from '../directory/directory-names.js';
 import { loadTopicId } from '../directory/partition-metadata.js';
@@ -16,7 +17,7 @@ import { MAX_JOURNAL_BYTES } from './journal.js';
 
 const READ_BYTES = 1_048_576;
 const LOGS_PER_STEP = 16;
-const SYNCS_AT_ONCE = 16;
+const SYNCS_AT_ONCE = { concurrency: 16 };
 const MAX_NAMED_LOGS = 20;
 
 interface TaggedSegment {
@@ -32,7 +33,7 @@ interface TaggedSegment {
 export async function replayJournal(environment: LogEnvironment, directory: string, wasClosed: boolean): Promise<void> {
   const { files, timers, logger, metrics } = environment;
   const path = `${directory}/${JOURNAL_FILE}`;
-  const segments = wasClosed ? [] : await timers.runStepped(findTags(environment, directory));
+  const { logs, segments } = wasClosed ? { logs: [], segments: [] } : await timers.runStepped(findTags(environment, directory));
   try {
     const damage = segments.length === 0 ? null : await timers.runStepped(restore(environment, path, segments));
     if (damage !== null) {
@@ -43,12 +44,13 @@ export async function replayJournal(environment: LogEnvironment, directory: stri
       );
       metrics?.meter(DAMAGE_FOUND_METRIC, 'ranges').mark();
     }
-    for (let index = 0; index < segments.length; index += SYNCS_AT_ONCE)
-      await Promise.all(segments.slice(index, index + SYNCS_AT_ONCE).map((segment) => syncAndUntag(environment, segment)));
+    await mapConcurrently(segments, (segment) => syncAndUntag(environment, segment), SYNCS_AT_ONCE);
+    if (segments.length === 0 && !files.exists(path)) return;
+    // A tag without a journal counts as damage. Any log may have one whose removal the last process did not sync.
+    await mapConcurrently(logs, (log) => files.syncDirectoryAsync(log), SYNCS_AT_ONCE);
     if (!files.exists(path)) return;
     if (damage === null) await files.remove(path);
     else await files.renameAsync(path, path + DAMAGED_SUFFIX);
-    // A tag whose removal the last process did not sync can come back. It must not find its entries then.
     await files.syncDirectoryAsync(directory);
   } catch (error) {
     if (!isDiskFull(error)) throw error;
@@ -60,8 +62,10 @@ export async function replayJournal(environment: LogEnvironment, directory: stri
   }
 }
 
-function* findTags(environment: LogEnvironment, parent: string): Generator<void, TaggedSegment[], void> {
+/** Also returns the directories of all logs. */
+function* findTags(environment: LogEnvironment, parent: string): Generator<void, { logs: string[]; segments: TaggedSegment[] }, void> {
   const { files } = environment;
+  const logs: string[] = [];
   const segments: TaggedSegment[] = [];
   for (const [index, partitionName] of files.list(parent).entries()) {
     if ((index + 1) % LOGS_PER_STEP === 0) yield;
@@ -69,7 +73,9 @@ function* findTags(environment: LogEnvironment, parent: string): Generator<void,
     const directory = `${parent}/${partitionName}`;
     // A power failure can undo the rename that made a future log the log of its partition.
     if ((parsed.kind !== 'log' && parsed.kind !== 'future') || parsed.topic === METADATA_TOPIC) continue;
-    const names = files.stat(directory)?.isDirectory === true ? files.list(directory) : [];
+    if (files.stat(directory)?.isDirectory !== true) continue;
+    logs.push(directory);
+    const names = files.list(directory);
     for (const name of names) {
       const found = parseTagName(name);
       if (found === null) continue;
@@ -78,7 +84,7 @@ function* findTags(environment: LogEnvironment, parent: string): Generator<void,
       segments.push({ tag: found.tag, tagPath: `${directory}/${name}`, directory, topicId: loadTopicId(environment, directory), held });
     }
   }
-  return segments;
+  return { logs, segments };
 }
 
 /** Returns a description of the journal's damage, or null. The intact blocks of a damaged journal are applied too. */
@@ -178,9 +184,7 @@ function hasOtherBatch(file: File, position: number, expected: Uint8Array): bool
 }
 
 /** After `kill -9` the segment has all its entries, but perhaps only in the page cache. */
-async function syncAndUntag({ files }: LogEnvironment, { held, tagPath, directory }: TaggedSegment): Promise<void> {
+async function syncAndUntag({ files }: LogEnvironment, { held, tagPath }: TaggedSegment): Promise<void> {
   if (held?.isOpen === true) await held.file.sync();
   files.removeSync(tagPath);
-  // A tag without a journal counts as damage.
-  await files.syncDirectoryAsync(directory);
 }
