@@ -113,6 +113,8 @@ class Story {
       // The guarantee begins when the sync after the shrink has ended.
       await this.#pause(100 + random.below(2_000));
     }
+    // The code of the node runs on for a moment after its crash. A directory that goes offline for another reason logs that reason too.
+    allowLoggedErrors(/^cannot append to \S+: KAFKA_STORAGE_ERROR .*The log directory is offline/);
     if (random.below(2) === 0) host.crashAtFileCall(1 + random.below(30), { powerLost: true });
     for (let waits = 0; waits < 20 && !host.crashed; waits++) await this.#pause(5);
     if (!host.crashed) host.crash({ powerLost: true });
@@ -276,9 +278,12 @@ async function lostBy(seed: number, shape: Shape, settings: Record<string, strin
 }
 
 describe.each(Object.entries(shapes))('with %s', { timeout: 120_000 }, (_, shape) => {
-  test.each(seeds({ ci: 1, short: 3, full: 200 }))('everything that was acknowledged survives power failures: seed %i', async (seed) => {
-    expect(await lostBy(seed, shape)).toEqual([]);
-  });
+  test.each(seeds({ ci: 1, short: 3, full: 200, failedOnce: [128] }))(
+    'everything that was acknowledged survives power failures: seed %i',
+    async (seed) => {
+      expect(await lostBy(seed, shape)).toEqual([]);
+    },
+  );
 });
 
 test('without millrace.sync.unreplicated.enable, the same checks find lost records and schemas', { timeout: 120_000 }, async () => {

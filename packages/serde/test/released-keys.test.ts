@@ -152,6 +152,13 @@ describe.each([
     },
   );
 
+  test('move to that version with its ID as useSchemaId', async () => {
+    const { write, id, registered } = withComment();
+    const idOf = (number) => `00${number.toString(16).padStart(8, '0')}`;
+    expect(await write(create, { useSchemaId: 9 }, key)).toBe(registered.replace(idOf(id), idOf(9)));
+    expect(registered.startsWith(idOf(id))).toBe(true);
+  });
+
   test("get that version from Connect's converters, as values do", async () => {
     const { write } = withComment();
     for (const options of [{ [registersEveryChange]: true }, { part: 'value', subjectName: () => 't-key' }])
