@@ -19,6 +19,8 @@ export interface LogEnd {
   readonly epoch: number;
   readonly offset: number;
   readonly isFit: boolean;
+  /** Whether the broker knows that the log has lost records since its clean shutdown. */
+  readonly wasShortened: boolean;
 }
 
 /** What a broker has of a partition without a leader. */
@@ -58,9 +60,12 @@ export function recoveryCandidates(state: ControllerState, placed: PlacedPartiti
   const { image, sessions } = state;
   const { leader, isr, eligibleLeaderReplicas, lastKnownElr, replicas, directories } = placed.partition;
   if (leader !== NO_LEADER || isr.length > 0 || eligibleLeaderReplicas.length > 0 || !comparesLogs(image, placed.partition)) return null;
-  const awaited = lastKnownElr.filter((id) => replicas.includes(id) && image.brokers.has(id));
+  const registered = replicas.filter((id) => image.brokers.has(id));
+  const lastEligible = lastKnownElr.filter((id) => registered.includes(id));
   // The other replicas may lag, so only the operator can choose one of them.
-  if (awaited.length === 0) return null;
+  if (lastEligible.length === 0) return null;
+  // If all of those have lost records, even a replica that lagged may have more.
+  const awaited = lastEligible.every((id) => logEndOf(state, placed, id)?.wasShortened === true) ? registered : lastEligible;
   const candidates: Candidate[] = [];
   for (const [index, brokerId] of replicas.entries()) {
     const isRunning = sessions.isValid(brokerId, now) || isActive(image, brokerId);

@@ -338,7 +338,7 @@ function brokerStatus({ nodeId, image, logs, partitions, dynamicConfig, logins, 
     cordonedDirectories: supportsCordonedLogDirs(image.metadataVersion)
       ? idsOf(logs.directories.filter(({ path }) => cordoned.has(path)))
       : null,
-    logEnds: logEndsTags(nodeId, image, partitions),
+    logEnds: logEndsTags(nodeId, image, partitions, logs),
     logins: logins.heartbeatTags,
   };
 }

@@ -45,7 +45,8 @@ export const tagExtensions: Readonly<Record<TagName, TagExtension>> = {
   logEnds: {
     tag: 19_795,
     place: 'BrokerHeartbeat request',
-    bytes: 'Lines: `<topic ID> <partition> <leader epoch>`, then `none`, or `<last epoch> <end offset>` and `fit` or `unfit`',
+    bytes:
+      'Lines: `<topic ID> <partition> <leader epoch>`, then `none`, or `<last epoch> <end offset>` and `fit` or `unfit`. `<topic ID> <partition> shortened` follows for a log that has lost records',
     meaning: "Where the broker's logs of partitions without a leader end.",
   },
   replicaHealth: {

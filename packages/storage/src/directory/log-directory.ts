@@ -55,7 +55,7 @@ export class LogDirectory {
   #namesSynced: Promise<void> | null = Promise.resolve();
   /** Whether that sync has yet to begin, and so covers further changes. */
   #isSyncPlanned = false;
-  #lacksRecords = false;
+  readonly #shortened = new Set<string>();
   /** Names of partitions that are in the directory but not loaded; null while not even the names are known. */
   #unloaded: Set<string> | null = null;
 
@@ -125,9 +125,9 @@ export class LogDirectory {
     return [...this.logs.values(), ...this.futureLogs.values()];
   }
 
-  /** Whether a partition is missing or ends before its recovery point, as after an operator has removed it or restored a copy. */
-  get lacksRecords(): boolean {
-    return this.#lacksRecords;
+  /** The partitions that were missing or ended before their recovery points at startup, as after an operator has restored a copy. */
+  get shortened(): ReadonlySet<string> {
+    return this.#shortened;
   }
 
   /** The number of partitions that `load` has found and not yet loaded. */
@@ -179,7 +179,7 @@ export class LogDirectory {
     for (const [name, recoveryPoint] of recoveryPoints) {
       const log = this.logs.get(name) ?? this.futureLogs.get(name);
       if ((log?.logEndOffset ?? 0) >= recoveryPoint) continue;
-      this.#lacksRecords = true;
+      this.#shortened.add(name);
       // A log that exists has logged its own warning.
       if (log === undefined)
         this.#environment.logger.warn('a partition has left its log directory since the shutdown', { path: `${this.path}/${name}` });

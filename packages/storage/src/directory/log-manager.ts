@@ -198,9 +198,16 @@ export class LogManager {
     // A log without a topic ID is set aside, and its partition begins empty.
     if (this.logs().some(({ topicId, logEndOffset }) => topicId === '' && logEndOffset > 0)) return null;
     const [epoch = null, ...others] = new Set(
-      this.directories.map(({ wasClosed, lacksRecords, previousBrokerEpoch }) => (wasClosed && !lacksRecords ? previousBrokerEpoch : null)),
+      this.directories.map(({ wasClosed, shortened, previousBrokerEpoch }) =>
+        wasClosed && shortened.size === 0 ? previousBrokerEpoch : null,
+      ),
     );
     return others.length === 0 ? epoch : null;
+  }
+
+  /** Whether this partition has lost records between the clean shutdown and this start. */
+  wasShortened(topic: string, partition: number): boolean {
+    return this.directories.some(({ shortened }) => shortened.has(logDirectoryName(topic, partition)));
   }
 
   /** The log of this name, which may belong to a deleted topic: see `find`. */
