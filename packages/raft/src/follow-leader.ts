@@ -19,21 +19,24 @@ export function fetchIfIdle(raft: RaftCore, now: number): void {
   if (raft.fetchInFlight !== null || log.flushedOffset < log.endOffset) return;
   if (raft.retryFetchAt !== Infinity && now < raft.retryFetchAt) return;
   if (role.name === 'follower') {
-    const other = role.isLeaderSilent ? anyNode(raft, role.leaderId) : undefined;
+    const other = role.isLeaderSilent ? nextNode(raft, role.leaderId) : undefined;
     if (other !== undefined) return discover(raft, other);
     sendFetch(raft, role.leaderId, role.fetchingSnapshot === null ? nextFetch(raft) : nextSnapshotFetch(raft, role.fetchingSnapshot));
   } else if (role.name === 'unattached' && !raft.isVoter) {
-    const node = anyNode(raft, -1);
+    const node = nextNode(raft, -1);
     if (node !== undefined) discover(raft, node);
   }
 }
 
-/** Another voter or a bootstrap server. Their addresses can be outdated in the one or the other place, so both are used. */
-function anyNode(raft: RaftCore, exceptId: number): number | undefined {
-  const { bootstrapServers, random } = raft.options;
+/**
+ * Another voter or a bootstrap server. Their addresses can be outdated in the one or the other place, so both are used. They take turns,
+ * because a broker that chose a lost host again and again would outlast its session.
+ */
+function nextNode(raft: RaftCore, exceptId: number): number | undefined {
+  const { bootstrapServers } = raft.options;
   const nodes = raft.otherVoters().flatMap(({ id }) => (id === exceptId ? [] : id));
   for (let index = 0; index < bootstrapServers; index++) nodes.push(bootstrapServerId(index));
-  return nodes.length === 0 ? undefined : nodes[random.below(nodes.length)];
+  return nodes.length === 0 ? undefined : nodes[(raft.node.id + raft.discoveries++) % nodes.length];
 }
 
 // The response must come at once: its records are not used, only the leader that it names.

@@ -24,6 +24,8 @@ export class RaftCore {
   /** The fetch that this node has sent and not finished. A change of role cancels it. */
   fetchInFlight: RaftRequest | null = null;
   retryFetchAt: number = Infinity;
+  /** How often this node has asked another one for the leader. */
+  discoveries = 0;
   effects: RaftEffect[] = [];
   #reportedLeaderId = -1;
 

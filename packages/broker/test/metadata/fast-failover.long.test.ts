@@ -96,7 +96,7 @@ class Scene {
   }
 }
 
-describe.each(seeds({ ci: 1, short: 3, full: 40 }))('with seed %i', (seed) => {
+describe.each(seeds({ ci: 1, short: 3, full: 40, failedOnce: [10] }))('with seed %i', (seed) => {
   const tell = async (roles: Roles, run: (scene: Scene) => Promise<void>, propertiesOf: (id: number) => Properties = () => ({})) => {
     const scene = new Scene(seed, roles, propertiesOf);
     const { story } = scene;
