@@ -31,12 +31,17 @@ class Model {
   /** The records before this offset are deleted, and a checkpoint was written since, as DeleteRecords does before it responds. */
   savedStart = 0;
   isDeleted = false;
+  /** The highest high watermark so far. A restart can lower that of the log, and a truncation is then like one after an unclean election. */
+  committed = 0;
+  /** For each key, the offset of a committed record that was truncated. The cleaner may have removed the key's earlier records for it. */
+  readonly superseded = new Map<string, number>();
 
   constructor(topicId: string) {
     this.topicId = topicId;
   }
 
-  observe({ durableOffset }: Log): void {
+  observe({ durableOffset, highWatermark }: Log): void {
+    this.committed = Math.max(this.committed, highWatermark);
     this.durable = Math.max(this.durable, durableOffset);
     if (durableOffset > this.truncatedTo) this.settle();
   }
@@ -172,7 +177,8 @@ class Story {
     const records = history!.slice(0, log.logEndOffset);
     const offsets = new Set(found.map(([at]) => Number(at)));
     const keys = records.map((record) => record.split('=')[0]);
-    const isNeeded = (at: number) => at >= model.start && (topic !== 'compacted' || keys.lastIndexOf(keys[at]) === at);
+    const isLatest = (at: number) => keys.lastIndexOf(keys[at]) === at && at >= (model.superseded.get(keys[at]) ?? 0);
+    const isNeeded = (at: number) => at >= model.start && (topic !== 'compacted' || isLatest(at));
     expect(
       [...records.keys()].filter((at) => isNeeded(at) && !offsets.has(at)),
       `${topic} has no holes`,
@@ -248,6 +254,10 @@ class Story {
     if (offset < Math.max(log.highWatermark, log.logStartOffset)) return;
     model.observe(log);
     model.former.push([...model.records]);
+    for (const record of model.records.slice(offset, model.committed)) {
+      const [key] = record.split('=');
+      model.superseded.set(key, Math.max(offset, model.superseded.get(key) ?? 0));
+    }
     model.records.length = offset;
     // Only a record after all pending truncations shows that these are durable.
     model.truncatedTo = offset;
@@ -282,7 +292,7 @@ class Story {
 
 test('logs that share a journal keep what was durable, and get nothing back that was removed', { timeout: 3_600_000 }, async () => {
   allowLoggedErrors(...ofFailedDisks, ...ofFullDisks, DAMAGED);
-  const all = seeds({ ci: 60, short: 200, full: 10_000, failedOnce: [96, 226, 492] });
+  const all = seeds({ ci: 60, short: 200, full: 10_000, failedOnce: [96, 226, 492, 2081, 4829, 9711] });
   const sums = { restored: 0, damaged: 0, failed: 0 };
   for (const seed of all) {
     const story = new Story(seed);

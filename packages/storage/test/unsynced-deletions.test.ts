@@ -1,11 +1,11 @@
-/** Retention can delete a segment that was never synced. A power failure may bring it back, without its end. */
+/** Deletions of records that were never synced. A power failure may bring such a segment back, without its end. */
 import { seededRandom, Simulation } from '@millrace/platform/simulated';
 import { formatDirectory, LogManager } from '@millrace/storage';
 import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
 import { expect, test } from 'vitest';
-import { lasting, parseBatch, TOPIC_ID } from './simulated-logs.js';
+import { lasting, parseBatch, TOPIC_ID, withLogs } from './simulated-logs.js';
 
 const owner = { clusterId: 'cluster', nodeId: 1 };
 
@@ -29,8 +29,12 @@ async function faultAfterPowerFailure(seed) {
   node.disk.faults.callMs = [0.005, random.below(2) === 0 ? 0.05 : 5];
   node.crashAtFileCall(1 + random.below(60), { powerLost: true });
   let durableOffset = log.durableOffset;
-  simulation.afterEvent(() => (durableOffset = Math.max(durableOffset, log.durableOffset)));
+  simulation.afterEvent(() => (durableOffset = node.crashed ? durableOffset : Math.max(durableOffset, log.durableOffset)));
   const work = async () => {
+    if (seed % 3 === 0 && log.logEndOffset > 1) {
+      durableOffset = Math.min(durableOffset, log.logEndOffset - 1);
+      log.truncateTo(log.logEndOffset - 1);
+    }
     const start = log.logEndOffset;
     log.updateHighWatermark(start);
     log.roll();
@@ -60,3 +64,14 @@ test('a power failure during the deletion of an unsynced segment keeps the durab
   }
   expect(faults).toEqual([]);
 });
+
+test('a wait that begins after the deletion of its log fails', () =>
+  withLogs(async ({ create, manager }) => {
+    const log = await create('0:a=1');
+    log.appendAsFollower(parseBatch('1:b=2', 0), 0);
+    const deleted = manager.delete(log);
+    const waits = [log.whenWritten(2), log.durability.whenDurable(2), log.durability.whenFlushed(2), log.flush()];
+    const outcomes = await Promise.allSettled(waits);
+    expect(outcomes.map(({ reason }) => reason?.message)).toEqual(waits.map(() => expect.stringContaining('the log is closed')));
+    await deleted;
+  }));

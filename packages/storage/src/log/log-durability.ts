@@ -22,6 +22,7 @@ export interface DurableLog {
   readonly flushedOffset: number;
   readonly failure: Error | null;
   readonly isClosed: boolean;
+  readonly endError: Error | null;
   readonly config: Pick<LogConfig, 'flushMessages' | 'flushMs'>;
   readonly segments: { readonly active: LogSegment };
   readonly environment: { readonly clock: Clock };
@@ -74,9 +75,9 @@ export class LogDurability {
 
   /** Resolves when everything before `offset` is synced. Starts a flush if necessary. */
   whenFlushed(offset: number): Promise<void> {
-    const { flushedOffset, failure } = this.#log;
+    const { flushedOffset, endError } = this.#log;
     if (flushedOffset >= offset) return Promise.resolve();
-    if (failure !== null) return Promise.reject(failure);
+    if (endError !== null) return Promise.reject(endError);
     const flushed = whenReached(this.#flushedWaiters, offset);
     this.#flushInBackground();
     return flushed;
@@ -84,9 +85,9 @@ export class LogDurability {
 
   /** Resolves when everything before `offset` survives a power failure. Starts a sync if necessary. */
   whenDurable(offset: number): Promise<void> {
-    const { durableOffset, failure } = this.#log;
+    const { durableOffset, endError } = this.#log;
     if (durableOffset >= offset) return Promise.resolve();
-    if (failure !== null) return Promise.reject(failure);
+    if (endError !== null) return Promise.reject(endError);
     const durable = whenReached(this.#durableWaiters, offset);
     this.#syncWritten();
     return durable;

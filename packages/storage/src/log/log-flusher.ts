@@ -2,7 +2,7 @@
 import type { File } from '@millrace/platform';
 import type { LogJournal } from '../journal/log-journal.js';
 import type { LogSegment } from '../segment/log-segment.js';
-import { isDiskFull, StorageError } from '../storage-error.js';
+import { isDiskFull } from '../storage-error.js';
 import { summarize, summarizeEpochsAtStart } from './log-summaries.js';
 import type { Log } from './log.js';
 
@@ -188,16 +188,14 @@ export class LogFlusher {
       }
       this.#hasNewNames = true;
       await new Promise<void>((resolve) => log.space!.retryLater(resolve));
-      if (log.failure !== null) throw log.failure;
-      if (log.isClosed) throw new StorageError('io', log.directory, 'the log is closed');
+      if (log.endError !== null) throw log.endError;
     }
   }
 
   async #passBarrier(): Promise<void> {
     const log = this.#log;
     await log.barrier.passed();
-    if (log.failure !== null) throw log.failure;
-    if (log.isClosed) throw new StorageError('io', log.directory, 'the log is closed');
+    if (log.endError !== null) throw log.endError;
   }
 
   async #syncOnce(segments: readonly LogSegment[]): Promise<void> {

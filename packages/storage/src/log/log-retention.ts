@@ -2,6 +2,7 @@
 import { sleep } from '@millrace/platform/waiting';
 import type { LogSegment } from '../segment/log-segment.js';
 import { isDiskFull } from '../storage-error.js';
+import { syncLogFile } from './log-flusher.js';
 import { ownOffsets } from './log-offsets.js';
 import type { TieringConfig } from './log-tiering.js';
 import type { Log } from './log.js';
@@ -37,6 +38,9 @@ export function startDeletingOldSegments(log: Log, now: number, maxSegments: num
 async function deleteAfterSync(log: Log, first: LogSegment, now: number, maxSegments: number): Promise<void> {
   if (log.producerState.size > 0) await log.producerState.snapshots.sync(first.baseOffset);
   try {
+    // If a power failure undid the deletion and the last cut, the previous segment would overlap this one.
+    const last = first.predecessor;
+    if (last !== null && !last.isClosed && last.held.isOpen && last.syncedTruncations !== last.truncations) await syncLogFile(last);
     await first.makeNameDurableAsync();
   } catch (error) {
     if (isDiskFull(error)) return;

@@ -293,7 +293,13 @@ export class Log {
   /** Resolves when everything before `offset` is in the file. Rejects with a `StorageError` if the log fails or the disk is full. */
   whenWritten(offset: number): Promise<void> {
     if (this.writtenOffset >= offset) return Promise.resolve();
-    return this.failure === null ? whenReached(this.#writtenWaiters, offset) : Promise.reject(this.failure);
+    const { endError } = this;
+    return endError === null ? whenReached(this.#writtenWaiters, offset) : Promise.reject(endError);
+  }
+
+  /** Why nothing more is written or synced, so that a new wait would never end; null while the log works. */
+  get endError(): Error | null {
+    return this.failure ?? (this.#isClosed ? this.#closedError() : null);
   }
 
   /** See `LogDurability.flush`. */
@@ -605,11 +611,14 @@ export class Log {
     this.tail.clear();
     this.producerState.limitBy();
     for (const segment of this.segments.all) segment.close();
-    const closed = new StorageError('io', this.#directory, 'the log is closed');
-    this.#failWaiters(closed);
+    this.#failWaiters(this.#closedError());
   }
 
   #mustBeOpen(): void {
-    if (this.#isClosed) throw new StorageError('io', this.#directory, 'the log is closed');
+    if (this.#isClosed) throw this.#closedError();
+  }
+
+  #closedError(): StorageError {
+    return new StorageError('io', this.#directory, 'the log is closed');
   }
 }
