@@ -29,7 +29,9 @@ async function faultAfterPowerFailure(seed) {
   node.disk.faults.callMs = [0.005, random.below(2) === 0 ? 0.05 : 5];
   node.crashAtFileCall(1 + random.below(60), { powerLost: true });
   let durableOffset = log.durableOffset;
-  simulation.afterEvent(() => (durableOffset = node.crashed ? durableOffset : Math.max(durableOffset, log.durableOffset)));
+  simulation.afterEvent(
+    () => (durableOffset = log.failure !== null || node.crashed ? durableOffset : Math.max(durableOffset, log.durableOffset)),
+  );
   const work = async () => {
     if (seed % 3 === 0 && log.logEndOffset > 1) {
       durableOffset = Math.min(durableOffset, log.logEndOffset - 1);
