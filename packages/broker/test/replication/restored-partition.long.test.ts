@@ -10,7 +10,7 @@ import { batch, valuesIn } from '../story.js';
 const DIRECTORY = '/data/orders-0';
 const stateOf = (story: ClusterStory) => story.node(1).node.image.topicByName('orders')!.partitions[0]!;
 
-test.each(seeds({ short: 8, full: 300, failedOnce: [91, 223] }))(
+test.each(seeds({ ci: 2, short: 8, full: 300, failedOnce: [91, 223] }))(
   'a partition that loses records after a clean stop does not lead, with seed %i',
   (seed) => {
     const random = seededRandom(seed);
