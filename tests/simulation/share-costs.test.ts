@@ -51,7 +51,10 @@ test('at 50 jobs per second, a job takes two requests, and waits for one sync an
       expect(operations('read', '/out-0/'), 'reads of the jobs').toBe(0);
       const stateWrites = operations('write', '/__share_group_state-0/');
       expect(stateWrites, 'writes of acknowledgements').toBeLessThanOrEqual(JOBS / 5);
-      expect(operations('sync', 'journal')).toBe(JOBS + stateWrites);
+      // The journal doubles once in this time, and syncs its new sectors.
+      const [, journal] = check.mock.calls.find((call) => call[1].endsWith('sync-journal'))!;
+      expect(simulation.node('broker').platform.files.stat(journal)!.size).toBe(2 * 65_536);
+      expect(operations('sync', 'journal')).toBe(JOBS + stateWrites + 1);
       expect(latenciesMs).toHaveLength(JOBS);
       const delayed = latenciesMs.filter((ms) => ms > 2 * NETWORK_MS + SYNC_MS + 0.01);
       // The producer lingers now and then, to find out whether that would gain records.
