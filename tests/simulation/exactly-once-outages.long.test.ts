@@ -243,7 +243,10 @@ async function replace(story: Story, zombie: ReturnType<Story['service']>): Prom
   await story.until(async () => successor.error !== null || (await story.isComplete()), 3 * RECOVERY_MS);
   const aborts = story.simulation.node('second').logger.lines.filter((line) => line.includes('transactionTimeoutMs'));
   expect([successor.error?.message, aborts], 'the successor is not fenced').toEqual([undefined, []]);
-  expect(zombie.error).toMatchObject({ name: 'PRODUCER_FENCED', isFatal: true });
+  // A short outage only delays the response to a commit that has succeeded. The first service then has no request left to be fenced for.
+  const hasTimedOut = story.simulation.node('first').logger.lines.some((line) => /timed out|no connection/.test(line));
+  const isFinished = zombie.error === null && calls[0]! > HIT && !hasTimedOut;
+  if (!isFinished) expect(zombie.error).toMatchObject({ name: 'PRODUCER_FENCED', isFatal: true });
   expect(await story.values('out')).toEqual(all);
 }
 
