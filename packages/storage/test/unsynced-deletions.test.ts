@@ -42,7 +42,8 @@ async function faultAfterPowerFailure(seed) {
     log.roll();
     if (random.below(2) === 0) await pause(random.float());
     log.deleteRecordsBefore(start);
-    log.startRetention(0);
+    if (seed % 5 === 3) log.applyRetention(0);
+    else log.startRetention(0);
     await append(3, true);
   };
   work().catch((error) => {
@@ -54,13 +55,14 @@ async function faultAfterPowerFailure(seed) {
   node.restart();
   const again = (await simulation.complete(open())).get('t', 0);
   if ((again?.logEndOffset ?? 0) < durableOffset) return `ends at ${again?.logEndOffset}, before ${durableOffset}`;
+  if (again !== undefined && node.platform.files.list(again.directory).some((name) => name.endsWith('.leftover'))) return 'has an overlap';
   return again?.damage.ranges.length > 0 ? 'has damage' : null;
 }
 
 test('a power failure during the deletion of an unsynced segment keeps the durable end of the log', async () => {
   allowLoggedErrors(...ofFailedDisks, 'found damaged records');
   const faults = [];
-  for (const seed of seeds({ short: 100, full: 10_000, failedOnce: [126, 192, 211, 305] })) {
+  for (const seed of seeds({ short: 100, full: 10_000, failedOnce: [102, 126, 192, 211, 305, 690] })) {
     const fault = await faultAfterPowerFailure(seed);
     if (fault !== null) faults.push(`seed ${seed}: ${fault}`);
   }

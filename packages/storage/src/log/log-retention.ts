@@ -38,15 +38,19 @@ export function startDeletingOldSegments(log: Log, now: number, maxSegments: num
 async function deleteAfterSync(log: Log, first: LogSegment, now: number, maxSegments: number): Promise<void> {
   if (log.producerState.size > 0) await log.producerState.snapshots.sync(first.baseOffset);
   try {
-    // If a power failure undid the deletion and the last cut, the previous segment would overlap this one.
-    const last = first.predecessor;
-    if (last !== null && !last.isClosed && last.held.isOpen && last.syncedTruncations !== last.truncations) await syncLogFile(last);
+    const cut = unsyncedCutBefore(first);
+    if (cut !== null) await syncLogFile(cut);
     await first.makeNameDurableAsync();
   } catch (error) {
     if (isDiskFull(error)) return;
     throw error;
   }
   while (!log.isClosed && startDeletingOldSegments(log, now, maxSegments) === maxSegments) await sleep(log.environment.timers, 0);
+}
+
+/** The previous segment, if its last truncation is not synced. If a power failure undid that and the deletion, the two would overlap. */
+function unsyncedCutBefore({ predecessor: last }: LogSegment): LogSegment | null {
+  return last !== null && !last.isClosed && last.held.isOpen && last.syncedTruncations !== last.truncations ? last : null;
 }
 
 function runPass(pass: Pass, now: number, maxSegments: number): number {
@@ -135,6 +139,7 @@ function tryToMakeStartDurable(log: Log, segment: LogSegment): boolean {
   // Without the deleted records, an older snapshot would make the next batch of a producer look out of order.
   if (log.producerState.size > 0) log.producerState.snapshots.syncNow(segment.baseOffset);
   try {
+    unsyncedCutBefore(segment)?.held.file.syncSync();
     segment.makeNameDurable();
     return true;
   } catch (error) {
