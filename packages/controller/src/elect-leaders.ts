@@ -10,7 +10,7 @@ import { type ControllerState, isActive, uncleanElectionEnabled } from './contro
 import { type Decision, refusal } from './decision.js';
 import { partitionChange } from './partition-change.js';
 import { type Refused, isRefused, refused } from './refused.js';
-import { recoveryCandidates } from './unclean-recovery.js';
+import { awaitedReplicas, recoveryCandidates } from './unclean-recovery.js';
 
 const PREFERRED = 0;
 const UNCLEAN = 1;
@@ -83,14 +83,21 @@ export function recoverPartitions(state: ControllerState, now: number): Decision
   for (const topic of state.image.topics.byId.values()) {
     for (const [partitionId, partition] of topic.partitions.entries()) {
       if (partition.leader !== NO_LEADER) continue;
-      const candidates = recoveryCandidates(state, { topicId: topic.id, partitionId, partition }, now) ?? [];
+      const placed = { topicId: topic.id, partitionId, partition };
+      const awaited = awaitedReplicas(state, placed);
+      if (awaited === null) continue;
+      const candidates = recoveryCandidates(state, placed, awaited, now) ?? [];
       const [best] = candidates;
       // A broker that still starts reports again when it is unfenced.
-      if (best === undefined || !isActive(state.image, best.brokerId)) continue;
-      const record = partitionChange(state, topic, partitionId, { mostCompleteReplica: best.brokerId });
+      const mayElect = best !== undefined && isActive(state.image, best.brokerId);
+      // The tools tell the operator from `lastKnownElr` which brokers to start.
+      const waitsForOthers = best === undefined && awaited.some((id) => !partition.lastKnownElr.includes(id));
+      if (!mayElect && !waitsForOthers) continue;
+      const change = mayElect ? { mostCompleteReplica: best.brokerId } : { awaitedReplicas: awaited };
+      const record = partitionChange(state, topic, partitionId, change);
       if (record === undefined) continue;
       records.push(record);
-      if (candidates.some(({ offset }) => offset !== best.offset)) {
+      if (mayElect && candidates.some(({ offset }) => offset !== best.offset)) {
         const logEnds = candidates.map(({ brokerId, epoch, offset }) => `broker ${brokerId}: offset ${offset} in epoch ${epoch}`);
         const fields = { topic: topic.name, partition: partitionId, leader: best.brokerId, logEnds };
         logEvents.push({ message: 'electing the replica with the most complete log', fields });

@@ -37,6 +37,8 @@ export interface WantedChange {
   readonly isFromLeader?: boolean;
   /** The result of an unclean recovery. */
   readonly mostCompleteReplica?: number;
+  /** The replicas for which an unclean recovery waits, because those of `lastKnownElr` have lost records. */
+  readonly awaitedReplicas?: readonly number[];
   /** Which brokers can lead. Default: the active ones. */
   readonly mayLead?: (brokerId: number) => boolean;
 }
@@ -89,7 +91,7 @@ export function partitionChange(
   const version = partitionChangeRecordVersion(image.metadataVersion);
   const commits = target.isr.length < minIsr ? 'stopped' : commitsOfLeader(state, partition, elected, change);
   const known = tracksLastKnownElr(state, partition)
-    ? lastEligible(partition, target, elected, commits)
+    ? (change.awaitedReplicas ?? lastEligible(partition, target, elected, commits))
     : lastLeader(partition, target, elected);
   const lastKnownElr = (hasElr ? known : partition.lastKnownElr).filter((id) => !startsEmpty(state, partition, id, change.directory));
   const fields = {

@@ -19,7 +19,7 @@ export interface LogEnd {
   readonly epoch: number;
   readonly offset: number;
   readonly isFit: boolean;
-  /** Whether the broker knows that the log has lost records since its clean shutdown. */
+  /** Whether the broker knows that the log has lost records while it was down. */
   readonly wasShortened: boolean;
 }
 
@@ -55,17 +55,30 @@ export function tracksLastKnownElr({ image, options }: ControllerState, partitio
   );
 }
 
-/** The logs of a partition that needs the recovery, the most complete one first. Null if it needs none, or must still wait. */
-export function recoveryCandidates(state: ControllerState, placed: PlacedPartition, now: number): Candidate[] | null {
-  const { image, sessions } = state;
-  const { leader, isr, eligibleLeaderReplicas, lastKnownElr, replicas, directories } = placed.partition;
+/** The replicas whose logs the recovery must see. Null if the partition needs no recovery, or only the operator can elect a leader. */
+export function awaitedReplicas(state: ControllerState, placed: PlacedPartition): number[] | null {
+  const { image } = state;
+  const { leader, isr, eligibleLeaderReplicas, lastKnownElr, replicas } = placed.partition;
   if (leader !== NO_LEADER || isr.length > 0 || eligibleLeaderReplicas.length > 0 || !comparesLogs(image, placed.partition)) return null;
   const registered = replicas.filter((id) => image.brokers.has(id));
   const lastEligible = lastKnownElr.filter((id) => registered.includes(id));
   // The other replicas may lag, so only the operator can choose one of them.
   if (lastEligible.length === 0) return null;
-  // If all of those have lost records, even a replica that lagged may have more.
-  const awaited = lastEligible.every((id) => logEndOf(state, placed, id)?.wasShortened === true) ? registered : lastEligible;
+  const others = registered.filter((id) => !lastEligible.includes(id));
+  if (others.length === 0 || !lastEligible.every((id) => logEndOf(state, placed, id)?.wasShortened === true)) return lastEligible;
+  // All of those have lost records, so even a replica that lagged may have more. An empty log has nothing to wait for.
+  return [...others, ...lastEligible.filter((id) => logEndOf(state, placed, id)!.offset > 0)];
+}
+
+/** The logs of the running replicas, the most complete one first. Null if the recovery must still wait. */
+export function recoveryCandidates(
+  state: ControllerState,
+  placed: PlacedPartition,
+  awaited: readonly number[],
+  now: number,
+): Candidate[] | null {
+  const { image, sessions } = state;
+  const { replicas, directories } = placed.partition;
   const candidates: Candidate[] = [];
   for (const [index, brokerId] of replicas.entries()) {
     const isRunning = sessions.isValid(brokerId, now) || isActive(image, brokerId);

@@ -126,7 +126,7 @@ export function isOnFailedDisk({ brokers }: ClusterFacts, { topic, partition, re
   );
 }
 
-/** The replicas of an offline partition that had all its committed records when they stopped. */
+/** The replicas of an offline partition that had all its committed records when they stopped, or that the election awaits after those have lost some. */
 export function candidatesOf(partition: Omit<PartitionFacts, 'topic' | 'reassignment'>): number[] {
   return [...partition.inSyncReplicas, ...(partition.eligibleLeaderReplicas ?? []), ...(partition.lastKnownEligibleLeaderReplicas ?? [])];
 }

@@ -1,6 +1,7 @@
-/** All nodes stop in order, and the operator removes or restores one partition directory. Its broker must not make the intact replicas truncate. */
+/** The operator removes or restores one partition directory. Its broker must not make the intact replicas truncate. */
 import { seededRandom } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
+import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
 import { electLeaders } from '../apis.js';
@@ -9,6 +10,20 @@ import { batch, valuesIn } from '../story.js';
 
 const DIRECTORY = '/data/orders-0';
 const stateOf = (story: ClusterStory) => story.node(1).node.image.topicByName('orders')!.partitions[0]!;
+const copyOf = (files) => files.list(DIRECTORY).map((name) => ({ name, bytes: files.readAll(`${DIRECTORY}/${name}`).slice() }));
+
+const losses = {
+  removed: (files) => files.removeDirectory(DIRECTORY),
+  restored: async (files, copy) => {
+    await files.removeDirectory(DIRECTORY);
+    files.makeDirectory(DIRECTORY);
+    for (const { name, bytes } of copy) files.replace(`${DIRECTORY}/${name}`, bytes);
+  },
+  'without its topic ID': (files) => {
+    allowLoggedErrors('has no topic ID');
+    for (const name of files.list(DIRECTORY)) if (/^partition\.metadata$|summary/.test(name)) files.removeSync(`${DIRECTORY}/${name}`);
+  },
+};
 
 test.each(seeds({ ci: 2, short: 8, full: 300, failedOnce: [91, 223] }))(
   'a partition that loses records after a clean stop does not lead, with seed %i',
@@ -21,19 +36,12 @@ test.each(seeds({ ci: 2, short: 8, full: 300, failedOnce: [91, 223] }))(
       await produce();
       await story.wait(1_000);
       const { id, host } = story.members[random.below(3)]!;
-      const copy = host.platform.files
-        .list(DIRECTORY)
-        .map((name) => ({ name, bytes: host.platform.files.readAll(`${DIRECTORY}/${name}`).slice() }));
+      const copy = copyOf(host.platform.files);
       await produce();
       const others = story.members.filter((member) => member.id !== id);
       for (const member of [...others, { id }]) await story.stop(member.id);
       if (host.crashed) host.restart();
-      const { files } = host.platform;
-      await files.removeDirectory(DIRECTORY);
-      if (random.below(2) === 0) {
-        files.makeDirectory(DIRECTORY);
-        for (const { name, bytes } of copy) files.replace(`${DIRECTORY}/${name}`, bytes);
-      }
+      await losses[random.below(2) === 0 ? 'restored' : 'removed'](host.platform.files, copy);
       await Promise.all(
         story.members.map((member) => story.wait(member.id === id ? 0 : random.below(3_000)).then(() => story.restart(member.id))),
       );
@@ -45,27 +53,95 @@ test.each(seeds({ ci: 2, short: 8, full: 300, failedOnce: [91, 223] }))(
   },
 );
 
-test.each(['starts', 'is given up'])('the last in-sync replica waits after a loss until the other replica %s', (end) =>
+/** The follower stops with both records. Then the leader, which is alone in sync, ends and loses some. */
+async function loseLastInSync(story, { loss, end }) {
+  await story.createTopic('orders', 1, 2);
+  const { leader, replicas } = stateOf(story);
+  const follower = replicas.find((id) => id !== leader);
+  const third = story.members.find(({ id }) => !replicas.includes(id)).id;
+  const { host } = story.member(leader);
+  await story.produceTo(leader, 'orders', batch(['a']));
+  await story.wait(1_000);
+  const copy = copyOf(host.platform.files);
+  await story.produceTo(leader, 'orders', batch(['b']));
+  await story.stop(follower);
+  await story.wait(10_000);
+  await story[end](leader);
+  if (host.crashed) host.restart();
+  await losses[loss]?.(host.platform.files, copy);
+  // Otherwise a later power failure could undo what the operator did.
+  for (const path of ['/data', DIRECTORY]) if (host.platform.files.exists(path)) host.platform.files.syncDirectory(path);
+  const state = () => story.node(third).node.image.topicByName('orders').partitions[0];
+  const values = async () => {
+    await story.until(() => state().leader >= 0);
+    await story.wait(2_000);
+    return valuesIn((await story.fetchFrom(state().leader, 'orders')).records);
+  };
+  return { leader, follower, third, state, values };
+}
+
+/** What happens to the broker between the loss and the election. */
+const interludes = {
+  nothing: () => {},
+  'a restart': async (story, { leader }, random) => {
+    await story.restart(leader);
+    await story.wait(random.below(90_000));
+    await story[random.below(2) === 0 ? 'stop' : 'crash'](leader);
+  },
+  'a start without a quorum': async (story, { leader, third }, random) => {
+    story.crash(third);
+    story.restart(leader).catch(() => {});
+    await story.wait(1_000 + random.below(90_000));
+    story.crash(leader, { powerLost: random.below(2) === 0 });
+    void story.restart(third);
+  },
+};
+
+// After a crash, an older copy cannot be told from a log that has lost its unsynced end.
+const courses = Object.keys(losses)
+  .flatMap((loss) => (loss === 'restored' ? ['stop'] : ['stop', 'crash']).map((end) => ({ loss, end })))
+  .flatMap((course) => Object.keys(interludes).map((interlude) => ({ ...course, interlude })));
+
+test.each(seeds({ ci: courses.length, short: courses.length, full: 150 }).map((seed) => ({ seed, ...courses[seed % courses.length] })))(
+  'the election waits for the other replica if the last in-sync one is $loss after a $end, and then $interlude, with seed $seed',
+  ({ seed, interlude, ...course }) => {
+    const run = async (story: ClusterStory) => {
+      const lost = await loseLastInSync(story, course);
+      await interludes[interlude](story, lost, seededRandom(seed));
+      await story.restart(lost.leader);
+      await story.wait(30_000);
+      // The tools name these brokers to the operator.
+      const lastKnownElr = course.loss === 'restored' ? [lost.follower, lost.leader] : [lost.follower];
+      expect(lost.state()).toMatchObject({ leader: -1, lastKnownElr });
+      await story.restart(lost.follower);
+      expect(await lost.values()).toEqual(['0:a', '1:b']);
+    };
+    return tellCluster(3, { 'min.insync.replicas': '1' }, run, { seed });
+  },
+);
+
+test.each(['stop', 'crash'])('the last in-sync replica leads alone after a %s without a loss', (end) =>
   tellCluster(3, { 'min.insync.replicas': '1' }, async (story) => {
-    await story.createTopic('orders', 1, 2);
-    const { leader, replicas } = stateOf(story);
-    const follower = replicas.find((id) => id !== leader);
-    const third = story.members.find(({ id }) => !replicas.includes(id)).id;
-    const state = () => story.node(third).node.image.topicByName('orders').partitions[0];
-    await story.produceTo(leader, 'orders', batch(['a', 'b']));
-    await story.stop(follower);
-    await story.wait(10_000);
-    await story.stop(leader);
-    const { host } = story.member(leader);
-    if (host.crashed) host.restart();
-    await host.platform.files.removeDirectory(DIRECTORY);
+    const { leader, values } = await loseLastInSync(story, { end });
+    await story.restart(leader);
+    expect(await values()).toEqual(['0:a', '1:b']);
+  }),
+);
+
+test.each([
+  ['removed', []],
+  ['restored', ['0:a']],
+])('an unclean election ends the wait for good if the last in-sync replica is %s', (loss, left) =>
+  tellCluster(3, { 'min.insync.replicas': '1' }, async (story) => {
+    const { leader, state, values } = await loseLastInSync(story, { loss, end: 'stop' });
     await story.restart(leader);
     await story.wait(30_000);
     expect(state().leader).toBe(-1);
-    if (end === 'starts') await story.restart(follower);
-    else await story.ask(leader, electLeaders, { electionType: 1, topicPartitions: null, timeoutMs: 10_000 });
-    await story.until(() => state().leader >= 0);
-    await story.wait(2_000);
-    expect(valuesIn((await story.fetchFrom(state().leader, 'orders')).records)).toEqual(end === 'starts' ? ['0:a', '1:b'] : []);
+    await story.ask(leader, electLeaders, { electionType: 1, topicPartitions: null, timeoutMs: 10_000 });
+    expect(await values()).toEqual(left);
+    story.crash(leader);
+    await story.restart(leader);
+    await story.wait(5_000);
+    expect(await values()).toEqual(left);
   }),
 );

@@ -14,6 +14,7 @@ import { DiskSpace } from './disk-space.js';
 import { checkOwner, readMetaProperties } from './meta-properties.js';
 import { OffsetCheckpoint } from './offset-checkpoint.js';
 import { loadTopicId, syncTopicId, writeTopicId } from './partition-metadata.js';
+import { SHORTENED_LOGS_FILE, ShortenedLogs } from './shortened-logs.js';
 import { readStrayOffsets, type StoredOffsets, STRAY_OFFSETS_FILE, strayEnd, writeStrayOffsets } from './stray-logs.js';
 
 const LOCK_FILE = '.lock';
@@ -32,6 +33,8 @@ export class LogDirectory {
   readonly space: DiskSpace;
   /** @internal */
   readonly journal: Journal;
+  /** @internal */
+  readonly shortened: ShortenedLogs;
   /** Why the directory is offline; null while it is online. */
   error: StorageError | null = null;
   onFailed: ((directory: LogDirectory, error: StorageError) => void) | null = null;
@@ -55,7 +58,7 @@ export class LogDirectory {
   #namesSynced: Promise<void> | null = Promise.resolve();
   /** Whether that sync has yet to begin, and so covers further changes. */
   #isSyncPlanned = false;
-  readonly #shortened = new Set<string>();
+  #hasLostRecords = false;
   /** Names of partitions that are in the directory but not loaded; null while not even the names are known. */
   #unloaded: Set<string> | null = null;
 
@@ -67,6 +70,7 @@ export class LogDirectory {
     this.directoryId = directoryId;
     this.space = new DiskSpace(environment, path, () => this.#allLogs().reduce((sum, log) => sum + log.segments.active.pendingBytes, 0));
     this.journal = new Journal(environment, this.space, (error) => void this.fail(asStorageError(error, path)));
+    this.shortened = new ShortenedLogs(environment, path);
     this.#recoveryPoints = this.#checkpoint('recovery-point-offset-checkpoint', (log) => log.recoveryPoint);
     // Behind a barrier, the file may still have removed records at the offsets of the unwritten ones.
     this.#highWatermarks = this.#checkpoint('replication-offset-checkpoint', (log) =>
@@ -125,9 +129,9 @@ export class LogDirectory {
     return [...this.logs.values(), ...this.futureLogs.values()];
   }
 
-  /** The partitions that were missing or ended before their recovery points at startup, as after an operator has restored a copy. */
-  get shortened(): ReadonlySet<string> {
-    return this.#shortened;
+  /** Whether this start has found that a partition lacks records, as after an operator has restored a copy. */
+  get hasLostRecords(): boolean {
+    return this.#hasLostRecords;
   }
 
   /** The number of partitions that `load` has found and not yet loaded. */
@@ -142,8 +146,10 @@ export class LogDirectory {
 
   /** Loads every log of the directory, in steps. */
   *load(configOf: (topic: string) => LogConfig): Generator<void, void, void> {
-    const { logger } = this.#environment;
-    const names = this.#listPartitions();
+    const { files, logger } = this.#environment;
+    const entries = files.list(this.path);
+    const names = this.#listPartitions(entries);
+    if (entries.includes(SHORTENED_LOGS_FILE)) this.shortened.read();
     const recoveryPoints = this.#recoveryPoints.read(logger);
     const logStartOffsets = this.#logStartOffsets.read(logger);
     const highWatermarks = this.#highWatermarks.read(logger);
@@ -165,8 +171,8 @@ export class LogDirectory {
       if (!isFuture) this.#unloaded!.delete(name);
     }
     if (unverified.length > 0) reportUnverified(this.#environment, unverified);
+    this.#noteLosses(recoveryPoints, highWatermarks);
     this.#checkpointFormerStrays();
-    if (this.wasClosed) this.#checkEnds(recoveryPoints);
     // A crash may have come before a checkpoint was renewed. An offset beyond the end of a log must not apply to its next records.
     for (const [name, log] of [...this.logs, ...this.futureLogs]) {
       if ((recoveryPoints.get(name) ?? 0) > log.logEndOffset) renewBeforeWrites(this.#recoveryPoints, log);
@@ -175,15 +181,22 @@ export class LogDirectory {
     }
   }
 
-  #checkEnds(recoveryPoints: ReadonlyMap<string, number>): void {
-    for (const [name, recoveryPoint] of recoveryPoints) {
+  #noteLosses(recoveryPoints: ReadonlyMap<string, number>, highWatermarks: ReadonlyMap<string, number>): void {
+    const formerEnds = new Map<string, number>();
+    for (const name of new Set([...recoveryPoints.keys(), ...highWatermarks.keys()])) {
       const log = this.logs.get(name) ?? this.futureLogs.get(name);
-      if ((log?.logEndOffset ?? 0) >= recoveryPoint) continue;
-      this.#shortened.add(name);
-      // A log that exists has logged its own warning.
-      if (log === undefined)
+      // A power failure can take a log back behind its high watermark, but cannot remove a directory that a checkpoint names.
+      const formerEnd = Math.max(recoveryPoints.get(name) ?? 0, log === undefined ? (highWatermarks.get(name) ?? 0) : 0);
+      if ((log?.logEndOffset ?? 0) >= formerEnd) continue;
+      formerEnds.set(name, formerEnd);
+      // A log that exists has logged its own warning. After a crash, the checkpoints may still name a partition that was deleted.
+      if (log === undefined && this.wasClosed)
         this.#environment.logger.warn('a partition has left its log directory since the shutdown', { path: `${this.path}/${name}` });
     }
+    // A log without a topic ID is set aside, and its partition begins empty.
+    for (const [name, { topicId, logEndOffset }] of this.logs) if (topicId === '' && logEndOffset > 0) formerEnds.set(name, logEndOffset);
+    this.#hasLostRecords = formerEnds.size > 0;
+    this.shortened.add(formerEnds);
   }
 
   *#loadOne(logs: Map<string, Log>, given: LoadOptions & StoredOffsets): Generator<void, Log, void> {
@@ -246,10 +259,10 @@ export class LogDirectory {
   }
 
   /** The partitions in the directory, except the metadata log, which the quorum opens itself. */
-  #listPartitions(): { path: string; topic: string; partition: number; isFuture: boolean }[] {
+  #listPartitions(entries: readonly string[]): { path: string; topic: string; partition: number; isFuture: boolean }[] {
     const { files, logger } = this.#environment;
     const partitions: { path: string; topic: string; partition: number; isFuture: boolean }[] = [];
-    for (const name of files.list(this.path)) {
+    for (const name of entries) {
       const parsed = parseDirectoryName(name);
       const directory = `${this.path}/${name}`;
       if (files.stat(directory)?.isDirectory !== true) continue;

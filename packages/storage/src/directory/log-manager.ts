@@ -195,19 +195,29 @@ export class LogManager {
    * copy, such as a backup, and lack records. A broker that lacks records must count as crashed, or it could lead and make the others truncate.
    */
   get cleanShutdownBrokerEpoch(): number | null {
-    // A log without a topic ID is set aside, and its partition begins empty.
-    if (this.logs().some(({ topicId, logEndOffset }) => topicId === '' && logEndOffset > 0)) return null;
     const [epoch = null, ...others] = new Set(
-      this.directories.map(({ wasClosed, shortened, previousBrokerEpoch }) =>
-        wasClosed && shortened.size === 0 ? previousBrokerEpoch : null,
+      this.directories.map(({ wasClosed, hasLostRecords, previousBrokerEpoch }) =>
+        wasClosed && !hasLostRecords ? previousBrokerEpoch : null,
       ),
     );
     return others.length === 0 ? epoch : null;
   }
 
-  /** Whether this partition has lost records between the clean shutdown and this start. */
+  /** Whether this partition lacks records that it had before this or an earlier start. It may have moved to another log directory whole. */
   wasShortened(topic: string, partition: number): boolean {
-    return this.directories.some(({ shortened }) => shortened.has(logDirectoryName(topic, partition)));
+    const end = this.get(topic, partition)?.logEndOffset ?? 0;
+    return this.directories.some(({ shortened }) => shortened.formerEnd(logDirectoryName(topic, partition)) > end);
+  }
+
+  /** Forgets the losses of all other partitions. */
+  keepShortened(isNeeded: (topic: string, partition: number) => boolean): void {
+    for (const directory of this.directories) {
+      try {
+        if (directory.error === null) directory.shortened.keepOnly(isNeeded);
+      } catch (error) {
+        directory.fail(asStorageError(error, directory.path));
+      }
+    }
   }
 
   /** The log of this name, which may belong to a deleted topic: see `find`. */

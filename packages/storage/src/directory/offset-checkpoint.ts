@@ -30,7 +30,7 @@ export class OffsetCheckpoint {
   #names: Set<string> = new Set();
   #running: Promise<void> | null = null;
   #next: Promise<void> | null = null;
-  /** Counts the writes of `forget`: each one outdates an asynchronous write that began before it. */
+  /** Counts the calls of `writeNow`: each one outdates an asynchronous write that began before it. */
   #replacements = 0;
   #isRenaming = false;
   #wasIntact = false;
@@ -125,8 +125,11 @@ export class OffsetCheckpoint {
 
   /** Blocks, and returns once no crash can bring back an offset that the file had for this name. Writes only if the file may have one. */
   forget(name: string): void {
-    if (!this.#names.has(name)) return;
-    const offsets = this.#currentOffsets().filter((offset) => nameOf(offset) !== name);
+    if (this.#names.has(name)) this.writeNow(this.#currentOffsets().filter((offset) => nameOf(offset) !== name));
+  }
+
+  /** Blocks until the file is durable. */
+  writeNow(offsets: readonly PartitionOffset[] = this.#currentOffsets()): void {
     this.#replacements++;
     // Otherwise the rename in the thread pool could come after this one.
     if (this.#isRenaming) this.#files.removeSync(this.#temporary);
