@@ -25,6 +25,7 @@ const steps = {
   abort: [['EndTxn'], ['EndTxn']],
   'dead letter': [['EndTxn'], ['Produce', 'TxnOffsetCommit', 'EndTxn']],
 } satisfies Record<string, FaultRule['api'][][]>;
+const transactionalApis = [...new Set(Object.values(steps).flat(2))];
 type Step = keyof typeof steps;
 type Kind = 'one API' | 'network' | 'frozen broker' | 'frozen client';
 
@@ -78,7 +79,8 @@ class Story {
     const producer = kafka.producer({ transactionalId: 'copy' });
     const consumer = kafka.consumer({ groupId: 'g', autoOffsetReset: 'earliest', isolationLevel: 'read_committed', ...this.#protocol });
     const awaitsSend = this.oneOf([true, false]);
-    const service = { consumer, producer, error: null as Error | null };
+    const service = { consumer, producer, awaitsSend, error: null as Error | null, lastTransactionalRequest: null };
+    producer.on('request', (request) => transactionalApis.includes(request.api) && (service.lastTransactionalRequest = request));
     consumer.subscribe('in');
     const eachMessage = async ({ message, attempt, transaction }) => {
       if (message.offset !== HIT) this.attempts.add(attempt);
@@ -156,10 +158,15 @@ function inStory(seed: number, version: number, tell: (story: Story) => Promise<
 
 const all = numbers(0, RECORDS);
 const stepNames = Object.keys(steps) as Step[];
+const failedOnce = { '1 commit': [27], '1 abort': [75], '2 begin': [33], '2 send': [96], '2 commit': [23], '2 abort': [64, 67] };
 /** Each step and version takes other choices from the same seed. */
 const casesOf = (names: Step[], version: number, short: number) =>
   names.flatMap((step, index) =>
-    seeds({ ci: 1, short, full: 100, failedOnce: [4] }).map((seed) => ({ step, seed, drawn: seed * 100 + index * 10 + version })),
+    seeds({ ci: 1, short, full: 100, failedOnce: [4, ...(failedOnce[`${version} ${step}`] ?? [])] }).map((seed) => ({
+      step,
+      seed,
+      drawn: seed * 100 + index * 10 + version,
+    })),
   );
 
 describe.each([1, 2])('with version %i of transactions', { timeout: 120_000 }, (version) => {
@@ -169,13 +176,17 @@ describe.each([1, 2])('with version %i of transactions', { timeout: 120_000 }, (
       const { service, rule, fault } = await story.interrupt(step);
       const kind = story.oneOf<Kind>(['one API', 'network', 'network', 'frozen broker', 'frozen client']);
       // A lost send is retried as long as the coordinator responds, and so counts as a failure of its call from the second timeout on.
-      const longestMs = kind === 'one API' && rule.api === 'Produce' ? 230_000 : 600_000;
+      // If the repeated send or its offsets reach the broker, they open a transaction, whose timeout comes first.
+      const secondTimeoutMs = step === 'send' && (rule.dropResponse || !service.awaitsSend) ? 175_000 : 230_000;
+      const longestMs = kind === 'one API' && rule.api === 'Produce' ? secondTimeoutMs : 600_000;
       const outageMs = seed === 1 ? longestMs : simulation.random.below(story.oneOf([50_000, 130_000, longestMs]));
       if (kind !== 'one API') fault.clear();
       if (kind === 'network') simulation.network.partition('first', BROKER_HOST);
       if (kind.startsWith('frozen')) simulation.node(kind === 'frozen broker' ? BROKER_HOST : 'first').pause(outageMs);
       await story.wait(outageMs);
       fault.clear();
+      // The simulation has no TCP keepalive, which ends a connection that waits for a JoinGroup response before the broker gives it up.
+      if (kind === 'network' && outageMs > simulation.network.faults.giveUpMs) simulation.network.reset('first', BROKER_HOST);
       simulation.network.heal();
       if (version === 1) allowLoggedErrors(/^a record could not be processed .*took longer than transactionTimeoutMs/);
       await story.until(async () => service.error !== null || (await story.isComplete()), RECOVERY_MS);
@@ -234,8 +245,10 @@ async function replace(story: Story, zombie: ReturnType<Story['service']>): Prom
   network.partition('first', BROKER_HOST);
   await story.wait(random.below(story.oneOf([30_000, 600_000])));
   const calls: number[] = [];
+  let lateRequests = [];
   const after = async (offset: number): Promise<void> => {
     if (calls.push(offset) !== 2) return;
+    lateRequests = transactionalApis.map((api) => story.broker.faults.inject({ api, clientId: 'first', delayMs: 1 }));
     network.heal();
     await story.until(() => zombie.error !== null, RECOVERY_MS).catch(() => {}); // checked below
   };
@@ -243,10 +256,10 @@ async function replace(story: Story, zombie: ReturnType<Story['service']>): Prom
   await story.until(async () => successor.error !== null || (await story.isComplete()), 3 * RECOVERY_MS);
   const aborts = story.simulation.node('second').logger.lines.filter((line) => line.includes('transactionTimeoutMs'));
   expect([successor.error?.message, aborts], 'the successor is not fenced').toEqual([undefined, []]);
-  // A short outage only delays the response to a commit that has succeeded. The first service then has no request left to be fenced for.
-  const hasTimedOut = story.simulation.node('first').logger.lines.some((line) => /timed out|no connection/.test(line));
-  const isFinished = zombie.error === null && calls[0]! > HIT && !hasTimedOut;
-  if (!isFinished) expect(zombie.error).toMatchObject({ name: 'PRODUCER_FENCED', isFatal: true });
+  // A short outage can delay just the response to an EndTxn that has succeeded. No request then reaches the broker that it could refuse.
+  if (zombie.error === null && lateRequests.every(({ count }) => count === 0)) {
+    expect(zombie.lastTransactionalRequest).toMatchObject({ api: 'EndTxn', error: null });
+  } else expect(zombie.error).toMatchObject({ name: 'PRODUCER_FENCED', isFatal: true });
   expect(await story.values('out')).toEqual(all);
 }
 
