@@ -16,6 +16,12 @@ export const ofFailedDisks: readonly RegExp[] = [
   followerCannotAppend,
 ];
 
+/** The code of a simulated node runs on for a moment after its crash. A log that fails for another reason also logs that reason. */
+export const ofCrashesInFileCalls: readonly RegExp[] = [
+  /^cannot append to \S+: KAFKA_STORAGE_ERROR .*The log directory is offline/,
+  followerCannotAppend,
+];
+
 export const ofFullDisks: readonly RegExp[] = [/^the disk of .* is full/, /^no room for quorum-state/, followerCannotAppend];
 
 /** A crash right after a short write can leave half a sector of the journal. A real system writes whole pages. */

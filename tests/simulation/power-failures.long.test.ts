@@ -21,6 +21,7 @@ import { RegistryStore } from '../../packages/schema-registry/src/store/registry
 import { someRules } from '../../packages/schema-registry/test/registry-story.js';
 import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { seeds } from '../settings/seeds.js';
+import { ofCrashesInFileCalls } from '../settings/storage-errors.js';
 import { warmUp } from './warm-up.js';
 
 interface Shape {
@@ -113,8 +114,7 @@ class Story {
       // The guarantee begins when the sync after the shrink has ended.
       await this.#pause(100 + random.below(2_000));
     }
-    // The code of the node runs on for a moment after its crash. A directory that goes offline for another reason logs that reason too.
-    allowLoggedErrors(/^cannot append to \S+: KAFKA_STORAGE_ERROR .*The log directory is offline/);
+    allowLoggedErrors(...ofCrashesInFileCalls);
     if (random.below(2) === 0) host.crashAtFileCall(1 + random.below(30), { powerLost: true });
     for (let waits = 0; waits < 20 && !host.crashed; waits++) await this.#pause(5);
     if (!host.crashed) host.crash({ powerLost: true });

@@ -9,12 +9,14 @@ import { expect, test } from 'vitest';
 import { alterPartitionReassignments } from '../apis.js';
 import { batch } from '../story.js';
 import { tellTiered, type TieredStory } from './tiered-story.js';
+import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
+import { ofCrashesInFileCalls } from '@millrace/tests/settings/storage-errors.js';
 
 const FAULTS = 6;
 const quick = { 'broker.session.timeout.ms': '2000', 'broker.heartbeat.interval.ms': '500', 'replica.lag.time.max.ms': '3000' };
 
-test.each(seeds({ short: 4, full: 200, failedOnce: [4] }))('seed %i loses no record', (seed) =>
+test.each(seeds({ short: 4, full: 200, failedOnce: [4, 11] }))('seed %i loses no record', (seed) =>
   tellTiered(
     4,
     { ...quick, 'request.timeout.ms': '4000' },
@@ -90,6 +92,7 @@ async function injectFaults(story: TieredStory, seed: number): Promise<void> {
 
 async function crash({ cluster }: TieredStory, id: number, fileCalls: number, powerLost: boolean): Promise<void> {
   const member = cluster.member(id);
+  allowLoggedErrors(...ofCrashesInFileCalls);
   member.host.onCrash = () => (member.running = null);
   member.host.crashAtFileCall(fileCalls + 1, { powerLost });
   await cluster.wait(3_000);
