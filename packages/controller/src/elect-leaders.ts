@@ -97,7 +97,10 @@ export function recoverPartitions(state: ControllerState, now: number): Decision
       const record = partitionChange(state, topic, partitionId, change);
       if (record === undefined) continue;
       records.push(record);
-      if (mayElect && candidates.some(({ offset }) => offset !== best.offset)) {
+      if (!mayElect) {
+        const fields = { topic: topic.name, partition: partitionId, shortened: partition.lastKnownElr, awaited };
+        logEvents.push({ message: 'the last in-sync replicas have lost records, so the election waits for the others', fields });
+      } else if (candidates.some(({ offset }) => offset !== best.offset)) {
         const logEnds = candidates.map(({ brokerId, epoch, offset }) => `broker ${brokerId}: offset ${offset} in epoch ${epoch}`);
         const fields = { topic: topic.name, partition: partitionId, leader: best.brokerId, logEnds };
         logEvents.push({ message: 'electing the replica with the most complete log', fields });

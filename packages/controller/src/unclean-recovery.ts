@@ -66,8 +66,11 @@ export function awaitedReplicas(state: ControllerState, placed: PlacedPartition)
   if (lastEligible.length === 0) return null;
   const others = registered.filter((id) => !lastEligible.includes(id));
   if (others.length === 0 || !lastEligible.every((id) => logEndOf(state, placed, id)?.wasShortened === true)) return lastEligible;
-  // All of those have lost records, so even a replica that lagged may have more. An empty log has nothing to wait for.
-  return [...others, ...lastEligible.filter((id) => logEndOf(state, placed, id)!.offset > 0)];
+  const withRecords = lastEligible.filter((id) => logEndOf(state, placed, id)!.offset > 0);
+  // Several replicas do not sync, so a power failure takes the ends of all. That must not stop the partition until an absent one returns.
+  if (lastEligible.length > 1 && withRecords.length > 0) return lastEligible;
+  // Even a replica that lagged may have more. An empty log has nothing to wait for.
+  return [...others, ...withRecords];
 }
 
 /** The logs of the running replicas, the most complete one first. Null if the recovery must still wait. */

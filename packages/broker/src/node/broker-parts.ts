@@ -38,6 +38,7 @@ import { StartError } from '../start-error.js';
 import type * as TieredStorage from '../tiered-storage/remote-log-manager.js';
 import { BrokerLifecycle, type BrokerStatus } from './broker-lifecycle.js';
 import { keepRetention, retentionToKeep } from './kept-retention.js';
+import { noteDisplacedLogs } from './lost-records.js';
 import { MetadataPublisher } from './metadata-publisher.js';
 import { confirmDirectories, refuseUnrelatedQuorum } from './missing-volumes.js';
 import type { NodeBase } from './node-base.js';
@@ -153,6 +154,7 @@ export async function joinAsBroker(
   await quorum.caughtUp();
   refuseUnrelatedQuorum(config, logs, quorum.image);
   confirmDirectories(platform, config, logs, quorum.image);
+  noteDisplacedLogs(config.nodeId, logs, quorum.image);
   const kept = retentionToKeep(config, quorum.image);
   if (kept.length > 0) await keepRetention(platform, config, channel, kept);
   controller?.endSession(config.nodeId);

@@ -23,6 +23,7 @@ import type { ReplicaManager } from '../replication/replica-manager.js';
 import type { ReplicaMoves } from '../replication/replica-moves.js';
 import { namesReplica } from '../quotas/replication-throttles.js';
 import { GROUP_METADATA_TOPIC, SHARE_GROUP_STATE_TOPIC, TRANSACTION_STATE_TOPIC } from '../internal-topics.js';
+import { forgetSettledLosses } from './lost-records.js';
 import { isUnwritten } from './unwritten-logs.js';
 
 type Steps = Generator<void, void, void>;
@@ -66,7 +67,7 @@ export class MetadataPublisher {
   async start(image: MetadataImage): Promise<void> {
     this.#updateBrokerConfig(image);
     this.#setStraysAside(image);
-    this.#forgetSettledLosses(image);
+    forgetSettledLosses(this.#options.nodeId, this.#options.logs, image);
     // Updates that come from now on wait for this one.
     this.#image = image;
     this.#waiting.push({ steps: this.#openAll(image), needsZstd: [...image.parts.configs.values()].some(hasZstd) });
@@ -82,7 +83,7 @@ export class MetadataPublisher {
   publish(update: MetadataUpdate): Promise<void> | null {
     if (this.#image === null) return null;
     this.#image = update.image;
-    this.#forgetSettledLosses(update.image);
+    forgetSettledLosses(this.#options.nodeId, this.#options.logs, update.image);
     const steps = this.#stepsOf(update);
     const needsZstd = update.changes.configs.some(({ type, name }) => hasZstd({ values: update.image.configValues(type, name) }));
     if (this.#working === null && !needsZstd) {
@@ -106,12 +107,6 @@ export class MetadataPublisher {
       else if (registration.isr.length > 1 && registration.isr.includes(nodeId)) return name;
     }
     return null;
-  }
-
-  /** A loss matters as long as the controller counts this replica among the most complete ones. */
-  #forgetSettledLosses(image: MetadataImage): void {
-    const { logs, nodeId } = this.#options;
-    logs.keepShortened((topic, index) => image.topicByName(topic)?.partitions[index]?.lastKnownElr.includes(nodeId) === true);
   }
 
   /** Renames logs that belong to no topic, and keeps them as Kafka does. Their topic was deleted while this node was down. */

@@ -4,7 +4,7 @@ import { ErrorCode } from '@millrace/protocol';
 import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
-import { electLeaders } from '../apis.js';
+import { deleteTopics, electLeaders } from '../apis.js';
 import { type ClusterStory, tellCluster } from '../cluster-story.js';
 import { batch, valuesIn } from '../story.js';
 
@@ -19,6 +19,10 @@ const losses = {
     files.makeDirectory(DIRECTORY);
     for (const { name, bytes } of copy) files.replace(`${DIRECTORY}/${name}`, bytes);
   },
+  emptied: (files) => {
+    for (const name of files.list(DIRECTORY)) files.removeSync(`${DIRECTORY}/${name}`);
+  },
+  'that of a former topic': (files, _copy, former) => losses.restored(files, former),
   'without its topic ID': (files) => {
     allowLoggedErrors('has no topic ID');
     for (const name of files.list(DIRECTORY)) if (/^partition\.metadata$|summary/.test(name)) files.removeSync(`${DIRECTORY}/${name}`);
@@ -53,8 +57,20 @@ test.each(seeds({ ci: 2, short: 8, full: 300, failedOnce: [91, 223] }))(
   },
 );
 
+/** It has more records than its successor will get. */
+async function copyOfDeletedTopic(story) {
+  await story.createTopic('orders');
+  const { leader } = stateOf(story);
+  await story.produceTo(leader, 'orders', batch(['x', 'y', 'z']));
+  const copy = copyOf(story.member(leader).host.platform.files);
+  await story.ask(leader, deleteTopics, { topics: [{ name: 'orders' }], timeoutMs: 10_000 });
+  await story.wait(1_000);
+  return copy;
+}
+
 /** The follower stops with both records. Then the leader, which is alone in sync, ends and loses some. */
 async function loseLastInSync(story, { loss, end }) {
+  const former = loss === 'that of a former topic' ? await copyOfDeletedTopic(story) : null;
   await story.createTopic('orders', 1, 2);
   const { leader, replicas } = stateOf(story);
   const follower = replicas.find((id) => id !== leader);
@@ -68,7 +84,7 @@ async function loseLastInSync(story, { loss, end }) {
   await story.wait(10_000);
   await story[end](leader);
   if (host.crashed) host.restart();
-  await losses[loss]?.(host.platform.files, copy);
+  await losses[loss]?.(host.platform.files, copy, former);
   // Otherwise a later power failure could undo what the operator did.
   for (const path of ['/data', DIRECTORY]) if (host.platform.files.exists(path)) host.platform.files.syncDirectory(path);
   const state = () => story.node(third).node.image.topicByName('orders').partitions[0];
@@ -97,12 +113,11 @@ const interludes = {
   },
 };
 
-// After a crash, an older copy cannot be told from a log that has lost its unsynced end.
 const courses = Object.keys(losses)
-  .flatMap((loss) => (loss === 'restored' ? ['stop'] : ['stop', 'crash']).map((end) => ({ loss, end })))
+  .flatMap((loss) => ['stop', 'crash'].map((end) => ({ loss, end })))
   .flatMap((course) => Object.keys(interludes).map((interlude) => ({ ...course, interlude })));
 
-test.each(seeds({ ci: courses.length, short: courses.length, full: 150 }).map((seed) => ({ seed, ...courses[seed % courses.length] })))(
+test.each(seeds({ ci: 10, short: courses.length, full: 150 }).map((seed) => ({ seed, ...courses[(seed * 7) % courses.length] })))(
   'the election waits for the other replica if the last in-sync one is $loss after a $end, and then $interlude, with seed $seed',
   ({ seed, interlude, ...course }) => {
     const run = async (story: ClusterStory) => {
@@ -144,4 +159,36 @@ test.each([
     await story.wait(5_000);
     expect(await values()).toEqual(left);
   }),
+);
+
+test.each([1, 2, 3])(
+  'a power failure of all in-sync replicas does not make the election wait for one that left earlier, with seed %i',
+  (seed) =>
+    tellCluster(
+      3,
+      {},
+      async (story) => {
+        await story.createTopic('orders');
+        const { leader, replicas } = stateOf(story);
+        const gone = replicas.find((id) => id !== leader);
+        const left = replicas.filter((id) => id !== gone);
+        await story.produceTo(leader, 'orders', batch(['a']));
+        await story.stop(gone);
+        await Promise.all(left.map((id) => story.replica(id, 'orders').log.flush()));
+        const copies = left.map((id) => copyOf(story.member(id).host.platform.files));
+        await story.produceTo(leader, 'orders', batch(['b']));
+        await story.wait(10_000);
+        for (const id of left) story.crash(id);
+        // The copies are what the worst power failure would leave.
+        for (const [index, id] of left.entries()) {
+          story.member(id).host.restart();
+          await losses.restored(story.member(id).host.platform.files, copies[index]);
+        }
+        await Promise.all(left.map((id) => story.restart(id)));
+        await story.wait(20_000);
+        const elected = await story.leaderOf('orders');
+        expect(valuesIn((await story.fetchFrom(elected, 'orders')).records)).toEqual(['0:a']);
+      },
+      { seed },
+    ),
 );

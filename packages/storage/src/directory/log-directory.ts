@@ -185,8 +185,7 @@ export class LogDirectory {
     const formerEnds = new Map<string, number>();
     for (const name of new Set([...recoveryPoints.keys(), ...highWatermarks.keys()])) {
       const log = this.logs.get(name) ?? this.futureLogs.get(name);
-      // A power failure can take a log back behind its high watermark, but cannot remove a directory that a checkpoint names.
-      const formerEnd = Math.max(recoveryPoints.get(name) ?? 0, log === undefined ? (highWatermarks.get(name) ?? 0) : 0);
+      const formerEnd = Math.max(recoveryPoints.get(name) ?? 0, highWatermarks.get(name) ?? 0);
       if ((log?.logEndOffset ?? 0) >= formerEnd) continue;
       formerEnds.set(name, formerEnd);
       // A log that exists has logged its own warning. After a crash, the checkpoints may still name a partition that was deleted.
@@ -195,7 +194,12 @@ export class LogDirectory {
     }
     // A log without a topic ID is set aside, and its partition begins empty.
     for (const [name, { topicId, logEndOffset }] of this.logs) if (topicId === '' && logEndOffset > 0) formerEnds.set(name, logEndOffset);
-    this.#hasLostRecords = formerEnds.size > 0;
+    this.noteShortened(formerEnds);
+  }
+
+  /** @internal Takes the former ends of logs by their directory names. */
+  noteShortened(formerEnds: ReadonlyMap<string, number>): void {
+    this.#hasLostRecords ||= formerEnds.size > 0;
     this.shortened.add(formerEnds);
   }
 

@@ -209,11 +209,23 @@ export class LogManager {
     return this.directories.some(({ shortened }) => shortened.formerEnd(logDirectoryName(topic, partition)) > end);
   }
 
+  /** Counts the records of a partition as lost if a log of another topic has taken its place. */
+  noteDisplaced(isDisplacing: (log: Log) => boolean): void {
+    this.#inOnlineDirectories((directory) => {
+      const displacing = [...directory.logs].filter(([, log]) => log.logEndOffset > 0 && isDisplacing(log));
+      directory.noteShortened(new Map(displacing.map(([name, log]) => [name, log.logEndOffset])));
+    });
+  }
+
   /** Forgets the losses of all other partitions. */
   keepShortened(isNeeded: (topic: string, partition: number) => boolean): void {
+    this.#inOnlineDirectories(({ shortened }) => shortened.keepOnly(isNeeded));
+  }
+
+  #inOnlineDirectories(change: (directory: LogDirectory) => void): void {
     for (const directory of this.directories) {
       try {
-        if (directory.error === null) directory.shortened.keepOnly(isNeeded);
+        if (directory.error === null) change(directory);
       } catch (error) {
         directory.fail(asStorageError(error, directory.path));
       }
