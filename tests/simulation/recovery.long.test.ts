@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { seeds } from '../settings/seeds.js';
 import { cuts, failures, runRecovery } from './recovery.js';
 
-const cases = seeds({ ci: 6, short: 12, full: 300, failedOnce: [2, 9, 18, 25, 42] }).map((seed) => [
+const cases = seeds({ ci: 6, short: 12, full: 300, failedOnce: [2, 9, 18, 25, 42, 50] }).map((seed) => [
   failures[seed % failures.length],
   seed,
 ]);

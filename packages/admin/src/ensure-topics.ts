@@ -7,7 +7,7 @@ import { createTopics, type CreatedTopic, type NewTopic } from './create-topics.
 import { describeConfigs, type ConfigEntry } from './describe-configs.js';
 
 /** Brokers learn of a change after the controller has confirmed it, so a difference counts only if it is still there after this time. */
-const PROPAGATION_MS = 1_000;
+export const PROPAGATION_MS = 1_000;
 
 /** The result of an existing topic has an error that says how the topic falls short, or else TOPIC_ALREADY_EXISTS. */
 export async function ensureTopics(context: AdminContext, topics: readonly NewTopic[], options?: QuotaOptions): Promise<CreatedTopic[]> {

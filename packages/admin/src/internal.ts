@@ -11,6 +11,7 @@ export { deleteConsumerGroups } from './delete-consumer-groups.js';
 export { deleteRecords } from './delete-records.js';
 export { deleteTopics } from './delete-topics.js';
 export { describeConfigs, sources as configSources } from './describe-configs.js';
+export { PROPAGATION_MS } from './ensure-topics.js';
 export { findKip848Group } from './describe-consumer-groups.js';
 export { listGroups } from './list-groups.js';
 export { alterPartitionReassignments, listPartitionReassignments } from './partition-reassignments.js';

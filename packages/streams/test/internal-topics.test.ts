@@ -42,3 +42,18 @@ test.each([
   await expect(prepared).rejects.toThrow(`${setting} is protected`);
   expect(requests).toHaveLength(requestCount);
 });
+
+test.each([
+  [1_000, null],
+  [Infinity, "input topic 'in' does not exist"],
+])('gives the brokers a second to learn of an input topic, which takes %d ms', async (knownAtMs, problem) => {
+  const builder = new StreamsBuilder();
+  builder.stream('in').to('out');
+  let nowMs = 0;
+  const unknown = { code: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
+  const admin = { describeTopics: async ([topic]) => [{ topic, partitions: [{}], error: nowMs < knownAtMs ? unknown : null }] };
+  const wait = async (delayMs) => void (nowMs += delayMs);
+  const prepared = prepareTopics(admin, builder.build(), 'app', undefined, { info() {} }, '', async () => {}, wait);
+  if (problem === null) expect(await prepared).toEqual(new Map([['in', 1]]));
+  else await expect(prepared).rejects.toThrow(problem);
+});

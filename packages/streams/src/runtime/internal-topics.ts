@@ -1,6 +1,6 @@
 /** The topics of an application: how many partitions the internal ones need, and which partitions a task reads. */
 import type { Admin, NewTopic } from '@millrace/admin';
-import { resultsOf } from '@millrace/admin/internal';
+import { PROPAGATION_MS, resultsOf } from '@millrace/admin/internal';
 import { deadLetterConfigs } from '@millrace/consumer/internal';
 import { ErrorCode, isRetriableFailure } from '@millrace/network-client';
 import type { Logger } from '@millrace/platform';
@@ -175,20 +175,22 @@ export async function prepareTopics(
   logger: Logger,
   resetAdvice: string,
   beforeChanges: (missing: readonly string[]) => Promise<void>,
+  wait: (delayMs: number) => Promise<void>,
 ): Promise<Map<string, number>> {
   const inputs = topology.subtopologies().flatMap((subtopology) => sourceTopics(topology, applicationId, subtopology));
   const countsOf = async (topics: readonly string[]): Promise<Map<string, number>> => {
     const found = await admin.describeTopics([...new Set(topics)]);
-    for (const { topic, error } of found) {
-      if (error !== null && error.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw error;
-      if (error !== null && inputs.includes(topic) && !isInternal(topic))
-        throw new StreamsError(`Missing source topics: input topic '${topic}' does not exist. Create it, then start the application`);
-    }
+    for (const { error } of found) if (error !== null && error.code !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) throw error;
     return new Map(found.flatMap(({ topic, partitions, error }) => (error === null ? [[topic, partitions.length] as const] : [])));
   };
   const internal = new Set([...topology.internalTopics.keys()].map((topic) => topicName(topology, applicationId, topic)));
-  const isInternal = (topic: string): boolean => internal.has(topic);
-  const counts = await countsOf(inputs);
+  let counts = await countsOf(inputs);
+  const missingInput = (): string | undefined => inputs.find((topic) => !counts.has(topic) && !internal.has(topic));
+  // The program may have created the topic just now, and this broker may not know it yet.
+  if (missingInput() !== undefined) counts = await wait(PROPAGATION_MS).then(() => countsOf(inputs));
+  const absent = missingInput();
+  if (absent !== undefined)
+    throw new StreamsError(`Missing source topics: input topic '${absent}' does not exist. Create it, then start the application`);
   const planned = planInternalTopics(topology, applicationId, counts);
   for (const { topic, partitions } of planned) counts.set(topic, partitions!);
   const present = planned.length === 0 ? new Map<string, number>() : await countsOf(planned.map(({ topic }) => topic));

@@ -422,6 +422,7 @@ export class KafkaStreams {
         await this.#insist(() => checkState(check, missing));
         await this.#insist(() => refuseDeletedInput(check, missing));
       },
+      (delayMs) => sleep(this.#platform.timers, delayMs, { signal: this.#stopping.signal }),
     );
     const joinedKeys = new JoinedKeys(topology, applicationId, counts, check.resetAdvice);
     await this.#advise(joinedKeys.sample(check));
