@@ -11,7 +11,7 @@ import { seeds } from '../settings/seeds.js';
 
 const TIMEOUT_MS = 18_000_000;
 const failedOnce: Partial<Record<Job, number[]>> = {
-  clusters: [14, 19, 123, 235, 4346, 12_606, 16_087, 19_576],
+  clusters: [14, 19, 123, 235, 288, 676, 926, 4346, 12_606, 16_087, 19_576],
   'one-broker': [107, 170],
   'exactly-once': [84],
   mixed: [
@@ -31,7 +31,9 @@ async function runAll<J extends Job>(job: J, counts: Parameters<typeof seeds>[0]
   const isKnown = (seed: number): boolean => failingSeeds.some((known) => known.job === job && known.seed === seed);
   const others = seeds({ ci: 2, ...counts, failedOnce: failedOnce[job] }).filter((seed) => !isKnown(seed));
   const outcomes = await Promise.allSettled(others.map((seed) => processes.run(job, seed)));
-  expect(outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? outcome.reason.message : []))).toEqual([]);
+  const failures = outcomes.flatMap((outcome) => (outcome.status === 'rejected' ? outcome.reason.message : []));
+  // The reporter prints an assertion's details only after the last test, which can be hours later.
+  expect(failures, failures.map((failure) => failure.slice(0, 500)).join('\n')).toEqual([]);
   return outcomes.flatMap((outcome) => (outcome.status === 'fulfilled' ? outcome.value : []));
 }
 

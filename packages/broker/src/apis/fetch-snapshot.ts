@@ -1,4 +1,5 @@
 /** FetchSnapshot (KIP-630): a part of a snapshot, for a node that is behind the start of the metadata log. */
+import { FileError } from '@millrace/platform';
 import { AclOperation, ErrorCode } from '@millrace/protocol/internal';
 import { fetchSnapshotApi } from '@millrace/protocol/messages/fetch-snapshot';
 import { onCluster } from '../access/guard.js';
@@ -20,9 +21,16 @@ export const fetchSnapshot: NodeHandler = nodeHandler(fetchSnapshotApi, {
     });
     let response = reply.response as RaftResponseOf<'fetchSnapshot'>;
     if (response.errorCode === ErrorCode.NONE && message !== null) {
-      const part = await node.quorum.readSnapshot(message);
-      const isBeyond = message.position >= part.size;
-      response = { ...response, ...part, ...(isBeyond && { errorCode: ErrorCode.POSITION_OUT_OF_RANGE }) };
+      try {
+        const part = await node.quorum.readSnapshot(message);
+        const isBeyond = message.position >= part.size;
+        response = { ...response, ...part, ...(isBeyond && { errorCode: ErrorCode.POSITION_OUT_OF_RANGE }) };
+      } catch (error) {
+        if (!(error instanceof FileError)) throw error;
+        node.platform.logger.error('cannot read a metadata snapshot for a node that is behind', { error: error.message });
+        // The other node asks again after a pause, and may then be given a newer one.
+        response = { ...response, errorCode: ErrorCode.SNAPSHOT_NOT_FOUND };
+      }
     }
     return fetchSnapshotToWireResponse(response, apiVersion, leaderOfReply(node, reply));
   },

@@ -220,7 +220,11 @@ export class ActiveController {
       this.#quorum.append(records);
     } catch (error) {
       if (this.#quorum.logEndOffset === baseOffset) controller.revertLastBatch();
-      throw error;
+      const { cause } = error as Error;
+      if (!(cause instanceof KafkaError && cause.code === ErrorCode.KAFKA_STORAGE_ERROR)) throw error;
+      // The request is not at fault, so the next controller gets it.
+      this.#resign('cannot append to the metadata log, so this controller resigns', error);
+      throw new KafkaError(ErrorCode.NOT_CONTROLLER);
     }
   }
 

@@ -1,7 +1,7 @@
 /** A node's copy of the metadata: the log, its snapshots, and the records in memory. It keeps them in step, and decides nothing. */
 import { decodeMetadataRecord, encodeMetadataRecord, type MetadataRecord, type MetadataUpdate } from '@millrace/metadata';
 import type { Platform } from '@millrace/platform';
-import { ErrorCode, RecordBatchBuilder, RecordReader, type Records } from '@millrace/protocol/internal';
+import { ErrorCode, KafkaError, RecordBatchBuilder, RecordReader, type Records } from '@millrace/protocol/internal';
 import {
   controlRecordBytes,
   type FetchResponse,
@@ -199,7 +199,8 @@ export class QuorumLog {
     const baseOffset = this.#log.logEndOffset;
     const appended = this.#log.append(batch, { leaderEpoch: epoch, origin: 'raft', now: this.#platform.clock.now() });
     if (appended.errorCode !== ErrorCode.NONE) {
-      throw new Error(`the metadata log refused a batch: error ${appended.errorCode} ${appended.errorMessage ?? ''}`);
+      const message = `the metadata log refused a batch: error ${appended.errorCode} ${appended.errorMessage ?? ''}`;
+      throw new Error(message, { cause: new KafkaError(appended.errorCode) });
     }
     this.#metrics.appended(this.#log.logEndOffset - baseOffset, this.#log.logEndOffset);
     this.snapshots.appended(batch.length);

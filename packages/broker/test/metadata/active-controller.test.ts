@@ -1,7 +1,8 @@
 /** Decisions of the controller that fail. */
 import { metadataRecord } from '@millrace/metadata';
 import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
-import { expect, test } from 'vitest';
+import { Log } from '@millrace/storage';
+import { expect, onTestFinished, test, vi } from 'vitest';
 import { withBroker } from '../story.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
@@ -41,10 +42,21 @@ test('a refused append leaves the image unchanged', () =>
         const topic = { name: 'a', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
         return controller.createTopics({ topics: [topic], timeoutMs: 1000 }, context);
       }),
-    ).rejects.toThrow();
+    ).rejects.toMatchObject({ code: ErrorCode.NOT_CONTROLLER });
     await story.node.failed;
     await expect(activeController!.decide((controller) => controller.deleteTopics({ topics: [], timeoutMs: 1000 }))).rejects.toMatchObject({
       code: ErrorCode.NOT_CONTROLLER,
     });
     expect(node.image.topics).toBe(topics);
+  }));
+
+test('sends a request to the next controller if the disk has failed before the append', () =>
+  withBroker({}, async (story) => {
+    expectLoggedErrors('cannot append to the metadata log');
+    const append = vi.spyOn(Log.prototype, 'append').mockReturnValueOnce({ errorCode: ErrorCode.KAFKA_STORAGE_ERROR });
+    onTestFinished(() => append.mockRestore());
+    const records = [metadataRecord('NoOpRecord', 0, {})];
+    await expect(story.node.activeController!.decide(() => ({ records, events: [], response: null }))).rejects.toMatchObject({
+      code: ErrorCode.NOT_CONTROLLER,
+    });
   }));

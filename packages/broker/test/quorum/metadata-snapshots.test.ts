@@ -4,6 +4,7 @@ import { loadBrokerConfig } from '@millrace/config';
 import { encodeMetadataRecord } from '@millrace/metadata';
 import { ZERO_UUID } from '@millrace/protocol/internal';
 import { snapshotFileName, writeSnapshot } from '@millrace/raft';
+import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { quorumOptions } from '../../src/node/part-options.js';
 import { openMetadataLog } from '../../src/quorum/metadata-log.js';
 import { MetadataStore } from '../../src/quorum/metadata-store.js';
@@ -189,3 +190,16 @@ describe('the retention of the metadata log', () => {
     }),
   );
 });
+
+test.each(['open', 'read'])('a node that is behind asks again if the leader cannot %s its snapshot', (call) =>
+  tellCluster(3, { 'metadata.log.max.record.bytes.between.snapshots': '1000', 'metadata.max.retention.bytes': '0' }, async (story) => {
+    expectLoggedErrors('cannot read a metadata snapshot');
+    await story.stop(3);
+    await story.wait(3000);
+    for (let index = 0; index < 15; index++) await story.createTopic(`t${index}`, 1, 2);
+    await story.wait(1000);
+    story.member(story.node(1).node.quorum.leaderId).host.disk.failNext(call, 'EIO', '.checkpoint');
+    await story.restart(3);
+    expect(story.node(3).node.image.topics.byId.size).toBe(15);
+  }),
+);
