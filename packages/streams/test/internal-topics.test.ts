@@ -1,7 +1,7 @@
 import { ErrorCode, KafkaError } from '@millrace/network-client';
 import { expect, test } from 'vitest';
 import { StreamsBuilder } from '../src/index.js';
-import { prepareTopics } from '../src/runtime/internal-topics.js';
+import { findTopics, prepareTopics } from '../src/runtime/internal-topics.js';
 
 /** Prepares a repartition topic and the changelog of a versioned store on a cluster that refuses one setting. */
 function prepare(refused: string, code: number) {
@@ -56,4 +56,17 @@ test.each([
   const prepared = prepareTopics(admin, builder.build(), 'app', undefined, { info() {} }, '', async () => {}, wait);
   if (problem === null) expect(await prepared).toEqual(new Map([['in', 1]]));
   else await expect(prepared).rejects.toThrow(problem);
+});
+
+test.each([
+  [1_000, null],
+  [Infinity, 'no topic matches the pattern'],
+])('gives the brokers a second to learn of the only topic of a pattern, which takes %d ms', async (knownAtMs, problem) => {
+  const builder = new StreamsBuilder();
+  builder.stream({ pattern: /^in-.*$/ }).to('out');
+  let nowMs = 0;
+  const admin = { listTopics: async () => (nowMs < knownAtMs ? [] : [{ topic: 'in-a' }]) };
+  const found = findTopics(admin, builder.build(), 'app', async (delayMs) => void (nowMs += delayMs));
+  if (problem === null) expect((await found).sources().flatMap(({ topics }) => topics)).toEqual(['in-a']);
+  else await expect(found).rejects.toThrow(problem);
 });

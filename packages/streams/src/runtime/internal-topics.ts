@@ -75,16 +75,29 @@ export function joinedWithInternal(topology: Topology, applicationId: string): S
   return joined;
 }
 
+type Wait = (delayMs: number) => Promise<void>;
+
+/** The program may have created a topic just now, and the broker may not know it yet, so what is missing counts only at the second look. */
+async function lookForTopics<Found, Missing>(
+  look: () => Promise<Found>,
+  missingIn: (found: Found) => Missing | undefined,
+  wait: Wait,
+): Promise<[Found, Missing | undefined]> {
+  let found = await look();
+  if (missingIn(found) !== undefined) found = await wait(PROPAGATION_MS).then(look);
+  return [found, missingIn(found)];
+}
+
 /** Looks for the topics that the patterns of the topology match now. @throws StreamsError if there is none for a pattern */
-export async function findTopics(admin: Admin, topology: Topology, applicationId: string): Promise<Topology> {
+export async function findTopics(admin: Admin, topology: Topology, applicationId: string, wait: Wait): Promise<Topology> {
   if (!topology.hasPatterns) return topology;
   const own = new Set([
     ...[...topology.internalTopics.keys()].map((topic) => topicName(topology, applicationId, topic)),
     ...[...topology.stores.keys()].map((store) => changelogName(topology, applicationId, store)),
   ]);
-  const present = (await admin.listTopics()).map(({ topic }) => topic);
-  const found = topology.withTopics(present.filter((topic) => !own.has(topic)));
-  const empty = found.sources().find(({ topics }) => topics.length === 0);
+  const match = async (): Promise<Topology> =>
+    topology.withTopics((await admin.listTopics()).map(({ topic }) => topic).filter((topic) => !own.has(topic)));
+  const [found, empty] = await lookForTopics(match, (matched) => matched.sources().find(({ topics }) => topics.length === 0), wait);
   if (empty !== undefined)
     throw new StreamsError(`no topic matches the pattern ${String(empty.pattern)}: create one before the application starts`);
   return found;
@@ -175,7 +188,7 @@ export async function prepareTopics(
   logger: Logger,
   resetAdvice: string,
   beforeChanges: (missing: readonly string[]) => Promise<void>,
-  wait: (delayMs: number) => Promise<void>,
+  wait: Wait,
 ): Promise<Map<string, number>> {
   const inputs = topology.subtopologies().flatMap((subtopology) => sourceTopics(topology, applicationId, subtopology));
   const countsOf = async (topics: readonly string[]): Promise<Map<string, number>> => {
@@ -184,11 +197,9 @@ export async function prepareTopics(
     return new Map(found.flatMap(({ topic, partitions, error }) => (error === null ? [[topic, partitions.length] as const] : [])));
   };
   const internal = new Set([...topology.internalTopics.keys()].map((topic) => topicName(topology, applicationId, topic)));
-  let counts = await countsOf(inputs);
-  const missingInput = (): string | undefined => inputs.find((topic) => !counts.has(topic) && !internal.has(topic));
-  // The program may have created the topic just now, and this broker may not know it yet.
-  if (missingInput() !== undefined) counts = await wait(PROPAGATION_MS).then(() => countsOf(inputs));
-  const absent = missingInput();
+  const missingInput = (known: ReadonlyMap<string, number>): string | undefined =>
+    inputs.find((topic) => !known.has(topic) && !internal.has(topic));
+  const [counts, absent] = await lookForTopics(() => countsOf(inputs), missingInput, wait);
   if (absent !== undefined)
     throw new StreamsError(`Missing source topics: input topic '${absent}' does not exist. Create it, then start the application`);
   const planned = planInternalTopics(topology, applicationId, counts);

@@ -408,7 +408,8 @@ export class KafkaStreams {
   /** Returns the topology with the topics that its patterns match now. */
   async #prepareTopics(admin: Admin): Promise<PreparedTopology> {
     const { applicationId, replicationFactor } = this.#settings;
-    const topology = await findTopics(admin, this.topology, applicationId);
+    const wait = (delayMs: number): Promise<void> => sleep(this.#platform.timers, delayMs, { signal: this.#stopping.signal });
+    const topology = await findTopics(admin, this.topology, applicationId, wait);
     const check = this.#stateCheck(admin, topology);
     const counts = await prepareTopics(
       admin,
@@ -422,7 +423,7 @@ export class KafkaStreams {
         await this.#insist(() => checkState(check, missing));
         await this.#insist(() => refuseDeletedInput(check, missing));
       },
-      (delayMs) => sleep(this.#platform.timers, delayMs, { signal: this.#stopping.signal }),
+      wait,
     );
     const joinedKeys = new JoinedKeys(topology, applicationId, counts, check.resetAdvice);
     await this.#advise(joinedKeys.sample(check));

@@ -2,6 +2,7 @@
 import type { Admin } from '@millrace/admin';
 import { ErrorCode, isRetriableFailure } from '@millrace/network-client';
 import type { Timer } from '@millrace/platform';
+import { sleep } from '@millrace/platform/waiting';
 import { TasksLost } from '../streams-error.js';
 import type { Topology } from '../topology/topology.js';
 import { findTopics, sourceTopics } from './internal-topics.js';
@@ -21,12 +22,13 @@ export function watchTopics({ admin, topology, settings, platform }: TaskSurroun
   const inputs = topology.subtopologies().flatMap((subtopology) => sourceTopics(topology, applicationId, subtopology));
   let searchedMs = platform.clock.monotonic();
   let timer: Timer | null = null;
+  const wait = (delayMs: number): Promise<void> => sleep(platform.timers, delayMs, { keepAlive: false });
   const check = async (): Promise<void> => {
     try {
       await ensurePresent(admin, inputs);
       if (platform.clock.monotonic() - searchedMs >= metadataMaxAgeMs) {
         searchedMs = platform.clock.monotonic();
-        if (topicsOf(await findTopics(admin, topology, applicationId)) !== topicsOf(topology)) listener.onOtherTopics();
+        if (topicsOf(await findTopics(admin, topology, applicationId, wait)) !== topicsOf(topology)) listener.onOtherTopics();
       }
     } catch (error) {
       // The next check may succeed. Without one, the tasks can go on.
