@@ -6,11 +6,11 @@ import type {
   ElectLeadersResponse,
   ElectLeadersResponsePartitionResult,
 } from '@millrace/protocol/messages/elect-leaders';
-import { type ControllerState, isActive, uncleanElectionEnabled } from './controller-state.js';
+import { type ControllerState, uncleanElectionEnabled } from './controller-state.js';
 import { type Decision, refusal } from './decision.js';
 import { partitionChange } from './partition-change.js';
 import { type Refused, isRefused, refused } from './refused.js';
-import { awaitedReplicas, recoveryCandidates } from './unclean-recovery.js';
+import { recoveryStep } from './unclean-recovery.js';
 
 const PREFERRED = 0;
 const UNCLEAN = 1;
@@ -76,35 +76,19 @@ export function electUncleanLeaders(state: ControllerState): Decision<boolean> {
   return electWhere(state, 'unclean', ({ name }, { leader }) => leader === NO_LEADER && uncleanElectionEnabled(state, name));
 }
 
-/** Elects the most complete log of each partition whose unclean recovery waits for no further replica. */
+/** Takes the next step in each unclean recovery that has one. */
 export function recoverPartitions(state: ControllerState, now: number): Decision<null> {
   const records: MetadataRecord[] = [];
   const logEvents: { message: string; fields: Record<string, unknown> }[] = [];
   for (const topic of state.image.topics.byId.values()) {
     for (const [partitionId, partition] of topic.partitions.entries()) {
       if (partition.leader !== NO_LEADER) continue;
-      const placed = { topicId: topic.id, partitionId, partition };
-      const awaited = awaitedReplicas(state, placed);
-      if (awaited === null) continue;
-      const candidates = recoveryCandidates(state, placed, awaited, now) ?? [];
-      const [best] = candidates;
-      // A broker that still starts reports again when it is unfenced.
-      const mayElect = best !== undefined && isActive(state.image, best.brokerId);
-      // The tools tell the operator from `lastKnownElr` which brokers to start.
-      const waitsForOthers = best === undefined && awaited.some((id) => !partition.lastKnownElr.includes(id));
-      if (!mayElect && !waitsForOthers) continue;
-      const change = mayElect ? { mostCompleteReplica: best.brokerId } : { awaitedReplicas: awaited };
-      const record = partitionChange(state, topic, partitionId, change);
+      const step = recoveryStep(state, { topicId: topic.id, partitionId, partition }, now);
+      const record = step === null ? undefined : partitionChange(state, topic, partitionId, step.change);
       if (record === undefined) continue;
       records.push(record);
-      if (!mayElect) {
-        const fields = { topic: topic.name, partition: partitionId, shortened: partition.lastKnownElr, awaited };
-        logEvents.push({ message: 'the last in-sync replicas have lost records, so the election waits for the others', fields });
-      } else if (candidates.some(({ offset }) => offset !== best.offset)) {
-        const logEnds = candidates.map(({ brokerId, epoch, offset }) => `broker ${brokerId}: offset ${offset} in epoch ${epoch}`);
-        const fields = { topic: topic.name, partition: partitionId, leader: best.brokerId, logEnds };
-        logEvents.push({ message: 'electing the replica with the most complete log', fields });
-      }
+      const report = step?.report;
+      if (report !== undefined) logEvents.push({ ...report, fields: { topic: topic.name, partition: partitionId, ...report.fields } });
       if (records.length >= MAX_ELECTIONS) return { records, events: [], response: null, logEvents };
     }
   }

@@ -19,8 +19,8 @@ export interface LogEnd {
   readonly epoch: number;
   readonly offset: number;
   readonly isFit: boolean;
-  /** Whether the broker knows that the log has lost records while it was down. */
-  readonly wasShortened: boolean;
+  /** The kind of records that the broker knows the log to have lost while it was down. */
+  readonly loss: 'synced' | 'unsynced' | null;
 }
 
 /** What a broker has of a partition without a leader. */
@@ -56,7 +56,7 @@ export function tracksLastKnownElr({ image, options }: ControllerState, partitio
 }
 
 /** The replicas whose logs the recovery must see. Null if the partition needs no recovery, or only the operator can elect a leader. */
-export function awaitedReplicas(state: ControllerState, placed: PlacedPartition): number[] | null {
+function awaitedReplicas(state: ControllerState, placed: PlacedPartition): number[] | null {
   const { image } = state;
   const { leader, isr, eligibleLeaderReplicas, lastKnownElr, replicas } = placed.partition;
   if (leader !== NO_LEADER || isr.length > 0 || eligibleLeaderReplicas.length > 0 || !comparesLogs(image, placed.partition)) return null;
@@ -65,21 +65,17 @@ export function awaitedReplicas(state: ControllerState, placed: PlacedPartition)
   // The other replicas may lag, so only the operator can choose one of them.
   if (lastEligible.length === 0) return null;
   const others = registered.filter((id) => !lastEligible.includes(id));
-  if (others.length === 0 || !lastEligible.every((id) => logEndOf(state, placed, id)?.wasShortened === true)) return lastEligible;
+  const lossOf = (id: number): LogEnd['loss'] => logEndOf(state, placed, id)?.loss ?? null;
+  if (others.length === 0 || lastEligible.some((id) => lossOf(id) === null)) return lastEligible;
   const withRecords = lastEligible.filter((id) => logEndOf(state, placed, id)!.offset > 0);
   // Several replicas do not sync, so a power failure takes the ends of all. That must not stop the partition until an absent one returns.
-  if (lastEligible.length > 1 && withRecords.length > 0) return lastEligible;
+  if (lastEligible.length > 1 && withRecords.some((id) => lossOf(id) === 'unsynced')) return lastEligible;
   // Even a replica that lagged may have more. An empty log has nothing to wait for.
   return [...others, ...withRecords];
 }
 
 /** The logs of the running replicas, the most complete one first. Null if the recovery must still wait. */
-export function recoveryCandidates(
-  state: ControllerState,
-  placed: PlacedPartition,
-  awaited: readonly number[],
-  now: number,
-): Candidate[] | null {
+function recoveryCandidates(state: ControllerState, placed: PlacedPartition, awaited: readonly number[], now: number): Candidate[] | null {
   const { image, sessions } = state;
   const { replicas, directories } = placed.partition;
   const candidates: Candidate[] = [];
@@ -90,6 +86,36 @@ export function recoveryCandidates(
     if (end !== null) candidates.push({ brokerId, ...end });
   }
   return ranked(candidates, placed.partition);
+}
+
+export interface RecoveryStep {
+  readonly change: { readonly mostCompleteReplica: number } | { readonly awaitedReplicas: number[] };
+  readonly report?: { readonly message: string; readonly fields: Record<string, unknown> };
+}
+
+/** An election, or a longer list of awaited replicas. Null if there is nothing to do now. */
+export function recoveryStep(state: ControllerState, placed: PlacedPartition, now: number): RecoveryStep | null {
+  const awaited = awaitedReplicas(state, placed);
+  if (awaited === null) return null;
+  const candidates = recoveryCandidates(state, placed, awaited, now) ?? [];
+  const [best] = candidates;
+  if (best === undefined) return waitStep(placed.partition, awaited);
+  // A broker that still starts reports again when it is unfenced.
+  return isActive(state.image, best.brokerId) ? electionStep(best, candidates) : null;
+}
+
+/** The tools tell the operator from `lastKnownElr` which brokers to start. */
+function waitStep({ lastKnownElr }: PartitionRegistration, awaited: number[]): RecoveryStep | null {
+  if (awaited.every((id) => lastKnownElr.includes(id))) return null;
+  const message = 'the last in-sync replicas have lost records, so the election waits for the others';
+  return { change: { awaitedReplicas: awaited }, report: { message, fields: { shortened: lastKnownElr, awaited } } };
+}
+
+function electionStep(best: Candidate, candidates: readonly Candidate[]): RecoveryStep {
+  const change = { mostCompleteReplica: best.brokerId };
+  if (candidates.every(({ offset }) => offset === best.offset)) return { change };
+  const logEnds = candidates.map(({ brokerId, epoch, offset }) => `broker ${brokerId}: offset ${offset} in epoch ${epoch}`);
+  return { change, report: { message: 'electing the replica with the most complete log', fields: { leader: best.brokerId, logEnds } } };
 }
 
 /** The one of these brokers with the most complete log. Undefined unless all have reported. */

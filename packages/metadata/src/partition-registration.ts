@@ -32,6 +32,11 @@ export function targetReplicationFactor({ replicas, removingReplicas }: Partitio
   return replicas.length - removingReplicas.length;
 }
 
+/** The replicas that had all committed records when they last ran. */
+export function leaderCandidates({ isr, eligibleLeaderReplicas, lastKnownElr }: PartitionRegistration): number[] {
+  return [...isr, ...eligibleLeaderReplicas, ...lastKnownElr];
+}
+
 export function partitionFrom(record: Decoded<PartitionRecord>): PartitionRegistration {
   return {
     replicas: record.replicas,

@@ -1,5 +1,5 @@
 /** Compares the logs with the metadata, so that a replica which has lost records cannot lead and make the others truncate. */
-import type { MetadataImage } from '@millrace/metadata';
+import { leaderCandidates, type MetadataImage } from '@millrace/metadata';
 import type { LogManager } from '@millrace/storage';
 
 /**
@@ -11,9 +11,7 @@ export function noteDisplacedLogs(nodeId: number, logs: LogManager, image: Metad
     const topic = image.topicByName(log.topic);
     const registration = topic?.partitions[log.partition];
     if (topic === undefined || registration === undefined || topic.id === log.topicId) return false;
-    const { isr, eligibleLeaderReplicas, lastKnownElr } = registration;
-    const isCountedOn = [...isr, ...eligibleLeaderReplicas, ...lastKnownElr].includes(nodeId);
-    return isCountedOn && logs.find(log.topic, log.partition, topic.id).state === 'absent';
+    return leaderCandidates(registration).includes(nodeId) && logs.find(log.topic, log.partition, topic.id).state === 'absent';
   });
 }
 

@@ -8,8 +8,8 @@ import type { Partition } from './partition.js';
 import type { Partitions } from './partitions.js';
 
 const linePattern = /^([\w-]{22}) (\d{1,10}) (\d{1,10}) (?:none|(-1|\d{1,10}) (\d{1,16}) (fit|unfit))$/;
-/** Ends a second line for a partition. A controller skips the lines that it does not know. */
-const SHORTENED = 'shortened';
+/** Each can end a second line for a partition. A controller skips the lines that it does not know. */
+const losses = ['synced', 'unsynced'] as const;
 
 /** No field if all partitions of the broker have a leader or no other replica. */
 export function logEndsTags(nodeId: number, image: MetadataImage, partitions: Partitions, logs: LogManager): UnknownTag[] {
@@ -21,7 +21,8 @@ export function logEndsTags(nodeId: number, image: MetadataImage, partitions: Pa
       // Until the replica has applied this epoch, it may still append records of the former leader.
       if (partition !== undefined && partition.leaderEpoch !== leaderEpoch) return;
       lines.push(`${id} ${index} ${leaderEpoch} ${logEndText(partition)}`);
-      if (logs.wasShortened(name, index)) lines.push(`${id} ${index} ${SHORTENED}`);
+      const loss = logs.lossOf(name, index);
+      if (loss !== null) lines.push(`${id} ${index} lost ${loss}`);
     });
   }
   return lines.length === 0 ? [] : [tagOfLines('logEnds', lines)];
@@ -42,7 +43,7 @@ function parseLine(line: string, next: string | undefined): LogEndReport | null 
   const found = linePattern.exec(line);
   if (found === null) return null;
   const [, topicId = '', partition, leaderEpoch, epoch, offset, health] = found;
-  const wasShortened = next === `${topicId} ${partition} ${SHORTENED}`;
-  const end = health === undefined ? null : { epoch: Number(epoch), offset: Number(offset), isFit: health === 'fit', wasShortened };
+  const loss = losses.find((kind) => next === `${topicId} ${partition} lost ${kind}`) ?? null;
+  const end = health === undefined ? null : { epoch: Number(epoch), offset: Number(offset), isFit: health === 'fit', loss };
   return { topicId, partition: Number(partition), leaderEpoch: Number(leaderEpoch), end };
 }

@@ -192,3 +192,40 @@ test.each([1, 2, 3])(
       { seed },
     ),
 );
+
+test.each(seeds({ ci: 2, short: 4, full: 40 }).map((seed) => ({ seed, end: seed % 2 === 0 ? 'stop' : 'crash' })))(
+  'the election waits for the third replica if both in-sync ones lack synced records after a $end, with seed $seed',
+  ({ seed, end }) => {
+    const random = seededRandom(seed);
+    const run = async (story: ClusterStory) => {
+      await story.createTopic('orders');
+      const { leader, replicas } = stateOf(story);
+      const gone = replicas.find((id) => id !== leader);
+      const left = replicas.filter((id) => id !== gone);
+      await story.produceTo(leader, 'orders', batch(['a']));
+      await story.wait(1_000);
+      const copies = left.map((id) => copyOf(story.member(id).host.platform.files));
+      await story.produceTo(leader, 'orders', batch(['b']));
+      await story.stop(gone);
+      await Promise.all(left.map((id) => story.replica(id, 'orders').log.flush()));
+      await story.wait(70_000);
+      await Promise.all(left.map((id) => story[end](id)));
+      for (const [index, id] of left.entries()) {
+        const { host } = story.member(id);
+        if (host.crashed) host.restart();
+        await losses.restored(host.platform.files, copies[index]);
+      }
+      await Promise.all(left.map((id) => story.restart(id)));
+      await story.wait(random.below(90_000));
+      // The kind of loss must outlast the checkpoints that revealed it.
+      await Promise.all(left.map((id) => story.stop(id)));
+      await Promise.all(left.map((id) => story.restart(id)));
+      await story.wait(30_000);
+      expect(story.node(leader).node.image.topicByName('orders').partitions[0].leader).toBe(-1);
+      await story.restart(gone);
+      await story.wait(20_000);
+      expect(valuesIn((await story.fetchFrom(await story.leaderOf('orders'), 'orders')).records)).toEqual(['0:a', '1:b']);
+    };
+    return tellCluster(3, {}, run, { seed });
+  },
+);

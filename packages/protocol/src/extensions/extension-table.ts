@@ -46,7 +46,7 @@ export const tagExtensions: Readonly<Record<TagName, TagExtension>> = {
     tag: 19_795,
     place: 'BrokerHeartbeat request',
     bytes:
-      'Lines: `<topic ID> <partition> <leader epoch>`, then `none`, or `<last epoch> <end offset>` and `fit` or `unfit`. `<topic ID> <partition> shortened` follows for a log that has lost records',
+      'Lines: `<topic ID> <partition> <leader epoch>`, then `none`, or `<last epoch> <end offset>` and `fit` or `unfit`. `<topic ID> <partition> lost`, with `synced` or `unsynced`, follows for a log that has lost records',
     meaning: "Where the broker's logs of partitions without a leader end.",
   },
   replicaHealth: {

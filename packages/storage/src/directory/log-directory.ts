@@ -14,7 +14,7 @@ import { DiskSpace } from './disk-space.js';
 import { checkOwner, readMetaProperties } from './meta-properties.js';
 import { OffsetCheckpoint } from './offset-checkpoint.js';
 import { loadTopicId, syncTopicId, writeTopicId } from './partition-metadata.js';
-import { SHORTENED_LOGS_FILE, ShortenedLogs } from './shortened-logs.js';
+import { findShortened, SHORTENED_LOGS_FILE, ShortenedLogs } from './shortened-logs.js';
 import { readStrayOffsets, type StoredOffsets, STRAY_OFFSETS_FILE, strayEnd, writeStrayOffsets } from './stray-logs.js';
 
 const LOCK_FILE = '.lock';
@@ -58,7 +58,6 @@ export class LogDirectory {
   #namesSynced: Promise<void> | null = Promise.resolve();
   /** Whether that sync has yet to begin, and so covers further changes. */
   #isSyncPlanned = false;
-  #hasLostRecords = false;
   /** Names of partitions that are in the directory but not loaded; null while not even the names are known. */
   #unloaded: Set<string> | null = null;
 
@@ -129,11 +128,6 @@ export class LogDirectory {
     return [...this.logs.values(), ...this.futureLogs.values()];
   }
 
-  /** Whether this start has found that a partition lacks records, as after an operator has restored a copy. */
-  get hasLostRecords(): boolean {
-    return this.#hasLostRecords;
-  }
-
   /** The number of partitions that `load` has found and not yet loaded. */
   get unloadedCount(): number {
     return this.#unloaded?.size ?? 0;
@@ -182,25 +176,16 @@ export class LogDirectory {
   }
 
   #noteLosses(recoveryPoints: ReadonlyMap<string, number>, highWatermarks: ReadonlyMap<string, number>): void {
-    const formerEnds = new Map<string, number>();
-    for (const name of new Set([...recoveryPoints.keys(), ...highWatermarks.keys()])) {
-      const log = this.logs.get(name) ?? this.futureLogs.get(name);
-      const formerEnd = Math.max(recoveryPoints.get(name) ?? 0, highWatermarks.get(name) ?? 0);
-      if ((log?.logEndOffset ?? 0) >= formerEnd) continue;
-      formerEnds.set(name, formerEnd);
-      // A log that exists has logged its own warning. After a crash, the checkpoints may still name a partition that was deleted.
-      if (log === undefined && this.wasClosed)
+    const logs = new Map([...this.futureLogs, ...this.logs]);
+    const shortened = findShortened(logs, recoveryPoints, highWatermarks);
+    // A log that exists has logged its own warning. After a crash, the checkpoints may still name a partition that was deleted.
+    for (const name of shortened.keys())
+      if (!logs.has(name) && this.wasClosed)
         this.#environment.logger.warn('a partition has left its log directory since the shutdown', { path: `${this.path}/${name}` });
-    }
     // A log without a topic ID is set aside, and its partition begins empty.
-    for (const [name, { topicId, logEndOffset }] of this.logs) if (topicId === '' && logEndOffset > 0) formerEnds.set(name, logEndOffset);
-    this.noteShortened(formerEnds);
-  }
-
-  /** @internal Takes the former ends of logs by their directory names. */
-  noteShortened(formerEnds: ReadonlyMap<string, number>): void {
-    this.#hasLostRecords ||= formerEnds.size > 0;
-    this.shortened.add(formerEnds);
+    for (const [name, { topicId, logEndOffset }] of this.logs)
+      if (topicId === '' && logEndOffset > 0) shortened.set(name, { synced: logEndOffset });
+    this.shortened.add(shortened);
   }
 
   *#loadOne(logs: Map<string, Log>, given: LoadOptions & StoredOffsets): Generator<void, Log, void> {

@@ -12,6 +12,7 @@ import { asStorageError, StorageError } from '../storage-error.js';
 import { defaultLogCleanerSettings, LogCleaner, type LogCleanerSettings } from '../cleaner/log-cleaner.js';
 import { logDirectoryName } from './directory-names.js';
 import { LogDirectory } from './log-directory.js';
+import { lossOf, type RecordLoss } from './shortened-logs.js';
 
 export interface LogManagerSettings {
   /** log.initial.task.delay.ms. With null, each periodic task first runs after its interval. */
@@ -196,24 +197,25 @@ export class LogManager {
    */
   get cleanShutdownBrokerEpoch(): number | null {
     const [epoch = null, ...others] = new Set(
-      this.directories.map(({ wasClosed, hasLostRecords, previousBrokerEpoch }) =>
-        wasClosed && !hasLostRecords ? previousBrokerEpoch : null,
+      this.directories.map(({ wasClosed, shortened, previousBrokerEpoch }) =>
+        wasClosed && !shortened.hasGrown ? previousBrokerEpoch : null,
       ),
     );
     return others.length === 0 ? epoch : null;
   }
 
-  /** Whether this partition lacks records that it had before this or an earlier start. It may have moved to another log directory whole. */
-  wasShortened(topic: string, partition: number): boolean {
+  /** Which records this partition lacks that it had before this or an earlier start. It may have moved to another log directory whole. */
+  lossOf(topic: string, partition: number): RecordLoss | null {
     const end = this.get(topic, partition)?.logEndOffset ?? 0;
-    return this.directories.some(({ shortened }) => shortened.formerEnd(logDirectoryName(topic, partition)) > end);
+    const losses = this.directories.map(({ shortened }) => lossOf(shortened.formerEnds(logDirectoryName(topic, partition)), end));
+    return losses.includes('synced') ? 'synced' : (losses.find((loss) => loss !== null) ?? null);
   }
 
   /** Counts the records of a partition as lost if a log of another topic has taken its place. */
   noteDisplaced(isDisplacing: (log: Log) => boolean): void {
     this.#inOnlineDirectories((directory) => {
       const displacing = [...directory.logs].filter(([, log]) => log.logEndOffset > 0 && isDisplacing(log));
-      directory.noteShortened(new Map(displacing.map(([name, log]) => [name, log.logEndOffset])));
+      directory.shortened.add(new Map(displacing.map(([name, log]) => [name, { synced: log.logEndOffset }])));
     });
   }
 

@@ -9,40 +9,72 @@ import { OffsetCheckpoint, type PartitionOffset } from './offset-checkpoint.js';
 
 export const SHORTENED_LOGS_FILE = 'shortened-offset-checkpoint';
 
+/** A power failure takes only records that were not synced. Synced ones are lost to an operator or to a damaged disk. */
+export type RecordLoss = 'synced' | 'unsynced';
+
+/** Where a log ended, as far as it was synced, and as far as it was only committed. */
+export type FormerEnds = Readonly<Record<RecordLoss, number>>;
+
+const NO_ENDS: FormerEnds = { synced: 0, unsynced: 0 };
+
+/** No topic can have a colon in its name. */
+const UNSYNCED_PREFIX = 'unsynced:';
+
 export class ShortenedLogs {
   readonly #environment: LogEnvironment;
   readonly #checkpoint: OffsetCheckpoint;
-  readonly #formerEnds = new Map<string, PartitionOffset>();
+  readonly #logs = new Map<string, { topic: string; partition: number; ends: FormerEnds }>();
+  #hasGrown = false;
 
   constructor(environment: LogEnvironment, directory: string) {
     this.#environment = environment;
-    this.#checkpoint = new OffsetCheckpoint(environment.files, `${directory}/${SHORTENED_LOGS_FILE}`, () => [...this.#formerEnds.values()]);
+    this.#checkpoint = new OffsetCheckpoint(environment.files, `${directory}/${SHORTENED_LOGS_FILE}`, () => this.#entries());
+  }
+
+  /** Whether this start has found that a partition lacks records, as after an operator has restored a copy. */
+  get hasGrown(): boolean {
+    return this.#hasGrown;
   }
 
   read(): void {
-    for (const [name, offset] of this.#checkpoint.read(this.#environment.logger)) this.#set(name, offset);
+    for (const [name, offset] of this.#checkpoint.read(this.#environment.logger)) {
+      if (name.startsWith(UNSYNCED_PREFIX)) this.#raise(name.slice(UNSYNCED_PREFIX.length), { unsynced: offset });
+      else this.#raise(name, { synced: offset });
+    }
   }
 
-  /** 0 for a partition that has lost nothing. */
-  formerEnd(name: string): number {
-    return this.#formerEnds.get(name)?.offset ?? 0;
+  /** Both are 0 for a partition that has lost nothing. */
+  formerEnds(name: string): FormerEnds {
+    return this.#logs.get(name)?.ends ?? NO_ENDS;
   }
 
   /** Blocks until the offsets, which are given by directory name, are durable. */
-  add(formerEnds: ReadonlyMap<string, number>): void {
-    for (const [name, offset] of formerEnds) this.#set(name, Math.max(offset, this.formerEnd(name)));
-    if (formerEnds.size > 0) this.#save();
+  add(formerEnds: ReadonlyMap<string, Partial<FormerEnds>>): void {
+    if (formerEnds.size === 0) return;
+    this.#hasGrown = true;
+    for (const [name, ends] of formerEnds) this.#raise(name, ends);
+    this.#save();
   }
 
   keepOnly(isNeeded: (topic: string, partition: number) => boolean): void {
-    const { size } = this.#formerEnds;
-    for (const [name, { topic, partition }] of this.#formerEnds) if (!isNeeded(topic, partition)) this.#formerEnds.delete(name);
-    if (this.#formerEnds.size < size) this.#save();
+    const { size } = this.#logs;
+    for (const [name, { topic, partition }] of this.#logs) if (!isNeeded(topic, partition)) this.#logs.delete(name);
+    if (this.#logs.size < size) this.#save();
   }
 
-  #set(name: string, offset: number): void {
+  #raise(name: string, { synced = 0, unsynced = 0 }: Partial<FormerEnds>): void {
     const parsed = parseDirectoryName(name);
-    if (parsed.kind === 'log') this.#formerEnds.set(name, { topic: parsed.topic, partition: parsed.partition, offset });
+    if (parsed.kind !== 'log') return;
+    const known = this.formerEnds(name);
+    const ends = { synced: Math.max(synced, known.synced), unsynced: Math.max(unsynced, known.unsynced) };
+    this.#logs.set(name, { topic: parsed.topic, partition: parsed.partition, ends });
+  }
+
+  #entries(): PartitionOffset[] {
+    return [...this.#logs.values()].flatMap(({ topic, partition, ends }) => [
+      { topic, partition, offset: ends.synced },
+      { topic: UNSYNCED_PREFIX + topic, partition, offset: ends.unsynced },
+    ]);
   }
 
   #save(): void {
@@ -53,4 +85,23 @@ export class ShortenedLogs {
       if (!isDiskFull(error)) throw error;
     }
   }
+}
+
+/** Compares the loaded logs with the checkpoints. All maps are keyed by directory name. */
+export function findShortened(
+  logs: ReadonlyMap<string, { readonly logEndOffset: number }>,
+  recoveryPoints: ReadonlyMap<string, number>,
+  highWatermarks: ReadonlyMap<string, number>,
+): Map<string, Partial<FormerEnds>> {
+  const found = new Map<string, Partial<FormerEnds>>();
+  for (const name of new Set([...recoveryPoints.keys(), ...highWatermarks.keys()])) {
+    const ends = { synced: recoveryPoints.get(name) ?? 0, unsynced: highWatermarks.get(name) ?? 0 };
+    if (lossOf(ends, logs.get(name)?.logEndOffset ?? 0) !== null) found.set(name, ends);
+  }
+  return found;
+}
+
+export function lossOf({ synced, unsynced }: FormerEnds, logEndOffset: number): RecordLoss | null {
+  if (logEndOffset < synced) return 'synced';
+  return logEndOffset < unsynced ? 'unsynced' : null;
 }

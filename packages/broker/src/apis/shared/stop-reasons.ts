@@ -1,6 +1,6 @@
 /** The reasons against a stop that only the node itself knows: its logins, and the topics that a client may not see. */
 import { type LoginReport, loginProblemText, type NodeAnswer, reportedNodeAnswer, STOP_REASONS_PREFIX } from '@millrace/config';
-import { machinesByBroker, NO_LEADER } from '@millrace/metadata';
+import { leaderCandidates, machinesByBroker, NO_LEADER } from '@millrace/metadata';
 import {
   type CheckedPartition,
   named,
@@ -127,10 +127,8 @@ function* partitionsOf({ image, dynamicConfig }: NodeServices, brokerIds: readon
 function* offlinePartitionsOf({ image }: NodeServices): Generator<OfflinePartition> {
   for (const { name: topic, partitions } of image.topics.byId.values()) {
     for (const [partition, registration] of partitions.entries()) {
-      const { leader, isr, eligibleLeaderReplicas, lastKnownElr } = registration;
-      if (leader !== NO_LEADER) continue;
-      const candidates = [...isr, ...eligibleLeaderReplicas, ...lastKnownElr];
-      yield { topic, partition, candidates, offlineReplicas: offlineReplicas(image, registration) };
+      if (registration.leader !== NO_LEADER) continue;
+      yield { topic, partition, candidates: leaderCandidates(registration), offlineReplicas: offlineReplicas(image, registration) };
     }
   }
 }
