@@ -24,7 +24,7 @@ const oneVoter = {
 };
 
 describe.each(slownesses)('while %s', (slowness) => {
-  test.each(seeds({ ci: 2, short: 12, full: 300, failedOnce: [4, 7, 30, 65] }))(
+  test.each(seeds({ ci: 2, short: 12, full: 300, failedOnce: [4, 7, 30, 65, 220] }))(
     'no record is lost and no leader changes needlessly: seed %i',
     async (seed) => {
       await warmUp();

@@ -213,7 +213,7 @@ export class MetadataQuorum {
 
   /** When the disk last finished a step of an election or of a roll. Several such steps can lie between two fetches. */
   get diskProgressMs(): number {
-    return Math.max(this.#storedMs, this.#log.durability.directorySyncedMs);
+    return Math.max(this.#storedMs, this.#log.durability.flushProgressMs);
   }
 
   /** How long the current or the last write has waited for a disk that has room. */

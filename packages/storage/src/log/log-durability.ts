@@ -56,9 +56,9 @@ export class LogDurability {
     return this.#flusher.isRunning;
   }
 
-  /** The monotonic time at which a flush last synced the directory. It shows that a flush with several steps, as after a roll, makes progress. */
-  get directorySyncedMs(): number {
-    return this.#flusher.directorySyncedMs;
+  /** The monotonic time at which a flush last synced its files or the directory. A flush can have several such steps, as after a roll. */
+  get flushProgressMs(): number {
+    return this.#flusher.progressMs;
   }
 
   /** While this is on, each write starts a sync, as with flush.messages=1. Turning it on also syncs the records that the log has. */

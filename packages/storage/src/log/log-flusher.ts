@@ -13,7 +13,7 @@ const MIN_MARKED_BYTES = 4_194_304;
 const MAX_MARKED_BYTES = 33_554_432;
 
 export class LogFlusher {
-  directorySyncedMs: number = -Infinity;
+  progressMs: number = -Infinity;
   readonly #log: Log;
   readonly #journal: LogJournal;
   /** Files other than segments were created, renamed or removed, and the directory was not synced since. */
@@ -223,6 +223,7 @@ export class LogFlusher {
     const begunMs = clock.monotonic();
     for (const segment of ready) syncs.add(syncSegment(segment));
     await syncs.all();
+    if (ready.length > 0 || this.#hasNewNames) this.progressMs = clock.monotonic();
     if (ready.length > 0) metrics?.timer(FLUSH_METRIC, 'calls').record(clock.monotonic() - begunMs);
     if (log.failure !== null) throw log.failure;
     this.#syncCreation = null;
@@ -242,7 +243,7 @@ export class LogFlusher {
     this.#hasNewNames = false;
     await log.files.syncDirectoryAsync(log.directory);
     if (log.failure !== null) throw log.failure;
-    this.directorySyncedMs = clock.monotonic();
+    this.progressMs = clock.monotonic();
     for (const segment of ready) segment.hasNewName = false;
     for (const segment of marked) segment.markedTruncations = truncations[ready.indexOf(segment)]!;
   }
