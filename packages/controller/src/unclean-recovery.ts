@@ -69,7 +69,8 @@ function awaitedReplicas(state: ControllerState, placed: PlacedPartition): numbe
   if (others.length === 0 || lastEligible.some((id) => lossOf(id) === null)) return lastEligible;
   const withRecords = lastEligible.filter((id) => logEndOf(state, placed, id)!.offset > 0);
   // Several replicas do not sync, so a power failure takes the ends of all. That must not stop the partition until an absent one returns.
-  if (lastEligible.length > 1 && withRecords.some((id) => lossOf(id) === 'unsynced')) return lastEligible;
+  const isLikePowerFailure = lastEligible.length > 1 && lastEligible.every((id) => lossOf(id) === 'unsynced');
+  if (isLikePowerFailure && withRecords.length > 0) return lastEligible;
   // Even a replica that lagged may have more. An empty log has nothing to wait for.
   return [...others, ...withRecords];
 }

@@ -4,7 +4,7 @@ import { counted, type Finding, named, remedy } from './finding.js';
 import { outageWith } from './spare-replicas.js';
 
 const uncleanElection = ['leader-election', '--election-type', 'unclean', '--all-topic-partitions'];
-const ELECT_ANY = 'As a last resort, elect a running replica. It may have lagged, which loses acknowledged records:';
+const ELECT_ANY = 'As a last resort, elect a running replica. It may have lagged or lost files, which loses acknowledged records:';
 const ELECT_IN_SYNC =
   'As a last resort, elect a running replica. Each partition has one that was in sync, which lacks acknowledged records only if it has lost power or files:';
 

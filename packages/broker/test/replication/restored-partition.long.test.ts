@@ -1,6 +1,7 @@
 /** The operator removes or restores one partition directory. Its broker must not make the intact replicas truncate. */
 import { seededRandom } from '@millrace/platform/simulated';
 import { ErrorCode } from '@millrace/protocol';
+import { knownBug } from '@millrace/tests/settings/known-bug.js';
 import { allowLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
@@ -178,7 +179,7 @@ test.each([1, 2, 3])(
         const copies = left.map((id) => copyOf(story.member(id).host.platform.files));
         await story.produceTo(leader, 'orders', batch(['b']));
         await story.wait(10_000);
-        for (const id of left) story.crash(id);
+        for (const id of left) story.crash(id, { powerLost: true });
         // The copies are what the worst power failure would leave.
         for (const [index, id] of left.entries()) {
           story.member(id).host.restart();
@@ -193,39 +194,58 @@ test.each([1, 2, 3])(
     ),
 );
 
-test.each(seeds({ ci: 2, short: 4, full: 40 }).map((seed) => ({ seed, end: seed % 2 === 0 ? 'stop' : 'crash' })))(
-  'the election waits for the third replica if both in-sync ones lack synced records after a $end, with seed $seed',
-  ({ seed, end }) => {
-    const random = seededRandom(seed);
-    const run = async (story: ClusterStory) => {
-      await story.createTopic('orders');
-      const { leader, replicas } = stateOf(story);
-      const gone = replicas.find((id) => id !== leader);
-      const left = replicas.filter((id) => id !== gone);
-      await story.produceTo(leader, 'orders', batch(['a']));
-      await story.wait(1_000);
-      const copies = left.map((id) => copyOf(story.member(id).host.platform.files));
-      await story.produceTo(leader, 'orders', batch(['b']));
-      await story.stop(gone);
-      await Promise.all(left.map((id) => story.replica(id, 'orders').log.flush()));
-      await story.wait(70_000);
-      await Promise.all(left.map((id) => story[end](id)));
-      for (const [index, id] of left.entries()) {
-        const { host } = story.member(id);
-        if (host.crashed) host.restart();
-        await losses.restored(host.platform.files, copies[index]);
-      }
-      await Promise.all(left.map((id) => story.restart(id)));
-      await story.wait(random.below(90_000));
-      // The kind of loss must outlast the checkpoints that revealed it.
-      await Promise.all(left.map((id) => story.stop(id)));
-      await Promise.all(left.map((id) => story.restart(id)));
-      await story.wait(30_000);
-      expect(story.node(leader).node.image.topicByName('orders').partitions[0].leader).toBe(-1);
-      await story.restart(gone);
-      await story.wait(20_000);
-      expect(valuesIn((await story.fetchFrom(await story.leaderOf('orders'), 'orders')).records)).toEqual(['0:a', '1:b']);
-    };
-    return tellCluster(3, {}, run, { seed });
-  },
+/** How a replica ends. A stop syncs too. */
+const endings = ['stop', 'synced crash', 'crash'];
+
+/** The third replica stops with both records. Then the two that are in sync end, and get copies with one record. */
+const restoreBothInSync = (ends, seed, isThirdFirst = false) => {
+  const run = async (story: ClusterStory) => {
+    await story.createTopic('orders');
+    const { leader, replicas } = stateOf(story);
+    const gone = replicas.find((id) => id !== leader);
+    const left = replicas.filter((id) => id !== gone);
+    await story.produceTo(leader, 'orders', batch(['a']));
+    await story.wait(1_000);
+    await Promise.all(left.map((id) => story.replica(id, 'orders').log.flush()));
+    const copies = left.map((id) => copyOf(story.member(id).host.platform.files));
+    await story.produceTo(leader, 'orders', batch(['b']));
+    await story.stop(gone);
+    for (const [index, id] of left.entries()) if (ends[index] === 'synced crash') await story.replica(id, 'orders').log.flush();
+    // The recovery points are stored once a minute.
+    await story.wait(70_000);
+    await Promise.all(left.map((id, index) => (ends[index] === 'stop' ? story.stop(id) : story.crash(id))));
+    for (const [index, id] of left.entries()) {
+      const { host } = story.member(id);
+      if (host.crashed) host.restart();
+      await losses.restored(host.platform.files, copies[index]);
+    }
+    const third = isThirdFirst ? story.restart(gone) : null;
+    await story.wait(5_000);
+    await Promise.all(left.map((id) => story.restart(id)));
+    await story.wait(seededRandom(seed).below(90_000));
+    // The kind of loss must outlast the checkpoints that revealed it.
+    await Promise.all(left.map((id) => story.stop(id)));
+    await Promise.all(left.map((id) => story.restart(id)));
+    await story.wait(30_000);
+    await (third ?? story.restart(gone));
+    await story.wait(20_000);
+    const values = valuesIn((await story.fetchFrom(await story.leaderOf('orders'), 'orders')).records);
+    expect(values, 'the records after the election').toEqual(['0:a', '1:b']);
+  };
+  return tellCluster(3, {}, run, { seed });
+};
+
+const pairs = endings.flatMap((one) => endings.map((other) => [one, other])).filter((ends) => ends.some((end) => end !== 'crash'));
+
+test.each(seeds({ ci: 3, short: pairs.length, full: 40 }).map((seed) => ({ seed, ends: pairs[seed % pairs.length] })))(
+  'the election waits for the third replica if both in-sync ones are older copies after $ends, with seed $seed',
+  ({ seed, ends }) => restoreBothInSync(ends, seed),
+);
+
+knownBug('the election waits for the third replica if the copies lack only unsynced records', 'the records after the election', () =>
+  restoreBothInSync(['crash', 'crash'], 1),
+);
+
+test.each(seeds({ ci: 1, short: 4, full: 20 }))('a third replica that starts first keeps its records in that case, with seed %i', (seed) =>
+  restoreBothInSync(['crash', 'crash'], seed, true),
 );
