@@ -300,3 +300,21 @@ describe('two copies of a partition in two directories', () => {
     }),
   );
 });
+
+test.each(['synced', 'unsynced'])('a log that is set aside for lack of its topic ID has lost %s records', (loss) =>
+  onTwoDisks(async ({ node, open, restart }) => {
+    const manager = await open();
+    const log = create(manager, OLD_TOPIC_ID, 0);
+    log.append(batchOf(['a']), asClient);
+    await log.whenWritten(1);
+    if (loss === 'synced') await log.flush();
+    await manager.checkpointRecoveryPoints();
+    const { files } = node.platform;
+    for (const name of files.list(log.directory))
+      if (/^partition\.metadata$|summary/.test(name)) files.removeSync(`${log.directory}/${name}`);
+    const again = await restart();
+    again.setAsideAsStray(again.get('orders', 0));
+    expect(again.lossOf('orders', 0)).toBe(loss);
+    expect((await restart()).lossOf('orders', 0)).toBe(loss);
+  }),
+);

@@ -182,9 +182,9 @@ export class LogDirectory {
     for (const name of shortened.keys())
       if (!logs.has(name) && this.wasClosed)
         this.#environment.logger.warn('a partition has left its log directory since the shutdown', { path: `${this.path}/${name}` });
-    // A log without a topic ID is set aside, and its partition begins empty.
+    // A log without a topic ID is set aside, and its partition begins empty. A power failure can take the ID before the first flush.
     for (const [name, { topicId, logEndOffset }] of this.logs)
-      if (topicId === '' && logEndOffset > 0) shortened.set(name, { synced: logEndOffset });
+      if (topicId === '' && logEndOffset > 0) shortened.set(name, { synced: recoveryPoints.get(name) ?? 0, unsynced: logEndOffset });
     this.shortened.add(shortened);
   }
 
