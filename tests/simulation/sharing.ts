@@ -10,6 +10,7 @@ import { Consumer, type ConsumerRecord, ShareConsumer, type AcknowledgementResul
 import type { Platform } from '@millrace/platform';
 import { ErrorCode } from '@millrace/protocol';
 import { seededRandom, Simulation, type SimulatedNode } from '@millrace/platform/simulated';
+import { allowLoggedErrors } from '../settings/logged-errors.js';
 import { responseOrNull } from './administering.js';
 import { BrokerHost } from './broker-host.js';
 import { type ClusterWorld, notWhole } from './cluster.js';
@@ -48,6 +49,10 @@ export interface Shared {
 export async function runSharing(seed: number, options: StoryOptions = {}): Promise<Shared> {
   const { wrap = (platform) => platform, onStarted = () => {}, onEnd } = options;
   await warmUp();
+  // The faults can take the dead-letter topic away for a while. The end of the run checks that each rejected record has arrived there.
+  allowLoggedErrors(/^holding \d+ records of .* \(Check the replicas of the topic\)/);
+  // A power failure can take the ID of a log before its first flush. If the next start fails, it closes the log, which then looks synced.
+  allowLoggedErrors('has no topic ID in its partition.metadata');
   const simulation = new Simulation(seed);
   const random = seededRandom(simulation.random.uint32());
   const variant = random.below(3);
