@@ -1,7 +1,7 @@
 /** Whatever happens to one file of a log, readers get what they got before, or an error until the repair. A skip decides no transaction by guessing. */
 import { seededRandom, Simulation } from '@millrace/platform/simulated';
-import { buildEndTransactionMarker } from '@millrace/protocol/internal';
-import { openLog } from '@millrace/storage';
+import { buildEndTransactionMarker, ErrorCode } from '@millrace/protocol/internal';
+import { openLog, StorageError } from '@millrace/storage';
 import { repairLog } from '@millrace/storage';
 import { seeds } from '@millrace/tests/settings/seeds.js';
 import { expect, test } from 'vitest';
@@ -182,6 +182,21 @@ test('a tiered log is repaired from remote storage, and skips nothing while that
   read = sourceOf(batches);
   await repairAll(log, noSkip);
   await expectWhole(log, batches, 1);
+});
+
+test('unreadable bytes of a failed log are a storage error, which sends consumers to another broker', async () => {
+  const simulation = new Simulation(1);
+  const { platform, disk } = simulation.node('node');
+  const run = async () => {
+    const log = await newLog(platform);
+    log.append(batchOf(['a']), asClient);
+    await log.flush();
+    disk.makeUnreadable(log.segments.active.pathOf('.log'), 0, 1);
+    expectLoggedErrors('the disk is gone');
+    log.fail(new StorageError('io', '/data', 'the disk is gone'));
+    expect(log.read(0, 1_000, { upTo: 'logEnd', minOneBatch: true }).errorCode).toBe(ErrorCode.KAFKA_STORAGE_ERROR);
+  };
+  await simulation.complete(run());
 });
 
 test('a reader reports unreadable bytes, and the only replica keeps them if the disk reads them again', async () => {

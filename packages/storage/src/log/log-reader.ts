@@ -52,6 +52,8 @@ export function readLog(log: Log, offset: number, maxBytes: number, options: Rea
     return readWhole(log, offset, maxBytes, options);
   } catch (error) {
     if (!(error instanceof ProtocolError)) throw error;
+    // Another replica takes over from a failed log, and a consumer would stop at CORRUPT_MESSAGE.
+    if (log.failure !== null) return failedRead(log);
     // Known damage was logged when it was found.
     log.environment.logger[log.damage.needsRepair ? 'debug' : 'error']('cannot read a damaged batch', {
       topic: log.topic,
