@@ -26,6 +26,8 @@ export class ClusterChaos {
 
   constructor(world: ClusterWorld, members: readonly string[]) {
     allowLoggedErrors(...ofFailedDisks, ...ofFullDisks);
+    // A power failure can take the ID of a log before its first flush. If the next start fails, it closes the log, which then looks synced.
+    allowLoggedErrors('has no topic ID in its partition.metadata');
     this.#world = world;
     this.#members = members;
   }

@@ -51,8 +51,6 @@ export async function runSharing(seed: number, options: StoryOptions = {}): Prom
   await warmUp();
   // The faults can take the dead-letter topic away for a while. The end of the run checks that each rejected record has arrived there.
   allowLoggedErrors(/^holding \d+ records of .* \(Check the replicas of the topic\)/);
-  // A power failure can take the ID of a log before its first flush. If the next start fails, it closes the log, which then looks synced.
-  allowLoggedErrors('has no topic ID in its partition.metadata');
   const simulation = new Simulation(seed);
   const random = seededRandom(simulation.random.uint32());
   const variant = random.below(3);

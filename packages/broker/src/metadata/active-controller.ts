@@ -203,6 +203,8 @@ export class ActiveController {
     this.#watchDeadline();
     const chosen = decision.events.find((event) => event.type === 'kraftVersionChosen');
     if (chosen !== undefined) this.#quorum.upgradeKraftVersion(chosen.level);
+    // The append can end this leadership. A waiter would then take the next leader's record at its offset for its own.
+    if (this.#controller !== controller) throw new KafkaError(ErrorCode.NOT_CONTROLLER);
     const offset = chosen === undefined ? controller.image.offset : this.#quorum.logEndOffset - 1;
     if (offset < this.#quorum.highWatermark) return Promise.resolve(decision.response);
     return new Promise((resolve, reject) => {

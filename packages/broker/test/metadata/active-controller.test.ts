@@ -3,6 +3,7 @@ import { metadataRecord } from '@millrace/metadata';
 import { ErrorCode, ZERO_UUID } from '@millrace/protocol/internal';
 import { Log } from '@millrace/storage';
 import { expect, onTestFinished, test, vi } from 'vitest';
+import { tellCluster } from '../cluster-story.js';
 import { withBroker } from '../story.js';
 import { expectLoggedErrors } from '@millrace/tests/settings/logged-errors.js';
 import { ofFailedDisks } from '@millrace/tests/settings/storage-errors.js';
@@ -59,4 +60,29 @@ test('sends a request to the next controller if the disk has failed before the a
     await expect(story.node.activeController!.decide(() => ({ records, events: [], response: null }))).rejects.toMatchObject({
       code: ErrorCode.NOT_CONTROLLER,
     });
+  }));
+
+test('does not confirm a change whose append ends its leadership', () =>
+  tellCluster(3, {}, async (story) => {
+    const { leaderId } = story.node(1).node.quorum;
+    const { host } = story.member(leaderId);
+    const topic = { name: 'lost', numPartitions: 1, replicationFactor: 1, assignments: [], configs: [] };
+    const create = (controller, context) => controller.createTopics({ topics: [topic], timeoutMs: 1000 }, context);
+    let outcome = 'pending';
+    // The process pauses within the request, so the append is where the quorum notices that its followers have left.
+    host.platform.timers.schedule(1, () => {
+      host.pause(8_000);
+      story
+        .node(leaderId)
+        .activeController.decide(create)
+        .then(
+          () => (outcome = 'confirmed'),
+          (error) => (outcome = error.code),
+        );
+    });
+    await story.wait(20_000);
+    await story.createTopic('later');
+    await story.wait(1_000);
+    expect(story.node(leaderId).node.image.topicByName('lost')).toBeUndefined();
+    expect(outcome).toBe(ErrorCode.NOT_CONTROLLER);
   }));
