@@ -17,7 +17,7 @@ const failedOnce: Partial<Record<Job, number[]>> = {
   mixed: [
     74, 87, 96, 138, 179, 199, 209, 294, 319, 337, 539, 572, 581, 624, 671, 690, 945, 1084, 1156, 1299, 1578, 1638, 1701, 1770, 1783, 1896,
   ],
-  rebalances: [11],
+  rebalances: [11, 103],
   sharing: [10, 68],
 };
 let processes: SeedProcesses;

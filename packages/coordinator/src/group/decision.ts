@@ -25,6 +25,8 @@ export type GroupEvent =
   | { readonly type: 'classic-group-removed'; readonly groupId: string }
   /** A group got a new target assignment at this monotonic time. */
   | { readonly type: 'target-assigned'; readonly groupId: string; readonly atMs: number }
+  /** A consumer group has given this ID to a classic member, or the ID was used or has expired. */
+  | { readonly type: 'member-id-pending'; readonly groupId: string; readonly memberId: string; readonly isPending: boolean }
   /** The metadata hash of a consumer group was compared with these topics. */
   | { readonly type: 'topics-compared'; readonly groupId: string; readonly topics: GroupTopics }
   /** The regular expressions of a consumer group will be matched against the topics that this client may see. */

@@ -100,6 +100,9 @@ export class Groups {
         if (group !== null) group.assignedMs = event.atMs;
         return;
       }
+      case 'member-id-pending':
+        this.consumer(event.groupId)?.pendingJoin[event.isPending ? 'add' : 'delete'](event.memberId);
+        return;
       case 'topics-compared': {
         const group = this.consumer(event.groupId);
         if (group !== null) group.comparedTopics = event.topics;

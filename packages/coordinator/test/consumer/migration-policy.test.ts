@@ -84,3 +84,19 @@ test('a classic member that is behind when the group becomes classic keeps its p
   expect(rejoined.generationId).toBeGreaterThan(generationId + 1);
   expect([heartbeat(early.memberId, generationId), commitError()]).toEqual([ILLEGAL_GENERATION, ILLEGAL_GENERATION]);
 });
+
+test.each([
+  ['was removed', true],
+  ['has not used its ID for a session', false],
+])('a classic member that %s must get a new ID, which tells it that its partitions are lost', (_, hasJoined) => {
+  const UNKNOWN_MEMBER_ID = 25;
+  const driver = driverWith('bidirectional');
+  beat(driver, 'new');
+  const fields = { sessionTimeoutMs: 6_000 };
+  const { memberId } = driver.response(driver.request((coordinator, context) => coordinator.joinGroup(join(fields), context)));
+  if (hasJoined) expect(driver.response(rejoin(driver, memberId, fields)).errorCode).toBe(0);
+  driver.pass(7_000);
+  expect(driver.response(rejoin(driver, memberId, fields)).errorCode).toBe(UNKNOWN_MEMBER_ID);
+  expect(driver.response(joinWithId(driver, fields).token).errorCode).toBe(0);
+  expect(describeGroup(driver).members).toHaveLength(2);
+});

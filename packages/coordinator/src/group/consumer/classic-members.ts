@@ -7,7 +7,7 @@ import type { HeartbeatRequest, HeartbeatResponse } from '@millrace/protocol/mes
 import type { SyncGroupRequest } from '@millrace/protocol/messages/sync-group';
 import { FIRST_VERSION_WITH_MEMBER_ID_REQUIRED, type JoinRequest } from '../classic/await-join.js';
 import { joinGroupResponse, syncGroupResponse } from '../classic/group-responses.js';
-import { memberDeadline } from '../deadline-id.js';
+import { memberDeadline, sessionDeadline } from '../deadline-id.js';
 import { respondOnly, type Decision, type GroupContext } from '../decision.js';
 import type { GroupEnvironment } from '../group-environment.js';
 import { decideOr, GroupError } from '../group-error.js';
@@ -45,10 +45,16 @@ function join(turn: ConsumerTurn, request: JoinRequest, context: GroupContext): 
   checkSize(turn, memberId, instanceId);
   if (!supportsProtocols(group, request)) refuseProtocol(group, 'its members do not support the protocols of the request');
   if (isUnknown && instanceId === null && context.apiVersion >= FIRST_VERSION_WITH_MEMBER_ID_REQUIRED) {
-    return respondOnly(context, joinGroupResponse(context.apiVersion, { errorCode: ErrorCode.MEMBER_ID_REQUIRED, memberId }));
+    turn.setPending(memberId, true);
+    turn.setDeadline(sessionDeadline(group.groupId, memberId), request.sessionTimeoutMs);
+    turn.respond(context.token, joinGroupResponse(context.apiVersion, { errorCode: ErrorCode.MEMBER_ID_REQUIRED, memberId }));
+    return turn.end();
   }
+  const isPending = instanceId === null && group.pendingJoin.has(memberId);
+  if (isPending) turn.setPending(memberId, false);
   const replacesMember = instanceId !== null && group.staticMembers.has(instanceId);
-  const member = instanceId === null || isUnknown ? joinMember(turn, memberId, instanceId, true) : memberOf(group, memberId, instanceId);
+  // A removed member must learn that it was, or it would keep its former partitions and commit old offsets for them.
+  const member = isUnknown || isPending ? joinMember(turn, memberId, instanceId, true) : memberOf(group, memberId, instanceId);
   const [first] = request.protocols;
   const subscription = readSubscription(first?.metadata ?? new Uint8Array(0));
   if (subscription === null)

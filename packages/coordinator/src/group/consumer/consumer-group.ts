@@ -49,6 +49,8 @@ export class ConsumerGroup implements LoggedGroup {
   regexRefresh: RegexRefresh | null = null;
   /** Volatile: the monotonic time of the last match of the regular expressions. */
   regexesMatchedMs: number = -Infinity;
+  /** Volatile: member IDs that were returned with MEMBER_ID_REQUIRED and have not joined yet. A draft only reads them. */
+  readonly pendingJoin: Set<string>;
   readonly members: Keyed<string, ConsumerMember>;
   /** Member ID by instance ID. */
   readonly staticMembers: Keyed<string, string>;
@@ -65,6 +67,7 @@ export class ConsumerGroup implements LoggedGroup {
   /** @param base the group that this one is a draft of */
   constructor(groupId: string, base: ConsumerGroup | null = null) {
     this.groupId = groupId;
+    this.pendingJoin = base?.pendingJoin ?? new Set();
     this.members = draftOf(base?.members);
     this.staticMembers = draftOf(base?.staticMembers);
     this.targets = draftOf(base?.targets);

@@ -17,6 +17,10 @@ export class ConsumerTurn extends LoggedTurn<ConsumerGroup> {
     this.setDeadline(sessionDeadline(this.group.groupId, memberId), timeoutMs);
   }
 
+  setPending(memberId: string, isPending: boolean): void {
+    this.raise({ type: 'member-id-pending', groupId: this.group.groupId, memberId, isPending });
+  }
+
   /** Deletes the member's state, and its deadlines. */
   remove(memberId: string): void {
     const key = { groupId: this.group.groupId, memberId };

@@ -17,8 +17,9 @@ export function onConsumerDeadline(environment: GroupEnvironment, group: Consume
     return turn.end();
   }
   if (!('memberId' in deadline)) return nothing();
+  if (group.pendingJoin.has(deadline.memberId)) turn.setPending(deadline.memberId, false);
   const member = group.members.get(deadline.memberId);
-  if (member === undefined) return nothing();
+  if (member === undefined) return turn.end();
   // The member may have given up its partitions and got others to give up. Then the deadline was set again.
   if (deadline.type === 'rebalance' && member.state !== MemberState.UNREVOKED_PARTITIONS) return nothing();
   dismiss(turn, [member.memberId], timeoutReason(deadline.type));
