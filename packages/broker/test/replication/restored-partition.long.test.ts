@@ -213,7 +213,7 @@ const restoreBothInSync = (ends, seed, isThirdFirst = false) => {
     for (const [index, id] of left.entries()) if (ends[index] === 'synced crash') await story.replica(id, 'orders').log.flush();
     // The recovery points are stored once a minute.
     await story.wait(70_000);
-    await Promise.all(left.map((id, index) => (ends[index] === 'stop' ? story.stop(id) : story.crash(id))));
+    await Promise.all(left.map(async (id, index) => (ends[index] === 'stop' ? story.stop(id) : story.crash(id))));
     for (const [index, id] of left.entries()) {
       const { host } = story.member(id);
       if (host.crashed) host.restart();
