@@ -56,7 +56,7 @@ export class LogDurability {
     return this.#flusher.isRunning;
   }
 
-  /** The monotonic time at which a flush last synced its files or the directory. A flush can have several such steps, as after a roll. */
+  /** The monotonic time at which a flush with several steps, as after a roll, last finished one: the sync of its files, or of the directory. */
   get flushProgressMs(): number {
     return this.#flusher.progressMs;
   }

@@ -223,7 +223,6 @@ export class LogFlusher {
     const begunMs = clock.monotonic();
     for (const segment of ready) syncs.add(syncSegment(segment));
     await syncs.all();
-    if (ready.length > 0 || this.#hasNewNames) this.progressMs = clock.monotonic();
     if (ready.length > 0) metrics?.timer(FLUSH_METRIC, 'calls').record(clock.monotonic() - begunMs);
     if (log.failure !== null) throw log.failure;
     this.#syncCreation = null;
@@ -239,6 +238,7 @@ export class LogFlusher {
     if (marked.length + finished.length > 0) this.#hasNewNames = true;
     this.#journal.untagSynced(segments);
     if (!this.#hasNewNames && !ready.some((segment) => segment.hasNewName || segment.isSealed)) return;
+    this.progressMs = clock.monotonic();
     // Names that change from now on need another sync.
     this.#hasNewNames = false;
     await log.files.syncDirectoryAsync(log.directory);
