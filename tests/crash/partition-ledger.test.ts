@@ -88,3 +88,12 @@ test('accepts deleted records whether they are still there or not', () => {
   expect(ledger.problems(goodLog(), 0, 10)).toEqual([]);
   expect(ledger.problems(goodLog().slice(4), 4, 10)).toEqual(['orders-0: b#1 was acknowledged at offset 3 and is not there']);
 });
+
+test('a deletion also excuses its records whose acknowledgement arrives after it, and no others', () => {
+  const late = new PartitionLedger('t-0');
+  late.sent(['a#0', 'a#1']);
+  late.mayLoseBefore(1);
+  late.acknowledged(0, ['a#0', 'a#1']);
+  expect(late.problems([{ offset: 1, value: 'a#1' }], 1, 2)).toEqual([]);
+  expect(late.problems([], 2, 2)).toEqual(['t-0: a#1 was acknowledged at offset 1 and is not there']);
+});

@@ -21,6 +21,8 @@ export class PartitionLedger {
   readonly #doubtful = new Map<number, string>();
   readonly #conflicts: string[] = [];
   #acknowledgedEnd = 0;
+  /** A deletion can include records whose acknowledgement is still on its way. */
+  #deletedBefore = 0;
 
   constructor(name: string) {
     this.name = name;
@@ -46,7 +48,7 @@ export class PartitionLedger {
       const known = this.#acknowledged.get(offset);
       if (known !== undefined && known !== value)
         this.#conflicts.push(`${brief(known)} and ${brief(value)} were both acknowledged at offset ${offset}`);
-      this.#acknowledged.set(offset, value);
+      (offset < this.#deletedBefore ? this.#doubtful : this.#acknowledged).set(offset, value);
     }
     this.#acknowledgedEnd = Math.max(this.#acknowledgedEnd, baseOffset + values.length);
   }
@@ -58,6 +60,7 @@ export class PartitionLedger {
 
   /** Call when the deletion of all records before this offset was requested. */
   mayLoseBefore(offset: number): void {
+    this.#deletedBefore = Math.max(this.#deletedBefore, offset);
     this.#doubtWhere((acknowledged) => acknowledged < offset);
   }
 
@@ -84,6 +87,7 @@ export class PartitionLedger {
   settle(found: readonly FoundRecord[]): void {
     for (const { offset, value } of found) if (this.#doubtful.get(offset) === value) this.#acknowledged.set(offset, value);
     this.#doubtful.clear();
+    this.#deletedBefore = 0;
   }
 
   #unlikeAcknowledged(found: readonly FoundRecord[]): string[] {
