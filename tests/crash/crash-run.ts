@@ -278,7 +278,10 @@ export class CrashRun {
     for (const [index, { records, startOffset, endOffset }] of found.entries())
       problems.push(...this.#ledgers.get(nameOf(targets[index]!))!.problems(records, startOffset, endOffset));
     if (this.#options.withKcat && (groupsOf === null || groupsOf % 5 === 0)) problems.push(...(await this.#unlikeKcat()));
-    if (problems.length > 0) throw new Error(problems.join('\n'));
+    const ranges = found.map(
+      ({ startOffset, endOffset }, index) => `${nameOf(targets[index]!)} has offsets ${startOffset} to ${endOffset}`,
+    );
+    if (problems.length > 0) throw new Error([...problems, ...ranges].join('\n'));
     for (const [index, { records }] of found.entries()) this.#ledgers.get(nameOf(targets[index]!))!.settle(records);
   }
 
